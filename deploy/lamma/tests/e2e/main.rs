@@ -19,6 +19,8 @@ mod orders;
 mod pddl;
 mod picture;
 mod planner;
+#[cfg(feature = "zenoh")]
+mod privacy;
 mod report;
 mod runs;
 mod scale;

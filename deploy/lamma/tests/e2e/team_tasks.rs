@@ -5,10 +5,7 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::tools::{
-    Folder, eventually, finish, json, lamma, output, pid_of, processes_of, shared_memory_of, signal, start,
-    tag_of,
-};
+use crate::tools::{Folder, eventually, finish, json, lamma, output, pid_of, processes_of, signal, start};
 
 const FERRY: &str = "(define (domain harbour)
   (:requirements :typing :factored-privacy)
@@ -33,21 +30,6 @@ const CLERK: &str = "(define (domain harbour)
     :precondition (and (lies ?c ?q) (office ?d ?q) (inked ?d))
     :effect (and (stamped ?c) (not (inked ?d)))))";
 
-/// Words that no message may hold under strict privacy.
-const PRIVATE: [&str; 11] = [
-    "moored",
-    "aboard",
-    "runs",
-    "sail",
-    "unload",
-    "office",
-    "inked",
-    "dip",
-    "north-engine",
-    "oak-desk",
-    "south-engine",
-];
-
 /// The problem of a ferry. The crates are known to lie where the north ferry begins.
 fn ferry(name: &str, from: &str, to: &str, more: &str) -> String {
     format!(
@@ -68,7 +50,7 @@ fn clerk(init: &str) -> String {
 
 /// North ferry: mainland to island; south ferry: island to village; the clerk on the island stamps. Nobody can
 /// do it alone, and nobody knows all quays.
-fn harbour(folder: &Folder) -> String {
+pub fn harbour(folder: &Folder) -> String {
     let path = folder.0.join("harbour");
     std::fs::create_dir_all(&path).unwrap();
     let write = |name: &str, text: &str| std::fs::write(path.join(name), text).unwrap();
@@ -111,9 +93,9 @@ fn a_factored_task_is_carried_out_by_one_process_per_agent() {
     assert_eq!((code, &solved["plan"]["makespan"]), (0, &plan["makespan"]), "{solved:#}");
 }
 
-/// Under strict privacy nothing that a process hears holds a private word.
+/// What is said on the way is heard in `privacy.rs`.
 #[test]
-fn under_strict_privacy_no_private_word_leaves_an_agent() {
+fn under_strict_privacy_the_person_sees_the_whole_plan() {
     let folder = Folder::new("strict");
     let dir = harbour(&folder);
     let (code, result) = run(&folder, &["run", "--codmap", &dir, "--privacy", "strict"]);
@@ -121,39 +103,6 @@ fn under_strict_privacy_no_private_word_leaves_an_agent() {
     // The person who started it may see the whole: the launcher has all the files.
     let actions = result["plan"]["actions"].as_array().unwrap();
     assert!(actions.iter().any(|a| a["action"] == "sail" && a["args"][2] == "south-engine"), "{result:#}");
-    for (privacy, hidden) in [("strict", true), ("trusted", false)] {
-        let words = words_of(&folder, &dir, privacy);
-        assert!(words.contains("lies") && words.contains("stamped"), "public words are said: {words:?}");
-        let said: Vec<&&str> = PRIVATE.iter().filter(|word| words.contains(**word)).collect();
-        assert_eq!(said.is_empty(), hidden, "{privacy}: {said:?}");
-    }
-}
-
-/// Every word in the shared memory of a slow run, sampled while it lasts: all that is said lies there.
-fn words_of(folder: &Folder, dir: &str, privacy: &str) -> BTreeSet<String> {
-    let mut child = start(folder, &["run", "--codmap", dir, "--privacy", privacy, "--step-ms", "100"]);
-    let mut words = BTreeSet::new();
-    let begun = std::time::Instant::now();
-    while child.try_wait().unwrap().is_none() {
-        assert!(begun.elapsed() < Duration::from_secs(60), "the run does not end");
-        for file in tag_of(folder).iter().flat_map(|tag| shared_memory_of(tag)) {
-            words_in(&std::fs::read(file).unwrap_or_default(), &mut words);
-        }
-        std::thread::sleep(Duration::from_millis(100));
-    }
-    words
-}
-
-/// The memory is mostly empty pages, which say nothing.
-fn words_in(memory: &[u8], words: &mut BTreeSet<String>) {
-    const PAGE: usize = 4096;
-    let pages: Vec<&[u8]> = memory.chunks(PAGE).collect();
-    for run in pages.split(|page| **page == [0; PAGE][..page.len()]) {
-        let text = run.concat();
-        let text = String::from_utf8_lossy(&text);
-        let split = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '-' && c != '_');
-        words.extend(split.filter(|word| word.len() > 2).map(String::from));
-    }
 }
 
 #[test]

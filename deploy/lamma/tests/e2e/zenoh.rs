@@ -85,20 +85,24 @@ fn a_run_gets_through_a_bad_network() {
 }
 
 /// Processes started by hand, ended with the test.
-struct Hosts<'a> {
+pub struct Hosts<'a> {
     folder: &'a Folder,
     run: String,
-    connect: String,
+    pub connect: String,
     identity: Vec<String>,
     children: Vec<(String, Child)>,
 }
 
 impl<'a> Hosts<'a> {
-    /// Prepares a run and starts a router for it.
+    /// For the README's run.
     fn new(folder: &'a Folder, secure: bool) -> Hosts<'a> {
+        Hosts::of(folder, &run_args(README, TEAM, &["--step-ms", "100"])[1..], secure)
+    }
+
+    /// Prepares a run and starts a router for it.
+    pub fn of(folder: &'a Folder, task: &[&str], secure: bool) -> Hosts<'a> {
         let run = folder.0.join("run").display().to_string();
-        let mut prepare = run_args(README, TEAM, &["--run-dir", &run, "--step-ms", "100"]);
-        prepare[0] = "prepare";
+        let prepare = [&["prepare", "--run-dir", &run], task].concat();
         assert!(output(folder, &prepare).status.success());
         let mut hosts =
             Hosts { folder, run, connect: String::new(), identity: Vec::new(), children: Vec::new() };
@@ -135,7 +139,7 @@ impl<'a> Hosts<'a> {
         lamma(self.folder, &args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
-    fn start(&mut self, role: &str, agent: u16) {
+    pub fn start(&mut self, role: &str, agent: u16) {
         let mut args = self.arguments(role, agent);
         args.extend(self.identity.clone());
         let child = self.spawn(&args);
@@ -143,7 +147,7 @@ impl<'a> Hosts<'a> {
     }
 
     /// The coordinator's result, when all but the router have ended.
-    fn finish(&mut self) -> (i32, serde_json::Value) {
+    pub fn finish(&mut self) -> (i32, serde_json::Value) {
         let mut args = self.arguments("coordinator", 0);
         args.extend(self.identity.clone());
         args.extend(["--format".into(), "json".into()]);
