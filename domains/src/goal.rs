@@ -23,6 +23,9 @@ pub struct GoalEntry {
     /// What it holds; a type named twice means two different objects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub contains: Vec<Content>,
+    /// So many of `contains` are enough, whichever they are.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<usize>,
     /// AI2-THOR properties and their values.
     #[serde(
         deserialize_with = "spelling::in_properties",

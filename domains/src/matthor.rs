@@ -1,4 +1,4 @@
-//! The MAT-THOR and SMART-LLM task files as they were released.
+//! The MAT-THOR, MAT2-THOR and SMART-LLM task files as they were released.
 //!
 //! They are JSON Lines read by position (sentence, robot ids, ground truth, two numbers of transitions), a third
 //! of which is not valid JSON. What is certain is repaired, each repair is noted, and what cannot be read is
@@ -152,17 +152,18 @@ impl RobotIds {
 }
 
 /// Reads one of the released files. Scene and category come from its name, as `FloorPlan15pddl.json`: plain is
-/// compound, `pddl` complex, `vague` vague.
+/// compound, `pddl` or `complex` complex, `vague` vague.
 pub fn import(file_name: &str, text: &str, suite: &str, robots: &RobotIds) -> Import {
     let stem = file_name.rsplit(['/', '\\']).next().unwrap_or(file_name);
     let stem = stem.split_once('.').map_or(stem, |(stem, _)| stem);
     let plain = stem.to_ascii_lowercase();
-    let after = plain.strip_prefix("floorplan").unwrap_or("").trim_start_matches(['_', '-', ' ']);
+    let after =
+        plain.rsplit_once("floorplan").map_or("", |(_, after)| after).trim_start_matches(['_', '-', ' ']);
     let digits: String = after.chars().take_while(char::is_ascii_digit).collect();
     let scene = format!("FloorPlan{digits}");
     let category = match plain {
         _ if plain.contains("vague") => "vague",
-        _ if plain.contains("pddl") => "complex",
+        _ if plain.contains("pddl") || plain.contains("complex") => "complex",
         _ => "compound",
     };
     let mut import = Import::default();
@@ -225,8 +226,8 @@ fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> 
     let transitions = number("number of transitions");
     let other_number = number("most or least number of transitions");
     let mut impossible = None;
-    for entry in &truth {
-        match repair::goal_entry(entry, &mut repairs) {
+    for (entry, count) in &truth {
+        match repair::goal_entry(entry, *count, &mut repairs) {
             Ok(entry) => task.goal.extend(entry),
             Err(what) => impossible = Some(format!("the goal cannot be read: {what}")),
         }
@@ -236,17 +237,23 @@ fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> 
     }
     let impossible = impossible.or_else(|| never_true(&task));
     let agreement = agreement::judge(&task.instruction, &task.goal);
+    let truth = truth.into_iter().map(|(entry, _)| entry).collect();
     Ok(Imported { line, task, repairs, truth, transitions, other_number, impossible, agreement })
 }
 
-fn truth_entry(value: &Value) -> Result<TruthEntry, String> {
+/// An entry, and how many of its contents are asked for, if it says so.
+fn truth_entry(value: &Value) -> Result<(TruthEntry, Option<usize>), String> {
     let Value::Object(entries) = value else { return Err("an object state is no object".to_string()) };
     let get = |key: &str| entries.iter().find(|(k, _)| k.trim().eq_ignore_ascii_case(key)).map(|(_, v)| v);
-    if get("num_contains").is_some_and(|number| *number != Value::Null) {
-        return Err(
-            "asks for so many of several things (`num_contains`), which no goal here can say".to_string()
-        );
-    }
+    let count = match get("num_contains") {
+        None | Some(Value::Null) => 0,
+        Some(Value::Number(n)) if n.fract() == 0.0 && (0.0..=100.0).contains(n) => *n as usize,
+        Some(text @ Value::Text(_)) if text.word().is_none() => 0,
+        Some(other) => {
+            let typed = other.word().and_then(|word| word.parse().ok()).filter(|n| *n <= 100);
+            typed.ok_or("`num_contains` is no whole number up to 100")?
+        }
+    };
     let name = get("name").and_then(Value::word).ok_or("an object state names no object")?;
     let raw = match get("name") {
         Some(Value::Text(text)) => text.clone(),
@@ -256,7 +263,8 @@ fn truth_entry(value: &Value) -> Result<TruthEntry, String> {
         Some(Value::List(items)) => items.iter().filter_map(Value::word).map(String::from).collect(),
         _ => Vec::new(),
     };
-    Ok(TruthEntry { name: raw, contains, state: get("state").and_then(Value::word).map(String::from) })
+    let state = get("state").and_then(Value::word).map(String::from);
+    Ok((TruthEntry { name: raw, contains, state }, (count > 0).then_some(count)))
 }
 
 /// Why the goal cannot be true in the scene, whatever the team does.

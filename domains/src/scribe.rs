@@ -16,6 +16,9 @@ use crate::world::{Thing, WorldSetup};
 /// How deep contents may be nested in a goal: deeper than any nesting of the world.
 const MAX_DEPTH: usize = 6;
 
+/// Among how many contents `at_least` may choose: every choice is written out.
+const MAX_CHOICES: usize = 12;
+
 /// An object of the goal: one of the world, or a variable over those of a type.
 #[derive(Clone)]
 struct Meant {
@@ -28,6 +31,8 @@ struct Meant {
 struct Draft {
     text: String,
     condition: Condition,
+    /// It follows from a later fact, and is there to be counted.
+    implied: bool,
 }
 
 /// The group so far.
@@ -93,7 +98,7 @@ impl<'a> Scribe<'a> {
                 return;
             }
         }
-        let fact = |(text, parts)| Draft { text, condition: Condition::And(parts) };
+        let fact = |(text, parts)| Draft { text, condition: Condition::And(parts), implied: false };
         self.facts.extend(merged.into_iter().map(fact));
     }
 
@@ -155,7 +160,7 @@ impl<'a> Scribe<'a> {
             if let Ok(property) = Property::parse(name) {
                 let text = format!("{} {}", meant.label, words(property, value));
                 let condition = property.condition(&meant.term, value);
-                self.facts.push(Draft { text, condition });
+                self.facts.push(Draft { text, condition, implied: false });
             }
         }
         if depth >= MAX_DEPTH {
@@ -164,7 +169,9 @@ impl<'a> Scribe<'a> {
             return;
         }
         let mut inside: Vec<Meant> = Vec::new();
+        let (mut choices, mut lacking) = (Vec::new(), Vec::new());
         for (index, content) in entry.contains.iter().enumerate() {
+            let (facts, distinct, problems) = (self.facts.len(), self.distinct.len(), self.problems.len());
             let path = format!("{path}.contains[{index}]");
             let named;
             let inner = match content {
@@ -181,6 +188,49 @@ impl<'a> Scribe<'a> {
             } else {
                 self.content(meant, inner, &path, depth, &mut inside);
             }
+            if entry.at_least.is_some() {
+                self.distinct.truncate(distinct);
+                let parts = self.facts.drain(facts..).map(|fact| fact.condition).collect();
+                // What the scene lacks is one choice less; a misspelt name stays a mistake.
+                let lacks =
+                    |p: &GoalProblem| matches!(p.kind, GoalProblemKind::Absent | GoalProblemKind::Impossible);
+                match &self.problems[problems..] {
+                    [] => choices.push((inner.object.clone(), conjunction(parts))),
+                    found if found.iter().all(lacks) => lacking.extend(self.problems.drain(problems..)),
+                    _ => {}
+                }
+            }
+        }
+        match entry.at_least {
+            None => {}
+            Some(count) if !(1..=entry.contains.len()).contains(&count) => {
+                let what =
+                    format!("`at_least` is {count}; give 1 to the {} of `contains`", entry.contains.len());
+                self.problems.push(GoalProblem::malformed(path, &what));
+            }
+            Some(_) if choices.len() > MAX_CHOICES => {
+                let what = format!("`at_least` chooses among {}; at most {MAX_CHOICES}", choices.len());
+                self.problems.push(GoalProblem::malformed(path, &what));
+            }
+            Some(count) if choices.len() < count => self.problems.extend(lacking),
+            Some(count) => self.some_of(meant, count, &choices),
+        }
+    }
+
+    /// That one of the choices holds, that two do, and so on: each thing that is asked for counts as a fact.
+    fn some_of(&mut self, container: &Meant, count: usize, choices: &[(String, Condition)]) {
+        let names: Vec<&str> = choices.iter().map(|(name, _)| name.as_str()).collect();
+        let chosen = |set: u32| {
+            let within = choices.iter().enumerate().filter(|(at, _)| set >> at & 1 == 1);
+            conjunction(within.map(|(_, (_, condition))| condition.clone()).collect())
+        };
+        for many in 1..=count {
+            let sets = (0..1u32 << choices.len()).filter(|set| set.count_ones() as usize == many);
+            self.facts.push(Draft {
+                text: format!("{} contains {many} of {}", container.label, names.join(", ")),
+                condition: Condition::Or(sets.map(chosen).collect()),
+                implied: many < count,
+            });
         }
     }
 
@@ -223,7 +273,7 @@ impl<'a> Scribe<'a> {
         let another = if like.is_empty() { "" } else { "another " };
         let text = format!("{} contains {another}{}", container.label, meant.label);
         let condition = if parts.len() == 1 { holds(&meant) } else { Condition::And(parts) };
-        self.facts.push(Draft { text, condition });
+        self.facts.push(Draft { text, condition, implied: false });
         inside.push(meant.clone());
         self.describe(&meant, inner, path, depth + 1);
     }
@@ -240,7 +290,7 @@ impl<'a> Scribe<'a> {
     /// The group, each variable bound where it is used.
     pub(crate) fn finish(self) -> (GoalGroup, Vec<GoalProblem>) {
         let mut parts: Vec<Condition> = Vec::new();
-        for fact in &self.facts {
+        for fact in self.facts.iter().filter(|fact| !fact.implied) {
             flatten(&fact.condition, &mut parts);
         }
         parts.extend(self.distinct.iter().map(|(a, b)| different(a, b)));

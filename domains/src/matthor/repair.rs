@@ -68,8 +68,12 @@ fn state(word: &str) -> Option<(Property, PropertyValue)> {
     }
 }
 
-/// A ground-truth entry as a goal entry, or nothing if it says nothing.
-pub(super) fn goal_entry(truth: &TruthEntry, notes: &mut Vec<String>) -> Result<Option<GoalEntry>, String> {
+/// A ground-truth entry as a goal entry, or nothing if it says nothing. `count` is its `num_contains`.
+pub(super) fn goal_entry(
+    truth: &TruthEntry,
+    count: Option<usize>,
+    notes: &mut Vec<String>,
+) -> Result<Option<GoalEntry>, String> {
     let mut named = |name: &str| -> Result<String, String> {
         let (kind, note) = type_name(name)?;
         notes.extend(note);
@@ -105,6 +109,13 @@ pub(super) fn goal_entry(truth: &TruthEntry, notes: &mut Vec<String>) -> Result<
             }
         })
         .collect();
+    if let Some(count) = count {
+        if count > entry.contains.len() {
+            // More things than types: several of one type count.
+            entry.contains = entry.contains.iter().flat_map(|content| vec![content.clone(); count]).collect();
+        }
+        entry.at_least = (count < entry.contains.len()).then_some(count);
+    }
     if entry.is.is_empty() && entry.contains.is_empty() {
         notes.push(format!("left out an entry that says nothing of the {}", entry.object));
         return Ok(None);

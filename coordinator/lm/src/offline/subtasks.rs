@@ -152,6 +152,7 @@ fn alone(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<Goal
         all,
         is: wish.states.clone(),
         contains: contains.clone(),
+        at_least: None,
         same: same.clone(),
     };
     if same.is_some() {
@@ -187,7 +188,7 @@ fn contents(place: &str, part: &Part, wishes: &[Wish], room: &Room<'_>, depth: u
                 Content::Named(object)
             } else {
                 let (is, contains, same) = (states.clone(), contains.clone(), same.clone());
-                Content::With(Box::new(GoalEntry { object, is, contains, same, all: false }))
+                Content::With(Box::new(GoalEntry { object, is, contains, same, ..GoalEntry::default() }))
             }
         }));
     }
