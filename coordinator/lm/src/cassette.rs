@@ -3,21 +3,24 @@
 //! A cassette is JSON Lines: `{"key", "prompts", "request", "reply" | "error"}`. The key is a hash of the request's body;
 //! neither the endpoint nor any key of an account is part of it. Answers are found by what was asked, not by their order,
 //! so a replay may ask in parallel or in part. `prompts` names the version of the questions; earlier releases had but one
-//! and did not name it.
+//! and did not name it. A cassette may be packed by gzip: each line repeats the room.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
-use std::io::Write;
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
+use flate2::Compression;
+use flate2::read::MultiGzDecoder;
+use flate2::write::GzEncoder;
 use lamma_domains::records::{decode, records};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::chat::{Reply, Transport, TransportError};
 use crate::prompt;
+use crate::transport::{Reply, Transport, TransportError};
 
 #[derive(Serialize, Deserialize)]
 struct Line {
@@ -38,6 +41,32 @@ fn key(body: &Value) -> String {
         (hash ^ u128::from(byte)).wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b)
     });
     format!("{hash:032x}")
+}
+
+/// What a packed cassette may hold, in bytes: some 50,000 questions.
+const LARGEST: u64 = 1 << 30;
+
+/// The bytes of a file, unpacked if they begin as gzip's do.
+fn unpacked(path: &Path) -> io::Result<Vec<u8>> {
+    let bytes = std::fs::read(path)?;
+    if !bytes.starts_with(&[0x1f, 0x8b]) {
+        return Ok(bytes);
+    }
+    let mut plain = Vec::new();
+    match MultiGzDecoder::new(bytes.as_slice()).take(LARGEST).read_to_end(&mut plain)? as u64 {
+        LARGEST => Err(io::Error::other("unpacked it has 1 GiB or more, which is not read")),
+        _ => Ok(plain),
+    }
+}
+
+/// A line as a file of that name holds it. Each is packed by itself, since the runs of a suite append side by side.
+fn stored(line: String, path: &Path) -> io::Result<Vec<u8>> {
+    if !path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("gz")) {
+        return Ok(line.into_bytes());
+    }
+    let mut packer = GzEncoder::new(Vec::new(), Compression::best());
+    packer.write_all(line.as_bytes())?;
+    packer.finish()
 }
 
 /// Passes requests on and writes down what came back.
@@ -81,7 +110,9 @@ impl<T: Transport> Transport for Record<T> {
         let failed = |error: String| TransportError::Cassette(format!("{}: {error}", self.path.display()));
         let mut text = serde_json::to_string(&line).map_err(|error| failed(error.to_string()))?;
         text.push('\n');
-        self.file.write_all(text.as_bytes()).map_err(|error| failed(error.to_string()))?;
+        stored(text, &self.path)
+            .and_then(|bytes| self.file.write_all(&bytes))
+            .map_err(|error| failed(error.to_string()))?;
         result
     }
 }
@@ -103,7 +134,7 @@ impl Replay {
                 path.display()
             ))
         };
-        let bytes = std::fs::read(path).map_err(|error| unread(&error.to_string()))?;
+        let bytes = unpacked(path).map_err(|error| unread(&error.to_string()))?;
         let text = decode(&bytes).map_err(|what| unread(&what))?;
         let mut lines = BTreeMap::new();
         let (mut model, mut prompts) = (None, None);

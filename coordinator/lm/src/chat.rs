@@ -5,84 +5,19 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use thiserror::Error;
 
 use crate::answer::json_part;
 use crate::modules::order_of_plans;
+use crate::modules::parts::Part;
 use crate::modules::prompts::Prompts;
+pub use crate::transport::{Reply, Transport, TransportError};
+pub use crate::usage::Usage;
+use crate::usage::{Ledger, Spent};
 use crate::{
     Answer, Clarification, LanguageModel, LmError, Request, Script, ScriptRequest, Wording, decode, prompt,
     refusal, script,
 };
-
-/// Tokens and requests used so far.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Usage {
-    /// Answers received.
-    pub requests: u64,
-    /// Tokens sent.
-    pub prompt_tokens: u64,
-    /// Tokens received.
-    pub completion_tokens: u64,
-    /// Whether any of the numbers is an estimate (a token per four characters), because the server sent none.
-    pub estimated: bool,
-    /// Questions put to the model: an answer that was sent back for repair is no new one.
-    #[serde(default)]
-    pub questions: u64,
-    /// Questions that it answered: with what could be used, a question of its own or a refusal.
-    #[serde(default)]
-    pub answered: u64,
-}
-
-/// What a transport brings back.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Reply {
-    /// The answer's text.
-    pub content: String,
-    /// Tokens sent and received, if the server said.
-    pub usage: Option<(u64, u64)>,
-}
-
-/// Why a transport brings nothing back.
-#[derive(Clone, Debug, Error, PartialEq, Serialize, Deserialize)]
-pub enum TransportError {
-    /// The server answered with a status that no further try would change.
-    #[error("HTTP {status}: {body}")]
-    Status {
-        /// The HTTP status.
-        status: u16,
-        /// The start of the body.
-        body: String,
-    },
-    /// The model does not want to; what it said.
-    #[error("the model refuses: {0}")]
-    Refused(String),
-    /// The answer broke off; what to raise.
-    #[error("{0}")]
-    Cut(String),
-    /// The server could not be reached or did not answer in the protocol.
-    #[error("{0}")]
-    Connection(String),
-    /// Out of time.
-    #[error("out of time")]
-    Deadline,
-    /// The run is over.
-    #[error("cancelled")]
-    Cancelled,
-    /// A cassette has no answer to this request, or cannot be read or written.
-    #[error("{0}")]
-    Cassette(String),
-}
-
-/// Sends one chat-completions request body and brings back the answer. Retries are its own business; the
-/// deadline and the cancellation are not to be overrun.
-pub trait Transport: Send {
-    /// Sends a request.
-    fn send(&mut self, body: &Value, deadline: Instant, cancel: &AtomicBool)
-    -> Result<Reply, TransportError>;
-}
 
 /// The name and the JSON schema of an answer.
 pub(crate) type Schema = (&'static str, Value);
@@ -111,7 +46,7 @@ pub(crate) enum Said<A> {
 
 /// How firmly the answer's form is asked for; the ladder goes down when a server refuses a rung.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Form {
+pub(crate) enum Form {
     Schema,
     JsonObject,
     Plain,
@@ -121,13 +56,15 @@ enum Form {
 pub struct ChatModel<T> {
     transport: T,
     model: String,
-    form: Form,
+    pub(crate) form: Form,
     /// Parameters the server has refused.
-    refused: Vec<&'static str>,
+    pub(crate) refused: Vec<&'static str>,
     repairs: u32,
     pub(crate) wording: Wording,
     /// The texts of its questions; none where it is asked as by earlier releases, in one question.
     prompts: Option<Arc<Prompts>>,
+    /// The instruction that it has divided last, and how: a reading that goes back keeps its parts.
+    pub(crate) divided: Option<(String, Vec<Part>)>,
     /// Why what it has read before cannot be.
     pub(crate) objections: Vec<String>,
     seed: u64,
@@ -135,7 +72,7 @@ pub struct ChatModel<T> {
     longest: u32,
     /// Tokens that may be used in all.
     budget: Option<u64>,
-    usage: Usage,
+    ledger: Ledger,
 }
 
 /// Tokens of an answer, where nothing else is said.
@@ -144,10 +81,29 @@ pub const LONGEST: u32 = 4096;
 /// No answer has fewer tokens than this; where the budget leaves less, none is asked for.
 const SHORTEST: u32 = 256;
 
-/// Tokens of a question, rather too many: few texts have more than one for three letters.
+/// Tokens that a chat template puts around a message, at most.
+const FRAME: u64 = 8;
+
+fn letters(messages: &[Value]) -> u64 {
+    messages.iter().filter_map(|m| m["content"].as_str()).map(|text| text.len() as u64).sum()
+}
+
+/// Tokens of a question, rather too many: lists of names and JSON have more than prose, but less than one for two letters.
 fn at_most(messages: &[Value]) -> u64 {
-    let letters: usize = messages.iter().filter_map(|m| m["content"].as_str()).map(str::len).sum();
-    letters as u64 / 3
+    letters(messages) / 2 + FRAME * messages.len() as u64
+}
+
+/// What one answer has used.
+fn used(messages: &[Value], reply: &Reply) -> Usage {
+    let (prompt_tokens, completion_tokens) =
+        reply.usage.unwrap_or((letters(messages) / 4, reply.content.len() as u64 / 4));
+    Usage {
+        requests: 1,
+        prompt_tokens,
+        completion_tokens,
+        estimated: reply.usage.is_none(),
+        ..Usage::default()
+    }
 }
 
 impl<T: Transport> ChatModel<T> {
@@ -161,11 +117,12 @@ impl<T: Transport> ChatModel<T> {
             repairs,
             wording: Wording::default(),
             prompts: None,
+            divided: None,
             objections: Vec::new(),
             seed,
             longest: LONGEST,
             budget: None,
-            usage: Usage::default(),
+            ledger: Ledger::default(),
         }
     }
 
@@ -193,12 +150,13 @@ impl<T: Transport> ChatModel<T> {
         self
     }
 
-    /// How many tokens the next answer may have, or none if the budget does not allow for one.
-    fn room(&self, messages: &[Value]) -> Option<u32> {
-        let Some(budget) = self.budget else { return Some(self.longest) };
-        let spent = self.usage.prompt_tokens + self.usage.completion_tokens + at_most(messages);
-        let left = u32::try_from(budget.saturating_sub(spent)).unwrap_or(u32::MAX);
-        (left >= SHORTEST).then(|| left.min(self.longest))
+    /// How many tokens the next answer may have, where earlier tries of the question have used so much.
+    fn room(&self, messages: &[Value], mut spent: Usage) -> Result<u32, LmError> {
+        let Some(budget) = self.budget else { return Ok(self.longest) };
+        spent += self.ledger.usage();
+        let left = budget.saturating_sub(spent.tokens()).saturating_sub(at_most(messages));
+        let left = u32::try_from(left).unwrap_or(u32::MAX);
+        if left >= SHORTEST { Ok(left.min(self.longest)) } else { Err(LmError::Budget(budget)) }
     }
 
     /// One answer in the firmest form the server takes.
@@ -206,6 +164,7 @@ impl<T: Transport> ChatModel<T> {
         &mut self,
         messages: &[Value],
         schema: &Schema,
+        tokens: u32,
         deadline: Instant,
         cancel: &AtomicBool,
     ) -> Result<Reply, TransportError> {
@@ -213,7 +172,7 @@ impl<T: Transport> ChatModel<T> {
         // Whether the server has said, or shown, that it was the form that it did not take.
         let mut about_the_form = true;
         loop {
-            let body = self.body(messages, schema);
+            let body = self.body(messages, schema, tokens);
             let result = self.transport.send(&body, deadline, cancel);
             if let Err(TransportError::Status { status, body }) = &result
                 && self.give_way(*status, body)
@@ -228,12 +187,14 @@ impl<T: Transport> ChatModel<T> {
         }
     }
 
-    fn body(&self, messages: &[Value], schema: &Schema) -> Value {
+    fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
+        // Reasoning models know the limit by another name. Cassettes of the one question were recorded without it.
+        let renamed = self.refused.contains(&"max_tokens") && self.prompts.is_some();
         let mut body = json!({"model": self.model, "messages": messages});
         for (name, value) in [
             ("temperature", json!(0)),
             ("seed", json!(self.seed % (1 << 31))),
-            ("max_tokens", json!(self.longest)),
+            (if renamed { "max_completion_tokens" } else { "max_tokens" }, json!(tokens)),
         ] {
             if !self.refused.contains(&name) {
                 body[name] = value;
@@ -255,7 +216,7 @@ impl<T: Transport> ChatModel<T> {
         if !matches!(status, 400 | 415 | 422 | 500 | 501) || is_too_long(body) {
             return false;
         }
-        let named = ["temperature", "seed", "max_tokens"]
+        let named = ["temperature", "seed", "max_tokens", "max_completion_tokens"]
             .into_iter()
             .find(|name| body.contains(name) && !self.refused.contains(name));
         if let Some(name) = named {
@@ -270,17 +231,6 @@ impl<T: Transport> ChatModel<T> {
         true
     }
 
-    fn account(&mut self, messages: &[Value], reply: &Reply) {
-        self.usage.requests += 1;
-        let (sent, received) = reply.usage.unwrap_or_else(|| {
-            self.usage.estimated = true;
-            let sent: usize = messages.iter().filter_map(|m| m["content"].as_str()).map(str::len).sum();
-            (sent as u64 / 4, reply.content.len() as u64 / 4)
-        });
-        self.usage.prompt_tokens += sent;
-        self.usage.completion_tokens += received;
-    }
-
     /// Asks until an answer can be read, and sends those that cannot back with what is wrong with them.
     pub(crate) fn insist<A>(
         &mut self,
@@ -290,47 +240,62 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
         read: &dyn Fn(&str) -> Result<A, Vec<String>>,
     ) -> Result<Said<A>, LmError> {
-        self.usage.questions += 1;
+        let (start, mut usage) = (Instant::now(), Usage { questions: 1, ..Usage::default() });
+        let said = self.tries(first, schema, deadline, cancel, read, &mut usage);
+        usage.answered = u64::from(said.is_ok());
+        match &said {
+            Ok(Said::Answer(_)) => usage.first_try = u64::from(usage.requests == 1),
+            Ok(Said::No(words)) => self.ledger.failure = Some(format!("the model refuses: {words}")),
+            Err(error) => self.ledger.failure = Some(error.to_string()),
+        }
+        self.ledger.book(schema.0, Spent { usage, ms: start.elapsed().as_secs_f64() * 1e3 });
+        said
+    }
+
+    fn tries<A>(
+        &mut self,
+        first: &[Value],
+        schema: &Schema,
+        deadline: Deadline,
+        cancel: &AtomicBool,
+        read: &dyn Fn(&str) -> Result<A, Vec<String>>,
+        usage: &mut Usage,
+    ) -> Result<Said<A>, LmError> {
         let mut messages = first.to_vec();
         let mut last = String::new();
         for tries in 1..=self.repairs + 1 {
             if cancel.load(Ordering::Relaxed) {
                 return Err(LmError::Cancelled);
             }
-            let longest = self.longest;
-            self.longest = match (self.room(&messages), self.budget) {
-                (Some(room), _) => room,
-                (None, budget) => return Err(LmError::Budget(budget.unwrap_or_default())),
+            let granted = self.room(&messages, *usage)?;
+            // What a server has worked on costs tokens, whether or not it says how many.
+            let unsaid = |completion_tokens: u64| Usage {
+                requests: 1,
+                prompt_tokens: at_most(&messages),
+                completion_tokens,
+                estimated: true,
+                ..Usage::default()
             };
-            let asked = self.ask(&messages, schema, deadline.at, cancel);
-            let granted = std::mem::replace(&mut self.longest, longest);
-            let reply = match asked {
+            let reply = match self.ask(&messages, schema, granted, deadline.at, cancel) {
                 Ok(reply) => reply,
                 Err(TransportError::Refused(words)) => {
-                    self.usage.answered += 1;
+                    *usage += unsaid(u64::from(granted).min(words.len() as u64));
                     return Ok(Said::No(words));
                 }
                 Err(TransportError::Cut(last)) => {
-                    self.usage.requests += 1;
-                    self.usage.prompt_tokens += at_most(&messages);
-                    self.usage.completion_tokens += u64::from(granted);
-                    self.usage.estimated = true;
+                    *usage += unsaid(u64::from(granted));
                     return Err(LmError::Unusable { tries, last });
                 }
                 Err(error) => return Err(public(error, deadline)),
             };
-            self.account(&messages, &reply);
+            *usage += used(&messages, &reply);
             let errors = match read(&reply.content) {
-                Ok(answer) => {
-                    self.usage.answered += 1;
-                    return Ok(Said::Answer(answer));
-                }
+                Ok(answer) => return Ok(Said::Answer(answer)),
                 Err(errors) => errors,
             };
             if json_part(&reply.content).is_none()
                 && let Some(words) = refusal::in_words(&reply.content)
             {
-                self.usage.answered += 1;
                 return Ok(Said::No(words));
             }
             last = errors.join("; ");
@@ -431,7 +396,11 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     }
 
     fn usage(&self) -> Usage {
-        self.usage
+        self.ledger.usage()
+    }
+
+    fn ledger(&self) -> Ledger {
+        self.ledger.clone()
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use crate::chat::Usage;
+use crate::usage::{Ledger, Usage};
 use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest};
 
 /// A model with the embedded default behind it.
@@ -72,5 +72,9 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
 
     fn usage(&self) -> Usage {
         self.model.usage()
+    }
+
+    fn ledger(&self) -> Ledger {
+        self.model.ledger()
     }
 }

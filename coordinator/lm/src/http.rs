@@ -8,7 +8,7 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use crate::answer::json_part;
-use crate::chat::{Reply, Transport, TransportError};
+use crate::transport::{Reply, Transport, TransportError};
 use crate::{order, retry_after};
 
 /// Longer response bodies are not read, in bytes.

@@ -12,24 +12,29 @@ pub mod modules;
 pub mod offline;
 mod order;
 mod overheard;
+mod probe;
 pub mod prompt;
 mod refusal;
 pub mod request;
 mod retry_after;
 pub mod script;
 pub mod spec;
+mod transport;
+mod usage;
 
 pub use answer::{Answer, Ban, Clarification, Decomposition, LmError, Subtask};
-pub use chat::{ChatModel, Usage};
+pub use chat::ChatModel;
 pub use fallback::Fallback;
 pub use models::models;
 pub use modules::Prompts;
 pub use offline::Offline;
 pub use overheard::{Call, Overheard};
+pub use probe::{Abilities, Schemas, probe};
 pub use prompt::Wording;
 pub use request::{ObjectView, Request, RobotView};
 pub use script::{Allotted, Script, ScriptRequest, ScriptStep};
 pub use spec::{Options, from_spec};
+pub use usage::{Ledger, Spent, Usage};
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -81,5 +86,10 @@ pub trait LanguageModel: Send {
     /// Tokens used so far; none for what is no model.
     fn usage(&self) -> Usage {
         Usage::default()
+    }
+
+    /// The same question by question, with the time that each took.
+    fn ledger(&self) -> Ledger {
+        Ledger::default()
     }
 }

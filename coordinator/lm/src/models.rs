@@ -32,6 +32,7 @@ pub fn models(base_url: &str, key_variable: &str) -> Result<Vec<String>, String>
                 "it has no list of models (404): does the URL end as the server's does, in /v1?".into()
             );
         }
+        503 => return Err("it is busy, or still loads its model (503): try again in a moment".into()),
         status => return Err(format!("it answers with status {status}: look at the server's log")),
     }
     let text = response.body_mut().with_config().limit(LONGEST).read_to_vec();

@@ -3,7 +3,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use crate::chat::Usage;
+use crate::usage::{Ledger, Usage};
 use crate::{Answer, LanguageModel, LmError, Request, Script, ScriptRequest};
 
 /// A call that has been answered, or has failed.
@@ -71,5 +71,9 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
 
     fn usage(&self) -> Usage {
         self.model.usage()
+    }
+
+    fn ledger(&self) -> Ledger {
+        self.model.ledger()
     }
 }

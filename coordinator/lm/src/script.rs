@@ -82,7 +82,8 @@ pub(crate) fn messages(asked: &ScriptRequest, wording: &prompt::Wording, prompts
         let who = if part.robots.is_empty() { "whoever can".to_string() } else { part.robots.join(", ") };
         let _ = write!(said, "\n{number}. {} ({who})", part.text);
     }
-    let told = [("objects", objects.as_str()), ("team", &team), ("actions", &known)];
+    let mut told = vec![("objects", objects.as_str()), ("team", &team), ("actions", &known)];
+    told.extend(scene::cast(&asked.request));
     prompts.messages(Question::Steps, &told, |_| true, &said)
 }
 
@@ -126,12 +127,32 @@ fn actions(request: &Request) -> BTreeMap<&'static str, Vec<String>> {
     .collect()
 }
 
+/// Whether a parameter is an object of the scene. Liquids, crews and the like are none: the simulator knows them.
+fn is_object(parameter: &str) -> bool {
+    ["thing:", "item:"].iter().any(|kind| parameter.starts_with(kind))
+}
+
 /// The JSON schema of an answer, with the names that there are.
 pub(crate) fn schema(request: &Request) -> Value {
     let mut schema = earlier_schema();
-    let step = &mut schema["properties"]["steps"]["items"]["properties"];
-    step["robot"] = json!({"enum": request.robots.iter().map(|robot| &robot.name).collect::<Vec<_>>()});
-    step["action"] = json!({"enum": actions(request).into_keys().collect::<Vec<_>>()});
+    let robots: Vec<&String> = request.robots.iter().map(|robot| &robot.name).collect();
+    let mut alike: BTreeMap<(usize, bool), Vec<&str>> = BTreeMap::new();
+    for (action, parameters) in actions(request) {
+        alike.entry((parameters.len(), parameters.iter().all(|p| is_object(p)))).or_default().push(action);
+    }
+    let step = |((count, of_objects), actions): ((usize, bool), Vec<&str>)| {
+        let mut step = schema["properties"]["steps"]["items"].clone();
+        let arg = if of_objects { json!({"$ref": "#/$defs/object"}) } else { json!({"type": "string"}) };
+        step["properties"]["robot"] = json!({"enum": robots});
+        step["properties"]["action"] = json!({"enum": actions});
+        step["properties"]["args"] =
+            json!({"type": "array", "minItems": count, "maxItems": count, "items": arg});
+        step
+    };
+    let steps: Vec<Value> = alike.into_iter().map(step).collect();
+    schema["properties"]["steps"]["items"] = json!({"anyOf": steps});
+    let objects: Vec<&String> = request.objects.iter().map(|object| &object.name).collect();
+    schema["$defs"] = json!({"object": {"enum": objects}});
     schema
 }
 
@@ -204,9 +225,7 @@ pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
                 step.args.len()
             )),
             Some(parameters) => {
-                // Liquids, crews and the like are no objects of the scene: the simulator knows them.
-                let thing = |p: &String| ["thing:", "item:"].iter().any(|kind| p.starts_with(kind));
-                for (arg, _) in step.args.iter().zip(parameters).filter(|(_, p)| thing(p)) {
+                for (arg, _) in step.args.iter().zip(parameters).filter(|(_, p)| is_object(p)) {
                     if !objects.contains(arg.as_str()) {
                         let hint = nearest(arg, &objects);
                         errors.push(format!("{place}.args: {arg:?} is no object of this scene{hint}"));

@@ -57,6 +57,18 @@ impl Default for Options {
     }
 }
 
+impl Options {
+    /// The base URL that is asked.
+    pub fn endpoint(&self) -> String {
+        self.base_url.clone().or_else(|| variable("OPENAI_BASE_URL")).unwrap_or_else(|| OPENAI.to_owned())
+    }
+
+    /// The model that is asked there.
+    pub fn model_name(&self) -> Option<String> {
+        self.model.clone().or_else(|| variable("LAMMA_LM_MODEL"))
+    }
+}
+
 const OPENAI: &str = "https://api.openai.com/v1";
 
 /// The model that `--lm` names.
@@ -94,7 +106,7 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
 }
 
 /// The questions, with the user's own in place of the built-in ones.
-fn prompts(options: &Options) -> Result<Prompts, LmError> {
+pub(crate) fn prompts(options: &Options) -> Result<Prompts, LmError> {
     let prompts = Prompts::built_in();
     let prompts = match &options.prompts {
         Some(folder) => prompts.and_then(|prompts| prompts.with_folder(folder)),
@@ -128,9 +140,8 @@ fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.trim().is_empty())
 }
 
-fn http(options: &Options) -> Result<Http, LmError> {
-    let base =
-        options.base_url.clone().or_else(|| variable("OPENAI_BASE_URL")).unwrap_or_else(|| OPENAI.to_owned());
+pub(crate) fn http(options: &Options) -> Result<Http, LmError> {
+    let base = options.endpoint();
     if !base.starts_with("http://") && !base.starts_with("https://") {
         return Err(LmError::Configuration(format!(
             "the language model's base URL {base:?} is none; give one like http://127.0.0.1:8080/v1"
@@ -146,8 +157,11 @@ fn http(options: &Options) -> Result<Http, LmError> {
     Ok(Http::new(&base, key, options.retries, options.seed))
 }
 
-fn chat<T: crate::chat::Transport>(transport: T, options: &Options) -> Result<ChatModel<T>, LmError> {
-    let model = options.model.clone().or_else(|| variable("LAMMA_LM_MODEL")).ok_or_else(|| {
+pub(crate) fn chat<T: crate::chat::Transport>(
+    transport: T,
+    options: &Options,
+) -> Result<ChatModel<T>, LmError> {
+    let model = options.model_name().ok_or_else(|| {
         LmError::Configuration("no model is named: set LAMMA_LM_MODEL or give the model's name".to_owned())
     })?;
     Ok(ChatModel::new(transport, model, options.repairs, options.seed)

@@ -162,12 +162,26 @@ fn bans_are_kept_and_a_question_goes_to_the_person() {
 }
 
 #[test]
+fn a_grammar_leaves_a_way_to_say_what_the_room_lacks() {
+    let server = server(|asked, _| match asked {
+        "parts" => PARTS.into(),
+        _ => FACTS.replace(r#""make": "LightSwitch", "be": "off""#, r#""ask": "Which lamp?""#),
+    });
+    let asked = model(&server, Wording::default())
+        .decompose(&kitchen("Apples away, lamp off"), &AtomicBool::new(false));
+    assert!(matches!(asked, Ok(Answer::Clarify(question)) if question.question == "Which lamp?"));
+    assert!(server.requests()[1].1["response_format"].to_string().contains(r#""required":["ask"]"#));
+}
+
+#[test]
 fn a_reading_that_was_proved_impossible_is_told_to_the_model() {
     let server = server(|asked, _| if asked == "parts" { PARTS.into() } else { FACTS.into() });
     let mut model = model(&server, Wording::default());
     model.object("nobody can lift Apple_2");
     understood(&mut model, &kitchen("Apples in the fridge, then lights out"));
     assert!(server.requests()[1].1["messages"].to_string().contains("nobody can lift Apple_2"));
+    understood(&mut model, &kitchen("Something else"));
+    assert!(!server.requests()[3].1["messages"].to_string().contains("nobody can lift"));
 }
 
 #[test]

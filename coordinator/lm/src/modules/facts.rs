@@ -46,16 +46,35 @@ pub fn schema(request: &Request, parts: usize) -> Value {
             json!({"type": "object", "additionalProperties": false, "required": required, "properties": properties})
         })
     };
-    let movable = those(&|kind| room.affords(kind, "pickupable"));
-    let places = those(&|kind| room.affords(kind, "receptacle"));
-    let mut facts = vec![fact([("put", movable), ("in", places)])];
+    let mut by_places: BTreeMap<Vec<&str>, Vec<&str>> = BTreeMap::new();
+    for thing in those(&|kind| room.affords(kind, "pickupable")) {
+        by_places
+            .entry(those(&|place| place != thing && room.accepts(place, thing)))
+            .or_default()
+            .push(thing);
+    }
+    let mut facts: Vec<_> =
+        by_places.into_iter().map(|(places, things)| fact([("put", things), ("in", places)])).collect();
     for (property, words) in STATES {
         facts.push(fact([("make", those(&|kind| room.has(kind, property))), ("be", words.to_vec())]));
     }
     let verbs = FORBIDDEN.iter().map(|(verb, _)| *verb).collect();
     facts.push(fact([("never", verbs), ("object", room.kinds().collect())]));
-    let facts: Vec<Value> = facts.into_iter().flatten().collect();
-    numbers::schema(parts, &json!({"type": "array", "minItems": 1, "items": {"anyOf": facts}}))
+    // Without a way out, a grammar would turn a banana that is not there into the bread that is.
+    let ask = json!({
+        "type": "object", "additionalProperties": false, "required": ["ask"], "properties": {"ask": {"type": "string"}}
+    });
+    let facts: Vec<Value> = facts.into_iter().flatten().chain([ask]).collect();
+    // Said once for all parts: services count the schema among the tokens of a question.
+    let mut schema = numbers::schema(parts, &json!({"$ref": "#/$defs/facts"}));
+    schema["$defs"] = json!({"facts": {"type": "array", "minItems": 1, "items": {"anyOf": facts}}});
+    schema
+}
+
+/// What the model asks back instead of a fact, if it does.
+pub fn question(body: &str) -> Option<String> {
+    let facts: BTreeMap<String, Vec<Value>> = serde_json::from_str(body).ok()?;
+    facts.values().flatten().find_map(|fact| fact["ask"].as_str()).map(str::to_owned)
 }
 
 /// What the facts of all parts come to, or everything that is wrong with them, in words a model can act on.
@@ -129,7 +148,7 @@ impl Fact {
                 object: None,
                 ..
             } => {
-                let thing = known(thing)?;
+                let (thing, state) = (known(thing)?, state.to_lowercase());
                 let has = |(property, words): &&(&str, &[&str])| {
                     words.contains(&state.as_str()) && room.has(&thing, property)
                 };
@@ -154,7 +173,8 @@ impl Fact {
                 ..
             } => {
                 let object = known(thing)?;
-                let Some((_, skills)) = FORBIDDEN.iter().find(|(known, _)| known == verb) else {
+                let Some((_, skills)) = FORBIDDEN.iter().find(|(known, _)| known.eq_ignore_ascii_case(verb))
+                else {
                     return Err(format!("never: {verb:?} is not one of the verbs"));
                 };
                 let ban =

@@ -13,7 +13,7 @@
 mod facts;
 mod numbers;
 pub(crate) mod order_of_plans;
-mod parts;
+pub(crate) mod parts;
 pub(crate) mod prompts;
 mod robots;
 pub(crate) mod scene;
@@ -25,7 +25,7 @@ use std::sync::atomic::AtomicBool;
 use crate::chat::{Deadline, Said, Transport};
 use crate::offline::answer::answer;
 use crate::offline::room::Room;
-use crate::{Answer, ChatModel, LmError, Request, decode};
+use crate::{Answer, ChatModel, Clarification, LmError, Request, decode};
 use numbers::{numbered, object};
 use parts::Part;
 
@@ -45,7 +45,14 @@ fn told<A>(
 ) -> Result<Told<A>, Vec<String>> {
     match decode::decode(text, request) {
         Ok(answer) => Ok(Told::All(answer)),
-        Err(_) => read(object(text)?).map(Told::This),
+        Err(_) => match facts::question(object(text)?) {
+            Some(question) => Ok(Told::All(Answer::Clarify(Clarification {
+                question,
+                not_understood: vec![request.instruction.clone()],
+                ..Clarification::default()
+            }))),
+            None => read(object(text)?).map(Told::This),
+        },
     }
 }
 
@@ -63,7 +70,12 @@ impl<T: Transport> ChatModel<T> {
         let (things, states) = (scene::room(request, self.wording.bare), scene::states(request));
         let known = [("room", things.as_str()), ("states", if self.wording.bare { "" } else { &states })];
 
-        let parts = if self.wording.whole {
+        if self.divided.take_if(|(before, _)| *before != request.instruction).is_some() {
+            self.objections.clear();
+        }
+        let parts = if let Some((_, parts)) = self.divided.take().filter(|_| !self.objections.is_empty()) {
+            parts
+        } else if self.wording.whole {
             vec![Part::whole(request)]
         } else {
             let first = prompts.messages(Question::Parts, &known, here, &request.instruction);
@@ -74,6 +86,7 @@ impl<T: Transport> ChatModel<T> {
                 Said::No(words) => return Ok(Said::No(words)),
             }
         };
+        self.divided = Some((request.instruction.clone(), parts.clone()));
 
         let mut said = numbered(parts.iter().map(|part| part.text.as_str()));
         for why in &self.objections {

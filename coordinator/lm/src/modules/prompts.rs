@@ -11,7 +11,8 @@
 //! {"parts": [{"text": "Put the apple in the fridge"}]}
 //! ```
 //!
-//! Names in braces stand for what is so in the room of the run. The turns after the first are examples.
+//! Names in braces stand for what is so in the room of the run. The turns after the first are examples; one that
+//! speaks of what the room or the team lacks is left out.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -120,18 +121,19 @@ impl Prompts {
         said: &str,
     ) -> Vec<Value> {
         let Some(prompt) = self.0.get(&question) else { return Vec::new() };
-        let mut system = prompt.system.clone();
-        for (name, text) in told {
-            system = system.replace(&format!("{{{name}}}"), text);
-        }
-        let mut messages = vec![json!({"role": "system", "content": system})];
+        let filled = |text: &String| {
+            told.iter().fold(text.clone(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
+        };
+        let mut messages = vec![json!({"role": "system", "content": filled(&prompt.system)})];
         let is_here = |(_, answer): &&(String, String)| {
             let named = |word: &&str| Kinds::get().names().any(|kind| kind == *word);
-            answer.split('"').filter(named).all(&here)
+            let lacks =
+                |(name, value): &(&str, &str)| value.is_empty() && answer.contains(&format!("{{{name}}}"));
+            answer.split('"').filter(named).all(&here) && !told.iter().any(lacks)
         };
         for (said, answer) in prompt.examples.iter().filter(is_here).take(EXAMPLES) {
-            messages.push(json!({"role": "user", "content": said}));
-            messages.push(json!({"role": "assistant", "content": answer}));
+            messages.push(json!({"role": "user", "content": filled(said)}));
+            messages.push(json!({"role": "assistant", "content": filled(answer)}));
         }
         messages.push(json!({"role": "user", "content": said}));
         messages

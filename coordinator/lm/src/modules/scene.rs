@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::Request;
 use crate::offline::room::Room;
+use crate::{ObjectView, Request, RobotView};
 
 /// States that things can have, in the words of the questions, by the property they are of.
 pub const STATES: [(&str, &[&str]); 9] = [
@@ -99,6 +99,41 @@ pub fn objects(request: &Request, bare: bool) -> String {
         }
     }
     text
+}
+
+/// Who and what the examples of steps speak of, so that they can be carried out here. Empty where nothing fits.
+pub fn cast(request: &Request) -> [(&'static str, &str); 6] {
+    let (room, objects) = (Room::new(&request.objects), || request.objects.iter());
+    let who = |skills: &[&str]| -> Option<&RobotView> {
+        request.robots.iter().find(|robot| skills.iter().all(|skill| robot.skills.iter().any(|s| s == skill)))
+    };
+    let is_open = |place: &&ObjectView| {
+        !["openable", "pickupable"].iter().any(|what| room.affords(&place.kind, what))
+            && place.kind != "Floor"
+    };
+    let errand = who(&["GoToObject", "PickupObject", "PutObject"]).and_then(|carrier| {
+        let light = |thing: &&ObjectView| {
+            room.affords(&thing.kind, "pickupable") && thing.mass_kg <= carrier.capacity_kg
+        };
+        objects().filter(light).find_map(|thing| {
+            let from = objects().filter(is_open).find(|place| thing.parents.first() == Some(&place.name))?;
+            let to = objects()
+                .filter(is_open)
+                .find(|to| to.kind != from.kind && room.accepts(&to.kind, &thing.kind))?;
+            Some([&carrier.name, &thing.name, &from.name, &to.name].map(String::as_str))
+        })
+    });
+    let [carrier, thing, from, to] = errand.unwrap_or_default();
+    let switcher = who(&["GoToObject", "SwitchOff"]).map_or("", |robot| &robot.name);
+    let switch = room.all("LightSwitch").first().map_or("", |switch| &switch.name);
+    [
+        ("carrier", carrier),
+        ("thing", thing),
+        ("from", from),
+        ("to", to),
+        ("switcher", switcher),
+        ("switch", switch),
+    ]
 }
 
 fn listed<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
