@@ -4,6 +4,7 @@
     python tests/chat/server.py --port 18080
 
 Needs llama.cpp's programs on the PATH (`llama-server`, `llama-quantize`; conda-forge, Homebrew and Nix have them) and 8 GiB of disk.
+Take a build for your processor: one without AVX2, as conda-forge's, is several times slower.
 The model is loaded from its hub once, and made into a file that the server reads.
 """
 

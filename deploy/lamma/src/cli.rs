@@ -217,7 +217,7 @@ pub struct BenchArgs {
     /// With --factored: see `lamma run --help`.
     #[arg(long, value_enum, default_value = "trusted", requires = "factored")]
     pub privacy: Privacy,
-    /// A folder of MAT-THOR task files, read as they were released.
+    /// A folder of MAT-THOR or MAT2-THOR task files, read as they were released.
     #[arg(long)]
     pub mat_thor: Option<PathBuf>,
     /// The robots of the MAT-THOR files [default: the catalogue].
@@ -229,10 +229,13 @@ pub struct BenchArgs {
     /// Only tasks whose id contains this.
     #[arg(long)]
     pub only: Option<String>,
+    /// Only tasks in these rooms, such as FloorPlan15,FloorPlan414.
+    #[arg(long, value_delimiter = ',', value_name = "SCENES", conflicts_with_all = ["codmap", "write_references"])]
+    pub scene: Vec<String>,
     /// Tasks at once.
     #[arg(long, default_value_t = 1)]
     pub jobs: usize,
-    /// Write results.json, results.csv (the same for the same seed) and timings.json to this folder.
+    /// Write results.json, results.csv, table.md, table.tex (the same for the same seed) and timings.json to this folder.
     #[arg(long)]
     pub out: Option<PathBuf>,
     /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).

@@ -1,6 +1,7 @@
 //! A table as text, Markdown and LaTeX.
 
 use std::fmt::Write;
+use std::ops::Range;
 
 /// Rows under their heads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -9,6 +10,8 @@ pub struct Table {
     pub title: String,
     /// The heads of the columns.
     pub heads: Vec<&'static str>,
+    /// Names above the last columns, each with how many it spans.
+    pub groups: Vec<(String, usize)>,
     /// The rows.
     pub rows: Vec<Vec<String>>,
     /// Below it.
@@ -21,14 +24,30 @@ impl Table {
         cells.chain(self.heads.get(column).map(|head| head.chars().count())).max().unwrap_or(0)
     }
 
+    /// Each group with its columns.
+    fn spans(&self) -> impl Iterator<Item = (&str, Range<usize>)> {
+        let mut end = self.heads.len().saturating_sub(self.groups.iter().map(|(_, count)| count).sum());
+        self.groups.iter().map(move |(name, count)| {
+            end += count;
+            (name.as_str(), end - count..end)
+        })
+    }
+
     /// For a terminal: figures to the right, words to the left.
     pub fn text(&self) -> String {
         let mut out = format!("{}\n", self.title);
+        let widths: Vec<usize> = (0..self.heads.len()).map(|column| self.width(column)).collect();
+        if !self.groups.is_empty() {
+            let named = |line: String, (name, columns): (&str, Range<usize>)| {
+                let before: usize = widths[..columns.start].iter().map(|width| width + 2).sum();
+                format!("{line:before$}  {name}")
+            };
+            out += &(self.spans().fold(String::new(), named) + "\n");
+        }
         let heads: Vec<String> = self.heads.iter().map(ToString::to_string).collect();
         for (number, row) in std::iter::once(&heads).chain(&self.rows).enumerate() {
             let mut line = String::new();
-            for (column, cell) in row.iter().enumerate() {
-                let width = self.width(column);
+            for (column, (cell, &width)) in row.iter().zip(&widths).enumerate() {
                 let figure = if number == 0 { self.is_figures(column) } else { is_figure(cell) };
                 // Writing to a string does not fail.
                 let _ =
@@ -50,16 +69,20 @@ impl Table {
     /// For a page.
     pub fn markdown(&self) -> String {
         let line = |cells: Vec<String>| format!("| {} |\n", cells.join(" | "));
-        let mut out = format!("**{}**\n\n", self.title.replace('*', "\\*"));
-        out += &line(self.heads.iter().map(ToString::to_string).collect());
+        let mut out = format!("**{}**\n\n", unmarked(&self.title));
+        let mut heads: Vec<String> = self.heads.iter().map(ToString::to_string).collect();
+        for (name, columns) in self.spans() {
+            heads[columns.start].insert_str(0, &format!("{}: ", unmarked(name)));
+        }
+        out += &line(heads);
         out += &line(
             (0..self.heads.len()).map(|i| if self.is_figures(i) { "--:" } else { "---" }.into()).collect(),
         );
         for row in &self.rows {
-            out += &line(row.iter().map(|cell| cell.replace('|', "\\|").replace('\n', " ")).collect());
+            out += &line(row.iter().map(|cell| unmarked(cell)).collect());
         }
         for note in &self.notes {
-            out += &format!("\n{note}\n");
+            out += &format!("\n{}\n", unmarked(note));
         }
         out
     }
@@ -71,9 +94,19 @@ impl Table {
         let line = |cells: Vec<String>| format!("{} \\\\\n", cells.join(" & "));
         let mut out = String::new();
         for note in &self.notes {
-            out += &format!("% {}\n", note.replace('\n', " "));
+            out += &format!("% {}\n", note.replace(['\n', '\r'], " "));
         }
         out += &format!("\\begin{{tabular}}{{{columns}}}\n\\toprule\n");
+        if let Some((_, first)) = self.spans().next() {
+            let above = |(name, columns): (&str, Range<usize>)| {
+                format!("\\multicolumn{{{}}}{{c}}{{{}}}", columns.len(), escaped(name))
+            };
+            out +=
+                &line(vec![String::new(); first.start].into_iter().chain(self.spans().map(above)).collect());
+            for (_, columns) in self.spans() {
+                out += &format!("\\cmidrule(lr){{{}-{}}}\n", columns.start + 1, columns.end);
+            }
+        }
         out += &line(self.heads.iter().map(|head| escaped(head)).collect());
         out += "\\midrule\n";
         self.rows.iter().for_each(|row| out += &line(row.iter().map(|cell| escaped(cell)).collect()));
@@ -82,7 +115,27 @@ impl Table {
 }
 
 fn is_figure(cell: &str) -> bool {
-    cell.starts_with(|c: char| c.is_ascii_digit() || c == '-') && !cell.contains(char::is_alphabetic)
+    cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '+')
+        && !cell.contains(char::is_alphabetic)
+}
+
+/// Text as one cell of a CSV file, which no spreadsheet takes for a formula.
+pub fn cell(text: &str) -> String {
+    let text = if text.starts_with(['=', '+', '-', '@']) { format!("'{text}") } else { text.to_string() };
+    if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
+}
+
+/// Text as Markdown shows it.
+fn unmarked(text: &str) -> String {
+    let mut out = String::new();
+    for letter in text.chars() {
+        match letter {
+            '\\' | '|' | '*' | '<' | '[' | '`' => out.extend(['\\', letter]),
+            '\n' | '\r' => out.push(' '),
+            _ => out.push(letter),
+        }
+    }
+    out
 }
 
 /// Text as TeX prints it.
@@ -94,6 +147,7 @@ fn escaped(text: &str) -> String {
             '~' => out += "\\textasciitilde{}",
             '^' => out += "\\textasciicircum{}",
             '\\' => out += "\\textbackslash{}",
+            '<' | '>' | '|' => out.extend(['$', letter, '$']),
             '–' => out += "--",
             '\n' => out.push(' '),
             _ => out.push(letter),
@@ -113,6 +167,7 @@ mod tests {
             heads: vec!["fault", "runs"],
             rows: vec![vec!["loss 30% of a_b | c".into(), "12".into()]],
             notes: vec!["100 %".into()],
+            ..Table::default()
         };
         assert_eq!(table.text(), "t*\n  fault                runs\n  loss 30% of a_b | c    12\n100 %\n");
         assert!(table.markdown().contains("| loss 30% of a_b \\| c | 12 |"), "{}", table.markdown());

@@ -2,10 +2,22 @@
 
 use std::fmt;
 
+use lamma_lm::Spent;
 use serde_json::{Value, json};
 
 use crate::bench::finished::Finished;
 use crate::run::account::Account;
+use crate::table::Table;
+
+/// The questions by the names of their answers, in the order in which they are asked, and whose they are.
+const MODULES: [(&str, &str); 6] = [
+    ("decomposition", "the one question of an old cassette"),
+    ("parts", "Precondition Identifier"),
+    ("facts", "Problem Generator"),
+    ("robots", "Task Allocator"),
+    ("order", "Sub-Plan Combiner"),
+    ("plan", "steps without a planner"),
+];
 
 /// A chat model's part in a suite.
 #[derive(Clone, Debug)]
@@ -25,15 +37,10 @@ impl Answers {
     pub fn of(finished: &[Finished], name: &str, fall_back: bool) -> Answers {
         let mut all = Account { name: name.to_string(), ..Account::default() };
         for account in finished.iter().filter_map(|f| f.model.as_ref()) {
-            let (sum, one) = (&mut all.usage, &account.usage);
-            sum.requests += one.requests;
-            sum.prompt_tokens += one.prompt_tokens;
-            sum.completion_tokens += one.completion_tokens;
-            sum.questions += one.questions;
-            sum.answered += one.answered;
-            sum.estimated |= one.estimated;
+            all.usage += account.usage;
+            account.ledger.questions.iter().for_each(|(name, spent)| all.ledger.book(name, *spent));
             all.ms += account.ms;
-            all.cost = account.cost.map(|cost| cost + all.cost.unwrap_or_default()).or(all.cost);
+            all.price = account.price;
             all.name.clone_from(&account.name);
         }
         let answered = finished.iter().filter(|f| f.model.as_ref().is_some_and(Account::answered)).count();
@@ -48,6 +55,45 @@ impl Answers {
     /// How long it was waited for.
     pub fn ms(&self) -> f64 {
         self.all.ms
+    }
+
+    /// The same question by question.
+    pub fn question_ms(&self) -> Value {
+        self.all.ledger.questions.iter().map(|(name, spent)| (name.as_str(), spent.ms)).collect()
+    }
+
+    /// What each module has had of it.
+    pub fn modules(&self) -> Table {
+        let row = |(name, module): &(&str, &str)| {
+            let Spent { usage, ms } = self.all.ledger.questions.get(*name)?;
+            let counts = [
+                usage.questions,
+                usage.first_try,
+                usage.answered,
+                usage.requests,
+                usage.prompt_tokens,
+                usage.completion_tokens,
+            ];
+            let cost = self.all.cost(usage).map_or("-".into(), |cost| format!("{cost:.4}"));
+            let figures = counts.iter().map(u64::to_string).chain([format!("{:.1}", ms / 1e3), cost]);
+            Some(std::iter::once((*module).to_string()).chain(figures).collect())
+        };
+        Table {
+            title: "What the model was asked".into(),
+            heads: vec![
+                "module",
+                "questions",
+                "valid at once",
+                "answered",
+                "calls",
+                "tokens in",
+                "out",
+                "s",
+                "cost",
+            ],
+            rows: MODULES.iter().filter_map(row).collect(),
+            ..Table::default()
+        }
     }
 
     /// As results name it.
@@ -75,7 +121,7 @@ impl fmt::Display for Answers {
             usage.requests,
             self.all.ms / 1e3
         )?;
-        if let Some(cost) = self.all.cost {
+        if let Some(cost) = self.all.cost(usage) {
             write!(f, "; costs {cost:.4}")?;
         }
         match (self.asked - self.answered, self.fall_back) {

@@ -1,95 +1,10 @@
-//! Results of several benchmarks side by side, in the layout of the paper's tables, and pair by pair on the same tasks.
-
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+//! Two results compared on the tasks that both have.
 
 use serde_json::{Value, json};
 
-use crate::error::Failure;
+use crate::bench::results::Results;
 use crate::statistics::mcnemar;
 use crate::table::Table;
-
-/// What a benchmark has left in its folder.
-pub struct Results {
-    /// Method and model.
-    pub name: String,
-    value: Value,
-}
-
-/// The metrics of the paper, as results name them.
-const METRICS: [(&str, &str); 5] =
-    [("SR", "sr"), ("RU", "ru"), ("GCR", "gcr"), ("Eff", "eff"), ("Exe", "exe")];
-
-impl Results {
-    /// Reads `results.json` of a folder.
-    pub fn read(folder: &Path) -> Result<Results, Failure> {
-        let path = if folder.is_dir() { folder.join("results.json") } else { folder.to_path_buf() };
-        let bad = |why: String| {
-            Failure::bad_input(format!(
-                "{}: {why}; name folders that `lamma bench --out DIR` has written",
-                path.display()
-            ))
-        };
-        let text = std::fs::read(&path).map_err(|e| bad(e.to_string()))?;
-        let value: Value = serde_json::from_slice(&text).map_err(|e| bad(e.to_string()))?;
-        if !value["tasks"].is_array() {
-            return Err(bad("it holds no tasks".into()));
-        }
-        let method = value["method"].as_str().unwrap_or("lamma-p");
-        let model = value["model"]["name"].as_str().unwrap_or("embedded reader");
-        Ok(Results { name: format!("{method}, {model}"), value })
-    }
-
-    /// Each task by its id: whether it was a success, and its share of the goal.
-    fn tasks(&self) -> BTreeMap<&str, (bool, f64)> {
-        let tasks = self.value["tasks"].as_array().into_iter().flatten();
-        tasks
-            .filter_map(|task| {
-                let metrics = &task["metrics"];
-                let success = metrics["sr"].as_f64().unwrap_or_default() >= 1.0;
-                Some((task["id"].as_str()?, (success, metrics["gcr"].as_f64().unwrap_or_default())))
-            })
-            .collect()
-    }
-
-    fn answered(&self) -> String {
-        match (self.value["model"]["answered"].as_u64(), self.value["model"]["of"].as_u64()) {
-            (Some(answered), Some(of)) => format!("{answered} of {of}"),
-            _ => "-".into(),
-        }
-    }
-}
-
-/// A row for each result and category.
-pub fn table(all: &[Results]) -> Table {
-    let categories: BTreeSet<&str> = all
-        .iter()
-        .flat_map(|results| results.value["table"].as_object().into_iter().flat_map(|table| table.keys()))
-        .map(String::as_str)
-        .collect();
-    let mut rows = Vec::new();
-    for category in categories {
-        for results in all {
-            let row = &results.value["table"][category];
-            if row.is_null() {
-                continue;
-            }
-            let metric =
-                |(_, key): &(&str, &str)| row[*key].as_f64().map_or("-".into(), |v| format!("{v:.2}"));
-            let mut cells = vec![category.to_string(), results.name.clone(), row["n"].to_string()];
-            cells.extend(METRICS.iter().map(metric));
-            cells.push(results.answered());
-            rows.push(cells);
-        }
-    }
-    let metrics = METRICS.iter().map(|(name, _)| *name);
-    Table {
-        title: "Methods and models".into(),
-        heads: ["category", "method, model", "n"].into_iter().chain(metrics).chain(["answered"]).collect(),
-        rows,
-        notes: vec!["RU and Eff are over successes, Exe over tasks in which somebody acted".into()],
-    }
-}
 
 /// Two results on the tasks that both have.
 pub struct Pair<'a> {
@@ -104,9 +19,13 @@ pub struct Pair<'a> {
 }
 
 impl<'a> Pair<'a> {
-    /// Compares, if there is a task that both have.
-    pub fn of(first: &'a Results, other: &'a Results) -> Option<Pair<'a>> {
-        let (a, b) = (first.tasks(), other.tasks());
+    /// The first of the results with each other one that it shares tasks with.
+    pub fn all(results: &'a [Results]) -> Vec<Pair<'a>> {
+        results.iter().skip(1).filter_map(|other| Pair::of(&results[0], other)).collect()
+    }
+
+    fn of(first: &'a Results, other: &'a Results) -> Option<Pair<'a>> {
+        let (a, b) = (first.scores(), other.scores());
         let common: Vec<_> = a.iter().filter_map(|(id, a)| Some((*a, *b.get(id)?))).collect();
         let only =
             |which: fn(bool, bool) -> bool| common.iter().filter(|(a, b)| which(a.0, b.0)).count() as u64;
@@ -153,7 +72,7 @@ pub fn pairs(pairs: &[Pair<'_>]) -> Table {
     let row = |pair: &Pair<'_>| {
         let (difference, low, high) = pair.difference();
         vec![
-            format!("{} → {}", pair.first, pair.other),
+            pair.other.to_string(),
             pair.both.to_string(),
             format!("{difference:+.2}"),
             format!("{low:+.2} to {high:+.2}"),
@@ -163,9 +82,12 @@ pub fn pairs(pairs: &[Pair<'_>]) -> Table {
         ]
     };
     Table {
-        title: "On the same tasks".into(),
-        heads: vec!["from → to", "tasks", "SR", "95 %", "only one", "p", "GCR"],
+        title: format!("On the same tasks, against {}", pairs.first().map_or("", |pair| pair.first)),
+        heads: vec!["method, model", "tasks", "SR", "95 %", "only one", "p", "GCR"],
         rows: pairs.iter().map(row).collect(),
-        notes: vec!["p: McNemar's exact test of the successes that only one of the two has".into()],
+        notes: vec![
+            "p: McNemar's exact test of the successes that only the first, and only this one has".into(),
+        ],
+        ..Table::default()
     }
 }

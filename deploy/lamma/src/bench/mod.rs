@@ -1,12 +1,12 @@
 //! Suites of tasks: where they come from, what came of each, and the tables.
 
-pub mod ablation;
 pub mod answers;
 pub mod batch;
 pub mod codmap;
 pub mod compare;
 pub mod compat;
 pub mod finished;
+pub mod paper;
 pub mod published;
 pub mod purse;
 pub mod references;

@@ -25,8 +25,8 @@ const fn all(sr: f64, ru: f64, gcr: f64, eff: f64, exe: f64) -> Figures {
 }
 
 /// Sources: LaMMA-P's Table I (Zhang et al., ICRA 2025, arXiv 2409.20560) and Kawabe & Takano (ICRA 2026, arXiv
-/// 2602.21670).
-const PUBLISHED: [Published; 5] = [
+/// 2602.21670); Scale-Plan (arXiv 2603.08814).
+const PUBLISHED: [Published; 6] = [
     Published {
         method: "CoT (GPT-4o)",
         figures: [sr(0.32), sr(0.0), sr(0.0)],
@@ -56,9 +56,15 @@ const PUBLISHED: [Published; 5] = [
         figures: [sr(0.95), sr(0.84), sr(0.60)],
         measured_on: "MAT-THOR in AI2-THOR, by its authors",
     },
+    Published {
+        method: "Scale-Plan 2026",
+        figures: [sr(0.92), sr(0.59), sr(0.71)],
+        measured_on: "49 tasks of MAT2-THOR, by its authors (task completion; compound is their \"simple\")",
+    },
 ];
 
-const CATEGORIES: [&str; 3] = ["compound", "complex", "vague"];
+/// The categories of the paper.
+pub const CATEGORIES: [&str; 3] = ["compound", "complex", "vague"];
 
 /// The rows as text, each with what it was measured on.
 pub fn text() -> String {

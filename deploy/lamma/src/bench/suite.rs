@@ -74,7 +74,17 @@ impl Suite {
 
 /// Reads what the arguments name.
 pub fn read(args: &BenchArgs) -> Result<Suite, Failure> {
-    let suite = named(args)?;
+    let mut suite = named(args)?;
+    let mut scenes = Vec::new();
+    let is_in = |entry: &Entry, name: &str| scene::load(&entry.task.scene).is_ok_and(|own| own.scene == name);
+    for typed in args.scene.iter().filter(|typed| !typed.trim().is_empty()) {
+        let name = scene::load(typed).map_err(Failure::bad_input)?.scene;
+        if !suite.entries.iter().any(|entry| is_in(entry, &name)) {
+            return Err(Failure::bad_input(format!("--scene: no task of {} is in {name}", suite.name)));
+        }
+        scenes.push(name);
+    }
+    suite.entries.retain(|entry| scenes.is_empty() || scenes.iter().any(|name| is_in(entry, name)));
     Ok(Suite { goals_given: args.goals_given, ..suite })
 }
 
@@ -138,17 +148,30 @@ fn own(file: &Path) -> Result<Suite, Failure> {
     })
 }
 
+/// The JSON files of a folder; where it has none, those of its folders, down to a depth.
+fn task_files(folder: &Path, depth: u32) -> Result<Vec<PathBuf>, Failure> {
+    let listing = std::fs::read_dir(folder).map_err(|e| Failure::unreadable(folder, &e))?;
+    let shown = listing.flatten().filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
+    let mut found: Vec<PathBuf> = shown.map(|entry| entry.path()).collect();
+    found.sort();
+    let is_json = |ending: &OsStr| ["json", "jsonl"].iter().any(|known| ending.eq_ignore_ascii_case(known));
+    let (mut files, others): (Vec<_>, Vec<_>) =
+        found.into_iter().partition(|f| f.extension().is_some_and(is_json));
+    if files.is_empty() && depth > 0 {
+        for below in others.iter().filter(|path| path.is_dir()) {
+            files.extend(task_files(below, depth - 1)?);
+        }
+    }
+    Ok(files)
+}
+
 fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> {
     let robots = match robots {
         Some(path) => RobotIds::from_json(&read_text(path)?)
             .map_err(|e| Failure::bad_input(format!("{}: {e}", path.display())))?,
         None => RobotIds::default(),
     };
-    let listing = std::fs::read_dir(folder).map_err(|e| Failure::unreadable(folder, &e))?;
-    let mut files: Vec<PathBuf> = listing.filter_map(|e| e.ok().map(|e| e.path())).collect();
-    let is_json = |ending: &OsStr| ["json", "jsonl"].iter().any(|known| ending.eq_ignore_ascii_case(known));
-    files.retain(|f| f.extension().is_some_and(is_json));
-    files.sort();
+    let files = task_files(folder, 2)?;
     if files.is_empty() {
         return Err(Failure::bad_input(format!("{} has no .json file", folder.display())));
     }
@@ -161,8 +184,9 @@ fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> {
         goals_given: false,
     };
     for file in files {
-        let name = file.file_name().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
-        let found = import(&name, &read_text(&file)?, "mat-thor", &robots);
+        let name = file.strip_prefix(folder).unwrap_or(&file).to_string_lossy().into_owned();
+        // Folders say the category as names do, and keep the ids of files of one name apart.
+        let found = import(&name.replace('/', "-"), &read_text(&file)?, "mat-thor", &robots);
         for line in found.unread {
             suite.unread.push(Unread { file: name.clone(), line: line.line, what: line.what });
         }

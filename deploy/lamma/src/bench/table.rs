@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::bench::finished::Finished;
 use crate::bench::suite::Suite;
+use crate::table::cell;
 
 /// A row: means over the tasks of a category; RU and Eff over its successes.
 #[derive(Clone, Debug, Default)]
@@ -103,8 +104,8 @@ impl Row {
             let _ = writeln!(
                 out,
                 "{},{},{},{},{},{},{},{},{},{},{},{}",
-                entry.task.id,
-                entry.task.category,
+                cell(&entry.task.id),
+                cell(&entry.task.category),
                 outcome.as_str().unwrap_or_default(),
                 m.sr,
                 m.gcr,

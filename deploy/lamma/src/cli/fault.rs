@@ -4,6 +4,7 @@ use std::ops::Range;
 use std::path::PathBuf;
 use std::str::FromStr;
 
+use clap::builder::ArgPredicate;
 use clap::{Args, Subcommand};
 
 use super::choice::{BusArg, Format, Privacy, seconds};
@@ -160,8 +161,21 @@ pub struct SuiteArgs {
     #[arg(long, value_enum, default_value = "lamma-p")]
     pub method: MethodArg,
     /// The language model, for other methods than LaMMA-P.
-    #[arg(long, default_value = "offline")]
+    #[arg(
+        long,
+        default_value = "offline",
+        default_value_ifs = [
+            ("lm_url", ArgPredicate::IsPresent, "openai"),
+            ("lm_model", ArgPredicate::IsPresent, "openai"),
+        ]
+    )]
     pub lm: String,
+    /// Base URL of its chat-completions endpoint [env: OPENAI_BASE_URL].
+    #[arg(long)]
+    pub lm_url: Option<String>,
+    /// Its name [env: LAMMA_LM_MODEL].
+    #[arg(long)]
+    pub lm_model: Option<String>,
     /// The transport between the processes.
     #[arg(long, value_enum, default_value = "iceoryx2")]
     pub bus: BusArg,

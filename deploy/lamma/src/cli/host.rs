@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-use super::choice::Format;
+use super::choice::{Format, seconds};
 
 // See `Command::Clean`.
 #[derive(Debug, Args)]
@@ -21,6 +21,12 @@ pub struct DoctorArgs {
     /// Also look whether a language model answers at this base URL, such as http://127.0.0.1:8080/v1.
     #[arg(long, alias = "lm-url", value_name = "URL")]
     pub lm: Option<String>,
+    /// The model that is asked one short question there [default: LAMMA_LM_MODEL, or its only one].
+    #[arg(long, requires = "lm")]
+    pub lm_model: Option<String>,
+    /// How long its answer is waited for, in seconds.
+    #[arg(long, value_name = "SECONDS", default_value_t = 60.0, value_parser = seconds)]
+    pub lm_timeout: f64,
     /// How to print the findings.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,

@@ -12,13 +12,16 @@ use crate::bench::batch::{self, Batch};
 use crate::bench::compat::{self, Compat};
 use crate::bench::finished::Finished;
 use crate::bench::purse::Purse;
+use crate::bench::results::{self, Results};
 use crate::bench::suite::{self, Entry, Suite};
 use crate::bench::table;
 use crate::bench::variant::Variant;
-use crate::bench::{ablation, published, references, results};
-use crate::cli::{BenchArgs, Format};
+use crate::bench::{paper, published, references};
+use crate::cli::{AllocatorArg, BenchArgs, CombinerArg, Format};
+use crate::doctor;
 use crate::error::Failure;
 use crate::exit;
+use crate::look::words::plain;
 use crate::out::say;
 use crate::run::account::Account;
 use crate::run::events;
@@ -48,6 +51,9 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
         return references::write(file);
     }
     check_lm(&args.common)?;
+    if !args.goals_given && (args.common.lm == "openai" || args.common.lm.starts_with("record:")) {
+        doctor::model::warn(args.common.lm_url.clone(), args.common.lm_model.clone());
+    }
     suite.unread.iter().for_each(|unread| eprintln!("{unread}"));
     suite.notes.iter().for_each(|note| eprintln!("{note}"));
     let folder = RunDir::create(args.common.run_dir.as_deref()).map_err(Failure::bad_input)?;
@@ -92,7 +98,7 @@ fn run_all(
 fn line(entry: &Entry, result: &RunResult) -> String {
     let outcome = serde_json::to_value(result.outcome).unwrap_or_default();
     let outcome = outcome.as_str().unwrap_or("?");
-    let reason = result.reason.as_deref().unwrap_or("");
+    let reason = plain(result.reason.as_deref().unwrap_or(""));
     let makespan = if result.outcome == OutcomeKind::Success {
         format!("makespan {} (at least {})", result.plan.makespan, result.plan.makespan_lower_bound)
     } else {
@@ -181,18 +187,21 @@ fn report(
     runs: &[(Variant, Vec<Finished>)],
     seconds: f64,
 ) -> Result<(), Failure> {
-    let values: Vec<Value> = runs.iter().map(|(variant, f)| value(args, variant, suite, f)).collect();
+    let all: Vec<Results> =
+        runs.iter().map(|(variant, f)| Results::new(value(args, variant, suite, f))).collect();
+    let values: Vec<&Value> = all.iter().map(|results| &results.value).collect();
     if let Some(out) = &args.out {
         for ((variant, finished), value) in runs.iter().zip(&values) {
             let out = if runs.len() == 1 { out.clone() } else { out.join(variant.to_string()) };
             results::write(&out, value, suite, finished)?;
         }
+        paper::write(out, &paper::tables(&all))?;
     }
     match args.common.format {
         Format::Json => {
             // One object, as ever; an ablation has one for each of its rows.
             let json = match values.as_slice() {
-                [one] => one.clone(),
+                [one] => json!(one),
                 several => json!({ "suite": suite.name, "seed": args.common.seed, "ablation": several }),
             };
             say(serde_json::to_string(&json).map_err(Failure::fault)?);
@@ -201,11 +210,11 @@ fn report(
             for (variant, finished) in runs {
                 print(args, variant, suite, finished);
             }
-            if runs.len() > 1 {
-                let rows: Vec<_> = runs.iter().map(|(v, f)| (v, table::rows(suite, f))).collect();
-                say(ablation::text(&rows).trim_end());
+            let tables = if all.len() > 1 { paper::tables(&all) } else { vec![paper::failures(&all)] };
+            for table in tables.iter().filter(|table| !table.rows.is_empty()) {
+                say(format_args!("\n{}", table.text().trim_end()));
             }
-            if suite.has_the_papers_categories() {
+            if suite.imported || suite.has_the_papers_categories() {
                 say(published::text().trim_end());
             }
             suite.unread.iter().for_each(say);
@@ -240,7 +249,16 @@ fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
     if let Some(answers) = answers(args, finished) {
         value["model"] = answers.json();
         value["model_ms"] = json!(answers.ms());
+        value["question_ms"] = answers.question_ms();
     }
+    let options = [
+        (args.goals_given, "--goals-given"),
+        (args.fall_back, "--fall-back"),
+        (args.common.assume, "--assume"),
+        (args.common.allocator == AllocatorArg::Lm, "--allocator lm"),
+        (args.common.combiner == CombinerArg::Lm, "--combiner lm"),
+    ];
+    value["options"] = options.iter().filter(|(given, _)| *given).map(|(_, name)| *name).collect();
     if !suite.unread.is_empty() {
         value["not_read"] = json!(suite.unread);
     }
@@ -256,7 +274,8 @@ fn print(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
     };
     say(table::text(&name, &table::rows(suite, finished)).trim_end());
     if let Some(answers) = answers {
-        say(answers);
+        say(&answers);
+        say(answers.modules().text().trim_end());
     }
     say(table::references(suite, finished.len(), args.common.travel));
     if let Some(line) = table::first_steps(finished) {

@@ -1,17 +1,23 @@
 //! `lamma doctor`: whether this host can carry a team, and what to do where it cannot.
 
+use std::time::Duration;
+
 use anstyle::{AnsiColor, Style};
 use serde_json::json;
 
 use crate::cli::{DoctorArgs, Format};
-use crate::doctor::{Check, Status, examine};
+use crate::doctor::check::{Check, Status};
+use crate::doctor::{host, model};
 use crate::error::Failure;
 use crate::exit;
 use crate::out::say;
 
 /// Prints a line for each check; 1 if something must be mended.
 pub fn doctor(args: &DoctorArgs) -> Result<u8, Failure> {
-    let checks = examine(args.lm.as_deref());
+    let mut checks = host::examine();
+    if let Some(url) = &args.lm {
+        checks.extend(model::examine(url, args.lm_model.clone(), Duration::from_secs_f64(args.lm_timeout)));
+    }
     let well = checks.iter().all(|check| check.status != Status::Problem);
     match args.format {
         Format::Json => {

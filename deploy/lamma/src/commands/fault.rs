@@ -198,7 +198,7 @@ fn listing(experiment: &Experiment) -> Table {
             .take(LISTED)
             .map(row)
             .collect(),
-        notes: Vec::new(),
+        ..Table::default()
     }
 }
 

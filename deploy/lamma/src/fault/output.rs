@@ -16,6 +16,7 @@ use super::trial::Tried;
 use super::verdict::Verdict;
 use crate::error::Failure;
 use crate::table::Table;
+use crate::table::cell;
 
 /// Where an experiment comes from, to stand in each file.
 #[derive(Clone, Debug)]
@@ -152,12 +153,6 @@ fn csv(experiment: &Experiment, origin: &Origin) -> String {
         );
     }
     out
-}
-
-/// Text as one cell, which no spreadsheet takes for a formula.
-fn cell(text: &str) -> String {
-    let text = if text.starts_with(['=', '+', '-', '@']) { format!("'{text}") } else { text.to_string() };
-    if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
 }
 
 /// One line for each fault: what really happened.

@@ -32,12 +32,15 @@ pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
         ("--bus", args.bus.name().into()),
         ("--time-limit", args.time_limit.to_string()),
     ];
+    let model = [("--lm-url", &args.lm_url), ("--lm-model", &args.lm_model)];
+    let options =
+        options.into_iter().chain(model.into_iter().filter_map(|(flag, value)| Some((flag, value.clone()?))));
     let campaign = Campaign {
         tasks: Some(format!("suite-{}", args.number)),
         // Other methods are about what a model makes of a sentence.
         goals_given: args.method == MethodArg::LammaP,
         only: args.only.clone(),
-        options: options.into_iter().flat_map(|(flag, value)| [flag.to_string(), value]).collect(),
+        options: options.flat_map(|(flag, value)| [flag.to_string(), value]).collect(),
         ..Campaign::default()
     };
     campaign.program(FAULTS_1.iter().map(|line| vec![(*line).to_string()]).collect())

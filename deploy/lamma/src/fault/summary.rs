@@ -147,6 +147,7 @@ pub fn outcomes(rows: &[Row]) -> Table {
                 .into(),
             "twice: steps done again; moved: sub-tasks that went to another robot".into(),
         ],
+        ..Table::default()
     }
 }
 
@@ -159,6 +160,6 @@ pub fn times(rows: &[Row]) -> Table {
         title: "how long it took, in ms: median / 95th percentile".into(),
         heads: vec!["fault", "to notice", "then to a new plan", "fault to next useful step"],
         rows: rows.iter().filter(|row| !row.notice.is_empty()).map(cells).collect(),
-        notes: Vec::new(),
+        ..Table::default()
     }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-use lamma_lm::{LanguageModel, Overheard, Usage};
+use lamma_lm::{LanguageModel, Ledger, Overheard, Usage};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -20,9 +20,12 @@ pub struct Account {
     pub usage: Usage,
     /// How long it was waited for, in milliseconds.
     pub ms: f64,
-    /// What it has cost, where its price is known.
+    /// The same question by question.
+    #[serde(default)]
+    pub ledger: Ledger,
+    /// What its tokens cost, where that is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cost: Option<f64>,
+    pub price: Option<Price>,
 }
 
 /// What a million tokens cost: those of questions, and those of answers.
@@ -39,12 +42,6 @@ impl FromStr for Price {
         both.ok_or_else(|| {
             "give the price of a million tokens of questions and of answers, such as 0.15,0.6".into()
         })
-    }
-}
-
-impl Price {
-    fn of(self, usage: &Usage) -> f64 {
-        (usage.prompt_tokens as f64 * self.0 + usage.completion_tokens as f64 * self.1) / 1e6
     }
 }
 
@@ -69,18 +66,35 @@ impl Account {
 
     /// All that it was asked and has answered.
     pub fn tokens(&self) -> u64 {
-        self.usage.prompt_tokens + self.usage.completion_tokens
+        self.usage.tokens()
+    }
+
+    /// What so many of its tokens cost.
+    pub fn cost(&self, usage: &Usage) -> Option<f64> {
+        let Price(asked, said) = self.price?;
+        Some((usage.prompt_tokens as f64 * asked + usage.completion_tokens as f64 * said) / 1e6)
     }
 
     /// As results name it: what a repetition with the same answers finds again.
     pub fn json(&self) -> Value {
-        let Usage { requests, prompt_tokens, completion_tokens, estimated, .. } = self.usage;
-        let mut json = json!({
-            "name": self.name, "answered": self.answered(), "requests": requests, "prompt_tokens": prompt_tokens,
-            "completion_tokens": completion_tokens, "estimated": estimated,
-        });
-        if let Some(cost) = self.cost {
-            json["cost"] = json!(cost);
+        let figures = |usage: &Usage| {
+            let mut json = json!(usage);
+            if let Some(cost) = self.cost(usage) {
+                json["cost"] = json!(cost);
+            }
+            json
+        };
+        let mut json = figures(&self.usage);
+        json["name"] = json!(self.name);
+        json["answered"] = json!(self.answered());
+        json["by_question"] = self
+            .ledger
+            .questions
+            .iter()
+            .map(|(name, spent)| (name.as_str(), figures(&spent.usage)))
+            .collect();
+        if let Some(failure) = &self.ledger.failure {
+            json["failure"] = json!(failure);
         }
         json
     }
@@ -88,7 +102,7 @@ impl Account {
 
 impl fmt::Display for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Account { name, usage, ms, cost } = self;
+        let Account { name, usage, ms, .. } = self;
         let answered = if self.answered() { "has answered" } else { "gave no usable answer" };
         let about = if usage.estimated { "about " } else { "" };
         write!(
@@ -98,7 +112,7 @@ impl fmt::Display for Account {
             usage.completion_tokens,
             ms / 1e3
         )?;
-        cost.map_or(Ok(()), |cost| write!(f, ", costs {cost:.4}"))
+        self.cost(usage).map_or(Ok(()), |cost| write!(f, ", costs {cost:.4}"))
     }
 }
 
@@ -109,9 +123,8 @@ pub fn accounted(model: Box<dyn LanguageModel>, file: &Path, price: Option<Price
         ms += call.took.as_secs_f64() * 1e3;
         // `openai` is the interface, whoever serves it.
         let name = model.name().trim_start_matches("openai ").to_string();
-        let cost = price.map(|price| price.of(&model.usage()));
-        let text =
-            serde_json::to_string(&Account { name, usage: model.usage(), ms, cost }).unwrap_or_default();
+        let account = Account { name, usage: model.usage(), ms, ledger: model.ledger(), price };
+        let text = serde_json::to_string(&account).unwrap_or_default();
         if let Err(error) = std::fs::write(&file, text) {
             tracing::warn!("cannot write {}: {error}", file.display());
         }

@@ -75,3 +75,44 @@ fn names_and_lists_are_taken_as_they_are_typed() {
         assert!(result["metrics"]["exe"].as_f64() < Some(1.0), "the first step fails: {result:#}");
     }
 }
+
+/// Lines of our own in the form of MAT2-THOR.
+#[test]
+fn any_two_of_several_things_are_enough() {
+    let folder = Folder::new("mat2");
+    let line = |task: &str, truth: Value| {
+        json!({"task": task, "robot list": [1, 2], "object_states": truth, "trans": 0, "max_trans": 0})
+            .to_string()
+    };
+    // There is no pillow in a kitchen.
+    let two = json!([{"name": "fridge", "contains": ["lettuce", "Tomato", "Apple", "Pillow"], "num_contains": 2, "state": null}]);
+    let kitchen = [
+        line("Put the apple and the tomato in the fridge", two.clone()),
+        line("Put the tomato in the fridge", two),
+        line(
+            "Cook the potato and wash the mug",
+            json!([{"name": "Potato", "state": "COOKED"}, {"name": "mug", "state": "CLEANED"}]),
+        ),
+    ];
+    for below in ["complex", "simple"] {
+        std::fs::create_dir_all(folder.0.join("set").join(below)).unwrap();
+    }
+    folder.file("set/complex/floorplan6.json", &kitchen.join("\n"));
+    let tv = json!([{"name": "TV", "contains": [], "num_contains": 0, "state": "ON"}]);
+    folder.file("set/simple/FloorPlan201.json", &line("Switch on the TV", tv));
+    let args = ["bench", "--mat-thor", "set", "--bus", "inproc"];
+    let run = |more: &[&str]| json(&output(&folder, &[&args[..], &["--format", "json"], more].concat())).1;
+    let each = |result: &Value, what: &str| -> Value {
+        result["tasks"].as_array().unwrap().iter().map(|task| task.pointer(what).cloned()).collect()
+    };
+    let read = run(&[]);
+    assert_eq!(each(&read, "/metrics/gcr"), json!([1.0, 0.5, 1.0, 1.0]), "{read:#}");
+    assert_eq!(each(&read, "/category"), json!(["complex", "complex", "complex", "compound"]));
+    let given = run(&["--goals-given", "--scene", "floorplan6"]);
+    assert_eq!(each(&given, "/metrics/sr"), json!([1.0, 1.0, 1.0]), "{given:#}");
+    let actions = given["tasks"][0]["plan"]["actions"].as_array().unwrap();
+    assert_eq!(actions.iter().filter(|step| step["action"] == "PutObject").count(), 2, "{actions:?}");
+    let text = String::from_utf8(output(&folder, &[&args[..], &["--scene", "201"]].concat()).stdout).unwrap();
+    assert!(text.contains("MAT2-THOR") && text.contains("0.59"), "{text}");
+    assert_eq!(output(&folder, &[&args[..], &["--scene", "FloorPlan7"]].concat()).status.code(), Some(20));
+}

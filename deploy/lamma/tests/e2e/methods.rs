@@ -1,10 +1,8 @@
 //! The methods to compare with and the ablation, with a chat-completions server that plays the model.
 
-use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
-
 use serde_json::{Value, json};
 
+use crate::endpoint::{last_said, model};
 use crate::tools::{Folder, json, output};
 
 /// One task that two robots share well.
@@ -29,39 +27,6 @@ fn good_plan() -> Vec<Value> {
         step(2, "robot1", "GoToObject", &["Fridge_1"]),
         step(3, "robot1", "PutObject", &["Tomato_1", "Fridge_1"]),
     ]
-}
-
-/// A server that answers each request by what is asked for; its URL.
-pub fn model(answer: impl Fn(&str, &Value) -> String + Send + 'static) -> String {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let url = format!("http://{}/v1", listener.local_addr().unwrap());
-    std::thread::spawn(move || {
-        for stream in listener.incoming().flatten() {
-            let _ = serve(stream, &answer);
-        }
-    });
-    url
-}
-
-fn serve(mut stream: TcpStream, answer: &dyn Fn(&str, &Value) -> String) -> Option<()> {
-    let mut bytes = Vec::new();
-    let mut buffer = [0; 4096];
-    let body = loop {
-        let n = stream.read(&mut buffer).ok().filter(|n| *n > 0)?;
-        bytes.extend_from_slice(&buffer[..n]);
-        let text = String::from_utf8_lossy(&bytes);
-        let Some((head, body)) = text.split_once("\r\n\r\n") else { continue };
-        let head = head.to_lowercase();
-        let length = head.lines().find_map(|line| line.strip_prefix("content-length:"))?;
-        if body.len() >= length.trim().parse().ok()? {
-            break serde_json::from_str::<Value>(body).ok()?;
-        }
-    };
-    let asked = body["response_format"]["json_schema"]["name"].as_str().unwrap_or_default();
-    let content = answer(asked, &body);
-    let reply = json!({"choices": [{"message": {"content": content}}]}).to_string();
-    let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\nconnection: close\r\n\r\n", reply.len());
-    stream.write_all(format!("{head}{reply}").as_bytes()).ok()
 }
 
 fn plan_of(steps: &[Value]) -> String {
@@ -112,7 +77,7 @@ fn a_plan_that_stops_short_fails_with_what_is_missing() {
     let folder = Folder::new("smart");
     let url = model(|asked, body| match asked {
         "plan" => {
-            let told = body["messages"][1]["content"].as_str().unwrap_or_default();
+            let told = last_said(body);
             assert!(told.contains("1. store the tomato (robot1, robot2)"), "{told}");
             plan_of(&good_plan()[..5])
         }
@@ -130,7 +95,7 @@ fn a_plan_that_stops_short_fails_with_what_is_missing() {
 fn the_ablation_has_a_row_for_each_set_of_modules() {
     let folder = Folder::new("ablation");
     let url = model(|asked, body| {
-        let told_off = body["messages"].as_array().is_some_and(|m| m.len() > 2);
+        let told_off = last_said(body).contains("cannot be used");
         match asked {
             "plan" if told_off => plan_of(&good_plan()),
             "plan" => {

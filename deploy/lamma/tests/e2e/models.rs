@@ -2,7 +2,8 @@
 
 use serde_json::json;
 
-use crate::methods::{SUBTASKS, TASK, model};
+use crate::endpoint::model;
+use crate::methods::{SUBTASKS, TASK};
 use crate::tools::{Folder, json, output, run_args};
 
 /// Nothing listens there: the port was free a moment ago.
@@ -53,7 +54,7 @@ fn a_budget_ends_a_suite_cleanly() {
     let args = ["bench", "--tasks", &tasks, "--lm-url", &url, "--lm-model", "tiny", "--format", "json"];
     let (_, free) = json(&output(&folder, &[&args[..], &["--only", "tomato"]].concat()));
     let one = free["model"]["prompt_tokens"].as_u64().unwrap();
-    let budget = (one * 2).to_string();
+    let budget = (one * 5 / 2).to_string();
     let (code, result) = json(&output(&folder, &[&args[..], &["--lm-budget", &budget]].concat()));
     assert_eq!((code, &result["model"]["answered"]), (0, &json!(1)), "{result:#}");
     let last = &result["tasks"][1];

@@ -2,7 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::methods::{SUBTASKS, TASK, model};
+use crate::endpoint::model;
+use crate::methods::{SUBTASKS, TASK};
 use crate::tools::{Folder, json, output};
 
 const PARTS: &str =
@@ -67,7 +68,7 @@ fn a_reading_that_is_out_of_reach_goes_back_to_the_model() {
     let result = bench(&folder, task, &url, &[]);
     assert_eq!(
         (&result["table"]["all"]["sr"], &result["model"]["requests"]),
-        (&json!(1.0), &json!(4)),
+        (&json!(1.0), &json!(3)),
         "{result:#}"
     );
     let result = bench(&folder, task, &url, &["--without", "V"]);
@@ -106,8 +107,13 @@ fn questions_can_be_replaced_and_their_version_is_recorded() {
     let recorded = bench(&folder, TWO, &url, &["--lm-prompts", &at, "--lm", "record:c.jsonl"]);
     assert_eq!(recorded["table"]["all"]["sr"], 1.0, "{recorded:#}");
     assert!(std::fs::read_to_string(folder.0.join("c.jsonl")).unwrap().contains(r#""prompts":"3, mine""#));
-    let replayed = bench(&folder, TWO, "", &["--lm-prompts", &at, "--lm", "replay:c.jsonl"]);
-    assert_eq!(replayed["tasks"][0]["plan"], recorded["tasks"][0]["plan"]);
+    bench(&folder, TWO, &url, &["--lm-prompts", &at, "--lm", "record:c.jsonl.gz"]);
+    let size = |name: &str| std::fs::metadata(folder.0.join(name)).unwrap().len();
+    assert!(size("c.jsonl.gz") * 2 < size("c.jsonl"));
+    for cassette in ["replay:c.jsonl", "replay:c.jsonl.gz"] {
+        let replayed = bench(&folder, TWO, "", &["--lm-prompts", &at, "--lm", cassette]);
+        assert_eq!(replayed["tasks"][0]["plan"], recorded["tasks"][0]["plan"], "{cassette}");
+    }
     std::fs::write(&file, "hello").unwrap();
     let done = output(
         &folder,
@@ -157,7 +163,7 @@ fn results_stand_side_by_side() {
     assert_eq!(done.status.code(), Some(0), "{done:?}");
     assert!(text.contains("lamma-p, tiny") && text.contains("1 of 1") && text.contains("0 of 1"), "{text}");
     assert!(text.contains("-1.00") && text.contains("1, 0"), "{text}");
-    for (file, mark) in [("table.md", "| all |"), ("table.tex", "\\toprule")] {
+    for (file, mark) in [("table.md", "| compound: SR | RU |"), ("table.tex", "\\toprule")] {
         let table = std::fs::read_to_string(folder.0.join("tables").join(file)).unwrap();
         assert!(table.contains(mark), "{table}");
     }
@@ -170,4 +176,25 @@ fn results_stand_side_by_side() {
     let wrong = output(&folder, &["compare", "nowhere"]);
     assert_eq!(wrong.status.code(), Some(20));
     assert!(String::from_utf8_lossy(&wrong.stderr).contains("lamma bench --out"), "{wrong:?}");
+}
+
+/// The answers are a real model's, and the tables those of the run that recorded them.
+#[test]
+fn cassettes_replay_both_tables_to_the_byte() {
+    let folder = Folder::new("tables");
+    let chat = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/chat");
+    let mut script = std::process::Command::new(chat.join("tables.sh"));
+    script.arg("replay").arg(chat.join("smollm2")).args(["out", "--bus", "inproc"]);
+    let done = script.env("LAMMA", env!("CARGO_BIN_EXE_lamma")).current_dir(&folder.0).output().unwrap();
+    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    for table in ["methods", "ablation"] {
+        for form in ["md", "tex"] {
+            let files = [
+                folder.0.join(format!("out/{table}/table.{form}")),
+                chat.join(format!("smollm2/{table}.{form}")),
+            ];
+            let [replayed, recorded] = files.map(|file| std::fs::read_to_string(file).unwrap());
+            assert_eq!(replayed, recorded, "{table}.{form}");
+        }
+    }
 }

@@ -150,8 +150,8 @@ pub fn csv(set: &Set, finished: &[Finished]) -> String {
         let _ = writeln!(
             out,
             "{},{},{},{},{:.3},{},{},{},{},{}",
-            task.id,
-            task.domain,
+            crate::table::cell(&task.id),
+            crate::table::cell(&task.domain),
             outcome.as_str().unwrap_or_default(),
             u8::from(f.invalid.is_none()),
             f.wall_s,

@@ -5,53 +5,18 @@ use std::time::{Duration, SystemTime};
 
 use lamma_bus::iceoryx::{Mib, Space, stale};
 use lamma_bus::process::{clock_is_synchronised, open_files_limit, processes_limit, raise_open_files_limit};
-use serde::Serialize;
+
+use super::check::{Check, Status};
 
 /// Robots of the smallest team worth the name, and of an ordinary one.
 const SMALL: u16 = 2;
 const ORDINARY: u16 = 16;
 
-/// How well something is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Status {
-    /// Nothing to do.
-    Ok,
-    /// Something may fail.
-    Warning,
-    /// Something must be mended.
-    Problem,
-}
-
-/// What was found.
-#[derive(Clone, Debug, Serialize)]
-pub struct Check {
-    /// Of what.
-    pub name: &'static str,
-    /// How well it is.
-    pub status: Status,
-    /// What there is.
-    pub found: String,
-    /// What to do.
-    pub cure: Option<String>,
-}
-
-impl Check {
-    fn ok(name: &'static str, found: impl Into<String>) -> Check {
-        Check { name, status: Status::Ok, found: found.into(), cure: None }
-    }
-
-    fn needs(self, status: Status, cure: impl Into<String>) -> Check {
-        Check { status, cure: Some(cure.into()), ..self }
-    }
-}
-
-/// Looks at this host; and at the endpoint of a language model, if there is one to look at.
-pub fn examine(endpoint: Option<&str>) -> Vec<Check> {
+/// Looks at this host.
+pub fn examine() -> Vec<Check> {
     // As a run does before it begins.
     let _ = raise_open_files_limit();
-    let host = [shared_memory(), open_files(), processes(), leftovers(), clock()];
-    host.into_iter().chain(endpoint.map(model)).collect()
+    vec![shared_memory(), open_files(), processes(), leftovers(), clock()]
 }
 
 /// So many robots; nobody counts on past a thousand.
@@ -142,26 +107,5 @@ fn clock() -> Check {
     match clock_is_synchronised() {
         true => Check::ok(NAME, "is set over the network"),
         false => Check::ok(NAME, "is not set over the network, which only a team on several hosts needs"),
-    }
-}
-
-fn model(url: &str) -> Check {
-    const NAME: &str = "language model";
-    // Who puts a password into an address does not want it printed.
-    let shown = url.split_once("://").and_then(|(scheme, rest)| {
-        let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-        let (_, host) = authority.rsplit_once('@')?;
-        Some(format!("{scheme}://{host}{path}"))
-    });
-    let shown = shown.as_deref().unwrap_or(url);
-    match lamma_lm::models(url, &lamma_lm::Options::default().key_variable) {
-        Ok(models) if models.is_empty() => Check::ok(NAME, format!("{shown} answers, and has no model"))
-            .needs(Status::Warning, "load one there"),
-        Ok(models) => {
-            let first: Vec<&str> = models.iter().take(5).map(String::as_str).collect();
-            let more = if models.len() > first.len() { ", …" } else { "" };
-            Check::ok(NAME, format!("{shown} answers, and has {}{more}", first.join(", ")))
-        }
-        Err(why) => Check::ok(NAME, format!("{shown} cannot be used")).needs(Status::Problem, why),
     }
 }

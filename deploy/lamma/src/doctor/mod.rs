@@ -1,0 +1,5 @@
+//! What a team needs, looked at before it starts.
+
+pub mod check;
+pub mod host;
+pub mod model;

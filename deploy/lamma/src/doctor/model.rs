@@ -1,0 +1,90 @@
+//! Whether the endpoint of a chat model is there, and what it can do.
+
+use std::time::Duration;
+
+use lamma_lm::{Abilities, Options, Schemas};
+
+use super::check::{Check, Status};
+use crate::look::words::plain;
+
+/// Looks at the endpoint, and asks a question of the model that is named, or of its only one.
+pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Check> {
+    let mut options = Options { base_url: Some(url.to_owned()), model, ..Options::default() };
+    let (mut listed, mut models) = listed(&options);
+    options.model = options.model_name().or_else(|| models.pop().filter(|_| models.is_empty()));
+    let Some(name) = &options.model else {
+        listed.cure.get_or_insert_with(|| "name one with --lm-model to learn what it can do".into());
+        return vec![listed];
+    };
+    const NAME: &str = "its answers";
+    let answers = match lamma_lm::probe(&options, patience) {
+        Ok(can) if can.schemas == Schemas::Followed => Check::ok(NAME, described(name, &can)),
+        Ok(can) => Check::ok(NAME, described(name, &can)).needs(
+            Status::Warning,
+            "more answers will need repair: llama.cpp, Ollama and vLLM can hold a model to a schema",
+        ),
+        Err(error) => Check::ok(NAME, plain(&format!("{name} gives none")))
+            .needs(Status::Problem, plain(&error.to_string())),
+    };
+    vec![listed, answers]
+}
+
+/// Before a suite: says what is wrong with the endpoint, at no cost of tokens. The suite goes on, since a server may still be
+/// loading, or answer without having a list.
+pub fn warn(base_url: Option<String>, model: Option<String>) {
+    if let (Check { found, cure: Some(cure), .. }, _) =
+        listed(&Options { base_url, model, ..Options::default() })
+    {
+        eprintln!("warning: {found}; {cure} (`lamma doctor --lm URL` says more)");
+    }
+}
+
+fn described(name: &str, can: &Abilities) -> String {
+    let schemas = match can.schemas {
+        Schemas::Followed => "follows",
+        Schemas::Ignored => "ignores",
+        Schemas::Refused => "refuses",
+    };
+    let tokens = if can.counts_tokens { "counts tokens" } else { "counts no tokens (they are estimated)" };
+    let refused: String = can.refused.iter().map(|parameter| format!(", takes no {parameter}")).collect();
+    format!(
+        "{} answers in {:.1} s, {schemas} a JSON schema, {tokens}{refused}",
+        plain(name),
+        can.took.as_secs_f64()
+    )
+}
+
+/// Whether it says which models it has, and those.
+fn listed(options: &Options) -> (Check, Vec<String>) {
+    const NAME: &str = "language model";
+    let url = options.endpoint();
+    // Who puts a password into an address does not want it printed.
+    let shown = url.split_once("://").and_then(|(scheme, rest)| {
+        let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+        let (_, host) = authority.rsplit_once('@')?;
+        Some(format!("{scheme}://{host}{path}"))
+    });
+    let shown = shown.as_deref().unwrap_or(&url);
+    let models = match lamma_lm::models(&url, &options.key_variable) {
+        Ok(models) => models,
+        Err(why) => {
+            return (
+                Check::ok(NAME, format!("{shown} cannot be used")).needs(Status::Problem, why),
+                Vec::new(),
+            );
+        }
+    };
+    let has = |what: &str| Check::ok(NAME, format!("{shown} answers, and has {}", plain(what)));
+    let first = models[..models.len().min(5)].join(", ") + if models.len() > 5 { ", …" } else { "" };
+    // Ollama lists `llama3.1` as `llama3.1:latest`.
+    let is_listed = |name: &String| {
+        models.iter().any(|model| model == name || model.strip_suffix(":latest") == Some(name))
+    };
+    let check = match options.model_name() {
+        _ if models.is_empty() => has("no model").needs(Status::Warning, "load one there"),
+        Some(name) if !is_listed(&name) => has(&first)
+            .needs(Status::Warning, format!("{name} is not among them: another may answer under its name")),
+        _ => has(&first),
+    };
+    (check, models)
+}
