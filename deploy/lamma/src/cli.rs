@@ -235,7 +235,7 @@ pub struct BenchArgs {
     /// Tasks at once.
     #[arg(long, default_value_t = 1)]
     pub jobs: usize,
-    /// Write results.json, results.csv, table.md, table.tex (the same for the same seed) and timings.json to this folder.
+    /// Write results.json, results.csv, tables in Markdown and LaTeX (the same for the same seed) and timings.json to this folder.
     #[arg(long)]
     pub out: Option<PathBuf>,
     /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).

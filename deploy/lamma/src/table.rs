@@ -171,6 +171,6 @@ mod tests {
         };
         assert_eq!(table.text(), "t*\n  fault                runs\n  loss 30% of a_b | c    12\n100 %\n");
         assert!(table.markdown().contains("| loss 30% of a_b \\| c | 12 |"), "{}", table.markdown());
-        assert!(table.latex().contains("loss 30\\% of a\\_b | c & 12 \\\\"), "{}", table.latex());
+        assert!(table.latex().contains("loss 30\\% of a\\_b $|$ c & 12 \\\\"), "{}", table.latex());
     }
 }
