@@ -1,6 +1,6 @@
 //! The MAT-THOR, MAT2-THOR and SMART-LLM task files as they were released.
 //!
-//! They are JSON Lines read by position (sentence, robot ids, ground truth, two numbers of transitions), a third
+//! They are JSON Lines (sentence, robot ids, ground truth, two numbers of transitions), a third
 //! of which is not valid JSON. What is certain is repaired, each repair is noted, and what cannot be read is
 //! reported without losing the rest.
 //!
@@ -188,11 +188,26 @@ pub fn import(file_name: &str, text: &str, suite: &str, robots: &RobotIds) -> Im
     import
 }
 
+/// The entries of a line in the order of the release. Where the keys tell, they decide: tools that save JSON sort them.
+fn in_order(mut entries: Vec<(String, Value)>) -> Vec<(String, Value)> {
+    let place = |key: &str| match key.to_lowercase().replace([' ', '_'], "").as_str() {
+        "task" => Some(0),
+        "robotlist" => Some(1),
+        "objectstates" => Some(2),
+        "trans" => Some(3),
+        other => (other.starts_with("max") || other.starts_with("min")).then_some(4),
+    };
+    if (0..3).all(|wanted| entries.iter().any(|(key, _)| place(key) == Some(wanted))) {
+        entries.sort_by_key(|(key, _)| place(key).unwrap_or(5));
+    }
+    entries
+}
+
 fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> Result<Imported, String> {
     let (value, mut repairs) = text::read(record)?;
     repairs.dedup();
     let Value::Object(entries) = value else { return Err("is no object".to_string()) };
-    let mut values = entries.into_iter().map(|(_, value)| value);
+    let mut values = in_order(entries).into_iter().map(|(_, value)| value);
     let Some(Value::Text(instruction)) = values.next() else {
         return Err("its first value is no sentence".to_string());
     };
