@@ -4,6 +4,9 @@
 //! neither the endpoint nor any key of an account is part of it. Answers are found by what was asked, not by their order,
 //! so a replay may ask in parallel or in part. `prompts` names the version of the questions; earlier releases had but one
 //! and did not name it. A cassette may be packed by gzip: each line repeats the room.
+//!
+//! Servers answer one question differently even at temperature 0, and a repair may repeat the one before it. So `again` counts
+//! how often a run has had an answer to the question before.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
@@ -26,6 +29,8 @@ use crate::transport::{Reply, Transport, TransportError};
 struct Line {
     key: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    again: Option<u32>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     prompts: Option<String>,
     request: Value,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -41,6 +46,17 @@ fn key(body: &Value) -> String {
         (hash ^ u128::from(byte)).wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b)
     });
     format!("{hash:032x}")
+}
+
+/// How often each question of a run was answered.
+#[derive(Default)]
+struct Asked(BTreeMap<String, u32>);
+
+impl Asked {
+    /// Counts a question, and says how often it came before.
+    fn before(&mut self, key: &str) -> u32 {
+        *self.0.entry(key.to_owned()).and_modify(|times| *times += 1).or_default()
+    }
 }
 
 /// What a packed cassette may hold, in bytes: some 50,000 questions.
@@ -75,13 +91,14 @@ pub struct Record<T> {
     prompts: Option<String>,
     path: PathBuf,
     file: File,
+    asked: Asked,
 }
 
 impl<T> Record<T> {
     /// Appends to the file, which is made if need be.
     pub fn new(inner: T, path: &Path) -> Result<Self, std::io::Error> {
         let file = OpenOptions::new().create(true).append(true).open(path)?;
-        Ok(Self { inner, prompts: None, path: path.to_owned(), file })
+        Ok(Self { inner, prompts: None, path: path.to_owned(), file, asked: Asked::default() })
     }
 
     /// The same, for questions of a version.
@@ -105,8 +122,9 @@ impl<T: Transport> Transport for Record<T> {
             return result;
         }
         let (reply, error) = (result.as_ref().ok().cloned(), result.as_ref().err().cloned());
-        let line =
-            Line { key: key(body), prompts: self.prompts.clone(), request: body.clone(), reply, error };
+        let key = key(body);
+        let again = Some(self.asked.before(&key)).filter(|&times| times > 0);
+        let line = Line { key, again, prompts: self.prompts.clone(), request: body.clone(), reply, error };
         let failed = |error: String| TransportError::Cassette(format!("{}: {error}", self.path.display()));
         let mut text = serde_json::to_string(&line).map_err(|error| failed(error.to_string()))?;
         text.push('\n');
@@ -120,13 +138,15 @@ impl<T: Transport> Transport for Record<T> {
 /// Answers from a cassette alone.
 pub struct Replay {
     path: PathBuf,
-    lines: BTreeMap<String, Result<Reply, TransportError>>,
+    /// The answers to each question, in their order.
+    lines: BTreeMap<String, Vec<Result<Reply, TransportError>>>,
+    asked: Asked,
     model: Option<String>,
     prompts: Option<String>,
 }
 
 impl Replay {
-    /// Reads a cassette; of two answers to one question the later counts.
+    /// Reads a cassette; of two runs that asked one question the later counts.
     pub fn read(path: &Path) -> Result<Self, TransportError> {
         let unread = |what: &str| {
             TransportError::Cassette(format!(
@@ -136,7 +156,7 @@ impl Replay {
         };
         let bytes = unpacked(path).map_err(|error| unread(&error.to_string()))?;
         let text = decode(&bytes).map_err(|what| unread(&what))?;
-        let mut lines = BTreeMap::new();
+        let mut lines: BTreeMap<String, Vec<_>> = BTreeMap::new();
         let (mut model, mut prompts) = (None, None);
         for record in records(&text) {
             let line: Line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
@@ -150,9 +170,11 @@ impl Replay {
             };
             prompts = line.prompts.or(prompts);
             model = line.request["model"].as_str().map(str::to_owned).or(model);
-            lines.insert(line.key, result);
+            let answers = lines.entry(line.key).or_default();
+            answers.truncate(line.again.unwrap_or(0) as usize);
+            answers.push(result);
         }
-        Ok(Self { path: path.to_owned(), lines, model, prompts })
+        Ok(Self { path: path.to_owned(), lines, asked: Asked::default(), model, prompts })
     }
 
     /// The version of the questions that were recorded; none where an earlier release has recorded its one.
@@ -169,7 +191,9 @@ impl Replay {
 impl Transport for Replay {
     fn send(&mut self, body: &Value, _: Instant, _: &AtomicBool) -> Result<Reply, TransportError> {
         let key = key(body);
-        self.lines.get(&key).cloned().unwrap_or_else(|| {
+        let again = self.asked.before(&key) as usize;
+        let answer = self.lines.get(&key).and_then(|answers| answers.get(again).or(answers.last()));
+        answer.cloned().unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this question ({key}): the instruction, the scene, the team, the \
                  model or the prompts (version {}) have changed; record it anew with --lm record:FILE",

@@ -231,6 +231,20 @@ fn a_cassette_plays_back_what_was_recorded() {
 }
 
 #[test]
+fn a_question_that_came_twice_gets_its_answers_in_their_order() {
+    let path = std::env::temp_dir().join(format!("lamma-twice-{}.jsonl", std::process::id()));
+    let _ = std::fs::remove_file(&path);
+    // The same wrong answer makes the same repair.
+    let server = Server::start(Box::new(|number, _| says(if number <= 2 { "{}" } else { GOOD })));
+    let mut recording = ChatModel::new(Record::new(server.http(0), &path).unwrap(), "tiny".to_owned(), 2, 1);
+    let recorded = ask(&mut recording).unwrap();
+    let mut replaying = ChatModel::new(Replay::read(&path).unwrap(), "tiny".to_owned(), 2, 1);
+    assert_eq!(ask(&mut replaying).unwrap(), recorded);
+    assert_eq!((recording.usage().requests, replaying.usage().requests), (3, 3));
+    let _ = std::fs::remove_file(&path);
+}
+
+#[test]
 fn wrong_settings_say_what_to_do() {
     let options = Options { base_url: Some("localhost:8080".to_owned()), ..Options::default() };
     for (spec, options, expected) in [

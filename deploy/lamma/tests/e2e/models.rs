@@ -54,7 +54,8 @@ fn a_budget_ends_a_suite_cleanly() {
     let args = ["bench", "--tasks", &tasks, "--lm-url", &url, "--lm-model", "tiny", "--format", "json"];
     let (_, free) = json(&output(&folder, &[&args[..], &["--only", "tomato"]].concat()));
     let one = free["model"]["prompt_tokens"].as_u64().unwrap();
-    let budget = (one * 5 / 2).to_string();
+    // Before it is asked, a question is reckoned at twice its tokens, and its answer needs room.
+    let budget = (one * 2 + 600).to_string();
     let (code, result) = json(&output(&folder, &[&args[..], &["--lm-budget", &budget]].concat()));
     assert_eq!((code, &result["model"]["answered"]), (0, &json!(1)), "{result:#}");
     let last = &result["tasks"][1];
