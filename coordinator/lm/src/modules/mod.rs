@@ -107,7 +107,7 @@ impl<T: Transport> ChatModel<T> {
         if let (true, Answer::Understood(told)) = (self.wording.allocate, &mut answer) {
             let first = robots::messages(&told.subtasks, request, prompts);
             let read = |text: &str| robots::read(object(text)?, &told.subtasks, request);
-            let schema = ("robots", robots::schema(request, told.subtasks.len()));
+            let schema = ("robots", robots::schema(&told.subtasks, request));
             match self.insist(&first, &schema, deadline, cancel, &read)? {
                 Said::Answer(robots) => {
                     told.subtasks

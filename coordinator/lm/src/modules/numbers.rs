@@ -12,9 +12,13 @@ pub fn numbered<'a>(lines: impl Iterator<Item = &'a str>) -> String {
 
 /// The schema of an object that has one value of a kind for each of so many numbers.
 pub fn schema(count: usize, value: &Value) -> Value {
-    let numbers: Vec<String> = (1..=count).map(|number| number.to_string()).collect();
-    let properties: Map<String, Value> =
-        numbers.iter().map(|number| (number.clone(), value.clone())).collect();
+    schema_of(vec![value.clone(); count])
+}
+
+/// The same, where each number has a kind of its own.
+pub fn schema_of(values: Vec<Value>) -> Value {
+    let numbers: Vec<String> = (1..=values.len()).map(|number| number.to_string()).collect();
+    let properties: Map<String, Value> = numbers.iter().cloned().zip(values).collect();
     json!({"type": "object", "additionalProperties": false, "required": numbers, "properties": properties})
 }
 

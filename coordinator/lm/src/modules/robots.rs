@@ -9,7 +9,7 @@ use super::numbers::{self, numbered};
 use super::prompts::{Prompts, Question};
 use super::scene;
 use crate::decode::spelt;
-use crate::{Request, Subtask};
+use crate::{Request, RobotView, Subtask};
 
 /// The question, with the skills that each part needs.
 pub fn messages(subtasks: &[Subtask], request: &Request, prompts: &Prompts) -> Vec<Value> {
@@ -27,10 +27,42 @@ pub fn messages(subtasks: &[Subtask], request: &Request, prompts: &Prompts) -> V
     )
 }
 
-/// The schema of its answer.
-pub fn schema(request: &Request, parts: usize) -> Value {
-    let names: Vec<&str> = request.robots.iter().map(|robot| robot.name.as_str()).collect();
-    numbers::schema(parts, &json!({"type": "array", "minItems": 1, "items": {"enum": names}}))
+/// The schema of its answer: for each part a closed list of those who can do it.
+pub fn schema(subtasks: &[Subtask], request: &Request) -> Value {
+    let of = |subtask: &Subtask| {
+        let crews = crews(&to_be_had(subtask, request), &request.robots);
+        let alone: Vec<&str> = crews.iter().filter(|crew| crew.len() == 1).flatten().copied().collect();
+        match alone.len() {
+            0 => json!({"enum": crews}),
+            count => json!({"type": "array", "minItems": 1, "maxItems": count, "items": {"enum": alone}}),
+        }
+    };
+    numbers::schema_of(subtasks.iter().map(of).collect())
+}
+
+/// Each robot that has one of some skills, with the first of the team who have the others.
+fn crews<'t>(skills: &[&str], team: &'t [RobotView]) -> BTreeSet<BTreeSet<&'t str>> {
+    let crew = |robot: &'t RobotView| {
+        let mut crew = vec![robot];
+        for skill in skills {
+            if !crew.iter().any(|robot| has(robot, skill)) {
+                crew.extend(team.iter().find(|robot| has(robot, skill)));
+            }
+        }
+        crew.iter().map(|robot| robot.name.as_str()).collect()
+    };
+    let helps = |robot: &&RobotView| skills.is_empty() || skills.iter().any(|skill| has(robot, skill));
+    team.iter().filter(helps).map(crew).collect()
+}
+
+fn has(robot: &RobotView, skill: &str) -> bool {
+    robot.skills.iter().any(|known| known == skill)
+}
+
+/// The skills that a part needs and somebody has. No allocation mends that nobody has one: the run says so.
+fn to_be_had(subtask: &Subtask, request: &Request) -> Vec<&'static str> {
+    let is_had = |skill: &&str| request.robots.iter().any(|robot| has(robot, skill));
+    needs(&subtask.goal).into_iter().filter(is_had).collect()
 }
 
 /// The robots of each part, or what they cannot do.
@@ -41,10 +73,11 @@ pub fn read(body: &str, subtasks: &[Subtask], request: &Request) -> Result<Vec<V
     for (number, subtask) in (1..).zip(subtasks) {
         let mut robots = said.get(&number.to_string()).cloned().unwrap_or_default();
         robots.iter_mut().for_each(|robot| spelt(robot, request.robots.iter().map(|r| r.name.as_str())));
+        let mut named = BTreeSet::new();
+        robots.retain(|robot| named.insert(robot.clone()));
         let team = || request.robots.iter().filter(|robot| robots.contains(&robot.name));
-        let skills: BTreeSet<&str> = team().flat_map(|r| r.skills.iter().map(String::as_str)).collect();
-        let missing: Vec<&str> =
-            needs(&subtask.goal).into_iter().filter(|skill| !skills.contains(skill)).collect();
+        let mut missing = to_be_had(subtask, request);
+        missing.retain(|skill| !team().any(|robot| has(robot, skill)));
         if team().count() < robots.len().max(1) {
             errors.push(format!("\"{number}\": name robots of the team"));
         } else if !missing.is_empty() {
@@ -84,4 +117,19 @@ fn needs(goal: &[GoalEntry]) -> BTreeSet<&'static str> {
         }
     }
     skills
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn crews_have_every_skill_and_nobody_who_has_none() {
+        let team = [("a", "Open"), ("b", "Put"), ("c", "Break"), ("d", "Open Put")].map(|(name, skills)| {
+            let skills = skills.split(' ').map(str::to_owned).collect();
+            RobotView { name: name.to_owned(), skills, ..RobotView::default() }
+        });
+        assert_eq!(json!(crews(&["Open", "Put"], &team)), json!([["a", "b"], ["d"]]));
+        assert_eq!(json!(crews(&[], &team[..2])), json!([["a"], ["b"]]));
+    }
 }
