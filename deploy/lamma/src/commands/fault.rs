@@ -137,8 +137,11 @@ fn carry_out(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
             say(json);
         }
         Format::Text => {
-            say(listing(&experiment).text().trim_end());
-            say("");
+            let listed = listing(&experiment);
+            if !listed.rows.is_empty() {
+                say(listed.text().trim_end());
+                say("");
+            }
             say(outcomes(&rows).text().trim_end());
             if rows.iter().any(|row| !row.notice.is_empty()) {
                 say("");
