@@ -218,10 +218,7 @@ fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> 
     };
     let ids: Vec<f64> = ids
         .iter()
-        .map(|id| match id {
-            Value::Number(id) => Ok(*id),
-            other => Err(format!("`{other:?}` is no robot id")),
-        })
+        .map(|id| id.number().ok_or_else(|| format!("`{id:?}` is no robot id")))
         .collect::<Result<_, _>>()?;
     task.team = robots.team(&ids, &mut repairs)?;
     let truth = match values.next() {
@@ -231,12 +228,10 @@ fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> 
         }
         Some(Value::Null) | None => Vec::new(),
     };
-    let mut number = |what: &str| match values.next() {
-        Some(Value::Number(n)) => Some(n),
-        _ => {
-            repairs.push(format!("it has no {what}"));
-            None
-        }
+    let mut number = |what: &str| {
+        let number = values.next().and_then(|value| value.number());
+        repairs.extend(number.is_none().then(|| format!("it has no {what}")));
+        number
     };
     let transitions = number("number of transitions");
     let other_number = number("most or least number of transitions");

@@ -3,6 +3,8 @@
 use std::iter::Peekable;
 use std::str::Chars;
 
+use crate::records::Record;
+
 /// A value. Objects keep their keys in order, since the released files are read by position.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Value {
@@ -14,6 +16,14 @@ pub(super) enum Value {
 }
 
 impl Value {
+    /// The number, be it in quotation marks.
+    pub fn number(&self) -> Option<f64> {
+        match self {
+            Value::Number(number) => Some(*number),
+            other => other.word()?.parse().ok().filter(|number: &f64| number.is_finite()),
+        }
+    }
+
     /// The text, if it is one and says something.
     pub fn word(&self) -> Option<&str> {
         match self {
@@ -205,6 +215,12 @@ impl Reader<'_> {
 /// The records of a file: each begins with `{"task"`, wherever its line begins. A line without one is a record
 /// of its own, so that it is reported rather than lost. With each, the line it begins in.
 pub(super) fn records(text: &str) -> Vec<(usize, &str)> {
+    let first = text.trim_start_matches('\u{feff}').trim_start().lines().next().unwrap_or_default().trim();
+    // An array, or objects over several lines: a program has written that.
+    if first.starts_with('[') || first == "{" {
+        let placed = |record: &Record<'_>| (record.line, &text[record.start..][..record.text.len()]);
+        return crate::records::records(text).iter().map(placed).collect();
+    }
     let mut found = Vec::new();
     for (index, line) in text.lines().enumerate() {
         let mut starts = starts(line);

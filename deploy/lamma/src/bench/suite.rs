@@ -171,7 +171,10 @@ fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> {
             .map_err(|e| Failure::bad_input(format!("{}: {e}", path.display())))?,
         None => RobotIds::default(),
     };
-    let files = task_files(folder, 2)?;
+    let (files, above) = match folder.parent() {
+        Some(above) if folder.is_file() => (vec![folder.to_owned()], above),
+        _ => (task_files(folder, 2)?, folder),
+    };
     if files.is_empty() {
         return Err(Failure::bad_input(format!("{} has no .json file", folder.display())));
     }
@@ -184,7 +187,7 @@ fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> {
         goals_given: false,
     };
     for file in files {
-        let name = file.strip_prefix(folder).unwrap_or(&file).to_string_lossy().into_owned();
+        let name = file.strip_prefix(above).unwrap_or(&file).to_string_lossy().into_owned();
         // Folders say the category as names do, and keep the ids of files of one name apart.
         let found = import(&name.replace('/', "-"), &read_text(&file)?, "mat-thor", &robots);
         for line in found.unread {
@@ -200,6 +203,12 @@ fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> {
                 truth: line.truth,
             });
         }
+    }
+    if suite.entries.is_empty() {
+        let why: String =
+            suite.unread.iter().take(10).flat_map(|line| ["\n".to_owned(), line.to_string()]).collect();
+        let wanted = "a line for each is expected, with \"task\", \"robot list\" and \"object_states\"";
+        return Err(Failure::bad_input(format!("{} has no task: {wanted}{why}", folder.display())));
     }
     let (all, aside) = (suite.entries.len(), suite.entries.iter().filter(|e| e.set_aside.is_some()).count());
     suite.notes.push(format!(

@@ -116,3 +116,17 @@ fn any_two_of_several_things_are_enough() {
     assert!(text.contains("MAT2-THOR") && text.contains("0.59"), "{text}");
     assert_eq!(output(&folder, &[&args[..], &["--scene", "FloorPlan7"]].concat()).status.code(), Some(20));
 }
+
+#[test]
+fn a_mat_thor_file_may_be_an_array_and_an_empty_one_is_refused() {
+    let folder = Folder::new("mat-array");
+    let task = json!({"task": "Switch off the light", "robot list": ["1"], "object_states": [{"name": "LightSwitch", "state": "OFF"}]});
+    let run = |text: &str| {
+        let file = folder.file("FloorPlan6.json", text);
+        output(&folder, &["bench", "--mat-thor", &file, "--bus", "inproc", "--format", "json"])
+    };
+    let (code, result) = json(&run(&format!("{:#}", json!([task, task]))));
+    let all = &result["table"]["all"];
+    assert_eq!((code, &all["n"], &all["sr"]), (0, &json!(2), &json!(1.0)), "{result:#}");
+    assert_eq!(["", "[]", "junk"].map(|text| run(text).status.code()), [Some(20); 3]);
+}
