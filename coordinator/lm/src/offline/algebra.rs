@@ -19,44 +19,42 @@ const ROUND: f32 = 12_582_912.0;
 impl Matrix {
     /// The layer's answer to each row of `x`.
     pub fn of(&self, x: &[f32]) -> Vec<f32> {
-        let rows = self.factors.len();
-        let (numbers, factors) = rounded(x, self.columns);
-        let mut out = vec![0.0; factors.len() * rows];
         #[cfg(target_arch = "x86_64")]
         if std::arch::is_x86_feature_detected!("avx2") {
             #[expect(unsafe_code, reason = "the processor is asked first")]
             // SAFETY: it can do what the function is compiled for.
-            let dots = |x: &[i16], rows: &[i16]| unsafe { dots_avx2(x, rows) };
-            self.products(&numbers, &factors, &mut out, dots);
-            return out;
+            return unsafe { self.products_avx2(x) };
         }
-        self.products(&numbers, &factors, &mut out, dots);
-        out
+        self.products(x, dots)
     }
 
-    fn products(
-        &self,
-        numbers: &[i16],
-        factors: &[f32],
-        out: &mut [f32],
-        dots: impl Fn(&[i16], &[i16]) -> [i32; AT_ONCE],
-    ) {
+    #[cfg(target_arch = "x86_64")]
+    #[target_feature(enable = "avx2")]
+    fn products_avx2(&self, x: &[f32]) -> Vec<f32> {
+        self.products(x, |x, rows| dots_avx2(x, rows))
+    }
+
+    #[inline(always)] // So that it is compiled for the processor of its caller.
+    fn products(&self, x: &[f32], dots: impl Fn(&[i16], &[i16]) -> [i32; AT_ONCE]) -> Vec<f32> {
         let (rows, columns) = (self.factors.len(), self.columns);
+        let (numbers, factors) = rounded(x, columns);
+        let (inputs, padded) = (factors.len(), rows.div_ceil(AT_ONCE));
+        let mut sums = vec![[0; AT_ONCE]; inputs * padded];
         let mut wide = vec![0i16; AT_ONCE * columns];
-        for first in (0..rows).step_by(AT_ONCE) {
-            let count = AT_ONCE.min(rows - first);
-            let narrow = &self.weights[first * columns..(first + count) * columns];
+        for (block, narrow) in self.weights.chunks(AT_ONCE * columns).enumerate() {
             for (wide, &narrow) in wide.iter_mut().zip(narrow) {
                 *wide = i16::from(narrow as i8);
             }
             for (at, x) in numbers.chunks_exact(columns).enumerate() {
-                let sums = dots(x, &wide);
-                let out = &mut out[at * rows + first..][..count];
-                for (i, out) in out.iter_mut().enumerate() {
-                    *out = sums[i] as f32 * (factors[at] * self.factors[first + i]) + self.bias[first + i];
-                }
+                sums[at * padded + block] = dots(x, &wide);
             }
         }
+        let mut out = Vec::with_capacity(inputs * rows);
+        for (sums, input) in sums.chunks_exact(padded).zip(factors) {
+            let each = sums.as_flattened().iter().zip(&self.factors).zip(&self.bias);
+            out.extend(each.map(|((&sum, factor), bias)| sum as f32 * (input * factor) + bias));
+        }
+        out
     }
 
     /// One row of weights, as fractions.
@@ -71,7 +69,9 @@ impl Matrix {
 /// Each row as whole numbers and the factor that makes it what it was.
 fn rounded(x: &[f32], columns: usize) -> (Vec<i16>, Vec<f32>) {
     let mut numbers = Vec::with_capacity(x.len());
-    let factor = |row: &[f32]| row.iter().fold(1e-9f32, |most, x| most.max(x.abs())) / STEPS;
+    // The bits of numbers without a sign are in the numbers' order, and are compared several at once.
+    let most = |row: &[f32]| row.iter().fold(1e-9f32.to_bits(), |most, x| most.max(x.abs().to_bits()));
+    let factor = |row: &[f32]| f32::from_bits(most(row)) / STEPS;
     let factors: Vec<f32> = x.chunks_exact(columns).map(factor).collect();
     for (row, factor) in x.chunks_exact(columns).zip(&factors) {
         let times = 1.0 / factor;
@@ -95,8 +95,11 @@ fn dots(x: &[i16], rows: &[i16]) -> [i32; AT_ONCE] {
 /// The same, 16 products at once. Compilers do not find this way of their own accord, and it takes a fifth of the time.
 #[cfg(target_arch = "x86_64")]
 #[target_feature(enable = "avx2")]
+#[inline]
 fn dots_avx2(x: &[i16], rows: &[i16]) -> [i32; AT_ONCE] {
-    use std::arch::x86_64::{__m256i, _mm256_add_epi32, _mm256_madd_epi16, _mm256_setzero_si256};
+    use std::arch::x86_64::{
+        __m256i, _mm256_add_epi32, _mm256_hadd_epi32, _mm256_madd_epi16, _mm256_setzero_si256,
+    };
     #[expect(unsafe_code, reason = "16 numbers are 32 bytes, whatever they are called")]
     // SAFETY: both types are plain data of the same size.
     let all = |x: &[i16; 16]| -> __m256i { unsafe { std::mem::transmute_copy(x) } };
@@ -113,12 +116,15 @@ fn dots_avx2(x: &[i16], rows: &[i16]) -> [i32; AT_ONCE] {
         sums[2] = _mm256_add_epi32(sums[2], _mm256_madd_epi16(x, all(c)));
         sums[3] = _mm256_add_epi32(sums[3], _mm256_madd_epi16(x, all(d)));
     }
+    let halves = _mm256_hadd_epi32(_mm256_hadd_epi32(sums[0], sums[1]), _mm256_hadd_epi32(sums[2], sums[3]));
     #[expect(unsafe_code, reason = "32 bytes are 8 numbers, whatever they are called")]
     // SAFETY: both types are plain data of the same size.
-    sums.map(|sum| unsafe { std::mem::transmute::<__m256i, [i32; 8]>(sum) }.iter().sum())
+    let [low, high] = unsafe { std::mem::transmute::<__m256i, [[i32; AT_ONCE]; 2]>(halves) };
+    std::array::from_fn(|row| low[row] + high[row])
 }
 
 /// The sum of products.
+#[inline]
 pub fn dot(a: &[f32], b: &[f32]) -> f32 {
     let mut lanes = [0.0f32; LANES];
     for (a, b) in a.chunks_exact(LANES).zip(b.chunks_exact(LANES)) {
@@ -158,6 +164,7 @@ impl Norm {
 }
 
 /// e to the power of x, to 7 digits: a power of two and a polynomial (Cephes, S. L. Moshier).
+#[inline]
 pub fn exp(x: f32) -> f32 {
     let x = x.clamp(-87.0, 88.0);
     let rounded = x * std::f32::consts::LOG2_E + ROUND;
@@ -172,6 +179,7 @@ pub fn exp(x: f32) -> f32 {
 }
 
 /// 1 / (1 + e^-x)
+#[inline]
 pub fn sigmoid(x: f32) -> f32 {
     1.0 / (1.0 + exp(-x))
 }
@@ -186,11 +194,8 @@ pub fn gelu(x: &mut [f32]) {
 /// Makes shares of weights.
 pub fn softmax(x: &mut [f32]) {
     let most = x.iter().copied().fold(f32::MIN, f32::max);
-    let mut sum = 0.0;
-    for x in &mut *x {
-        *x = exp(*x - most);
-        sum += *x;
-    }
+    x.iter_mut().for_each(|x| *x = exp(*x - most));
+    let sum: f32 = x.iter().sum();
     x.iter_mut().for_each(|x| *x /= sum);
 }
 
