@@ -101,8 +101,33 @@ fn of_several_those_are_meant_that_are_not_so_yet() {
     let told = understood("open two drawers");
     let names: Vec<_> = told.subtasks[0].goal.iter().map(|entry| entry.object.as_str()).collect();
     assert_eq!(names, ["Drawer_1", "Drawer_2"]);
+    for (said, count) in
+        [("open five cabinets", 5), ("open 4 of the cabinets", 4), ("robot2, cabinet open", 1)]
+    {
+        assert_eq!(understood(said).subtasks[0].goal.len(), count, "{said}");
+    }
+    let more = understood("open 99 cabinets");
+    assert!(more.assumptions.iter().any(|said| said.contains("not 99")), "{more:?}");
     let all = understood("close all the cabinets");
     assert!(all.subtasks[0].goal[0].all, "{all:?}");
+}
+
+#[test]
+fn everything_in_a_place_is_what_lies_there() {
+    let goals = |said: &str| match answer(said, room("FloorPlan3"), true) {
+        Answer::Understood(told) => format!("{:?}", told.subtasks),
+        Answer::Clarify(asked) => panic!("{said}: {asked:?}"),
+    };
+    for said in [
+        "Move everything on the side table to the counter",
+        "Put whatever's on the side table in the fridge",
+        "Take all the things from the side table and put them in the fridge",
+    ] {
+        let told = goals(said);
+        assert!(["Bowl", "Lettuce", "WineBottle"].iter().all(|thing| told.contains(thing)), "{said}: {told}");
+    }
+    let told = goals("Wash the fork and the spoon and put everything on the side table");
+    assert!(told.contains("SideTable") && !told.contains("Lettuce"), "{told}");
 }
 
 #[test]

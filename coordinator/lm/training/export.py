@@ -6,14 +6,16 @@ Weights become whole numbers of 8 bits, with one factor for each row; `src/offli
 from __future__ import annotations
 
 import argparse
+import io
 import json
 import struct
+from collections.abc import Iterator
 from pathlib import Path
 
 import torch
 from network import WIDTH, Reader
 from sentences import LABELS, ROBOTS, Rooms
-from torch import Tensor
+from torch import Tensor, nn
 
 VERSION = 1
 
@@ -37,6 +39,47 @@ def matrix(weight: Tensor, bias: Tensor | None = None) -> bytes:
     return numbers(factors) + numbers(torch.zeros(len(weight)) if bias is None else bias) + bytes(whole.contiguous().numpy().tobytes())
 
 
+def layout(model: Reader) -> Iterator[tuple[Tensor, Tensor | None]]:
+    """What follows the tokens' and places' vectors in the file: matrices with their biases, and plain numbers."""
+
+    def parts(*modules: nn.Module) -> Iterator[tuple[Tensor, Tensor | None]]:
+        for module in modules:
+            yield from [(module.weight, module.bias)] if module.weight.ndim > 1 else [(module.weight, None), (module.bias, None)]
+
+    yield from parts(model.norm)
+    for layer in model.layers:
+        yield from zip(layer.look.weight.data.split(WIDTH), layer.look.bias.data.split(WIDTH), strict=True)
+        yield from parts(layer.take, layer.norm1, layer.up, layer.down, layer.norm2)
+    yield model.things, None
+    yield from parts(model.think, model.states, model.one, model.other)
+    yield model.bias, None
+    yield from parts(model.said, model.word, model.whole)
+
+
+def learned(model: Reader) -> bytes:
+    return b"".join(matrix(weight.data, bias) if weight.ndim > 1 else numbers(weight) for weight, bias in layout(model))
+
+
+def load(model: Reader, path: Path) -> None:
+    """Takes the weights of a training run, or those of the program's file."""
+    if path.suffix != ".bin":
+        model.load_state_dict(torch.load(path))
+        return
+    file = io.BytesIO(path.read_bytes()[-len(learned(model)) - 8 :])
+
+    def take(count: int, sort: torch.dtype = torch.float32) -> Tensor:
+        return torch.frombuffer(bytearray(file.read(count * sort.itemsize)), dtype=sort)
+
+    for weight, bias in layout(model):
+        values = take(len(weight))
+        if weight.ndim > 1:
+            shifts = take(len(weight))
+            values = take(weight.numel(), torch.int8).view(weight.shape) * values[:, None]
+            if bias is not None:
+                bias.data.copy_(shifts)
+        weight.data.copy_(values)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--project", type=Path, required=True)
@@ -45,29 +88,14 @@ def main() -> None:
     given = parser.parse_args()
     rooms = Rooms(given.project)
     model = Reader(rooms)
-    model.load_state_dict(torch.load(given.learned))
-    get = model.state_dict()
+    load(model, given.learned)
     # Tokens of other alphabets never come up, and the program looks the rest up by the alphabet.
     known = {t: i for t, i in model.words.get_vocab().items() if t.isascii() and not t.startswith("[unused")}
     order = sorted(known)
     vocabulary = "\n".join(order).encode()
     header = {"version": VERSION, "vocabulary": len(vocabulary), "kinds": [*rooms.kinds, *ROBOTS], "labels": LABELS}
     body = json.dumps(header).encode() + b"\n" + vocabulary
-    body += matrix(get["tokens.weight"][[known[t] for t in order]]) + matrix(get["places.weight"])
-    body += numbers(get["norm.weight"]) + numbers(get["norm.bias"])
-    for at in range(len(model.layers)):
-        part = {name.removeprefix(f"layers.{at}."): value for name, value in get.items() if name.startswith(f"layers.{at}.")}
-        for first in (0, WIDTH, 2 * WIDTH):
-            body += matrix(part["look.weight"][first : first + WIDTH], part["look.bias"][first : first + WIDTH])
-        body += matrix(part["take.weight"], part["take.bias"]) + numbers(part["norm1.weight"]) + numbers(part["norm1.bias"])
-        body += matrix(part["up.weight"], part["up.bias"]) + matrix(part["down.weight"], part["down.bias"])
-        body += numbers(part["norm2.weight"]) + numbers(part["norm2.bias"])
-    body += matrix(get["things"])
-    for name in ("think", "states", "one", "other"):
-        body += matrix(get[f"{name}.weight"], get[f"{name}.bias"])
-    body += numbers(get["bias"])
-    for name in ("said", "word", "whole"):
-        body += matrix(get[f"{name}.weight"], get[f"{name}.bias"])
+    body += matrix(model.tokens.weight[[known[t] for t in order]]) + matrix(model.places.weight) + learned(model)
     given.out.write_bytes(body + struct.pack("<Q", checksum(body)))
     print(f"{len(body) + 8:,} bytes, {len(order):,} tokens")
 

@@ -109,6 +109,10 @@ class Rooms:
             self.known[plan] = found
         return self.known[plan]
 
+    def encloses(self, place: str) -> bool:
+        """Whether things are in it, not on it."""
+        return "openable" in self.types[place] or place in {"GarbageCan", "SinkBasin", "BathtubBasin", "Mug", "Cup", "Bowl", "Pot", "Vase"}
+
 
 def facts(text: str, counts: dict[str, int]) -> Iterator[Fact]:
     for part in text.strip().lstrip("~").split(";"):
@@ -119,6 +123,8 @@ def facts(text: str, counts: dict[str, int]) -> Iterator[Fact]:
         thing, value = SAME_PLACE.get(thing, thing), SAME_PLACE.get(value, value)
         if sign == "@" or value in LABELS:
             yield thing, sign, value
+        if value in ("water", "coffee", "wine"):
+            yield thing, ":", "full"
         if number in NUMBERS and counts.get(thing, 1) > 1:
             yield thing, ":", NUMBERS[number]
 
@@ -238,13 +244,12 @@ class Phrases:
             return None
         place = random.choice(places)
         # "Switch on the television and the lamp": one verb for all.
-        together = random.choice([1, 1, 2, 2, 3]) if goal and "!" not in goal and text.count("X") == 1 else 1
+        together = random.choice([1, 1, 1, 1, 2, 2, 2, 3, 3, 4, 6]) if goal and "!" not in goal and text.count("X") == 1 else 1
         some = random.sample(things, min(together, len(things)))
         thing = some[0]
         if place in some:
             return None
-        at = place if "Y" in text else thing
-        inside = "openable" in self.rooms.types[at] or at in {"GarbageCan", "SinkBasin", "BathtubBasin", "Mug", "Cup", "Bowl", "Pot", "Vase"}
+        inside = self.rooms.encloses(place if "Y" in text else thing)
         called = [self.name(thing) for thing in some]
         article = "the " if "the X" in text else ""
         named = {"X": f", {article}".join(called[:-1]) + f" and {article}" * (len(called) > 1) + called[-1], "Y": self.name(place)}

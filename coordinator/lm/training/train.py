@@ -14,6 +14,7 @@ from itertools import accumulate
 from pathlib import Path
 
 import torch
+from export import load
 from network import Batch, Reader, loss
 from sentences import (
     GROUPS,
@@ -34,12 +35,14 @@ from sentences import (
     told_to,
 )
 from torch import nn
+from variants import Variants
 
-UNSEEN = ("guests", "listeners", "lodgers", "newcomers", "plain", "strangers", "visitors")  # scored, never learned from
+UNSEEN = ("guests", "listeners", "lodgers", "newcomers", "plain", "researchers", "strangers", "talkers", "tenants", "visitors")  # scored, never learned from
 # Floor plans of which nothing of ALFRED is learned.
 HELD_OUT = set((Path(__file__).parent / "held_out.txt").read_text().split())
 SIZE = 32
 RATES = (1.5e-4, 8e-4)
+FEW, MANY = 16, 40  # things that a sentence is read before: few are quick, and at the end rooms are as full as they will be
 TELL_EVERY = 900  # seconds
 
 
@@ -84,6 +87,8 @@ class Lessons:
 
     def __init__(self, rooms: Rooms, phrases: Phrases, own: list[Said], older: list[Said], crowd: list[Said]) -> None:
         self.rooms = phrases.rooms
+        self.variants = Variants(phrases, own + older)
+        crowd = list(filter(None, map(self.variants.as_said, crowd)))
         self.phrases, self.own, self.older, self.crowd = phrases, own, older, crowd
         # A sentence of many wishes has more to teach, and is rarer.
         self.weights = list(accumulate(2 if said.hint or said.asks else len(said.goals[0]) for said in own))
@@ -100,12 +105,12 @@ class Lessons:
         kind = random.random()
         if kind < 0.15 and (phrase := self.phrases.draw(random.choice(self.plans))):
             return phrase
-        for _ in range(8 if kind > 0.95 else 0):
-            if strange := elsewhere(random.choice(self.own), random.choice(self.plans), self.rooms):
+        for _ in range(8 if kind > 0.97 else 0):
+            if strange := elsewhere(self.variants.of(random.choice(self.own)), random.choice(self.plans), self.rooms):
                 return strange
         if kind < 0.42:
-            return random.choice(self.crowd if kind < 0.32 else self.older)
-        return random.choices(self.own, cum_weights=self.weights)[0]
+            return self.variants.of(random.choice(self.crowd if kind < 0.34 else self.older))
+        return self.variants.of(random.choices(self.own, cum_weights=self.weights)[0])
 
     def apart(self, count: int) -> list[Said]:
         """Short orders about different things of one room."""
@@ -113,19 +118,21 @@ class Lessons:
         parts: list[Said] = []
         for _ in range(count):
             one = self.phrases.draw(plan) if random.random() < 0.5 else random.choice(self.short.get(plan) or [None])
+            one = one and self.variants.of(one)
             if one and not one.hint and not any(mentioned(one.goals[0]) & things(part.goals[0]) or things(one.goals[0]) & mentioned(part.goals[0]) for part in parts):
                 parts.append(one)
         return parts
 
     def draw(self) -> Said:
         kind = random.random()
-        if kind < 0.1 and len(parts := self.apart(random.randint(3, 8))) > 2:
+        if kind < 0.14 and len(parts := self.apart(random.randint(3, 8))) > 2:
             return listed(parts)
-        if 0.1 < kind < 0.2 and len(parts := list(filter(is_command, self.apart(8)))) > 1:
+        if 0.14 < kind < 0.2 and len(parts := list(filter(is_command, self.apart(8)))) > 1:
             return ordered(*parts[:2])
         said = self.one()
-        while not said.asks and len(said.text) < 350 and random.random() < 0.4:
+        while not said.asks and len(said.text) < 350 and random.random() < 0.3:
             other = self.phrases.draw(said.plan) if random.random() < 0.3 else random.choice(self.in_plan[said.plan])
+            other = other and self.variants.of(other)
             if other is None or any(a & b for a in map(things, said.goals) for b in map(things, other.goals)):
                 break
             said = joined(said, other)
@@ -145,13 +152,14 @@ def things(goal: frozenset[Fact]) -> set[str]:
     return {thing for thing, _, _ in goal}
 
 
-def some_kinds(said: Said, share: float) -> list[str]:
-    """What is spoken of and some of the rest: quicker than all of it."""
-    named = set[str]().union(*map(mentioned, said.goals))
-    rest = [kind for kind in sorted(said.kinds - named) if random.random() < share]
-    robots = [robot for robot in ROBOTS if robot in said.text.lower()]
-    found = sorted(named) + rest + robots
-    random.shuffle(found)
+def some_kinds(rows: list[Said], variants: Variants, least: int) -> list[list[str]]:
+    """What is wanted, then what a word might be taken for, then some of the rest: equally many for each sentence."""
+    wanted = [set[str]().union(*map(mentioned, row.goals), (robot for robot in ROBOTS if robot in row.text.lower())) for row in rows]
+    count, found = max(least, *map(len, wanted)), []
+    for row, kinds in zip(rows, wanted, strict=True):
+        named, rest = variants.named(row.text), sorted(row.kinds - kinds)
+        random.shuffle(rest)
+        found.append([*sorted(kinds), *sorted(rest, key=named.__contains__, reverse=True)][:count])
     return found
 
 
@@ -161,7 +169,7 @@ def main() -> None:
     parser.add_argument("--alfred", type=Path, required=True)
     parser.add_argument("--minutes", type=float, default=180)
     parser.add_argument("--out", type=Path, default=Path("reader.pt"))
-    parser.add_argument("--start", type=Path, help="go on from these weights")
+    parser.add_argument("--start", type=Path, help="go on from these weights: reader.pt or ../reader.bin")
     parser.add_argument("--past", type=float, default=0, help="the share of the way that was gone before them")
     given = parser.parse_args()
     random.seed(0 if given.start is None else 1)
@@ -179,17 +187,17 @@ def main() -> None:
     lessons = Lessons(rooms, Phrases(here / "phrases.txt", rooms, own + older), own, older, crowd)
     model = Reader(rooms)
     if given.start:
-        model.load_state_dict(torch.load(given.start))
+        load(model, given.start)
     body = [p for p in model.layers.parameters() if p.requires_grad]
     head = [p for name, p in model.named_parameters() if p.requires_grad and not name.startswith("layers")]
-    steps = torch.optim.AdamW([{"params": body}, {"params": head}], weight_decay=0.01)
+    steps = torch.optim.AdamW([{"params": body}, {"params": head}], weight_decay=0.01, fused=True)
     start = told = time.time()
     count, lately = 0, 0.0
     while (past := given.past + (1 - given.past) * (time.time() - start) / 60 / given.minutes) < 1:
         for group, rate in zip(steps.param_groups, RATES, strict=True):
             group["lr"] = rate * min(1, (count + 1) / 100) * (1 - 0.98 * past)
         rows = lessons.batch()
-        batch = Batch(model, rooms, rows, [some_kinds(row, 0.35) for row in rows])
+        batch = Batch(model, rooms, rows, some_kinds(rows, lessons.variants, FEW if past < 0.88 else MANY))
         # A word now and then goes missing.
         gone = (torch.rand(batch.ids.shape) < 0.04) & (batch.ids > 1000)
         batch.ids = batch.ids.masked_fill(gone, model.words.mask_token_id)

@@ -1,12 +1,14 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
-//! The way of a sentence: [`robots`] and [`lexicon`] put plain words for names and words of one's own; [`windows`] cuts
+//! The way of a sentence: [`robots`], [`lexicon`] and [`contents`] put plain words for what the network cannot know; [`windows`] cuts
 //! what is longer than is read at once; [`tokens`], [`weights`], [`algebra`] and [`network`] score every state and place
-//! of every thing; [`reading`] takes the likeliest that the room allows; [`subtasks`] makes goals of it; [`answer`] acts
+//! of every thing; [`reading`] takes the likeliest that the room allows, with its [`counts`]; [`subtasks`] makes goals of it; [`answer`] acts
 //! on it or asks. The network is taught by the programs in `training/`. Everything is deterministic.
 
 mod algebra;
 pub(crate) mod answer;
+mod contents;
+mod counts;
 mod lexicon;
 mod network;
 pub(crate) mod reading;
@@ -110,11 +112,13 @@ impl Offline {
         }
         let room = Room::new(&request.objects);
         let (called, names) = robots::reworded(said, &request.robots);
-        let (plain, notes) = self.lexicon.reworded(&called.text, &room);
+        let (plain, mut notes) = self.lexicon.reworded(&called.text, &room);
+        let (named, lying) = contents::reworded(&plain.text, &room);
+        notes.extend(lying);
         let mut reading =
-            self.situations(&plain.text, &room).unwrap_or_else(|| self.read_text(&plain.text, &room));
+            self.situations(&plain.text, &room).unwrap_or_else(|| self.read_text(&named.text, &room));
         for wish in &mut reading.wishes {
-            wish.said.iter_mut().for_each(|at| *at = called.original(plain.original(*at)));
+            wish.said.iter_mut().for_each(|at| *at = called.original(plain.original(named.original(*at))));
         }
         answer::answer(reading, notes, request, &names, &room)
     }
@@ -150,6 +154,7 @@ impl Offline {
                 .for_each(|at| *at += window.letters.start);
             reading.go_on(later, window.then, room);
         }
+        counts::count(&mut reading, text, room);
         reading
     }
 }
@@ -271,6 +276,8 @@ mod tests {
                         &room,
                     );
                 }
+                counts::count(&mut reading, &called.text, &room);
+                contents::reworded(&called.text, &room);
                 for wish in &mut reading.wishes {
                     wish.said.iter_mut().for_each(|at| *at = called.original(*at));
                 }

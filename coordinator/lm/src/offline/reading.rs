@@ -12,6 +12,9 @@ use crate::Ban;
 /// What is less likely than this is not done.
 const LIKELY: f32 = 0.5;
 
+/// The same where several choices share it.
+const SHARED: f32 = 0.2;
+
 /// Who only hints leaves the choice: then the likeliest is done, and what is nearly as likely, down to a limit.
 const NEARLY: f32 = 0.8;
 const LEAST: f32 = 0.1;
@@ -116,7 +119,9 @@ impl Choice {
         let sum: f32 = weights.iter().sum();
         let shares: Vec<f32> = weights.iter().map(|weight| weight / sum).collect();
         let best = (0..scores.len()).max_by(|&a, &b| shares[a].total_cmp(&shares[b]));
-        Self { chosen: best.filter(|&at| shares[at] > likely), shares }
+        // Two tables share what speaks for "the table": it is enough that one is likelier than none.
+        let enough = if likely < LIKELY { likely } else { shares[scores.len()].max(SHARED) };
+        Self { chosen: best.filter(|&at| shares[at] > enough), shares }
     }
 
     /// The likeliest but one, none included, and its share by that of the likeliest.

@@ -1,14 +1,12 @@
 //! Robots that a sentence names. The network knows them as "robot one", "robot two", … in the order in which they come
 //! up; what they are called makes no difference to what they are told.
 
-use super::text::{Reworded, squash, words};
+use super::text::{Reworded, number, squash, words};
 use crate::RobotView;
 
 /// What the network calls them.
 pub const CALLED: [&str; 6] =
     ["robot one", "robot two", "robot three", "robot four", "robot five", "robot six"];
-
-const NUMBERS: [&str; 10] = ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
 
 /// What people call a robot before its number.
 const SORTS: [&str; 6] = ["robot", "robots", "bot", "bots", "number", "unit"];
@@ -46,12 +44,9 @@ fn robot(words: &[(usize, usize)], text: &str, team: &[RobotView]) -> Option<(St
         |said: &str| team.iter().find(|robot| squash(&robot.name) == said).map(|robot| robot.name.clone());
     let first = word(0)?;
     // "Robot 17", "robot-2", "number three"
-    if let (true, Some(next)) = (SORTS.contains(&first.as_str()), word(1)) {
-        let spelled = NUMBERS.iter().position(|number| *number == next).map(|at| (at + 1).to_string());
-        let number = spelled.or_else(|| next.parse::<u32>().ok().map(|n| n.to_string()));
-        if let Some(name) = number.map(|number| format!("robot{number}")) {
-            return Some((in_team(&name).unwrap_or(name), 2));
-        }
+    if let (true, Some(number)) = (SORTS.contains(&first.as_str()), word(1).and_then(|next| number(&next))) {
+        let name = format!("robot{number}");
+        return Some((in_team(&name).unwrap_or(name), 2));
     }
     if let Some(number) = first.strip_prefix("robot").filter(|rest| rest.parse::<u32>().is_ok()) {
         return Some((in_team(&first).unwrap_or(format!("robot{number}")), 1));

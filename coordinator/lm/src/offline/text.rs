@@ -45,6 +45,13 @@ pub fn squash(text: &str) -> String {
     text.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
+/// A number in digits or, up to ten, in small letters.
+pub fn number(word: &str) -> Option<usize> {
+    const NUMBERS: [&str; 10] =
+        ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+    NUMBERS.iter().position(|number| *number == word).map(|at| at + 1).or_else(|| word.parse().ok())
+}
+
 /// What a word may be a form of.
 pub fn stems(word: &str) -> impl Iterator<Item = String> {
     let without = ["ing", "ies", "es", "ed", "s", "d"].into_iter().filter_map(move |ending| {

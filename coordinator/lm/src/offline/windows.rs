@@ -1,6 +1,7 @@
 //! Cuts a text into what is read at once: sentences that stand for themselves, each with those that refer back to it.
-//! Many orders in a row are read better one by one than all together.
+//! Many orders in a row are read better one by one; a few, with their reasons, order and robots, better together.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::network::MOST_TOKENS;
@@ -44,6 +45,9 @@ const REFERRING: [&str; 30] = [
 /// Fewer words than this are no sentence of their own.
 const FEWEST_WORDS: usize = 4;
 
+/// A text of so many tokens is short enough to be read as one.
+const SHORT: usize = 64;
+
 /// What a sentence begins with that comes after the one before.
 const THEN: [&str; 8] =
     ["then ", "after that", "afterwards", "next, ", "finally", "lastly", "once that", "when that"];
@@ -60,18 +64,32 @@ pub struct Window {
 /// The parts of a text that are read, one after the other.
 pub fn windows(text: &str, vocabulary: &Vocabulary<'_>) -> Vec<Window> {
     let mut windows: Vec<Window> = Vec::new();
+    let short = vocabulary.tokens(text).len() <= SHORT;
     for sentence in sentences(text, vocabulary) {
         let said = text[sentence.clone()].trim_start().to_lowercase();
         let refers = words(&said).len() < FEWEST_WORDS
             || words(&said).iter().any(|&(from, to)| REFERRING.contains(&&said[from..to]));
+        let then = THEN.iter().any(|then| said.starts_with(then));
+        // One reading has one wish for each type, so a second book needs a reading of its own.
+        let joins =
+            refers || short && nouns(&said).is_disjoint(&nouns(&text[..sentence.start].to_lowercase()));
         let both = windows.last().map(|window| window.letters.start..sentence.end);
-        match (both.filter(|both| refers && fits(text, both, vocabulary)), windows.last_mut()) {
+        match (both.filter(|both| joins && fits(text, both, vocabulary)), windows.last_mut()) {
             (Some(both), Some(window)) => window.letters = both,
-            _ => windows
-                .push(Window { letters: sentence, then: THEN.iter().any(|then| said.starts_with(then)) }),
+            _ => windows.push(Window { letters: sentence, then }),
         }
     }
     windows
+}
+
+/// The words after articles.
+fn nouns(said: &str) -> BTreeSet<&str> {
+    let words: Vec<&str> = words(said).into_iter().map(|(from, to)| &said[from..to]).collect();
+    words
+        .windows(2)
+        .filter(|two| ["the", "a", "an", "one", "another"].contains(&two[0]))
+        .map(|two| two[1])
+        .collect()
 }
 
 fn fits(text: &str, letters: &Range<usize>, vocabulary: &Vocabulary<'_>) -> bool {
@@ -114,14 +132,14 @@ mod tests {
     #[test]
     fn sentences_that_refer_back_are_read_with_what_they_refer_to() {
         let vocabulary = Vocabulary::new("[CLS]\n[SEP]\n[UNK]").expect("it has the marks");
-        let text = "Wash the red mug. Put it on the shelf, please. Then close the big fridge. Now.";
+        let text = "Wash the red mug. Put it on the shelf, please. Then dust the shelf. Now.";
         let parts: Vec<(&str, bool)> =
             windows(text, &vocabulary).into_iter().map(|w| (text[w.letters].trim(), w.then)).collect();
-        let expected = [
-            ("Wash the red mug. Put it on the shelf, please.", false),
-            ("Then close the big fridge. Now.", true),
-        ];
+        let expected =
+            [("Wash the red mug. Put it on the shelf, please.", false), ("Then dust the shelf. Now.", true)];
         assert_eq!(parts, expected);
+        assert_eq!(windows("Wash the red mug. Close the big fridge.", &vocabulary).len(), 1);
+        assert_eq!(windows("Put a book to bed. Put a book away.", &vocabulary).len(), 2);
         let long = "and the mug ".repeat(400);
         assert!(windows(&long, &vocabulary).iter().all(|w| fits(&long, &w.letters, &vocabulary)));
     }
