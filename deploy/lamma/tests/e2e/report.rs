@@ -261,11 +261,14 @@ fn the_timeline_answers_to_the_mouse_and_the_keyboard() {
     let second = browser.text(".panel");
     assert!(second != first && second.contains("in time step"), "{second}");
     let place = "[...document.querySelectorAll('.robot')].map(r => r.getAttribute('transform')).join()";
-    let before = browser.ask(place);
-    browser.ask(
-        "(s => { s.value = 1e9; s.dispatchEvent(new Event('input')); })(document.querySelector('#moment'))",
-    );
-    assert_ne!(browser.ask(place), before, "the robots move with the time");
+    // Choosing a step has set the time, perhaps to the end: who acts first differs from run to run.
+    let [before, after] = [0, 1000].map(|time| {
+        browser.ask(&format!(
+            "(s => {{ s.value = {time}; s.dispatchEvent(new Event('input')); }})(document.querySelector('#moment'))"
+        ));
+        browser.ask(place)
+    });
+    assert_ne!(after, before, "the robots move with the time");
     // What a screen reader needs: names for what can be used, one heading of the first level, none left out.
     let nameless = browser.ask(
         "[...document.querySelectorAll('button, input, select, [role=button], [role=img]')]\
