@@ -8,7 +8,9 @@ use judge::Kind;
 use lamma_lm::Offline;
 
 /// Sentences, and which part of them at least must be read as they are meant.
-const FILES: [(&str, &[(Kind, f64)]); 8] = [
+const FILES: [(&str, &[(Kind, f64)]); 10] = [
+    (include_str!("data/tenants.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
+    (include_str!("data/researchers.txt"), &[(Kind::Plain, 0.85)]),
     (include_str!("data/lodgers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.7)]),
     (include_str!("data/newcomers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
     (include_str!("data/listeners.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.83), (Kind::Asks, 0.8)]),
