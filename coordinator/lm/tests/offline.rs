@@ -131,6 +131,19 @@ fn everything_in_a_place_is_what_lies_there() {
 }
 
 #[test]
+fn the_drawer_that_is_filled_is_the_one_that_is_closed() {
+    let told = understood("Put the fork in a drawer, then close the drawer.");
+    let marks: Vec<_> = told.subtasks.iter().map(|subtask| subtask.goal[0].same.as_deref()).collect();
+    assert_eq!(marks, [Some("drawer-1"); 2], "{told:?}");
+}
+
+#[test]
+fn what_is_passed_over_is_said_though_it_has_a_short_name() {
+    let told = understood("Slice the tomato that lies next to the sponge.");
+    assert!(told.assumptions.iter().any(|said| said.contains("dish sponge")), "{told:?}");
+}
+
+#[test]
 fn words_of_ones_own_are_read() {
     let mut offline = Offline::new().expect("what was learned is built in");
     let lexicon = r#"

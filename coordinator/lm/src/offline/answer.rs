@@ -104,7 +104,15 @@ fn left_alone(said: &str, reading: &Reading, room: &Room<'_>) -> Vec<String> {
     // Furniture is spoken of to say where things are.
     let is_place =
         |kind: &str| room.affords(kind, "receptacle") && !room.affords(kind, "pickupable") || kind == "Sink";
-    let is_named = |kind: &str| names(said, kind) && !is_part(kind) || names_machine(said, kind);
+    // "The keys", "my card": a word of its name that no other type here has.
+    let is_called = |kind: &str| {
+        let is_own = |word: &str| room.kinds().all(|other| other == kind || !has_words(&spaced(other), word));
+        let forms = |word: &str| ["the", "my"].map(|the| [format!("{the} {word}"), format!("{the} {word}s")]);
+        let is_said = |word: &str| forms(word).as_flattened().iter().any(|form| has_words(said, form));
+        room.affords(kind, "pickupable") && spaced(kind).split(' ').any(|word| is_said(word) && is_own(word))
+    };
+    let is_named =
+        |kind: &str| names(said, kind) && !is_part(kind) || names_machine(said, kind) || is_called(kind);
     let left = |kind: &&str| is_named(kind) && !is_used(kind) && !is_place(kind);
     room.kinds().filter(left).map(spaced).collect()
 }

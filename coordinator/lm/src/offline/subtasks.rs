@@ -118,7 +118,7 @@ fn goal(part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
     if part.passing {
         let wish = &wishes[part.wishes[0]];
         let states = wish.first.clone().into_iter().chain(undone(wish, room)).collect();
-        let same = mark(wish, room);
+        let same = mark(wish, part, wishes, room);
         let objects = if same.is_some() { vec![wish.kind.clone()] } else { things(wish, &states, room) };
         let entry =
             |object| GoalEntry { object, is: states.clone(), same: same.clone(), ..GoalEntry::default() };
@@ -135,7 +135,9 @@ fn goal(part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
             Some(place) if !places.contains(&place) => {
                 places.push(place);
                 let contains = contents(place, part, wishes, room, 0);
-                entries.push(GoalEntry { object: place.to_owned(), contains, ..GoalEntry::default() });
+                let same =
+                    wishes.iter().find(|of| of.kind == place).and_then(|of| mark(of, part, wishes, room));
+                entries.push(GoalEntry { object: place.to_owned(), contains, same, ..GoalEntry::default() });
             }
             Some(_) => {}
             None => entries.extend(alone(wish, part, wishes, room)),
@@ -146,7 +148,7 @@ fn goal(part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
 
 /// Things that go nowhere.
 fn alone(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
-    let (contains, same) = (contents(&wish.kind, part, wishes, room, 0), mark(wish, room));
+    let (contains, same) = (contents(&wish.kind, part, wishes, room, 0), mark(wish, part, wishes, room));
     let entry = |object: String, all: bool| GoalEntry {
         object,
         all,
@@ -175,7 +177,8 @@ fn contents(place: &str, part: &Part, wishes: &[Wish], room: &Room<'_>, depth: u
     for wish in inside.take(if depth < DEEPEST { usize::MAX } else { 0 }) {
         let mut states = wish.states.clone();
         undone(wish, room).keys().for_each(|property| drop(states.remove(property)));
-        let (contains, same) = (contents(&wish.kind, part, wishes, room, depth + 1), mark(wish, room));
+        let (contains, same) =
+            (contents(&wish.kind, part, wishes, room, depth + 1), mark(wish, part, wishes, room));
         let plain = states.is_empty() && contains.is_empty() && same.is_none();
         let there = room.all(&wish.kind);
         let names = match wish.count {
@@ -196,11 +199,15 @@ fn contents(place: &str, part: &Part, wishes: &[Wish], room: &Room<'_>, depth: u
 }
 
 /// What ties the sub-tasks of one thing together, where there are several of its type: what was heated is what goes in the
-/// fridge.
-fn mark(wish: &Wish, room: &Room<'_>) -> Option<String> {
+/// fridge, and the drawer that was filled is the one to be closed.
+fn mark(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Option<String> {
     let passes = !wish.first.is_empty() || !undone(wish, room).is_empty();
     let one_of_several = wish.count == Count::Some(1) && room.all(&wish.kind).len() > 1;
-    (passes && one_of_several).then(|| format!("{}-1", wish.kind.to_lowercase()))
+    let is_here = |wish: &Wish| part.wishes.iter().any(|&number| wishes[number] == *wish);
+    let filled_apart = wishes
+        .iter()
+        .any(|other| other.place.as_ref() == Some(&wish.kind) && is_here(other) != is_here(wish));
+    ((passes || filled_apart) && one_of_several).then(|| format!("{}-1", wish.kind.to_lowercase()))
 }
 
 /// The things that a wish is about: of several, those that are not so yet.
