@@ -1,38 +1,26 @@
-//! The `lamma` command: launcher, supervisor, and every process of a team in one binary.
+//! The `lamma` command: argument parsing and output over `lamma-team`, `lamma-experiments` and `lamma-report`.
+//! Every process of a team is this binary, too.
 
-mod bench;
 mod cli;
 mod commands;
+mod console;
 mod doctor;
-mod error;
-mod exit;
-mod export;
-mod fault;
-mod look;
 #[cfg(not(feature = "zenoh"))]
 mod network;
 mod out;
-mod pddl_task;
-mod record;
-mod report;
-mod run;
-mod scale;
-#[cfg(feature = "zenoh")]
-mod secure;
-mod statistics;
-mod table;
-mod team;
+mod request;
 
 use std::process::ExitCode;
 
 use anstream::{AutoStream, ColorChoice};
 use clap::{CommandFactory, Parser};
+use lamma_team::error::Failure;
+use lamma_team::{exit, json};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use cli::{Cli, Command, FaultCommand, Format};
-use error::Failure;
 
 /// The whole command, with the arguments of the process.
 pub fn main() -> ExitCode {
@@ -69,7 +57,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         Command::Compare(args) => commands::compare::compare(&args),
         Command::Fault(args) => commands::fault::fault(&args),
         Command::Scale(args) => commands::scale::scale(&args),
-        Command::Rally(args) => scale::member::member(&args),
+        Command::Rally(args) => lamma_experiments::scale::member::member(&args.process()),
         Command::Report(args) => commands::report::report(&args),
         Command::Clean(args) => commands::clean::clean(&args),
         Command::Doctor(args) => commands::doctor::doctor(&args),
@@ -130,7 +118,7 @@ fn format_of(command: &Command) -> Format {
 fn report(failure: &Failure, format: Format) -> u8 {
     eprintln!("error: {failure}");
     if format == Format::Json {
-        out::say(run::json::failure(failure));
+        out::say(json::failure(failure));
     }
     failure.code
 }

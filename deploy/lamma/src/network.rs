@@ -5,7 +5,7 @@ use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::error::Failure;
+use lamma_team::error::Failure;
 
 /// The program.
 const NAME: &str = "lamma-zenoh";
@@ -17,8 +17,7 @@ pub fn hand_over() -> Failure {
     let error = Command::new(&program).args(env::args_os().skip(1)).exec();
     match error.kind() {
         std::io::ErrorKind::NotFound => Failure::bad_input(format!(
-            "this speaks over Zenoh, for which there is a program of its own, `{NAME}`: `cargo build --release -p {NAME}` puts it \
-             beside `lamma`, `cargo install --path deploy/zenoh` among your programs; then the same command works"
+            "this build lacks Zenoh and `{NAME}` is not installed: build `lamma` with its default features"
         )),
         _ => Failure::fault(format!("cannot start {}: {error}", program.display())),
     }

@@ -4,16 +4,6 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use clap::ValueEnum;
-use serde::{Deserialize, Serialize};
-
-/// Who allocates.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
-pub enum AllocatorArg {
-    /// The allocator, for the shortest makespan.
-    Shortest,
-    /// The language model, taken as it is.
-    Lm,
-}
 
 /// Who combines the robots' plans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -24,29 +14,6 @@ pub enum CombinerArg {
     Lm,
 }
 
-/// Transports.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum BusArg {
-    /// Shared memory between processes on one host.
-    #[value(name = "iceoryx2")]
-    Iceoryx2,
-    /// One process, one thread per machine.
-    Inproc,
-    /// Zenoh, between hosts.
-    Zenoh,
-}
-
-impl BusArg {
-    /// As it is written on the command line.
-    pub fn name(self) -> &'static str {
-        match self {
-            BusArg::Iceoryx2 => "iceoryx2",
-            BusArg::Inproc => "inproc",
-            BusArg::Zenoh => "zenoh",
-        }
-    }
-}
-
 /// Output formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
@@ -54,15 +21,6 @@ pub enum Format {
     Text,
     /// One JSON object on standard output.
     Json,
-}
-
-/// What leaves the process of an agent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ValueEnum)]
-pub enum Privacy {
-    /// The coordinator is trusted: each agent tells it its whole part.
-    Trusted,
-    /// Private names stay inside: private facts, private objects and all actions go by numbers.
-    Strict,
 }
 
 /// Values as people list them: `2,8`, `2, 8`, `2; 8,`.

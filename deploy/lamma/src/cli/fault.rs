@@ -6,10 +6,13 @@ use std::str::FromStr;
 
 use clap::builder::ArgPredicate;
 use clap::{Args, Subcommand};
+use lamma_experiments::bench::method::MethodKind;
+use lamma_team::Transport;
+use lamma_team::run::world::Privacy;
 
-use super::choice::{BusArg, Format, Privacy, seconds};
-use super::method::MethodArg;
+use super::choice::{Format, seconds};
 use super::run::CommonArgs;
+use super::values;
 
 // See [`Command::Fault`](super::Command::Fault).
 #[derive(Debug, Args)]
@@ -42,7 +45,7 @@ pub struct FaultArgs {
     #[arg(long, value_name = "DIR", conflicts_with = "pddl")]
     pub codmap: Option<PathBuf>,
     /// See `lamma run --help`.
-    #[arg(long, value_enum, default_value = "trusted", requires = "codmap")]
+    #[arg(long, value_parser = values::privacy(), default_value = "trusted", requires = "codmap")]
     pub privacy: Privacy,
     /// Instead of an instruction: all tasks of a file, one JSON object a line.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["pddl", "codmap"])]
@@ -94,7 +97,7 @@ pub struct SimArgs {
     /// Runs at once [default: as many as there are processors].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
     pub jobs: Option<u16>,
-    /// How to print the result.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -131,7 +134,7 @@ pub struct CampaignArgs {
     /// Runs at once [default: as many as there are processors, at most 4].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
-    /// How to print the result.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -146,7 +149,7 @@ pub struct ReplayArgs {
     /// Where logs and artefacts go [default: .lamma/runs/<id>].
     #[arg(long)]
     pub run_dir: Option<PathBuf>,
-    /// How to print the result.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -158,8 +161,8 @@ pub struct SuiteArgs {
     #[arg(value_parser = clap::value_parser!(u16).range(1..=1))]
     pub number: u16,
     /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).
-    #[arg(long, value_enum, default_value = "lamma-p")]
-    pub method: MethodArg,
+    #[arg(long, value_parser = values::method(), default_value = "lamma-p")]
+    pub method: MethodKind,
     /// The language model, for other methods than LaMMA-P.
     #[arg(
         long,
@@ -177,8 +180,8 @@ pub struct SuiteArgs {
     #[arg(long)]
     pub lm_model: Option<String>,
     /// The transport between the processes.
-    #[arg(long, value_enum, default_value = "iceoryx2")]
-    pub bus: BusArg,
+    #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
+    pub bus: Transport,
     /// Only tasks whose id contains this: to try it out. The table says so.
     #[arg(long)]
     pub only: Option<String>,
@@ -191,7 +194,7 @@ pub struct SuiteArgs {
     /// Give a run up after this many seconds.
     #[arg(long, default_value_t = 60.0, value_parser = seconds)]
     pub time_limit: f64,
-    /// How to print the result.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }

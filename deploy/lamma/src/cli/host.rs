@@ -18,13 +18,13 @@ pub struct CleanArgs {
 // See `Command::Doctor`.
 #[derive(Debug, Args)]
 pub struct DoctorArgs {
-    /// Also look whether a language model answers at this base URL, such as http://127.0.0.1:8080/v1.
+    /// Also test the chat-completions endpoint at this base URL, such as http://127.0.0.1:8080/v1.
     #[arg(long, alias = "lm-url", value_name = "URL")]
     pub lm: Option<String>,
-    /// The model that is asked one short question there [default: LAMMA_LM_MODEL, or its only one].
+    /// Model that receives a short test prompt [default: LAMMA_LM_MODEL, or the server's only model].
     #[arg(long, requires = "lm")]
     pub lm_model: Option<String>,
-    /// How long its answer is waited for, in seconds.
+    /// Timeout for its response.
     #[arg(long, value_name = "SECONDS", default_value_t = 60.0, value_parser = seconds)]
     pub lm_timeout: f64,
     /// How to print the findings.

@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use lamma_report::look::words::Level;
 
 use super::choice::{Format, seconds};
+use super::values;
 
 // The arguments of `lamma list`.
 #[derive(Debug, Args)]
@@ -12,7 +14,7 @@ pub struct ListArgs {
     /// What to list.
     #[arg(value_enum, default_value = "scenes")]
     pub what: ListWhat,
-    /// How to print it.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -20,7 +22,7 @@ pub struct ListArgs {
 /// What can be listed.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub enum ListWhat {
-    /// The floor plans, with room, objects and floor.
+    /// Household scenes, with room type, object count and floor area.
     Scenes,
     /// The robots of the catalogue, with skills and capacity.
     Robots,
@@ -36,7 +38,7 @@ pub struct ShowArgs {
     /// Print the robot's own PDDL domain instead; with `--format json`, too.
     #[arg(long)]
     pub domain: bool,
-    /// How to print it.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -57,10 +59,10 @@ pub struct TopArgs {
     /// Print it once instead of watching to the end of the run.
     #[arg(long)]
     pub once: bool,
-    /// How often to look, in seconds.
+    /// Refresh interval, in seconds.
     #[arg(long, default_value_t = 0.5, value_parser = seconds)]
     pub every: f64,
-    /// How to print it. JSON is one object, or without --once one a line for each look.
+    /// Output format. JSON is one object, or without --once one a line for each look.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -71,35 +73,24 @@ pub struct LogsArgs {
     /// Which run.
     #[command(flatten)]
     pub run: RunArg,
-    /// Go on until the run is over.
+    /// Keep printing until the run ends.
     #[arg(short, long)]
     pub follow: bool,
-    /// Only what this robot says and what is said of it; may be repeated. Also: coordinator, simulator, launcher.
+    /// Only events from or about this robot; may be repeated. Also: coordinator, simulator, launcher.
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     pub robot: Vec<String>,
-    /// Only what came later: so long after the start of the run, such as 200ms, 1.5s or 2m.
+    /// Only events after this time from the start of the run, such as 200ms, 1.5s or 2m.
     #[arg(long, value_name = "TIME", value_parser = moment)]
     pub since: Option<Duration>,
-    /// Only so many lines, the last of what is there.
+    /// Only the last LINES lines.
     #[arg(long, value_name = "LINES")]
     pub tail: Option<usize>,
-    /// How much: what went wrong, what was done, or everything.
-    #[arg(long, value_enum, default_value = "info")]
+    /// Minimum severity.
+    #[arg(long, value_parser = values::level(), default_value = "info")]
     pub level: Level,
     /// How to print it: JSON is the lines of the record that the choice leaves.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
-}
-
-/// How much to print.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
-pub enum Level {
-    /// Faults, refusals, losses, deaths.
-    Warn,
-    /// What was understood, decided and done.
-    Info,
-    /// Every order, request and report.
-    Debug,
 }
 
 /// A time such as `200ms`, `1.5s`, `2m`, or seconds.

@@ -1,11 +1,15 @@
 //! Arguments of single processes of a run, and of a run that is spread over several hosts.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
+use lamma_team::Transport;
+use lamma_team::team::join::{Member, Network};
 
-use super::choice::{BusArg, Format, seconds};
+use super::choice::{Format, seconds};
 use super::run::RunArgs;
+use super::values;
 
 // How a process finds its run.
 #[derive(Debug, Args)]
@@ -14,8 +18,8 @@ pub struct ChildArgs {
     #[arg(long)]
     pub run_dir: PathBuf,
     /// The transport between the processes: iceoryx2 on one host, zenoh between hosts.
-    #[arg(long, value_enum, default_value = "iceoryx2")]
-    pub bus: BusArg,
+    #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
+    pub bus: Transport,
     /// The shared memory of the run, for iceoryx2.
     #[arg(long, required_if_eq("bus", "iceoryx2"))]
     pub scope: Option<lamma_bus::iceoryx::Scope>,
@@ -28,9 +32,23 @@ pub struct ChildArgs {
     /// Which start of the process it is, where a launcher counts; the clock tells otherwise.
     #[arg(long, hide = true)]
     pub incarnation: Option<u32>,
-    /// Which member of the team, for robots.
+    /// The robot's index in the team, from 0.
     #[arg(long, default_value_t = 0)]
     pub agent: u16,
+}
+
+impl ChildArgs {
+    pub fn member(&self) -> Member {
+        let NetworkArgs { connect, run_id, identity, identity_name, connect_limit } = self.network.clone();
+        let connect_limit = Duration::from_secs_f64(connect_limit);
+        Member {
+            run_dir: self.run_dir.clone(),
+            bus: self.bus,
+            scope: self.scope.clone(),
+            network: Network { connect, run_id, identity, identity_name, connect_limit },
+            agent: self.agent,
+        }
+    }
 }
 
 // Where to join a run over a network.
@@ -48,7 +66,7 @@ pub struct NetworkArgs {
     /// The name of the certificate in that folder [default: the process's own, such as robot-0].
     #[arg(long, value_name = "NAME", requires = "identity")]
     pub identity_name: Option<String>,
-    /// How long to look for the router, in seconds.
+    /// Timeout for connecting to the router, in seconds.
     #[arg(long, default_value_t = 30.0, value_parser = seconds)]
     pub connect_limit: f64,
 }
@@ -62,7 +80,7 @@ pub struct CoordinatorArgs {
     /// How to print the result, without a launcher.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
-    /// Without a launcher: a robot that was there and has not been heard of for so many seconds is lost.
+    /// Liveness timeout in seconds, without a launcher: a robot that is absent this long is marked lost.
     #[arg(long, default_value_t = 15.0, value_parser = seconds)]
     pub lost_after: f64,
 }
@@ -123,10 +141,10 @@ pub struct BridgeArgs {
 // The arguments of `lamma new`.
 #[derive(Debug, Args)]
 pub struct NewArgs {
-    /// Write an authority, one identity per process, and rules by which each may say only its own, to this folder.
+    /// Write a certificate authority, a certificate per process and access rules to this folder.
     #[arg(long, value_name = "DIR", required_unless_present = "prompts")]
     pub secure: Option<PathBuf>,
-    /// Write the questions that a chat model is asked to this folder, to be changed and given to --lm-prompts.
+    /// Write the prompt templates to this folder, to edit and pass to --lm-prompts.
     #[arg(long, value_name = "DIR", conflicts_with = "secure")]
     pub prompts: Option<PathBuf>,
     /// How many robots the team has.
@@ -135,7 +153,7 @@ pub struct NewArgs {
     /// Names and addresses by which the router is reached; several with commas.
     #[arg(long, value_name = "NAME", value_delimiter = ',', default_value = "localhost,127.0.0.1")]
     pub host: Vec<String>,
-    /// For how many days the identities hold.
+    /// Validity of the certificates, in days.
     #[arg(long, default_value_t = 365, value_parser = clap::value_parser!(u16).range(1..=3650))]
     pub days: u16,
 }
@@ -152,7 +170,7 @@ pub struct RouterArgs {
     /// The folder of certificates and keys that `lamma new --secure` has made, for tls.
     #[arg(long, value_name = "DIR")]
     pub identity: Option<PathBuf>,
-    /// Who may say what: a file as Zenoh's `access_control` [default: `rules.json5` of the identity's folder].
+    /// Access rules in Zenoh's `access_control` format [default: `rules.json5` in the identity folder].
     #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,
 }

@@ -4,10 +4,14 @@ use std::path::PathBuf;
 
 use clap::Args;
 use clap::builder::ArgPredicate;
+use lamma_team::Transport;
+use lamma_team::run::account::Price;
+use lamma_team::run::spec::Allocator;
+use lamma_team::run::world::Privacy;
 
-use super::choice::{AllocatorArg, BusArg, CombinerArg, Format, Privacy, seconds};
+use super::choice::{CombinerArg, Format, seconds};
 use super::team::TeamArgs;
-use crate::run::account::Price;
+use super::values;
 
 // What `run` and `solve` take.
 #[derive(Debug, Args)]
@@ -15,29 +19,28 @@ pub struct RunArgs {
     /// The instruction, in plain English.
     #[arg(required_unless_present_any = ["pddl", "codmap"], conflicts_with_all = ["pddl", "codmap"])]
     pub instruction: Option<String>,
-    /// The scene, such as FloorPlan6.
+    /// Household scene, such as FloorPlan6.
     #[arg(long, required_unless_present_any = ["pddl", "codmap"], conflicts_with_all = ["pddl", "codmap"])]
+    #[arg(help_heading = "Task")]
     pub scene: Option<String>,
     /// Who takes part.
     #[command(flatten)]
     pub team: TeamArgs,
-    /// Instead of an instruction: a multi-agent PDDL task in one domain and one problem file. A classical task
-    /// is a team of one.
-    #[arg(long, num_args = 2, value_names = ["DOMAIN", "PROBLEM"])]
+    /// A multi-agent PDDL task instead of an instruction. A classical task is a team of one.
+    #[arg(long, num_args = 2, value_names = ["DOMAIN", "PROBLEM"], help_heading = "Task")]
     pub pddl: Option<Vec<PathBuf>>,
-    /// Instead of an instruction: a folder with domain-AGENT.pddl and problem-AGENT.pddl for each agent, who is
-    /// given only its own two.
-    #[arg(long, value_name = "DIR", conflicts_with = "pddl")]
+    /// A factored MA-PDDL task: a folder with domain-AGENT.pddl and problem-AGENT.pddl for each agent.
+    #[arg(long, value_name = "DIR", conflicts_with = "pddl", help_heading = "Task")]
     pub codmap: Option<PathBuf>,
-    /// What leaves the agents of a factored task: all they know, for a coordinator they trust, or nothing with
-    /// a private name.
-    #[arg(long, value_enum, default_value = "trusted", requires = "codmap")]
+    /// What the agents of a factored task disclose to the coordinator.
+    #[arg(long, value_parser = values::privacy(), default_value = "trusted", requires = "codmap")]
+    #[arg(help_heading = "Task")]
     pub privacy: Privacy,
-    /// A fault at its moment, such as "kill robot2 before 3" or "loss 30%"; may be given several times.
-    #[arg(long, value_name = "FAULT")]
+    /// Inject a fault, such as "kill robot2 before 3" or "loss 30%"; may be repeated.
+    #[arg(long, value_name = "FAULT", help_heading = "Faults and recovery")]
     pub fault: Vec<String>,
-    /// Write report.html into the run's folder: what happened, to look at in a browser.
-    #[arg(long, conflicts_with = "no_record")]
+    /// Write report.html into the run folder.
+    #[arg(long, conflicts_with = "no_record", help_heading = "Output")]
     pub report: bool,
     /// Options shared with other commands.
     #[command(flatten)]
@@ -47,12 +50,12 @@ pub struct RunArgs {
 // Options of all commands that run teams.
 #[derive(Clone, Debug, Args)]
 pub struct CommonArgs {
-    /// The transport between the processes; `inproc` runs the same machines in one process.
-    #[arg(long, value_enum, default_value = "iceoryx2")]
-    pub bus: BusArg,
-    /// The language model: offline (the embedded default), openai (any server with a chat-completions interface, local
-    /// ones too), record:FILE (the same, and its answers are written down) or replay:FILE (those answers again). With
-    /// --lm-url or --lm-model it is openai.
+    /// Transport between the processes.
+    #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
+    #[arg(help_heading = "Execution")]
+    pub bus: Transport,
+    /// Language model: offline (built in), openai (any chat-completions server), record:FILE (openai, saving the
+    /// responses) or replay:FILE. --lm-url and --lm-model imply openai.
     #[arg(
         long,
         default_value = "offline",
@@ -61,89 +64,90 @@ pub struct CommonArgs {
             ("lm_model", ArgPredicate::IsPresent, "openai"),
         ]
     )]
+    #[arg(help_heading = "Language model")]
     pub lm: String,
-    /// Base URL of the chat-completions endpoint, for `--lm openai` [env: OPENAI_BASE_URL].
-    #[arg(long)]
+    /// Base URL of the chat-completions endpoint [env: OPENAI_BASE_URL].
+    #[arg(long, help_heading = "Language model")]
     pub lm_url: Option<String>,
-    /// Model name, for `--lm openai` [env: LAMMA_LM_MODEL].
-    #[arg(long)]
+    /// Name of the chat model [env: LAMMA_LM_MODEL].
+    #[arg(long, help_heading = "Language model")]
     pub lm_model: Option<String>,
-    /// How long the chat model may take over an instruction, in seconds [default: half of --time-limit].
-    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    /// Timeout of the chat model per instruction [default: half of --time-limit].
+    #[arg(long, value_name = "SECONDS", value_parser = seconds, help_heading = "Language model")]
     pub lm_timeout: Option<f64>,
-    /// Tokens that an answer of the chat model may have, its thoughts included [default: 4096].
+    /// Maximum output tokens per response, reasoning included [default: 4096].
     #[arg(long, value_name = "TOKENS", value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(help_heading = "Language model")]
     pub lm_max_tokens: Option<u32>,
-    /// Tokens that the chat model may use in all, questions and answers, over all tasks of a suite. What it is not asked
-    /// for any more counts as not answered.
-    #[arg(long, value_name = "TOKENS")]
+    /// Total input and output tokens over all tasks. Tasks beyond the budget count as unanswered.
+    #[arg(long, value_name = "TOKENS", help_heading = "Language model")]
     pub lm_budget: Option<u64>,
-    /// What a million tokens of questions and of answers cost, such as 0.15,0.6: then results say what was spent.
-    #[arg(long, value_name = "IN,OUT")]
+    /// Price per million input and output tokens, such as 0.15,0.6, to report costs.
+    #[arg(long, value_name = "IN,OUT", help_heading = "Language model")]
     pub lm_price: Option<Price>,
-    /// A folder with questions to the chat model in place of the built-in ones; `lamma new --prompts DIR` writes those.
-    #[arg(long, value_name = "DIR")]
+    /// Folder of prompt templates that replace the built-in ones; see `lamma new --prompts`.
+    #[arg(long, value_name = "DIR", help_heading = "Language model")]
     pub lm_prompts: Option<PathBuf>,
-    /// A TOML file that adds words, verbs and situations to the embedded lexicon, such as `CellPhone = ["talkie"]` under
-    /// `[types]`.
-    #[arg(long)]
+    /// TOML file that extends the built-in vocabulary, such as `CellPhone = ["talkie"]` under `[types]`.
+    #[arg(long, help_heading = "Language model")]
     pub lexicon: Option<PathBuf>,
-    /// Seed of everything that is placed or drawn by chance.
-    #[arg(long, default_value_t = 0)]
+    /// Random seed for object placement, events and faults.
+    #[arg(long, default_value_t = 0, help_heading = "Task")]
     pub seed: u64,
-    /// Write no record.jsonl into the run's folder: no report can be made of the run.
-    #[arg(long)]
+    /// Do not write the event log (record.jsonl), which report, top, logs and export need.
+    #[arg(long, help_heading = "Output")]
     pub no_record: bool,
-    /// Where logs and artefacts of the run go [default: .lamma/runs/<id>].
-    #[arg(long)]
+    /// Folder for the run's logs and results [default: .lamma/runs/<id>].
+    #[arg(long, help_heading = "Output")]
     pub run_dir: Option<PathBuf>,
-    /// How to print the result.
-    #[arg(long, value_enum, default_value = "text")]
+    /// Output format.
+    #[arg(long, value_enum, default_value = "text", help_heading = "Output")]
     pub format: Format,
-    /// Take the best reading of the instruction instead of asking.
-    #[arg(long)]
+    /// Use the most likely interpretation of an ambiguous instruction instead of asking.
+    #[arg(long, help_heading = "Language model")]
     pub assume: bool,
-    /// Who decides which robot gets a sub-task: the shortest makespan, or the language model where it names
-    /// robots (to compare with).
-    #[arg(long, value_enum, default_value = "shortest")]
-    pub allocator: AllocatorArg,
-    /// Who says which robot's plan waits for which: the shortest makespan, or the language model (to compare with).
-    #[arg(long, value_enum, default_value = "shortest")]
+    /// Task allocation method.
+    #[arg(long, value_parser = values::allocator(), default_value = "shortest", help_heading = "Planning")]
+    pub allocator: Allocator,
+    /// Method that merges the robots' plans.
+    #[arg(long, value_enum, default_value = "shortest", help_heading = "Planning")]
     pub combiner: CombinerArg,
-    /// Give up after this many seconds.
-    #[arg(long, default_value_t = 120.0, value_parser = seconds)]
+    /// Time limit for the whole run, in seconds.
+    #[arg(long, default_value_t = 120.0, value_parser = seconds, help_heading = "Execution")]
     pub time_limit: f64,
-    /// Spend up to so many seconds on a shorter plan and on the proof of how short it can be [default: a few
-    /// tenths of a second].
-    #[arg(long, value_parser = seconds)]
+    /// Time for shortening the plan and proving a lower bound, in seconds [default: a fixed amount of work, usually
+    /// a few tenths of a second].
+    #[arg(long, value_parser = seconds, help_heading = "Planning")]
     pub makespan_limit: Option<f64>,
-    /// Host the robots in so many processes instead of one each, for teams beyond what the host allows.
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
+    /// Number of worker processes that host the robots [default: one per robot].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024), help_heading = "Execution")]
     pub workers: Option<u16>,
-    /// How long the simulator takes for each action, in milliseconds: to watch, or to interfere.
+    /// Wall-clock milliseconds per simulated time step.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=60_000))]
+    #[arg(help_heading = "Execution")]
     pub step_ms: u64,
-    /// Going takes a step for each quarter of a metre on the way, instead of one step in all.
-    #[arg(long)]
+    /// Navigation takes one time step per 0.25 m instead of one in total.
+    #[arg(long, help_heading = "Task")]
     pub travel: bool,
-    /// A script of what happens without the team (JSON Lines): `{"robot": "robot1", "before_step": 3, "fail": true}`,
-    /// or instead of `fail`: `"move": "Apple_1", "to": "DiningTable_1"`, or `"close": "Fridge_1"`.
-    #[arg(long, value_name = "FILE")]
+    /// Script of exogenous events (JSON Lines): `{"robot": "robot1", "before_step": 3, "fail": true}`, or instead
+    /// of `fail`: `"move": "Apple_1", "to": "DiningTable_1"`, or `"close": "Fridge_1"`.
+    #[arg(long, value_name = "FILE", help_heading = "Faults and recovery")]
     pub events: Option<PathBuf>,
-    /// Let so many such events happen, drawn by the seed.
+    /// Number of random exogenous events.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=100))]
+    #[arg(help_heading = "Faults and recovery")]
     pub random_events: u32,
-    /// How long nobody may move before those who could are given up, in seconds.
-    #[arg(long, default_value_t = 4.0, value_parser = seconds)]
+    /// Stall timeout in seconds: after this long without progress, robots with a ready action are marked lost.
+    #[arg(long, default_value_t = 4.0, value_parser = seconds, help_heading = "Faults and recovery")]
     pub stall_limit: f64,
-    /// How long everybody has to join, in seconds.
-    #[arg(long, default_value_t = 15.0, value_parser = seconds)]
+    /// Timeout for all processes to join, in seconds.
+    #[arg(long, default_value_t = 15.0, value_parser = seconds, help_heading = "Execution")]
     pub join_limit: f64,
-    /// Start a robot whose process has died again, so many seconds after its death. Without this the others take over
-    /// what it was to do.
-    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    /// Restart a crashed robot after this delay. Otherwise its work is reallocated.
+    #[arg(long, value_name = "SECONDS", value_parser = seconds, help_heading = "Faults and recovery")]
     pub back: Option<f64>,
-    /// Make the bus bad by design: loss=0.1,dup=0.1,reorder=0.1,corrupt=0.01,delay=20ms,partition=robot2@2s+5s.
-    #[arg(long, value_name = "FAULTS", value_parser = crate::fault::partition::checked_bus)]
+    /// Network faults: loss=0.1,dup=0.1,reorder=0.1,corrupt=0.01,delay=20ms,partition=robot2@2s+5s.
+    #[arg(long, value_name = "FAULTS", value_parser = lamma_team::fault::partition::checked_bus)]
+    #[arg(help_heading = "Faults and recovery")]
     pub fault_bus: Option<String>,
 }

@@ -5,40 +5,42 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_experiments::bench::answers::Answers;
+use lamma_experiments::bench::batch::{self, Batch};
+use lamma_experiments::bench::compat::{self, Compat};
+use lamma_experiments::bench::finished::Finished;
+use lamma_experiments::bench::purse::Purse;
+use lamma_experiments::bench::results::{self, Results};
+use lamma_experiments::bench::suite::{Entry, Suite};
+use lamma_experiments::bench::table;
+use lamma_experiments::bench::variant::Variant;
+use lamma_experiments::bench::{paper, published, references};
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::json;
+use lamma_team::launch::launch;
+use lamma_team::run::account::Account;
+use lamma_team::run::events;
+use lamma_team::run::folder::RunDir;
+use lamma_team::run::spec::Allocator;
+use lamma_team::run::world::World;
+use lamma_team::text::plain;
+use lamma_team::watch::Silent;
 use serde_json::{Value, json};
 
-use crate::bench::answers::Answers;
-use crate::bench::batch::{self, Batch};
-use crate::bench::compat::{self, Compat};
-use crate::bench::finished::Finished;
-use crate::bench::purse::Purse;
-use crate::bench::results::{self, Results};
-use crate::bench::suite::{self, Entry, Suite};
-use crate::bench::table;
-use crate::bench::variant::Variant;
-use crate::bench::{paper, published, references};
-use crate::cli::{AllocatorArg, BenchArgs, CombinerArg, Format};
+use crate::cli::{BenchArgs, CombinerArg, Format};
 use crate::doctor;
-use crate::error::Failure;
-use crate::exit;
-use crate::look::words::plain;
 use crate::out::say;
-use crate::run::account::Account;
-use crate::run::events;
-use crate::run::folder::RunDir;
-use crate::run::json;
-use crate::run::launch::launch;
-use crate::run::request::check_lm;
-use crate::run::watch::Silent;
-use crate::run::world::World;
+use crate::request;
+use crate::request::run::check_lm;
 
 /// Runs the suite; 0 if every task could be run, whatever came of it. Interrupted, it reports what was done.
 pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
     if let Some(folder) = &args.codmap {
         return super::codmap::codmap(args, folder);
     }
-    let variants = Variant::of(args)?;
-    let mut suite = suite::read(args)?;
+    let variants = request::bench::variants(args)?;
+    let mut suite = request::bench::read(args)?;
     if let Some(only) = &args.only {
         suite.entries.retain(|e| e.task.id.contains(only.as_str()));
         if suite.entries.is_empty() {
@@ -48,7 +50,7 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
     if args.write_references
         && let Some(file) = &args.tasks
     {
-        return references::write(file);
+        return references::write(file, |line| say(line));
     }
     check_lm(&args.common)?;
     if !args.goals_given && (args.common.lm == "openai" || args.common.lm.starts_with("record:")) {
@@ -164,7 +166,7 @@ fn try_one(
     if let Some(why) = &entry.impossible {
         return Err(Failure::bad_input(format!("the goal cannot hold in this scene: {why}")));
     }
-    let mut spec = suite::spec(args, entry)?;
+    let mut spec = request::bench::spec(args, entry)?;
     variant.apply(&mut spec);
     // A model's table holds what the model has made of the tasks.
     spec.lm.alone |= !args.fall_back;
@@ -176,7 +178,7 @@ fn try_one(
     events::resolve(&spec.events, setup)?;
     std::fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))?;
     let launched = launch(spec, world.clone(), args.common.bus, folder, &mut Silent)?;
-    let json = json::run(&launched, &args.common);
+    let json = json::run(&launched, args.common.bus, args.common.seed, &args.common.lm);
     let compat = args.compat.then(|| compat::score(setup, &launched.result, &entry.truth)).flatten();
     Ok((launched.result, json, compat))
 }
@@ -255,7 +257,7 @@ fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
         (args.goals_given, "--goals-given"),
         (args.fall_back, "--fall-back"),
         (args.common.assume, "--assume"),
-        (args.common.allocator == AllocatorArg::Lm, "--allocator lm"),
+        (args.common.allocator == Allocator::Lm, "--allocator lm"),
         (args.common.combiner == CombinerArg::Lm, "--combiner lm"),
     ];
     value["options"] = options.iter().filter(|(given, _)| *given).map(|(_, name)| *name).collect();

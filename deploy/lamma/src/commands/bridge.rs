@@ -1,7 +1,8 @@
 //! `lamma bridge`: the one process of a host that speaks with other hosts.
 
+use lamma_team::error::Failure;
+
 use crate::cli::BridgeArgs;
-use crate::error::Failure;
 
 /// Carries what must cross between this host's shared memory and the others', until the run is over.
 pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
@@ -13,7 +14,7 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
     use lamma_bus::zenoh::{Join, Router, RunId, Wire};
     use lamma_protocol::{AgentId, Node};
 
-    use crate::run::spec::{HUB, RunSpec};
+    use lamma_team::run::spec::{HUB, RunSpec};
 
     lamma_bus::process::exit_when_stdin_closes().map_err(Failure::fault)?;
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
@@ -47,5 +48,5 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
     let open = |node| Endpoint::open(&args.scope, node).map_err(|e| e.to_string());
     bridge.run(open, |host, bytes| wire.send(host, bytes)).map_err(Failure::fault)?;
     tracing::info!("{} parcels were sent", bridge.sent());
-    Ok(crate::exit::SUCCESS)
+    Ok(lamma_team::exit::SUCCESS)
 }

@@ -4,11 +4,11 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::iceoryx::{FULL, sweep_stale};
 use lamma_bus::process::become_on_memory_fault;
+use lamma_team::error::Failure;
+use lamma_team::exit;
 use rustix::process::{WaitOptions, wait};
 
 use crate::cli::{CleanArgs, Format};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
 
 /// Removes the shared memory of runs whose launcher is gone.

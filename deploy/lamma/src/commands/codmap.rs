@@ -7,30 +7,30 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_coordinator::result::{ActionResult, OutcomeKind, RunResult};
+use lamma_experiments::bench::batch;
+use lamma_experiments::bench::codmap::finished::Finished;
+use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
+use lamma_experiments::bench::codmap::{cpu, set, table};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::json;
+use lamma_team::launch::launch;
+use lamma_team::pddl_task::read_task;
+use lamma_team::run::folder::RunDir;
+use lamma_team::run::world::World;
+use lamma_team::watch::Silent;
 use serde_json::{Value, json};
 
-use crate::bench::batch;
-use crate::bench::codmap::finished::Finished;
-use crate::bench::codmap::set::{Set, TaskFolder};
-use crate::bench::codmap::{cpu, set, table};
-use crate::bench::variant::Variant;
 use crate::cli::{BenchArgs, Format};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
-use crate::pddl_task::read_task;
-use crate::run::folder::RunDir;
-use crate::run::json;
-use crate::run::launch::launch;
-use crate::run::request::spec_from;
-use crate::run::watch::Silent;
-use crate::run::world::World;
+use crate::request::bench::variants;
+use crate::request::run::spec_from;
 
 /// Runs the set; 0 if every task could be run and no plan was wrong, whatever else came of it.
 pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
-    Variant::of(args)?;
+    variants(args)?;
     if args.common.travel {
         return Err(Failure::bad_input(
             "--travel is for household scenes: PDDL files state their own durations",
@@ -84,7 +84,7 @@ fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, 
     let world = Arc::new(spec.world()?);
     std::fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))?;
     let launched = launch(spec, world, args.common.bus, folder, &mut Silent)?;
-    let json = json::run(&launched, &args.common);
+    let json = json::run(&launched, args.common.bus, args.common.seed, &args.common.lm);
     let invalid = match launched.result.outcome {
         OutcomeKind::Success => check(task, &plain.world(args.common.seed)?, &launched.result),
         _ => None,

@@ -1,13 +1,13 @@
 //! `lamma compare`: results of several benchmarks in one table.
 
+use lamma_experiments::bench::compare::Pair;
+use lamma_experiments::bench::paper;
+use lamma_experiments::bench::results::Results;
+use lamma_team::error::Failure;
+use lamma_team::exit;
 use serde_json::json;
 
-use crate::bench::compare::Pair;
-use crate::bench::paper;
-use crate::bench::results::Results;
 use crate::cli::{CompareArgs, Format};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
 
 /// Prints the tables, and writes them where that is wished.

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
+use lamma_team::error::Failure;
+use lamma_team::exit;
 use serde_json::json;
 
 use crate::cli::{DoctorArgs, Format};
 use crate::doctor::check::{Check, Status};
 use crate::doctor::{host, model};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
 
 /// Prints a line for each check; 1 if something must be mended.

@@ -1,7 +1,8 @@
 //! `lamma explain`: what a diagnostic code means.
 
-use crate::error::Failure;
-use crate::exit;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+
 use crate::out::say;
 
 /// Prints the paragraph for a code.

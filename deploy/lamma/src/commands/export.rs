@@ -3,16 +3,18 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use crate::cli::{ExportArgs, ExportTo};
-use crate::error::Failure;
-use crate::exit;
-use crate::export;
-use crate::look::find;
+use lamma_report::export;
+use lamma_report::export::ExportTo;
+use lamma_report::look::find;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+
+use crate::cli::ExportArgs;
 use crate::out::say;
 
 /// Writes the files and says where they are.
 pub fn export(args: &ExportArgs) -> Result<u8, Failure> {
-    let folder = find::folder(&args.run)?;
+    let folder = find::folder(args.run.run.as_deref())?;
     let files = export::export(&folder, args.to)?;
     let path = |name: &str| -> PathBuf {
         match &args.out {

@@ -3,21 +3,21 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use lamma_experiments::fault::campaign::{Campaign, Program};
+use lamma_experiments::fault::experiment::{Case, Experiment, Pair, Plan, folder_of};
+use lamma_experiments::fault::output::{self, Origin, faults_of};
+use lamma_experiments::fault::summary::{self, outcomes, times};
+use lamma_experiments::fault::trial::Tried;
+use lamma_experiments::fault::verdict::Verdict;
+use lamma_experiments::table::Table;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::run::folder::RunDir;
 use serde_json::{Value, json};
 
 use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, ReplayArgs, SuiteArgs};
-use crate::error::Failure;
-use crate::exit;
-use crate::fault::campaign::{Campaign, Program};
-use crate::fault::experiment::{Case, Experiment, Pair, Plan, folder_of};
-use crate::fault::output::{self, Origin, faults_of};
-use crate::fault::suite;
-use crate::fault::summary::{self, outcomes, times};
-use crate::fault::trial::Tried;
-use crate::fault::verdict::Verdict;
 use crate::out::say;
-use crate::run::folder::RunDir;
-use crate::table::Table;
+use crate::request::{campaign, suite};
 
 /// Runs whose folders stay, whatever came of them. Of more, only those stay that something is to be learned from.
 const FOLDERS: usize = 200;
@@ -29,7 +29,7 @@ const LISTED: usize = 60;
 pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
     match &args.what {
         None => {
-            let program = Campaign::of(args)?;
+            let program = campaign::of(args)?;
             let way = Way {
                 out: args.out.as_deref(),
                 runs: args.common.run_dir.as_deref(),
@@ -55,9 +55,9 @@ struct Way<'a> {
 
 /// The campaign in that file. One over a network goes to the program that speaks over it.
 fn read(file: &Path) -> Result<Program, Failure> {
-    let program = Campaign::read(file)?;
+    let program = Campaign::read(file, campaign::resolve)?;
     #[cfg(not(feature = "zenoh"))]
-    if program.bus == crate::cli::BusArg::Zenoh {
+    if program.bus == lamma_team::Transport::Zenoh {
         return Err(crate::network::hand_over());
     }
     Ok(program)

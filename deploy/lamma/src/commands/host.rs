@@ -1,11 +1,12 @@
 //! `lamma host NAME`: one host's part of a prepared run whose team is spread over several.
 
+use lamma_team::error::Failure;
+
 use crate::cli::HostArgs;
-use crate::error::Failure;
 
 /// Starts this host's processes and sees them to their end. The hub's prints the outcome.
 pub fn host(args: &HostArgs) -> Result<u8, Failure> {
-    use crate::run::spec::{HUB, RunSpec};
+    use lamma_team::run::spec::{HUB, RunSpec};
 
     let spec = RunSpec::read(&args.run_dir)?;
     let known = spec.away.keys().map(String::as_str).chain([HUB]);
@@ -26,13 +27,13 @@ mod spread {
     use lamma_bus::iceoryx::Run;
 
     use super::{Failure, HostArgs};
-    use crate::cli::BusArg;
-    use crate::exit;
-    use crate::run::by_hand::see_through;
-    use crate::run::spec::RunSpec;
-    use crate::team::host::Host;
-    use crate::team::processes::{ProcessHost, member};
-    use crate::team::supervise::{Ending, Event, Grace, Supervisor};
+    use crate::commands::by_hand::see_through;
+    use lamma_team::Transport;
+    use lamma_team::exit;
+    use lamma_team::run::spec::RunSpec;
+    use lamma_team::team::host::Host;
+    use lamma_team::team::processes::{ProcessHost, member};
+    use lamma_team::team::supervise::{Ending, Event, Grace, Supervisor};
 
     /// Starts of a bridge that fails again and again.
     const TRIES: u32 = 5;
@@ -45,7 +46,7 @@ mod spread {
         let start = || -> Result<Box<dyn Host>, Failure> {
             Ok(Box::new(ProcessHost::start_hub(spec, &args.run_dir, bridge)?))
         };
-        see_through(start, spec, BusArg::Iceoryx2, &args.run_dir, args.format)
+        see_through(start, spec, Transport::Iceoryx2, &args.run_dir, args.format)
     }
 
     /// A host of robots. Ends when they have.

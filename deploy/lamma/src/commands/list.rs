@@ -2,11 +2,11 @@
 
 use lamma_domains::inventory::sizes;
 use lamma_domains::robots::catalogue;
+use lamma_report::look::find;
+use lamma_team::error::Failure;
+use lamma_team::exit;
 
 use crate::cli::{Format, ListArgs, ListWhat};
-use crate::error::Failure;
-use crate::exit;
-use crate::look::find;
 use crate::out::say;
 
 /// Prints the list.

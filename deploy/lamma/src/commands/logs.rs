@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use anstyle::{AnsiColor, Style};
 use lamma_domains::nearest;
+use lamma_report::look::find;
+use lamma_report::look::journal::{Journal, Said};
+use lamma_report::look::words::Level;
+use lamma_team::error::Failure;
+use lamma_team::exit;
 
-use crate::cli::{Format, Level, LogsArgs};
-use crate::error::Failure;
-use crate::exit;
-use crate::look::find;
-use crate::look::journal::{Journal, Said};
+use crate::cli::{Format, LogsArgs};
 
 const DIM: Style = Style::new().dimmed();
 const BAD: Style = AnsiColor::Yellow.on_default().bold();
@@ -21,9 +22,9 @@ const PULSE: Duration = Duration::from_millis(100);
 /// Prints what the choice leaves.
 pub fn logs(args: &LogsArgs) -> Result<u8, Failure> {
     let folder = if args.follow {
-        find::going_on(&args.run).or_else(|_| find::folder(&args.run))
+        find::going_on(args.run.run.as_deref()).or_else(|_| find::folder(args.run.run.as_deref()))
     } else {
-        find::folder(&args.run)
+        find::folder(args.run.run.as_deref())
     }?;
     let mut journal = Journal::open(&folder)?;
     let mut said = journal.more();

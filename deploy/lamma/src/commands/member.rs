@@ -9,21 +9,22 @@ use lamma_bus::journal::Journal;
 #[cfg(feature = "zenoh")]
 use lamma_coordinator::{Coordinator, CoordinatorDone, CoordinatorJob};
 use lamma_protocol::{AgentId, Machine, Node, Revision};
+use lamma_team::Transport;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::team::join::{join, seat};
+use lamma_team::team::journals::Kept;
+use lamma_team::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
 
-use crate::cli::{BusArg, ChildArgs, CoordinatorArgs};
-use crate::error::Failure;
-use crate::exit;
-use crate::run::spec::RunSpec;
-use crate::team::join::{join, seat};
-use crate::team::journals::Kept;
-use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
+use crate::cli::{ChildArgs, CoordinatorArgs};
 
 /// A robot, or all that share its process, until the run is over.
 pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
     let spec = RunSpec::read(&args.run_dir)?;
     let first = AgentId(args.agent);
     let mut robots = Vec::new();
-    for agent in seat(args).map(AgentId) {
+    for agent in seat(&args.member()).map(AgentId) {
         robots.push((Node::Robot(agent), robot_parts(&spec, &args.run_dir, agent)?.machine));
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
@@ -34,7 +35,7 @@ pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
 
 /// The coordinator, until the run is over. Without a launcher it watches over the run itself.
 pub fn coordinator(args: &CoordinatorArgs) -> Result<u8, Failure> {
-    if !args.child.launched && args.child.bus != BusArg::Zenoh {
+    if !args.child.launched && args.child.bus != Transport::Zenoh {
         return Err(Failure::bad_input(
             "without a launcher a coordinator needs --bus zenoh; see `lamma run`",
         ));
@@ -57,13 +58,15 @@ fn by_hand(
     parts: Parts<Coordinator, CoordinatorJob, CoordinatorDone>,
     journal: Journal,
 ) -> Result<u8, Failure> {
-    use crate::run::by_hand::see_through;
-    use crate::team::host::Host;
-    use crate::team::remote::RemoteHost;
+    use crate::commands::by_hand::see_through;
+    use lamma_team::team::host::Host;
+    use lamma_team::team::remote::RemoteHost;
 
-    let start =
-        || -> Result<Box<dyn Host>, Failure> { Ok(Box::new(RemoteHost::start(args, spec, parts, journal)?)) };
-    see_through(start, spec, BusArg::Zenoh, &args.child.run_dir, args.format)
+    let lost_after = std::time::Duration::from_secs_f64(args.lost_after);
+    let start = || -> Result<Box<dyn Host>, Failure> {
+        Ok(Box::new(RemoteHost::start(&args.child.member(), lost_after, spec, parts, journal)?))
+    };
+    see_through(start, spec, Transport::Zenoh, &args.child.run_dir, args.format)
 }
 
 /// The simulator, until it is told to end.
@@ -95,7 +98,7 @@ fn enter(args: &ChildArgs, spec: &RunSpec, node: Node) -> Result<Box<dyn Bus>, F
         lamma_bus::process::exit_when_stdin_closes().map_err(Failure::fault)?;
     }
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
-    join(args, spec, node)
+    join(&args.member(), spec, node)
 }
 
 fn serve<M>(

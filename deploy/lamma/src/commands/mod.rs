@@ -3,6 +3,8 @@
 pub mod bench;
 #[cfg(feature = "zenoh")]
 pub mod bridge;
+#[cfg(feature = "zenoh")]
+mod by_hand;
 pub mod clean;
 pub mod codmap;
 pub mod compare;

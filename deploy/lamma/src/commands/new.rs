@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use lamma_team::error::Failure;
+use lamma_team::exit;
+
 use crate::cli::NewArgs;
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
 
 /// Writes what is asked for.
@@ -44,8 +45,8 @@ fn identities(_: &NewArgs) -> Result<u8, Failure> {
 #[cfg(feature = "zenoh")]
 fn identities(args: &NewArgs) -> Result<u8, Failure> {
     let folder = args.secure.as_deref().ok_or_else(|| Failure::bad_input("say what: --secure DIR"))?;
-    let order = crate::secure::Order { agents: args.agents, hosts: args.host.clone(), days: args.days };
-    crate::secure::write(folder, &order)?;
+    let order = lamma_team::secure::Order { agents: args.agents, hosts: args.host.clone(), days: args.days };
+    lamma_team::secure::write(folder, &order)?;
     let at = folder.display();
     say(format_args!(
         "{} identities are in {at}: ca.pem, NAME.pem and NAME-key.pem, rules.json5",

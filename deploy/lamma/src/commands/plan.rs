@@ -16,15 +16,15 @@ use lamma_planner::{
     Unsolvable, explain_unreachable, ground, never_together, plan_overlapping, solve, solve_anytime,
     write_sas,
 };
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::pddl_task::{PddlTask, read_task};
 
 use self::answer::Answer;
 use self::found::Found;
 use self::guard::{Allowance, Guard, Stop};
 use crate::cli::PlanArgs;
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
-use crate::pddl_task::{PddlTask, read_task};
 
 /// The part of the time limit that the work gets: ending takes time, too.
 const PUNCTUALITY: f64 = 0.985;

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::run::spec::{HUB, RunSpec};
+use lamma_team::run::world::World;
+
 use crate::cli::PrepareArgs;
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
-use crate::run::request::{new_folder, spec_of};
-use crate::run::spec::{HUB, RunSpec};
-use crate::run::world::World;
+use crate::request::run::{new_folder, spec_of};
 
 /// Writes the folder and says what to start where.
 pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
@@ -16,7 +17,7 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     spec.away = away(args, &spec)?;
     let world = spec.world()?;
     if let World::Household(setup) = &world {
-        crate::run::events::resolve(&spec.events, setup)?;
+        lamma_team::run::events::resolve(&spec.events, setup)?;
     }
     let folder = new_folder(&args.run.common)?;
     spec.id = folder.id().to_string();

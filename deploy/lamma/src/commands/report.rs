@@ -3,16 +3,17 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use lamma_report::look::find;
+use lamma_report::report::write;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+
 use crate::cli::ReportArgs;
-use crate::error::Failure;
-use crate::exit;
-use crate::look::find;
 use crate::out::say;
-use crate::report::write;
 
 /// Writes the report and says where it is.
 pub fn report(args: &ReportArgs) -> Result<u8, Failure> {
-    let file = write(&find::folder(&args.run)?, args.out.as_deref())?;
+    let file = write(&find::folder(args.run.run.as_deref())?, args.out.as_deref())?;
     say(format_args!("report in {}", file.display()));
     if args.open {
         open(&file);

@@ -1,13 +1,14 @@
 //! `lamma router`: what the processes of a run on several hosts meet at.
 
+use lamma_team::error::Failure;
+
 use crate::cli::RouterArgs;
-use crate::error::Failure;
 
 /// Relays until a signal ends it.
 pub fn router(args: &RouterArgs) -> Result<u8, Failure> {
     use crate::out::say;
-    use crate::team::supervise::{Grace, Supervisor};
     use lamma_bus::zenoh::{Identity, Router};
+    use lamma_team::team::supervise::{Grace, Supervisor};
 
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
     let identity = args.identity.clone().map(|folder| Identity { folder, name: "router".into() });
@@ -24,5 +25,5 @@ pub fn router(args: &RouterArgs) -> Result<u8, Failure> {
     let _ = events.recv();
     supervisor.end(Grace::NONE);
     drop(router);
-    Ok(crate::exit::SUCCESS)
+    Ok(lamma_team::exit::SUCCESS)
 }

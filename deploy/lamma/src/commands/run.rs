@@ -2,18 +2,21 @@
 
 use std::sync::Arc;
 
+use lamma_report::report;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::inject::check::check;
+use lamma_team::json;
+use lamma_team::launch::Launched;
+use lamma_team::run::account::Account;
+use lamma_team::run::events;
+use lamma_team::run::world::World;
+
 use crate::cli::{CommonArgs, Format, RunArgs};
-use crate::error::Failure;
-use crate::exit;
-use crate::fault::check::check;
+use crate::console::show;
+use crate::console::watch::lines;
 use crate::out::say;
-use crate::report;
-use crate::run::account::Account;
-use crate::run::launch::Launched;
-use crate::run::request::{in_folder, spec_of};
-use crate::run::watch::lines;
-use crate::run::world::World;
-use crate::run::{events, json, show};
+use crate::request::run::{in_folder, spec_of};
 
 /// Runs the instruction (or, for `solve_only`, stops at the plan) and prints the outcome.
 pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
@@ -49,7 +52,7 @@ fn print(launched: &Launched, common: &CommonArgs) -> Result<(), Failure> {
             say(format_args!("         run folder {}", launched.folder.display()));
         }
         Format::Json => {
-            let json = json::run(launched, common);
+            let json = json::run(launched, common.bus, common.seed, &common.lm);
             say(serde_json::to_string(&json).map_err(Failure::fault)?);
         }
     }

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use lamma_experiments::scale::{Level, Sizes, run, svg};
+use lamma_team::Transport;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::run::folder::RunDir;
 use serde_json::json;
 
-use crate::cli::{BusArg, Format, ScaleArgs};
-use crate::error::Failure;
-use crate::exit;
+use crate::cli::{Format, ScaleArgs};
 use crate::out::say;
-use crate::run::folder::RunDir;
-use crate::scale::{Level, Sizes, run, svg};
 
 /// Meetings shared among the robots of a team: small teams meet often, large ones cost more each time.
 const MEETINGS: u32 = 2000;
@@ -19,15 +20,15 @@ const HEADER: &str = "robots  procs  start s  plan s   act s  private KiB/robot 
 /// Measures each size, prints the table and writes the plot; 0 if all came to their end and left nothing.
 pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
     match args.bus {
-        BusArg::Inproc => {
+        Transport::Inproc => {
             return Err(Failure::bad_input("a team of processes needs --bus iceoryx2 or zenoh"));
         }
-        BusArg::Zenoh if args.workers.is_some() => {
+        Transport::Zenoh if args.workers.is_some() => {
             return Err(Failure::bad_input(
                 "--workers is for --bus iceoryx2: over zenoh each robot is a process",
             ));
         }
-        BusArg::Zenoh | BusArg::Iceoryx2 => {}
+        Transport::Zenoh | Transport::Iceoryx2 => {}
     }
     let folder = RunDir::create(args.run_dir.as_deref()).map_err(Failure::bad_input)?;
     if args.format == Format::Text {

@@ -7,11 +7,11 @@ use lamma_domains::inventory::{Inventory, Item, inventory};
 use lamma_domains::robots::{Robot, SKILLS, catalogue, find, project, union_domain};
 use lamma_domains::scene::{self, Placed};
 use lamma_domains::{HouseError, nearest};
+use lamma_team::error::Failure;
+use lamma_team::exit;
 use serde_json::json;
 
 use crate::cli::{Format, ShowArgs};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::{columns, say, wrap};
 
 const HEAD: Style = Style::new().bold();

@@ -5,16 +5,16 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::team::supervise::Interrupts;
 use lamma_testbed::scenario::Scenario;
 use lamma_testbed::schedules::{Summary, run_all, scenario_of};
 use lamma_testbed::testbed::retell;
 use serde_json::json;
 
 use crate::cli::{Format, SimArgs};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
-use crate::team::supervise::Interrupts;
 
 /// Violations that are printed one by one.
 const LISTED: usize = 20;

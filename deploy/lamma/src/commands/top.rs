@@ -4,15 +4,15 @@ use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anstyle::{AnsiColor, Style};
+use lamma_report::look::find;
+use lamma_report::look::reader::Reader;
+use lamma_report::look::team::{Member, State, Team};
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::text::plain;
 use rustix::termios::tcgetwinsize;
 
 use crate::cli::{Format, TopArgs};
-use crate::error::Failure;
-use crate::exit;
-use crate::look::find;
-use crate::look::reader::Reader;
-use crate::look::team::{Member, State, Team};
-use crate::look::words::plain;
 
 const HEAD: Style = Style::new().bold();
 const BUSY: Style = AnsiColor::Green.on_default();
@@ -21,7 +21,7 @@ const DIM: Style = Style::new().dimmed();
 
 /// Looks at the run until it is over, or once.
 pub fn top(args: &TopArgs) -> Result<u8, Failure> {
-    let folder = find::going_on(&args.run)?;
+    let folder = find::going_on(args.run.run.as_deref())?;
     let mut reader = Reader::open(&folder)?;
     let mut team = Team::new(&reader.begin.run);
     let mut lines = reader.more();

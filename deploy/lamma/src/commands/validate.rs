@@ -2,13 +2,13 @@
 
 use lamma_pddl::{Report, Source};
 use lamma_planner::{TimedVerdict, Verdict, read_plan, read_timed_plan, validate_timed};
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::pddl_task::{PddlTask, read_source, read_task};
 use serde_json::{Value, json};
 
 use crate::cli::{Format, ValidateArgs};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
-use crate::pddl_task::{PddlTask, read_source, read_task};
 
 /// Checks the plan; 0 if it is valid, 1 with the reason if not.
 pub fn validate(args: &ValidateArgs) -> Result<u8, Failure> {

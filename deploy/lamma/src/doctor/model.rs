@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use lamma_lm::{Abilities, Options, Schemas};
+use lamma_team::text::plain;
 
 use super::check::{Check, Status};
-use crate::look::words::plain;
 
 /// Looks at the endpoint, and asks a question of the model that is named, or of its only one.
 pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Check> {

@@ -6,9 +6,10 @@ use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 
-use crate::tools::{Folder, eventually};
+use crate::tools::{Folder, eventually, missing};
 
 const NAMES: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
@@ -34,7 +35,7 @@ impl Browser {
     /// The browser, if there is one; its files go into the folder.
     pub fn start(folder: &Folder) -> Option<Browser> {
         let Some(program) = on_path() else {
-            eprintln!("skipped: there is none of {} on the PATH", NAMES.join(", "));
+            missing(&format!("there is none of {} on the PATH", NAMES.join(", ")));
             return None;
         };
         // Chromium reads messages from descriptor 3 and writes them to descriptor 4.
@@ -145,7 +146,7 @@ impl Browser {
         let clip = json!({"x": 0, "y": 0, "width": width, "height": height, "scale": 1});
         let params = json!({"format": "png", "clip": clip, "captureBeyondViewport": true});
         let answer = self.call("Page.captureScreenshot", &params);
-        base64(answer["data"].as_str().unwrap())
+        BASE64_STANDARD.decode(answer["data"].as_str().unwrap()).unwrap()
     }
 }
 
@@ -163,17 +164,4 @@ impl Drop for Browser {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
-}
-
-fn base64(text: &str) -> Vec<u8> {
-    let value = |c: u8| match c {
-        b'A'..=b'Z' => c - b'A',
-        b'a'..=b'z' => c - b'a' + 26,
-        b'0'..=b'9' => c - b'0' + 52,
-        b'+' => 62,
-        _ => 63,
-    };
-    let digits: Vec<u8> = text.bytes().filter(|c| *c != b'=').map(value).collect();
-    let bits = |four: &[u8]| four.iter().fold(0u32, |n, v| n << 6 | u32::from(*v)) << (6 * (4 - four.len()));
-    digits.chunks(4).flat_map(|four| bits(four).to_be_bytes()[1..four.len()].to_vec()).collect()
 }

@@ -1,6 +1,6 @@
 //! Handing a run on: each format is read back by somebody else's reader.
 //!
-//! The readers are Python's and Graphviz's. A test whose reader is missing says so and passes; all are installed by
+//! The readers are Python's and Graphviz's. A test whose reader is missing is skipped outside CI; all are installed by
 //! `python3 -m venv target/readers && target/readers/bin/pip install -r deploy/lamma/tests/readers/requirements.txt`
 //! and `apt-get install graphviz`.
 
@@ -10,7 +10,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::tools::{Folder, README, json, output, run_args};
+use crate::tools::{Folder, README, json, missing, output, run_args};
 
 /// What each format has to escape, put into the record in the place of what was said.
 const TYPED: &str = "Say \"hi\" & <b>'go'</b> \\N {x} $(id) -->]]> &lt; ünï";
@@ -60,7 +60,7 @@ fn read(reader: &str, packages: &str, file: &Path) -> Option<Value> {
     let python = if own.exists() { own } else { "python3".into() };
     let there = Command::new(&python).args(["-c", &format!("import {packages}")]).output();
     if !there.is_ok_and(|out| out.status.success()) {
-        eprintln!("skipped: {} has no {packages}; see tests/readers/requirements.txt", python.display());
+        missing(&format!("{} has no {packages}; see tests/readers/requirements.txt", python.display()));
         return None;
     }
     let out = Command::new(python).arg(root.join("tests/readers").join(reader)).arg(file).output().unwrap();
@@ -132,7 +132,7 @@ fn graphviz_draws_the_plan() {
     let run = Done::new("dot");
     let file = run.export("dot", "plan.dot");
     let Ok(out) = Command::new("dot").arg("-Tsvg").arg(&file).output() else {
-        return eprintln!("skipped: there is no `dot`; install Graphviz");
+        return missing("there is no `dot`; install Graphviz");
     };
     assert!(out.status.success() && out.stderr.is_empty(), "{}", String::from_utf8_lossy(&out.stderr));
     let drawn = String::from_utf8(out.stdout).unwrap();

@@ -7,7 +7,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
 use crate::tools::{
-    Folder, README, eventually, finish, json, lamma, output, pid_of, processes_of, run_args, signal,
+    Folder, README, eventually, finish, json, lamma, missing, output, pid_of, processes_of, run_args, signal,
 };
 
 const SOON: Duration = Duration::from_secs(30);
@@ -34,7 +34,7 @@ fn in_memory(folder: &Folder, size: &str, args: &[&str]) -> Option<Command> {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/small-shm.sh");
     let allowed = Command::new(&script).args([size, "true"]).output().is_ok_and(|out| out.status.success());
     if !allowed {
-        println!("skipped: no mount namespace can be had here");
+        missing("permission to create a mount namespace");
         return None;
     }
     let product = lamma(folder, args);

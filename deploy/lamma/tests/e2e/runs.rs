@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::tools::{Folder, README, json, output, processes_of, run_args, start, workspace_data};
+use crate::tools::{
+    Folder, HANG, README, finish, json, output, processes_of, run_args, start, workspace_data,
+};
 
 fn skills(robot: &str) -> &'static [&'static str] {
     match robot {
@@ -94,7 +96,7 @@ fn fifty_runs_in_a_row_and_four_at_once_leave_nothing() {
     let at_once: Vec<_> =
         (0..4).map(|_| start(&folder, &run_args(README, "robot1,robot17,robot24", &[]))).collect();
     for child in at_once {
-        let (code, result) = json(&child.wait_with_output().unwrap());
+        let (code, result) = json(&finish(child, HANG));
         assert_eq!(code, 0, "{result:#}");
     }
     assert_eq!(processes_of(&folder), [], "a process is left");

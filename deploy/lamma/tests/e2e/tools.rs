@@ -1,12 +1,17 @@
 //! Running the command and looking at what it leaves.
 
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
 pub const README: &str = "Put the tomato and the lettuce in the fridge, then switch off the light";
+
+/// A command that takes longer than this hangs.
+pub const HANG: Duration = Duration::from_secs(600);
 
 /// A folder of its own for a test, removed at the end.
 pub struct Folder(pub PathBuf);
@@ -39,7 +44,13 @@ pub fn lamma(folder: &Folder, args: &[&str]) -> Command {
 }
 
 pub fn output(folder: &Folder, args: &[&str]) -> Output {
-    lamma(folder, args).output().unwrap()
+    finish(start(folder, args), HANG)
+}
+
+/// Reports a missing prerequisite. CI installs them all, so there it is a failure.
+pub fn missing(what: &str) {
+    assert!(std::env::var_os("CI").is_none(), "a prerequisite is missing: {what}");
+    eprintln!("skipped: {what}");
 }
 
 pub fn run_args<'a>(instruction: &'a str, team: &'a str, more: &[&'a str]) -> Vec<&'a str> {
@@ -58,11 +69,15 @@ pub fn json(output: &Output) -> (i32, Value) {
 
 /// Starts a run in the background.
 pub fn start(folder: &Folder, args: &[&str]) -> Child {
-    lamma(folder, args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
+    // A script's background job inherits SIGINT as ignored, and the command would respect that.
+    let mut command = Command::new("env");
+    command.args(["--default-signal", env!("CARGO_BIN_EXE_lamma")]).args(args).current_dir(&folder.0);
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
 }
 
 /// Waits for the end, at most that long.
 pub fn finish(mut child: Child, limit: Duration) -> Output {
+    let pipes = [drain(child.stdout.take()), drain(child.stderr.take())];
     let start = Instant::now();
     while child.try_wait().unwrap().is_none() {
         if start.elapsed() > limit {
@@ -71,7 +86,22 @@ pub fn finish(mut child: Child, limit: Duration) -> Output {
         }
         std::thread::sleep(Duration::from_millis(10));
     }
-    child.wait_with_output().unwrap()
+    let [stdout, stderr] =
+        pipes.map(|pipe| pipe.recv_timeout(limit).expect("a descendant holds the pipe open"));
+    Output { status: child.wait().unwrap(), stdout, stderr }
+}
+
+/// Reads a pipe in the background, so that its writer never blocks.
+fn drain(pipe: Option<impl Read + Send + 'static>) -> Receiver<Vec<u8>> {
+    let (sender, receiver) = channel();
+    std::thread::spawn(move || {
+        let mut bytes = Vec::new();
+        if let Some(mut pipe) = pipe {
+            pipe.read_to_end(&mut bytes).unwrap();
+        }
+        sender.send(bytes)
+    });
+    receiver
 }
 
 /// Waits until the condition gives something.

@@ -110,12 +110,12 @@ fn logs_are_merged_and_chosen_from() {
 #[test]
 fn a_run_that_was_broken_off_is_known_as_such() {
     let folder = Folder::new("broken-off");
-    let mut run = start(&folder, &run_args(README, TEAM, &SLOW));
+    let run = start(&folder, &run_args(README, TEAM, &SLOW));
     let follow = eventually(Duration::from_secs(60), "the simulator", || {
         pid_of(&folder, "simulator", None).map(|_| start(&folder, &["logs", "--follow"]))
     });
     signal(run.id(), "KILL");
-    run.wait().unwrap();
+    crate::tools::finish(run, crate::tools::HANG);
     eventually(Duration::from_secs(20), "the end of its processes", || {
         processes_of(&folder).is_empty().then_some(())
     });

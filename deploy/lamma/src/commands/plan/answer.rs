@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use lamma_planner::validate::CostKind;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::pddl_task::PddlTask;
 use serde_json::{Value, json};
 
 use super::found::Found;
 use crate::cli::{Format, PlanArgs};
-use crate::error::Failure;
-use crate::exit;
 use crate::out::say;
-use crate::pddl_task::PddlTask;
 
 /// What is known so far.
 pub struct Answer {

@@ -6,10 +6,9 @@ use lamma_planner::{
     GroundAct, Plan, TimedStep, TimedVerdict, Verdict, schedule, validate, validate_timed, write_plan,
     write_timed_plan,
 };
+use lamma_team::error::Failure;
+use lamma_team::pddl_task::PddlTask;
 use serde_json::{Value, json};
-
-use crate::error::Failure;
-use crate::pddl_task::PddlTask;
 
 /// A valid plan.
 pub enum Found {

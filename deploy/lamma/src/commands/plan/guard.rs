@@ -8,9 +8,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use lamma_team::error::Failure;
 use signal_hook::consts::{SIGINT, SIGTERM};
-
-use crate::error::Failure;
 
 /// How often the memory is looked at. A process fills about two gigabytes a second at most, so that the limit is
 /// overrun by a few mebibytes.

@@ -1,0 +1,135 @@
+//! Whose results a table holds: how many of the tasks a chat model has answered, and what that took.
+
+use std::fmt;
+
+use lamma_lm::Spent;
+use lamma_team::run::account::Account;
+use serde_json::{Value, json};
+
+use crate::bench::finished::Finished;
+use crate::table::Table;
+
+/// The questions by the names of their answers, in the order in which they are asked, and whose they are.
+const MODULES: [(&str, &str); 6] = [
+    ("decomposition", "the one question of an old cassette"),
+    ("parts", "Precondition Identifier"),
+    ("facts", "Problem Generator"),
+    ("robots", "Task Allocator"),
+    ("order", "Sub-Plan Combiner"),
+    ("plan", "steps without a planner"),
+];
+
+/// A chat model's part in a suite.
+#[derive(Clone, Debug)]
+pub struct Answers {
+    /// All that it did.
+    all: Account,
+    /// Tasks that it answered.
+    answered: usize,
+    /// Tasks that it was to answer.
+    asked: usize,
+    /// Whether the embedded default read the others.
+    fall_back: bool,
+}
+
+impl Answers {
+    /// What the model called `name` did in these tasks. Where it never said a word, it is still the one that was asked.
+    pub fn of(finished: &[Finished], name: &str, fall_back: bool) -> Answers {
+        let mut all = Account { name: name.to_string(), ..Account::default() };
+        for account in finished.iter().filter_map(|f| f.model.as_ref()) {
+            all.usage += account.usage;
+            account.ledger.questions.iter().for_each(|(name, spent)| all.ledger.book(name, *spent));
+            all.ms += account.ms;
+            all.price = account.price;
+            all.name.clone_from(&account.name);
+        }
+        let answered = finished.iter().filter(|f| f.model.as_ref().is_some_and(Account::answered)).count();
+        Answers { all, answered, asked: finished.len(), fall_back }
+    }
+
+    /// The model's name.
+    pub fn name(&self) -> &str {
+        &self.all.name
+    }
+
+    /// How long it was waited for.
+    pub fn ms(&self) -> f64 {
+        self.all.ms
+    }
+
+    /// The same question by question.
+    pub fn question_ms(&self) -> Value {
+        self.all.ledger.questions.iter().map(|(name, spent)| (name.as_str(), spent.ms)).collect()
+    }
+
+    /// What each module has had of it.
+    pub fn modules(&self) -> Table {
+        let row = |(name, module): &(&str, &str)| {
+            let Spent { usage, ms } = self.all.ledger.questions.get(*name)?;
+            let counts = [
+                usage.questions,
+                usage.first_try,
+                usage.answered,
+                usage.requests,
+                usage.prompt_tokens,
+                usage.completion_tokens,
+            ];
+            let cost = self.all.cost(usage).map_or("-".into(), |cost| format!("{cost:.4}"));
+            let figures = counts.iter().map(u64::to_string).chain([format!("{:.1}", ms / 1e3), cost]);
+            Some(std::iter::once((*module).to_string()).chain(figures).collect())
+        };
+        Table {
+            title: "What the model was asked".into(),
+            heads: vec![
+                "module",
+                "questions",
+                "valid at once",
+                "answered",
+                "calls",
+                "tokens in",
+                "out",
+                "s",
+                "cost",
+            ],
+            rows: MODULES.iter().filter_map(row).collect(),
+            ..Table::default()
+        }
+    }
+
+    /// As results name it.
+    pub fn json(&self) -> Value {
+        let mut json = self.all.json();
+        json["answered"] = json!(self.answered);
+        json["of"] = json!(self.asked);
+        json["fall_back"] = json!(self.fall_back);
+        json
+    }
+}
+
+impl fmt::Display for Answers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let usage = &self.all.usage;
+        let about = if usage.estimated { "about " } else { "" };
+        write!(
+            f,
+            "answered by the model: {} of {} ({}; {about}{} + {} tokens in {} answers, {:.1} s)",
+            self.answered,
+            self.asked,
+            self.all.name,
+            usage.prompt_tokens,
+            usage.completion_tokens,
+            usage.requests,
+            self.all.ms / 1e3
+        )?;
+        if let Some(cost) = self.all.cost(usage) {
+            write!(f, "; costs {cost:.4}")?;
+        }
+        match (self.asked - self.answered, self.fall_back) {
+            (0, _) => Ok(()),
+            (others, true) => {
+                write!(f, "; the other {others} were read by the embedded default (--fall-back)")
+            }
+            (others, false) => write!(f, "; the other {others} count as failures"),
+        }
+    }
+}

@@ -1,0 +1,21 @@
+//! What came of one task of a suite.
+
+use lamma_coordinator::result::RunResult;
+use lamma_team::run::account::Account;
+use serde_json::Value;
+
+use crate::bench::compat::Compat;
+
+/// One finished task.
+pub struct Finished {
+    /// Which.
+    pub index: usize,
+    /// Its result.
+    pub result: RunResult,
+    /// As the contract prints it.
+    pub json: Value,
+    /// What the chat model did, where one was asked.
+    pub model: Option<Account>,
+    /// What the released evaluator would say, where it was asked for.
+    pub compat: Option<Compat>,
+}

@@ -1,0 +1,17 @@
+//! Suites of tasks: where they come from, what came of each, and the tables.
+
+pub mod answers;
+pub mod batch;
+pub mod codmap;
+pub mod compare;
+pub mod compat;
+pub mod finished;
+pub mod method;
+pub mod paper;
+pub mod published;
+pub mod purse;
+pub mod references;
+pub mod results;
+pub mod suite;
+pub mod table;
+pub mod variant;

@@ -1,0 +1,117 @@
+//! Results in the layout of the paper's two tables: a row for each method or set of modules, the categories side by side.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use lamma_team::error::Failure;
+use lamma_team::text::plain;
+use serde_json::Value;
+
+use crate::bench::compare::{Pair, pairs};
+use crate::bench::method::MODULES;
+use crate::bench::published::CATEGORIES;
+use crate::bench::results::Results;
+use crate::table::Table;
+
+/// The metrics of the paper, and how results name them.
+const METRICS: [(&str, &str); 5] =
+    [("SR", "sr"), ("RU", "ru"), ("GCR", "gcr"), ("Eff", "eff"), ("Exe", "exe")];
+
+/// Letters of a reason that a table shows; results have all.
+const REASON: usize = 160;
+
+/// The metrics, the first results against the others, and where a model has failed. No clock has a part in them.
+pub fn tables(all: &[Results]) -> Vec<Table> {
+    let tables = [metrics(all), pairs(&Pair::all(all)), failures(all)];
+    tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
+}
+
+/// Writes them as `table.md` and `table.tex`.
+pub fn write(out: &Path, tables: &[Table]) -> Result<(), Failure> {
+    std::fs::create_dir_all(out).map_err(|e| Failure::io("create", out, &e))?;
+    for (name, form) in [("table.md", Table::markdown as fn(&Table) -> String), ("table.tex", Table::latex)] {
+        let (path, text) = (out.join(name), tables.iter().map(form).collect::<Vec<_>>().join("\n"));
+        std::fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e))?;
+    }
+    Ok(())
+}
+
+/// The paper's categories in its order, then any others.
+fn categories(all: &[Results]) -> Vec<&str> {
+    let found: BTreeSet<&str> =
+        all.iter().flat_map(Results::tasks).filter_map(|task| task["category"].as_str()).collect();
+    let mut found: Vec<&str> = found.into_iter().collect();
+    found.sort_by_key(|name| CATEGORIES.iter().position(|known| known == name).unwrap_or(usize::MAX));
+    found
+}
+
+/// Whether the results differ in nothing but the modules of LaMMA-P that they have.
+fn is_ablation(all: &[Results]) -> bool {
+    let alike =
+        |results: &Results| results.method().starts_with("lamma-p") && results.reader() == all[0].reader();
+    all.iter().all(alike) && all.iter().any(|results| results.method() != "lamma-p")
+}
+
+fn marks(results: &Results) -> String {
+    let lacking = results.method().split_once("-without-").map_or("", |(_, letters)| letters);
+    MODULES.map(|module| if lacking.contains(module.letter()) { "-" } else { "x" }).join(" ")
+}
+
+fn metrics(all: &[Results]) -> Table {
+    let (categories, ablation) = (categories(all), is_ablation(all));
+    let row = |results: &Results| {
+        let (table, model) = (&results.value["table"], &results.value["model"]);
+        let share = |part: &str, whole: &str| match model[part].as_u64().zip(model[whole].as_u64()) {
+            Some((part, whole)) => format!("{part} of {whole}"),
+            None => "-".into(),
+        };
+        let counts: Vec<String> =
+            categories.iter().map(|c| table[c]["n"].as_u64().unwrap_or_default().to_string()).collect();
+        let name = if ablation { marks(results) } else { plain(&results.name) };
+        let mut cells =
+            vec![name, counts.join("+"), share("answered", "of"), share("first_try", "questions")];
+        for category in &categories {
+            cells.extend(
+                METRICS
+                    .map(|(_, key)| table[category][key].as_f64().map_or("-".into(), |v| format!("{v:.2}"))),
+            );
+        }
+        cells
+    };
+    let (title, first) = match ablation {
+        true => (
+            format!("Ablation with {}: x marks the modules that a row has", plain(&all[0].reader())),
+            "P V G D",
+        ),
+        false => ("Methods and models".into(), "method, model"),
+    };
+    let heads = categories.iter().flat_map(|_| METRICS.map(|(name, _)| name));
+    Table {
+        title,
+        heads: [first, "tasks", "answered", "valid at once"].into_iter().chain(heads).collect(),
+        groups: categories.iter().map(|name| (plain(name), METRICS.len())).collect(),
+        rows: all.iter().map(row).collect(),
+        notes: vec![
+            "answered: tasks, by the model; valid at once: questions; RU and Eff are over successes, Exe over tasks in \
+             which somebody acted"
+                .into(),
+        ],
+    }
+}
+
+/// Each task in which the model left a question without a usable answer.
+pub fn failures(all: &[Results]) -> Table {
+    let row = |results: &Results, task: &Value| {
+        let mut why = plain(task["model"]["failure"].as_str()?);
+        if let Some((end, _)) = why.char_indices().nth(REASON) {
+            why.replace_range(end.., "...");
+        }
+        Some(vec![plain(&results.name), plain(task["id"].as_str()?), why])
+    };
+    Table {
+        title: "Where the model has failed".into(),
+        heads: vec!["method, model", "task", "why"],
+        rows: all.iter().flat_map(|results| results.tasks().filter_map(|task| row(results, task))).collect(),
+        ..Table::default()
+    }
+}

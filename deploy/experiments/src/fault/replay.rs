@@ -1,0 +1,181 @@
+//! The record of a run, held against the plain semantics: did the world do only what it may?
+//!
+//! The simulator's lines are the order in which the world changed. They are carried out again from the start that the
+//! run's spec gives, by the lifted interpreter alone. What does not go through breaks an invariant.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Domain, GroundAtom, Init, TypedName};
+use lamma_pddl::multi_agent::own_name;
+use lamma_planner::GroundAct;
+use lamma_planner::interpreter::{Interpreter, WorldState};
+use lamma_protocol::record::{Applied, Change, Entry, Line};
+use lamma_team::inject::gaps::Unrecorded;
+use lamma_team::run::world::World;
+
+/// The world of a run, to be gone through again.
+pub struct Replay {
+    interpreter: Interpreter,
+    start: BTreeSet<GroundAtom>,
+    state: WorldState,
+    /// Actions and objects, for names that their owner shortens.
+    names: Vec<Name>,
+    household: bool,
+    /// The action of a robot whose process is gone.
+    on_lost: Option<Name>,
+    epoch: u64,
+    lost: BTreeSet<String>,
+    /// Steps of the open epoch, by robot.
+    steps: BTreeMap<String, u32>,
+    /// The simulator died before it could write these into the record.
+    unrecorded: Unrecorded,
+}
+
+impl Replay {
+    /// The world as it was at the start.
+    pub fn new(world: &World, unrecorded: &Unrecorded) -> Result<Replay, String> {
+        let (domain, objects, init, household): (&Domain, &[TypedName], &[Init], bool) = match world {
+            World::Household(setup) => (&setup.domain, &setup.objects, &setup.init, true),
+            World::Team(task) => (&task.domain, &task.objects, &task.init, false),
+        };
+        let interpreter = Interpreter::new(domain, objects).map_err(|e| e.to_string())?;
+        let state = interpreter.initial(init).map_err(|e| e.to_string())?;
+        let actions = domain.actions.iter().map(|action| action.name.clone());
+        let names = actions.chain(objects.iter().map(|object| object.name.clone())).collect();
+        let (lost, steps, unrecorded) = (BTreeSet::new(), BTreeMap::new(), unrecorded.clone());
+        let on_lost = if let World::Household(setup) = world { setup.on_lost.clone() } else { None };
+        let start = state.facts.clone();
+        Ok(Replay { interpreter, start, state, names, household, on_lost, epoch: 0, lost, steps, unrecorded })
+    }
+
+    /// What holds now.
+    pub fn facts(&self) -> &BTreeSet<GroundAtom> {
+        &self.state.facts
+    }
+
+    /// What holds once these robots are gone and have let go of what they held.
+    pub fn let_go(&self, facts: &mut BTreeSet<GroundAtom>, gone: &BTreeSet<String>) {
+        let mut state = WorldState { facts: std::mem::take(facts), values: self.state.values.clone() };
+        let lost = self.on_lost.iter().flat_map(|action| gone.iter().map(|robot| (action.clone(), robot)));
+        for (action, robot) in lost {
+            let act = self.interpreter.instantiate(&GroundAct::new(action, [robot.as_str()]));
+            if let Ok(act) = act {
+                // Who has been let go already holds nothing more.
+                let _ = self.interpreter.apply(&mut state, &act);
+            }
+        }
+        *facts = state.facts;
+    }
+
+    /// One line further. Errors name the invariant that is broken.
+    pub fn follow(&mut self, line: &Line) -> Result<(), String> {
+        if line.by != "simulator" {
+            return Ok(());
+        }
+        match &line.entry {
+            Entry::Applied(applied) => self.applied(applied),
+            Entry::Epoch { epoch, lost } => {
+                if *epoch <= self.epoch {
+                    return Err(format!("EPOCH-MONOTONE: epoch {epoch} follows {}", self.epoch));
+                }
+                self.epoch = *epoch;
+                if self.unrecorded.contains(&(String::new(), *epoch, 0)) {
+                    let news = lost.iter().filter(|robot| !self.lost.contains(*robot)).cloned().collect();
+                    let mut facts = std::mem::take(&mut self.state.facts);
+                    self.let_go(&mut facts, &news);
+                    self.state.facts = facts;
+                }
+                self.lost.extend(lost.iter().cloned());
+                self.steps.clear();
+                Ok(())
+            }
+            Entry::Happened(happened) if happened.impossible.is_none() && happened.what != "fail" => {
+                let words = happened.what.trim_matches(|c| c == '(' || c == ')');
+                let mut words = words.split_whitespace();
+                let act = GroundAct::new(words.next().unwrap_or_default(), words);
+                self.act(&act)
+                    .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what))
+            }
+            Entry::WorldEnd(change) => self.ends_as(change),
+            _ => Ok(()),
+        }
+    }
+
+    fn applied(&mut self, applied: &Applied) -> Result<(), String> {
+        let Applied { robot, epoch, step, action, args, .. } = applied;
+        let what = format!("{robot} {action} {}", args.join(" "));
+        if *epoch != self.epoch {
+            return Err(format!("FENCE: {what} belongs to epoch {epoch} and was applied in {}", self.epoch));
+        }
+        if self.lost.contains(robot) {
+            return Err(format!("FENCE: {what} was applied though {robot} is counted as lost"));
+        }
+        let done = self.steps.entry(robot.clone()).or_default();
+        if *step != *done + 1 {
+            return Err(format!("GAPLESS-ONCE: {what} is step {step} after step {done} of {robot}"));
+        }
+        let unrecorded = self.unrecorded.contains(&(robot.clone(), *epoch, *step));
+        let before = std::mem::replace(done, *step);
+        let whole = |word: &String| self.whole(word, robot);
+        let args: Vec<String> = std::iter::once(robot.clone()).chain(args.iter().map(whole)).collect();
+        let act = GroundAct::new(whole(action).as_str(), args.iter().map(String::as_str));
+        match self.act(&act) {
+            // The journal has refused steps too, and does not tell them apart.
+            Err(_) if unrecorded => {
+                self.steps.insert(robot.clone(), before);
+                Ok(())
+            }
+            done => done.map_err(|why| format!("PRE-HOLDS: {what}: {why}")),
+        }
+    }
+
+    /// A name as the world has it: what belongs to one agent is recorded in that agent's own words.
+    fn whole(&self, word: &str, robot: &str) -> String {
+        if self.names.iter().any(|name| *name == *word) {
+            return word.into();
+        }
+        let owned = self.names.iter().find(|name| own_name(name.as_str(), robot).eq_ignore_ascii_case(word));
+        owned.map_or_else(|| word.to_string(), ToString::to_string)
+    }
+
+    fn act(&mut self, act: &GroundAct) -> Result<(), String> {
+        let action = self.interpreter.instantiate(act).map_err(|e| e.to_string())?;
+        self.interpreter.apply(&mut self.state, &action).map_err(|e| e.to_string())?;
+        if self.household { one_place(&self.state.facts) } else { Ok(()) }
+    }
+
+    /// The simulator's last word is what the steps lead to.
+    fn ends_as(&self, told: &Change) -> Result<(), String> {
+        let (start, end) = (&self.start, &self.state.facts);
+        let changed = [(end.difference(start), &told.added), (start.difference(end), &told.deleted)];
+        for (own, told) in changed {
+            let own: BTreeSet<String> = own.map(|fact| fact.to_string().to_ascii_lowercase()).collect();
+            // Numbers are told beside the facts.
+            let told =
+                told.iter().filter(|fact| !fact.starts_with("(=")).map(|fact| fact.to_ascii_lowercase());
+            if let Some(fact) = own.symmetric_difference(&told.collect()).next() {
+                return Err(format!("EFFECT-EXACT: {fact} at the end does not follow from the steps"));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Each thing is in one place or one hand.
+fn one_place(facts: &BTreeSet<GroundAtom>) -> Result<(), String> {
+    let mut seen: BTreeMap<&Name, &GroundAtom> = BTreeMap::new();
+    for fact in facts {
+        let thing = match fact.predicate.as_str().to_ascii_lowercase().as_str() {
+            "in" => fact.args.first(),
+            "holding" => fact.args.get(1),
+            _ => None,
+        };
+        if let Some(thing) = thing
+            && let Some(other) = seen.insert(thing, fact)
+        {
+            return Err(format!("ONE-PLACE: {thing} is in two places: {other} and {fact}"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,125 @@
+//! The processes of a rally: machines, driver and bus are the ones of every run.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Instant;
+
+use lamma_bus::Bus;
+use lamma_bus::driver::{Settings, drive, drive_crowd};
+use lamma_protocol::{AgentId, Envelope, Input, Message, Node, Tick, Topic};
+use lamma_robot::{Robot, RobotConfig};
+use lamma_simulator::Arbiter;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::record::Pen;
+use lamma_team::run::spec::EXPANSIONS;
+use lamma_team::team::join::seat;
+use lamma_team::team::join::{Member, Place, open};
+use lamma_team::team::machines::planner;
+
+use super::coordinator::RallyCoordinator;
+use super::task::{RUN, Rally};
+
+/// One process of a scaling measurement.
+pub struct RallyProcess {
+    /// Its role.
+    pub role: RallyRole,
+    /// How it joins.
+    pub child: Member,
+    /// The coordinator's time limit.
+    pub limit_ms: u64,
+}
+
+/// What a process of `lamma scale` is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RallyRole {
+    /// The coordinator.
+    Coordinator,
+    /// The simulator.
+    Simulator,
+    /// One robot, or all that share a process.
+    Robots,
+}
+
+/// Where the simulator writes when each step of the lead was asked for first, in microseconds.
+pub const LEAD_FILE: &str = "lead.json";
+
+/// One process of a rally, until it is over.
+pub fn member(args: &RallyProcess) -> Result<u8, Failure> {
+    lamma_bus::process::tie_self_to_parent().map_err(Failure::fault)?;
+    // The second line of defence, should the parent die without the kernel telling us.
+    lamma_bus::process::exit_when_stdin_closes().map_err(Failure::fault)?;
+    lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
+    match args.role {
+        RallyRole::Coordinator => coordinator(args)?,
+        RallyRole::Simulator => simulator(args)?,
+        RallyRole::Robots => robots(args)?,
+    }
+    Ok(exit::SUCCESS)
+}
+
+fn join(args: &RallyProcess, rally: &Rally, node: Node) -> Result<Box<dyn Bus>, Failure> {
+    open(&args.child, Place { run: RUN, agents: rally.agents }, node)
+}
+
+/// What happens goes into the record of the rally, if it has one.
+fn settings<Done>(args: &RallyProcess, rally: &Rally) -> Settings<'static, Done> {
+    let start = Instant::now();
+    let team = (0..rally.agents).map(|agent| Rally::name(AgentId(agent))).collect();
+    let sink = Pen::join(&args.child.run_dir).map(|pen| pen.sink(start, team));
+    Settings { start, sink, ..Settings::default() }
+}
+
+fn coordinator(args: &RallyProcess) -> Result<(), Failure> {
+    let rally = Rally::read(&args.child.run_dir)?;
+    let mut machine = RallyCoordinator::new(rally, args.limit_ms);
+    let mut bus = join(args, &rally, Node::Coordinator)?;
+    drive(&mut machine, bus.as_mut(), settings(args, &rally), Vec::new()).map_err(Failure::fault)?;
+    Ok(())
+}
+
+fn simulator(args: &RallyProcess) -> Result<(), Failure> {
+    let rally = Rally::read(&args.child.run_dir)?;
+    let domain = Rally::domain(&args.child.run_dir).map_err(Failure::fault)?;
+    let mut machine = Arbiter::new(rally.world(domain)).map_err(Failure::fault)?;
+    let mut bus = join(args, &rally, Node::Simulator)?;
+    let asked: Arc<Mutex<Vec<u64>>> = Arc::default();
+    let seen = Arc::clone(&asked);
+    let record = move |now: Tick, _: Node, input: &Input<'_, ()>| {
+        if let Input::Message(Topic::Request(Rally::LEAD), Envelope { message: Message::Request(r), .. }) =
+            input
+        {
+            let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
+            if r.step.index() == seen.len() {
+                seen.push(now.0);
+            }
+        }
+    };
+    let settings = Settings { record: Some(Box::new(record)), ..settings(args, &rally) };
+    drive(&mut machine, bus.as_mut(), settings, Vec::new()).map_err(Failure::fault)?;
+    let asked = asked.lock().unwrap_or_else(PoisonError::into_inner);
+    let path = args.child.run_dir.join(LEAD_FILE);
+    let text = serde_json::to_string(&*asked).map_err(Failure::fault)?;
+    std::fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e))
+}
+
+/// All robots of one seat: one, or as many as a worker hosts.
+fn robots(args: &RallyProcess) -> Result<(), Failure> {
+    let rally = Rally::read(&args.child.run_dir)?;
+    let first = AgentId(args.child.agent);
+    let domain = Rally::domain(&args.child.run_dir).map(Arc::new);
+    let robot = |id| {
+        let config = RobotConfig {
+            id,
+            pid: std::process::id(),
+            domain: domain.clone(),
+            expansions: EXPANSIONS,
+            share: None,
+        };
+        (Node::Robot(id), Robot::new(config))
+    };
+    let mut robots: Vec<(Node, Robot)> = seat(&args.child).map(AgentId).map(robot).collect();
+    let mut bus = join(args, &rally, Node::Robot(first))?;
+    let workers = vec![planner()];
+    drive_crowd(&mut robots, bus.as_mut(), settings(args, &rally), workers).map_err(Failure::fault)?;
+    Ok(())
+}

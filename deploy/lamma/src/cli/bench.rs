@@ -1,0 +1,87 @@
+//! Arguments of `lamma bench` and `lamma compare`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use lamma_experiments::bench::method::{MethodKind, Without};
+use lamma_team::run::world::Privacy;
+
+use super::choice::Format;
+use super::run::CommonArgs;
+use super::values;
+
+// The arguments of `lamma bench`.
+#[derive(Debug, Args)]
+pub struct BenchArgs {
+    /// A task file: one JSON object for each task, one a line or in a list.
+    #[arg(long, conflicts_with_all = ["mat_thor", "codmap"], required_unless_present_any = ["mat_thor", "generated", "codmap"])]
+    pub tasks: Option<PathBuf>,
+    /// A folder of multi-agent PDDL tasks, laid out as CoDMAP's: unfactored/DOMAIN/PROBLEM/ and
+    /// factored/DOMAIN/PROBLEM/, with reference_values.json if there is one.
+    #[arg(long, value_name = "DIR", conflicts_with = "mat_thor")]
+    pub codmap: Option<PathBuf>,
+    /// Carry out the factored tasks, one process per agent, instead of solving the unfactored ones.
+    #[arg(long, requires = "codmap")]
+    pub factored: bool,
+    /// With --factored: see `lamma run --help`.
+    #[arg(long, value_parser = values::privacy(), default_value = "trusted", requires = "factored")]
+    pub privacy: Privacy,
+    /// A folder of MAT-THOR or MAT2-THOR task files, read as they were released.
+    #[arg(long)]
+    pub mat_thor: Option<PathBuf>,
+    /// The robots of the MAT-THOR files [default: the catalogue].
+    #[arg(long, requires = "mat_thor")]
+    pub robots: Option<PathBuf>,
+    /// Generate N tasks for each of the 120 scenes from the seed.
+    #[arg(long, value_name = "N", conflicts_with_all = ["tasks", "mat_thor"], value_parser = clap::value_parser!(u16).range(1..=1000))]
+    pub generated: Option<u16>,
+    /// Only tasks whose id contains this.
+    #[arg(long)]
+    pub only: Option<String>,
+    /// Only tasks in these scenes, such as FloorPlan15,FloorPlan414.
+    #[arg(long, value_delimiter = ',', value_name = "SCENES", conflicts_with_all = ["codmap", "write_references"])]
+    pub scene: Vec<String>,
+    /// Number of tasks to run in parallel.
+    #[arg(long, default_value_t = 1)]
+    pub jobs: usize,
+    /// Write results.json, results.csv, tables in Markdown and LaTeX (the same for the same seed) and timings.json to this folder.
+    #[arg(long)]
+    pub out: Option<PathBuf>,
+    /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).
+    #[arg(long, value_parser = values::method(), default_value = "lamma-p")]
+    pub method: MethodKind,
+    /// Run the suite again without some of LaMMA-P's modules, and print the table of the ablation: P (precondition
+    /// identifier), V (PDDL validator), G (problem generator), D (decomposition). `P,V` is two runs, `PV` one
+    /// without both.
+    #[arg(long, value_delimiter = ',', value_name = "MODULES")]
+    pub without: Vec<Without>,
+    /// Use the built-in model when the chat model gives no usable answer. Otherwise such tasks count as failures.
+    #[arg(long)]
+    pub fall_back: bool,
+    /// Plan for the tasks' labelled goals and skip the language model.
+    #[arg(long)]
+    pub goals_given: bool,
+    /// Also print what the formulas of the released MAT-THOR evaluator give, for comparison only.
+    #[arg(long)]
+    pub compat: bool,
+    /// Instead of a run: work out the best schedule and the proved bound of each task, and write them into the file.
+    #[arg(long, requires = "tasks", conflicts_with_all = ["goals_given", "compat", "only"])]
+    pub write_references: bool,
+    /// Options shared with other commands.
+    #[command(flatten)]
+    pub common: CommonArgs,
+}
+
+// The arguments of `lamma compare`.
+#[derive(Debug, Args)]
+pub struct CompareArgs {
+    /// Folders that `lamma bench --out` has written; the first is what the others are compared with.
+    #[arg(required = true, value_name = "DIR")]
+    pub results: Vec<PathBuf>,
+    /// Write the tables to this folder, too, as Markdown and LaTeX.
+    #[arg(long)]
+    pub out: Option<PathBuf>,
+    /// How to print them.
+    #[arg(long, value_enum, default_value = "text")]
+    pub format: Format,
+}

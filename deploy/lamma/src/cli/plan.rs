@@ -1,0 +1,49 @@
+//! Arguments of `lamma plan` and `lamma validate`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::choice::{Format, seconds};
+
+// The arguments of `lamma plan`.
+#[derive(Debug, Args)]
+pub struct PlanArgs {
+    /// The domain file.
+    pub domain: PathBuf,
+    /// The problem file.
+    pub problem: PathBuf,
+    /// The search: auto, anytime (better and better plans until the limit or Ctrl-C), or a name the planner
+    /// lists when it does not know one.
+    #[arg(long, default_value = "auto")]
+    pub search: String,
+    /// Give up after this many seconds.
+    #[arg(long, value_parser = seconds)]
+    pub time_limit: Option<f64>,
+    /// Give up above this much memory, in MiB.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+    pub memory_limit: Option<u32>,
+    /// Write the plan to this file too; with `--search anytime` each better one when it is found.
+    #[arg(long)]
+    pub plan_file: Option<PathBuf>,
+    /// Print the grounded task instead of planning.
+    #[arg(long)]
+    pub sas: bool,
+    /// Output format.
+    #[arg(long, value_enum, default_value = "text")]
+    pub format: Format,
+}
+
+// The arguments of `lamma validate`.
+#[derive(Debug, Args)]
+pub struct ValidateArgs {
+    /// The domain file.
+    pub domain: PathBuf,
+    /// The problem file.
+    pub problem: PathBuf,
+    /// The plan file.
+    pub plan: PathBuf,
+    /// Output format.
+    #[arg(long, value_enum, default_value = "text")]
+    pub format: Format,
+}

@@ -1,0 +1,67 @@
+//! Arguments of `lamma scale` and of its processes.
+
+use std::num::NonZeroU16;
+use std::path::PathBuf;
+
+use clap::Args;
+use lamma_experiments::scale::member::{RallyProcess, RallyRole};
+use lamma_team::Transport;
+
+use super::choice::{Format, List, seconds};
+use super::member::ChildArgs;
+use super::values;
+
+// The arguments of `lamma scale`.
+#[derive(Debug, Args)]
+pub struct ScaleArgs {
+    /// The sizes of the teams, separated by commas.
+    #[arg(long, default_value = "2,16,64")]
+    pub agents: List<NonZeroU16>,
+    /// The transport between the processes.
+    #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
+    pub bus: Transport,
+    /// Number of worker processes that host the robots [default: one per robot].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
+    pub workers: Option<u16>,
+    /// Number of barrier rounds [default: 2000 divided by the team size, from 20 to 200].
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1000))]
+    pub rounds: Option<u32>,
+    /// Where the robots start is drawn from it.
+    #[arg(long, default_value_t = 0)]
+    pub seed: u64,
+    /// Give a team up after this many seconds.
+    #[arg(long, default_value_t = 120.0, value_parser = seconds)]
+    pub time_limit: f64,
+    /// Write no record.jsonl of what the robots do.
+    #[arg(long)]
+    pub no_record: bool,
+    /// Write the plot to this file.
+    #[arg(long, default_value = "scale.svg")]
+    pub plot: PathBuf,
+    /// Where logs and artefacts go [default: .lamma/runs/<id>].
+    #[arg(long)]
+    pub run_dir: Option<PathBuf>,
+    /// Output format.
+    #[arg(long, value_enum, default_value = "text")]
+    pub format: Format,
+}
+
+// What a process of `lamma scale` needs to know.
+#[derive(Debug, Args)]
+pub struct RallyArgs {
+    /// What it is.
+    #[arg(long, value_parser = values::role())]
+    pub role: RallyRole,
+    /// As every process; a process of many robots is called by the first of them.
+    #[command(flatten)]
+    pub child: ChildArgs,
+    /// When the coordinator gives up.
+    #[arg(long, default_value_t = 120_000)]
+    pub limit_ms: u64,
+}
+
+impl RallyArgs {
+    pub fn process(&self) -> RallyProcess {
+        RallyProcess { role: self.role, child: self.child.member(), limit_ms: self.limit_ms }
+    }
+}

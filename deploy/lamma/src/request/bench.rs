@@ -1,0 +1,98 @@
+//! The suite, variants and runs that the arguments of `lamma bench` ask for.
+
+use lamma_domains::robots::team;
+use lamma_domains::scene;
+use lamma_domains::world::Rules;
+use lamma_experiments::bench::method::{MethodKind, Without};
+use lamma_experiments::bench::suite::{Entry, Suite, generated, mat_thor, own};
+use lamma_experiments::bench::variant::Variant;
+use lamma_team::error::Failure;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::run::world::{Household, Task, WorldSource};
+
+use super::run::{script, spec_from};
+use crate::cli::BenchArgs;
+
+/// Reads what the arguments name.
+pub fn read(args: &BenchArgs) -> Result<Suite, Failure> {
+    let mut suite = named(args)?;
+    let mut scenes = Vec::new();
+    let is_in = |entry: &Entry, name: &str| scene::load(&entry.task.scene).is_ok_and(|own| own.scene == name);
+    for typed in args.scene.iter().filter(|typed| !typed.trim().is_empty()) {
+        let name = scene::load(typed).map_err(Failure::bad_input)?.scene;
+        if !suite.entries.iter().any(|entry| is_in(entry, &name)) {
+            return Err(Failure::bad_input(format!("--scene: no task of {} is in {name}", suite.name)));
+        }
+        scenes.push(name);
+    }
+    suite.entries.retain(|entry| scenes.is_empty() || scenes.iter().any(|name| is_in(entry, name)));
+    Ok(Suite { goals_given: args.goals_given, ..suite })
+}
+
+fn named(args: &BenchArgs) -> Result<Suite, Failure> {
+    match (&args.tasks, &args.mat_thor, args.generated) {
+        (Some(file), ..) => own(file),
+        (None, Some(folder), _) => mat_thor(folder, args.robots.as_deref()),
+        (None, None, Some(count)) => generated(usize::from(count), args.common.seed),
+        (None, None, None) => {
+            Err(Failure::bad_input("name a suite: --tasks FILE.jsonl, --mat-thor DIR or --generated N"))
+        }
+    }
+}
+
+/// The run of a task.
+pub fn spec(args: &BenchArgs, entry: &Entry) -> Result<RunSpec, Failure> {
+    let task = &entry.task;
+    let wanted = if args.goals_given {
+        Task::Goal(task.goal.clone())
+    } else {
+        Task::Instruction { text: task.instruction.clone(), assume: args.common.assume }
+    };
+    let household = Household {
+        scene: task.scene.clone(),
+        team: team(&task.team).map_err(Failure::bad_input)?,
+        objects: task.objects.clone(),
+        rules: Rules { travel: task.rules.travel || args.common.travel, ..task.rules.clone() },
+        task: wanted,
+        score: Some(task.goal.clone()),
+    };
+    let mut spec = spec_from(&args.common, WorldSource::Household(household));
+    spec.id = task.id.clone();
+    spec.events = script(&args.common)?;
+    // The file's reference is in unit steps, unless the task itself asks for travel.
+    let known = task.reference.filter(|_| !args.common.travel || task.rules.travel);
+    spec.reference = known.map(|r| (f64::from(r.makespan), f64::from(r.steps)));
+    Ok(spec)
+}
+
+/// The ways that the arguments ask for, checked: with `--without` the whole method first.
+pub fn variants(args: &BenchArgs) -> Result<Vec<Variant>, Failure> {
+    let method = args.method;
+    if !args.without.is_empty() && method != MethodKind::LammaP {
+        return Err(Failure::bad_input("--without is about the modules of --method lamma-p"));
+    }
+    let mut variants = vec![Variant { method, without: Vec::new() }];
+    for Without(modules) in &args.without {
+        let variant = Variant { method, without: modules.clone() };
+        if variants.contains(&variant) {
+            return Err(Failure::bad_input(format!("--without: {variant} is named twice")));
+        }
+        variants.push(variant);
+    }
+    let needs = variants.iter().find(|v| v.needs_a_model());
+    if let Some(variant) = needs.filter(|_| args.common.lm == "offline") {
+        return Err(Failure::bad_input(format!(
+            "{variant} needs a chat model: the built-in model takes no prompts and writes no plans. \
+                 Give --lm openai, record:FILE or replay:FILE (--without D works with any)"
+        )));
+    }
+    if let Some(variant) = needs.filter(|_| args.goals_given) {
+        return Err(Failure::bad_input(format!(
+            "{variant} is about what a model makes of a sentence: leave --goals-given out"
+        )));
+    }
+    if variants.iter().any(|v| *v != Variant::default()) && args.codmap.is_some() {
+        return Err(Failure::bad_input("--method and --without are for household tasks, not for --codmap"));
+    }
+    Ok(variants)
+}

@@ -1,0 +1,6 @@
+//! Converts command-line arguments into the libraries' types.
+
+pub mod bench;
+pub mod campaign;
+pub mod run;
+pub mod suite;

@@ -1,0 +1,176 @@
+//! From the arguments of a command to the run that they ask for, in a folder of its own.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use lamma_coordinator::{Method, Patience};
+use lamma_domains::world::Rules;
+use lamma_lm::Wording;
+use lamma_team::error::Failure;
+use lamma_team::fault::sweep::{Course, sweep};
+use lamma_team::json;
+use lamma_team::launch::{Launched, launch};
+use lamma_team::run::events;
+use lamma_team::run::folder::RunDir;
+use lamma_team::run::members::robots;
+use lamma_team::run::spec::Allocator;
+use lamma_team::run::spec::{LmSpec, RunSpec};
+use lamma_team::run::world::{Household, Task, World, WorldSource};
+use lamma_team::watch::Watcher;
+
+use crate::cli::{CombinerArg, CommonArgs, RunArgs};
+
+/// The run that the arguments ask for, checked as far as that needs no world.
+pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
+    let mut spec = spec_from(&args.common, source(args)?);
+    // Where nobody reads, the embedded default is not loaded; what else was asked for is checked all the same.
+    if spec.instruction().is_some() || !spec.lm.is_built_in() {
+        check_lm(&args.common)?;
+    }
+    spec.events = script(&args.common)?;
+    spec.inject = inject(&args.fault, &spec)?;
+    Ok(spec)
+}
+
+/// The faults of `--fault`, settled: who `any` is, the seed says.
+fn inject(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
+    let team = Course::unknown(spec.source.names());
+    let one = |line: &String| {
+        let faults = sweep(line, &team, spec.seed).map_err(Failure::bad_input)?;
+        match faults.as_slice() {
+            [one] => Ok(one.to_string()),
+            _ => Err(Failure::bad_input(format!(
+                "`{line}` stands for many faults, and a run has one of them: `lamma fault` tries them all"
+            ))),
+        }
+    };
+    lines.iter().map(one).collect()
+}
+
+/// What the run is about.
+fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
+    if args.common.travel && args.scene.is_none() {
+        return Err(Failure::bad_input(
+            "--travel is for a scene: PDDL files state their own durations (:durative-action)",
+        ));
+    }
+    if let Some([domain, problem]) = args.pddl.as_deref() {
+        return WorldSource::pddl(domain, problem);
+    }
+    if let Some(folder) = &args.codmap {
+        return WorldSource::factored(folder, args.privacy);
+    }
+    let text = instruction(args.instruction.as_deref().unwrap_or_default())?;
+    Ok(WorldSource::Household(Household {
+        scene: args.scene.clone().unwrap_or_default(),
+        team: robots(&args.team.team, &args.team.robot)?,
+        objects: None,
+        rules: Rules { travel: args.common.travel, ..Rules::default() },
+        task: Task::Instruction { text, assume: args.common.assume },
+        score: None,
+    }))
+}
+
+fn instruction(text: &str) -> Result<String, Failure> {
+    match text.trim() {
+        "" => Err(Failure::bad_input("the instruction is empty; say what the team shall do")),
+        text => Ok(text.to_string()),
+    }
+}
+
+/// So often a chat model is asked again where a planner proves that its reading is out of reach.
+const REFINEMENTS: u32 = 2;
+
+/// A spec with what the common options say.
+pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
+    RunSpec {
+        seed: common.seed,
+        allocator: common.allocator,
+        method: Method {
+            // The embedded default would say the same again.
+            refinements: if common.lm == "offline" { 0 } else { REFINEMENTS },
+            model_combines: common.combiner == CombinerArg::Lm,
+            ..Method::default()
+        },
+        lm: lm_spec(common),
+        // Bounded by the parser of the option.
+        makespan_ms: common.makespan_limit.map(|s| (s * 1e3) as u64),
+        time_limit_ms: (common.time_limit * 1e3) as u64,
+        step_ms: common.step_ms,
+        random_events: common.random_events,
+        back_ms: common.back.map(|s| (s * 1e3) as u64),
+        workers: common.workers,
+        unrecorded: common.no_record,
+        patience: Patience {
+            join_ms: (common.join_limit * 1e3) as u64,
+            stall_ms: (common.stall_limit * 1e3) as u64,
+        },
+        fault_bus: common.fault_bus.clone(),
+        ..RunSpec::new(source)
+    }
+}
+
+/// The script of `--events`, if there is one.
+pub fn script(common: &CommonArgs) -> Result<Vec<events::ScriptLine>, Failure> {
+    common.events.as_deref().map_or(Ok(Vec::new()), events::read)
+}
+
+/// A wrong `--lm` is the user's mistake and is told before anything starts.
+pub fn check_lm(common: &CommonArgs) -> Result<(), Failure> {
+    if let Some(seconds) = common.lm_timeout.filter(|seconds| *seconds >= common.time_limit) {
+        return Err(Failure::bad_input(format!(
+            "--lm-timeout {seconds} leaves nothing of --time-limit {}, which is for the whole run: raise that too",
+            common.time_limit
+        )));
+    }
+    if common.combiner == CombinerArg::Lm && common.lm == "offline" {
+        return Err(Failure::bad_input(
+            "--combiner lm needs a chat model: the built-in model only decomposes instructions. Give --lm-url and --lm-model",
+        ));
+    }
+    lamma_team::team::machines::language_model(&lm_spec(common), common.seed).map(drop)
+}
+
+fn lm_spec(common: &CommonArgs) -> LmSpec {
+    LmSpec {
+        spec: common.lm.clone(),
+        url: common.lm_url.clone(),
+        model: common.lm_model.clone(),
+        lexicon: common.lexicon.clone(),
+        wording: Wording { allocate: common.allocator == Allocator::Lm, ..Wording::default() },
+        prompts: common.lm_prompts.clone(),
+        timeout_ms: common.lm_timeout.map(|s| (s * 1e3) as u64),
+        longest: common.lm_max_tokens,
+        budget: common.lm_budget,
+        price: common.lm_price,
+        ..LmSpec::default()
+    }
+}
+
+/// Makes the run's folder and launches.
+pub fn in_folder(
+    mut spec: RunSpec,
+    world: Arc<World>,
+    common: &CommonArgs,
+    watcher: &mut dyn Watcher,
+) -> Result<Launched, Failure> {
+    let folder = new_folder(common)?;
+    spec.id = folder.id().to_string();
+    let path: PathBuf = folder.path().to_path_buf();
+    let launched = launch(spec, world, common.bus, &path, watcher)?;
+    let text = serde_json::to_string_pretty(&json::run(&launched, common.bus, common.seed, &common.lm))
+        .map_err(Failure::fault)?;
+    let file = path.join("result.json");
+    std::fs::write(&file, text).map_err(|e| Failure::io("write", &file, &e))?;
+    Ok(launched)
+}
+
+/// A folder that holds no run yet.
+pub fn new_folder(common: &CommonArgs) -> Result<RunDir, Failure> {
+    let folder = RunDir::create(common.run_dir.as_deref()).map_err(Failure::bad_input)?;
+    if folder.path().join("run.json").exists() {
+        let path = folder.path().display();
+        return Err(Failure::bad_input(format!("{path} holds a run already: choose another --run-dir")));
+    }
+    Ok(folder)
+}

@@ -1,0 +1,38 @@
+//! The frozen suites: the same tasks, faults and seeds for everybody, so that figures can be compared.
+//!
+//! A suite is never changed. What should be different makes the next one.
+
+use lamma_experiments::bench::method::MethodKind;
+use lamma_experiments::fault::campaign::{Campaign, Program};
+use lamma_experiments::fault::frozen::FAULTS_1;
+use lamma_team::error::Failure;
+
+use super::campaign::resolve;
+use crate::cli::SuiteArgs;
+
+/// The suite as a campaign.
+pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
+    let method = match args.method {
+        MethodKind::LammaP => "lamma-p",
+        MethodKind::SmartLlm => "smart-llm",
+        MethodKind::Cot => "cot",
+    };
+    let options = [
+        ("--method", method.to_string()),
+        ("--lm", args.lm.clone()),
+        ("--bus", args.bus.name().into()),
+        ("--time-limit", args.time_limit.to_string()),
+    ];
+    let model = [("--lm-url", &args.lm_url), ("--lm-model", &args.lm_model)];
+    let options =
+        options.into_iter().chain(model.into_iter().filter_map(|(flag, value)| Some((flag, value.clone()?))));
+    let campaign = Campaign {
+        tasks: Some(format!("suite-{}", args.number)),
+        // Other methods are about what a model makes of a sentence.
+        goals_given: args.method == MethodKind::LammaP,
+        only: args.only.clone(),
+        options: options.flat_map(|(flag, value)| [flag.to_string(), value]).collect(),
+        ..Campaign::default()
+    };
+    campaign.program(FAULTS_1.iter().map(|line| vec![(*line).to_string()]).collect(), resolve)
+}

@@ -1,0 +1,110 @@
+//! The record as an MCAP file: a channel of JSON messages for each kind of line, and `/log` with the same in words.
+
+use std::collections::BTreeMap;
+use std::io::Cursor;
+
+use lamma_protocol::record::{Begin, Line};
+use mcap::records::MessageHeader;
+use mcap::{McapResult, WriteOptions, Writer};
+use serde_json::{Map, Value, json};
+
+use crate::look::words::{Level, sentence};
+
+/// The file. Times are those of the day.
+pub fn recording(begin: &Begin, lines: &[Line]) -> McapResult<Vec<u8>> {
+    let options = WriteOptions::new().compression(None).library(format!("lamma {}", begin.lamma));
+    let mut writer = Writer::with_options(Cursor::new(Vec::new()), options)?;
+    let mut schemas: BTreeMap<String, Value> = BTreeMap::new();
+    let messages: Vec<(String, &Line, Value)> = lines
+        .iter()
+        .filter_map(|line| {
+            let json = serde_json::to_value(line).ok()?;
+            let kind = json["kind"].as_str()?.to_string();
+            let schema = schemas.entry(kind.clone()).or_insert_with(|| json!({}));
+            describe(schema, &json);
+            Some((kind, line, json))
+        })
+        .collect();
+    let mut channels = BTreeMap::new();
+    for (kind, schema) in &schemas {
+        let schema =
+            writer.add_schema(&format!("lamma.{kind}"), "jsonschema", schema.to_string().as_bytes())?;
+        channels.insert(
+            kind.as_str(),
+            writer.add_channel(schema, &format!("/{kind}"), "json", &BTreeMap::new())?,
+        );
+    }
+    let log = writer.add_schema("foxglove.Log", "jsonschema", log_schema().to_string().as_bytes())?;
+    let log = writer.add_channel(log, "/log", "json", &BTreeMap::new())?;
+    for (sequence, (kind, line, json)) in (0..).zip(&messages) {
+        let time = (begin.clock.unix_us + line.t) * 1000;
+        let header = |channel_id| MessageHeader { channel_id, sequence, log_time: time, publish_time: time };
+        writer.write_to_known_channel(&header(channels[kind.as_str()]), json.to_string().as_bytes())?;
+        if let Some((level, text)) = sentence(line) {
+            // The levels of `foxglove.Log`: 1 debug, 2 info, 3 warning.
+            let level = match level {
+                Level::Debug => 1,
+                Level::Info => 2,
+                Level::Warn => 3,
+            };
+            let timestamp = json!({"sec": time / 1_000_000_000, "nsec": time % 1_000_000_000});
+            let said = json!({"timestamp": timestamp, "level": level, "message": text, "name": line.by, "file": "", "line": 0});
+            writer.write_to_known_channel(&header(log), said.to_string().as_bytes())?;
+        }
+    }
+    writer.finish()?;
+    Ok(writer.into_inner().into_inner())
+}
+
+/// Widens a JSON schema so that it holds the value too.
+fn describe(schema: &mut Value, value: &Value) {
+    let kind = match value {
+        Value::Null => return,
+        Value::Bool(_) => "boolean",
+        // A whole number may have a fraction in the next message.
+        Value::Number(_) => "number",
+        Value::String(_) => "string",
+        Value::Array(_) => "array",
+        Value::Object(_) => "object",
+    };
+    let types = &mut schema["type"];
+    match types {
+        Value::Null => *types = kind.into(),
+        // Pairs of a name and a number, say.
+        Value::String(known) if known != kind => *types = json!([known, kind]),
+        Value::Array(known) if known.iter().all(|known| known != kind) => known.push(kind.into()),
+        _ => {}
+    }
+    match value {
+        Value::Array(items) => {
+            let inner =
+                schema.as_object_mut().map(|schema| schema.entry("items").or_insert_with(|| json!({})));
+            if let Some(inner) = inner {
+                items.iter().for_each(|item| describe(inner, item));
+            }
+        }
+        Value::Object(fields) => {
+            let known =
+                schema.as_object_mut().map(|schema| schema.entry("properties").or_insert_with(|| json!({})));
+            if let Some(Value::Object(known)) = known {
+                for (name, value) in fields {
+                    describe(known.entry(name).or_insert_with(|| Value::Object(Map::new())), value);
+                }
+            }
+        }
+        _ => {}
+    }
+}
+
+fn log_schema() -> Value {
+    let integer = json!({"type": "integer"});
+    let text = json!({"type": "string"});
+    json!({
+        "title": "foxglove.Log",
+        "type": "object",
+        "properties": {
+            "timestamp": {"type": "object", "title": "time", "properties": {"sec": integer, "nsec": integer}},
+            "level": integer, "message": text, "name": text, "file": text, "line": integer,
+        }
+    })
+}

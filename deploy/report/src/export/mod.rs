@@ -1,0 +1,88 @@
+//! Handing a run on to other tools, from its record.
+
+mod ai2thor;
+mod behaviour_tree;
+mod course;
+mod dot;
+mod ma_pddl;
+#[cfg(feature = "mcap")]
+mod mcap;
+mod perfetto;
+mod protobuf;
+
+use std::path::Path;
+
+use lamma_protocol::record::{Begin, Line};
+use lamma_team::error::Failure;
+
+use crate::look::reader::read;
+use course::Course;
+
+/// Formats of other tools.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ExportTo {
+    /// A trace for ui.perfetto.dev: who did what when, in real time.
+    Perfetto,
+    /// A recording for Foxglove, Lichtblick or PlotJuggler.
+    Mcap,
+    /// A graph of the plan for Graphviz: what had to wait for what.
+    Dot,
+    /// Python for AI2-THOR, in the shape of LaMMA-P's generated code: a thread for each robot.
+    Ai2thor,
+    /// A behaviour tree for BehaviorTree.CPP 4 and Groot2.
+    Bt,
+    /// The task as multi-agent PDDL: a domain and a problem, which `lamma run --pddl` takes.
+    Mapddl,
+}
+
+/// A file that was made of a run.
+pub struct Export {
+    /// What it is called if nobody says otherwise.
+    pub name: &'static str,
+    /// What is in it.
+    pub bytes: Vec<u8>,
+}
+
+fn one(name: &'static str, bytes: impl Into<Vec<u8>>) -> Vec<Export> {
+    vec![Export { name, bytes: bytes.into() }]
+}
+
+/// What the run in `folder` is in another tool's format: one file, or a domain and a problem.
+pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
+    let (begin, lines) = read(folder)?;
+    let course = || {
+        let course = Course::of(&lines);
+        match course.steps.is_empty() {
+            true => Err(Failure::bad_input(
+                "this run has neither done nor planned a step: there is nothing to hand on",
+            )),
+            false => Ok(course),
+        }
+    };
+    Ok(match to {
+        ExportTo::Perfetto => one("trace.pftrace", perfetto::trace(&begin, &lines)),
+        ExportTo::Mcap => one("run.mcap", recording(&begin, &lines)?),
+        ExportTo::Dot => one("plan.dot", dot::graph(&course()?)),
+        ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course()?)),
+        ExportTo::Bt => one("plan.xml", behaviour_tree::tree(&course()?)),
+        ExportTo::Mapddl => {
+            let (domain, problem) = ma_pddl::task(folder, &lines)?;
+            vec![
+                Export { name: "domain.pddl", bytes: domain.into() },
+                Export { name: "problem.pddl", bytes: problem.into() },
+            ]
+        }
+    })
+}
+
+#[cfg(feature = "mcap")]
+fn recording(begin: &Begin, lines: &[Line]) -> Result<Vec<u8>, Failure> {
+    mcap::recording(begin, lines).map_err(Failure::fault)
+}
+
+#[cfg(not(feature = "mcap"))]
+fn recording(_begin: &Begin, _lines: &[Line]) -> Result<Vec<u8>, Failure> {
+    Err(Failure::bad_input(
+        "this lamma was built without MCAP; build one with it: cargo build --release -p lamma --features mcap",
+    ))
+}

@@ -1,0 +1,127 @@
+//! Which run is meant, and which there are.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+
+use lamma_domains::nearest;
+use lamma_protocol::record::{Begin, Entry, Line};
+use lamma_team::error::Failure;
+use lamma_team::record::FILE;
+use lamma_team::run::folder::RUNS;
+use serde::Serialize;
+
+use super::reader::Reader;
+use super::usage::Process;
+
+/// A run below the current folder.
+#[derive(Clone, Debug, Serialize)]
+pub struct Run {
+    /// Its id.
+    pub run: String,
+    /// How it ended; absent while it goes on, and `broken off` where nobody could say so.
+    pub outcome: Option<String>,
+    /// What was asked for.
+    pub task: String,
+    /// Its folder.
+    pub folder: PathBuf,
+}
+
+impl fmt::Display for Run {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}  {:16}  {}", self.run, self.outcome.as_deref().unwrap_or("going on"), self.task)
+    }
+}
+
+/// The folders of the runs below the current folder, oldest first: their names begin with the time.
+fn folders() -> Vec<(String, PathBuf)> {
+    let listing = std::fs::read_dir(RUNS).into_iter().flatten().flatten();
+    let mut found: Vec<(String, PathBuf)> = listing
+        .map(|entry| (entry.file_name().to_string_lossy().into_owned(), entry.path()))
+        .filter(|(_, path)| path.join(FILE).is_file())
+        .collect();
+    found.sort();
+    found
+}
+
+/// All runs that have a record, oldest first.
+pub fn all() -> Vec<Run> {
+    folders().into_iter().filter_map(|(run, folder)| look(run, folder).ok()).collect()
+}
+
+fn look(run: String, folder: PathBuf) -> Result<Run, Failure> {
+    let mut reader = Reader::open(&folder)?;
+    let lines = reader.more();
+    let ended = lines.iter().rev().find_map(|line| match &line.entry {
+        Entry::End { outcome, .. } => Some(outcome.replace('_', " ")),
+        _ => None,
+    });
+    let task = lines.iter().find_map(|line| match &line.entry {
+        Entry::Task(task) => Some(super::words::task(task)),
+        _ => None,
+    });
+    let outcome = ended.or_else(|| (!goes_on(&reader.begin, &lines)).then(|| "broken off".to_string()));
+    Ok(Run { run, outcome, task: task.unwrap_or_default(), folder })
+}
+
+/// Whether somebody of the run is alive: before the first has started, its launcher, whose number is in the run's id.
+pub fn goes_on(begin: &Begin, lines: &[Line]) -> bool {
+    let started = lines.iter().filter_map(|line| match &line.entry {
+        Entry::Started { pid, .. } => Some(*pid),
+        _ => None,
+    });
+    let mut pids: Vec<u32> = started.collect();
+    if pids.is_empty() {
+        pids.extend(begin.run.split('-').nth(2).and_then(|pid| pid.parse::<u32>().ok()));
+    }
+    let ended = lines.iter().any(|line| matches!(line.entry, Entry::End { .. }));
+    !ended && pids.into_iter().any(|pid| Process::of(pid).is_some())
+}
+
+/// The folder of the run that is meant.
+pub fn folder(run: Option<&str>) -> Result<PathBuf, Failure> {
+    let Some(given) = run else {
+        return folders().pop().map(|(_, path)| path).ok_or_else(|| {
+            Failure::bad_input(format!("there is no run with a record below {RUNS}: name the folder of one"))
+        });
+    };
+    let path = Path::new(given);
+    if path.is_dir() {
+        return Ok(path.to_path_buf());
+    }
+    // The record itself, or another file of the run.
+    if let Some(folder) = path.parent().filter(|folder| path.is_file() && folder.join(FILE).is_file()) {
+        return Ok(folder.to_path_buf());
+    }
+    let runs = folders();
+    let fits: Vec<&(String, PathBuf)> = runs.iter().filter(|(run, _)| run.starts_with(given)).collect();
+    match fits.as_slice() {
+        [(_, path)] => Ok(path.clone()),
+        [] => {
+            let hint = nearest::hint(given, runs.iter().map(|(run, _)| run.as_str()));
+            Err(Failure::bad_input(format!(
+                "`{given}` is neither a folder nor the id of a run below {RUNS}{hint}; `lamma list runs` names them"
+            )))
+        }
+        many => {
+            Err(Failure::bad_input(format!("{} runs begin with `{given}`: say more of the id", many.len())))
+        }
+    }
+}
+
+/// The folder of the run that is meant; without a word, the newest that goes on.
+pub fn going_on(run: Option<&str>) -> Result<PathBuf, Failure> {
+    if run.is_some() {
+        return folder(run);
+    }
+    let alive = |path: &PathBuf| {
+        Reader::open(path).is_ok_and(|mut reader| {
+            let lines = reader.more();
+            goes_on(&reader.begin, &lines)
+        })
+    };
+    folders().into_iter().map(|(_, path)| path).rev().find(alive).ok_or_else(|| {
+        Failure::bad_input(format!(
+            "no run is going on below {RUNS}: start one in this folder, or name one (`lamma list runs`)"
+        ))
+    })
+}

@@ -1,0 +1,144 @@
+//! What a fault can be. What [`Fault`] can hold is what can happen; whether it can happen in this run is asked by
+//! [`check`](crate::inject::check). `reading` and `writing` know how it is written.
+
+use std::time::Duration;
+
+pub use lamma_bus::faulty::Moment;
+
+/// A fault.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Fault {
+    /// To a process.
+    Process(Whom, Blow, Point),
+    /// To the link of one process, or of all.
+    Link(Option<Whom>, Weather, Point, Option<Duration>),
+    /// To the world, tied to a step of a robot.
+    World(String, u64, Mishap),
+    /// To the language model.
+    Model(Nonsense),
+}
+
+/// Whom it befalls.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Whom {
+    /// By name.
+    Robot(String),
+    /// Who holds the thing when the time has come.
+    Holder(String),
+    /// The coordinator.
+    Coordinator,
+    /// The simulator.
+    Simulator,
+}
+
+/// What befalls a process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Blow {
+    /// It is killed, and started again after this time, if ever.
+    Kill(Option<Duration>),
+    /// It stands still for this time, if not for ever.
+    Pause(Option<Duration>),
+}
+
+/// What befalls a link.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Weather {
+    /// Nothing passes.
+    Cut,
+    /// This share is lost, so many in a row on average.
+    Loss(f64, Option<f64>),
+    /// Each statement is held back for up to this time.
+    Delay(Duration),
+    /// This share comes twice.
+    Duplicate(f64),
+    /// This share is overtaken.
+    Reorder(f64),
+    /// This share has a wrong bit.
+    Corrupt(f64),
+}
+
+/// What befalls the world.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Mishap {
+    /// The step has no effect.
+    Fail,
+    /// Somebody carries the thing elsewhere.
+    Move(String, String),
+    /// Somebody shuts the door.
+    Close(String),
+    /// One of the two, drawn by the seed.
+    Any,
+    /// The robot loses a skill for good.
+    Unable(String),
+}
+
+/// What befalls the language model.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Nonsense {
+    /// It does not answer in time.
+    Timeout,
+    /// It answers with something that is no answer.
+    Garbage,
+    /// It speaks of things that are not there.
+    WrongName,
+}
+
+/// When it happens. Steps are counted from 1 over the whole run: a robot's own, the team's for the others.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Point {
+    /// From the beginning, or as soon as the thing is held.
+    Start,
+    /// So long after the process has joined.
+    At(Duration),
+    /// At a step.
+    Step(Moment, u64),
+    /// When the coordinator comes to this phase.
+    Phase(Phase),
+    /// So long after another fault of the run has landed, counted from 1.
+    Following(u32, Duration),
+}
+
+/// Phases of a run that come once or more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Phase(pub(super) &'static str);
+
+/// Their names, as a run prints them.
+pub(super) const PHASES: [&str; 6] =
+    ["joining", "decomposing", "allocating", "planning", "combining", "executing"];
+pub(super) const KINDS: [&str; 12] = [
+    "kill",
+    "pause",
+    "cut",
+    "loss",
+    "delay",
+    "duplicate",
+    "reorder",
+    "corrupt",
+    "fail",
+    "disturb",
+    "unable",
+    "lm",
+];
+pub(super) const NONSENSE: [(&str, Nonsense); 3] =
+    [("timeout", Nonsense::Timeout), ("nonsense", Nonsense::Garbage), ("wrong-name", Nonsense::WrongName)];
+
+impl Weather {
+    /// Whether it does nothing: where a sweep begins.
+    pub fn is_calm(self) -> bool {
+        match self {
+            Weather::Cut => false,
+            Weather::Delay(time) => time.is_zero(),
+            Weather::Loss(share, _)
+            | Weather::Duplicate(share)
+            | Weather::Reorder(share)
+            | Weather::Corrupt(share) => share == 0.0,
+        }
+    }
+}
+
+impl Phase {
+    /// As a run prints it.
+    pub fn name(self) -> &'static str {
+        self.0
+    }
+}

@@ -1,0 +1,149 @@
+//! Proof that a fault has landed: what its own process noted, and what others saw of it.
+
+use std::path::Path;
+
+use lamma_bus::faulty::Board;
+use lamma_protocol::record::{Entry, Happened, Injected};
+use serde::Serialize;
+
+use super::story::Story;
+use crate::error::Failure;
+use crate::fault::grammar::{Blow, Fault, Mishap, Weather, Whom};
+use crate::record::Chronicle;
+use crate::run::spec::RunSpec;
+
+/// What is known of one fault of a run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+pub struct Evidence {
+    /// The fault, as it is written.
+    pub fault: String,
+    /// Whether it happened.
+    pub landed: bool,
+    /// Whom it hit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub who: Option<String>,
+    /// What shows that it did, or why it did not: the same whenever the run is repeated.
+    pub proof: String,
+    /// When it landed, in milliseconds since the run began.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at_ms: Option<f64>,
+    /// Its process.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pid: Option<u32>,
+    /// How many statements each endpoint lost, got twice, late or wrong.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub statements: Vec<(String, u64)>,
+}
+
+/// What is known of the faults of a run that is over. Those that never came get their line in the record now; the others
+/// have it from when they landed.
+pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<Vec<Evidence>, Failure> {
+    let faults = spec.injected()?;
+    if faults.is_empty() {
+        return Ok(Vec::new());
+    }
+    // A run may have no record.
+    let story = Story::read(folder, &spec.source.names()).unwrap_or_default();
+    let all = gather(spec, &faults, folder, &story);
+    for (one, fault) in all.iter().zip(&faults) {
+        if !one.landed || matches!(fault, Fault::World(..)) {
+            let (fault, target) = (one.fault.clone(), one.who.clone());
+            let (landed, evidence) = (one.landed, one.proof.clone());
+            chronicle.write(&Entry::Injected(Injected { fault, target, landed, evidence }));
+        }
+    }
+    Ok(all)
+}
+
+/// What is known of the faults of the run in `folder`, in their order.
+pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) -> Vec<Evidence> {
+    let board = Board::of(folder).ok();
+    let name = |node: &str| name_of(spec, node);
+    let one = |(id, fault): (u32, &Fault)| {
+        let not = |proof: String| Evidence { fault: fault.to_string(), proof, ..Evidence::default() };
+        let Some(board) = &board else { return not("the folder of the run cannot be read".into()) };
+        if let Fault::World(robot, step, mishap) = fault {
+            return happened(story, robot, *step, mishap).map_or_else(not, |(t, proof)| Evidence {
+                landed: true,
+                who: Some(robot.clone()),
+                at_ms: Some(t as f64 / 1e3),
+                ..not(proof)
+            });
+        }
+        if matches!(fault, Fault::Link(_, weather, ..) if weather.is_calm()) {
+            return Evidence { landed: true, ..not("nothing is done to the links".into()) };
+        }
+        let Some(landing) = board.landing(id) else { return not("its moment never came".into()) };
+        let who = name(&landing.node);
+        let seen = match fault {
+            Fault::Process(_, Blow::Kill(_), _) => story.ending(&who).map(ToString::to_string),
+            Fault::Process(_, Blow::Pause(_), _) => board.confirmation(id),
+            Fault::Link(..) | Fault::World(..) | Fault::Model(_) => None,
+        };
+        let proof = match (fault, seen) {
+            (Fault::Link(..), _) => "statements were hit".into(),
+            (Fault::Model(_), _) => landing.what.clone(),
+            (_, Some(seen)) => format!("{who} {}: {seen}", landing.what),
+            (_, None) => format!("{who} {}", landing.what),
+        };
+        Evidence {
+            landed: true,
+            at_ms: Some(story.time_of(landing.at_us) as f64 / 1e3),
+            pid: Some(landing.pid),
+            statements: board.tolls(id).into_iter().map(|toll| (name(&toll.node), toll.statements)).collect(),
+            who: matches!(fault, Fault::Process(..)).then_some(who),
+            ..not(proof)
+        }
+    };
+    (1..).zip(faults).map(one).collect()
+}
+
+/// When a mishap happened, and what the simulator says of it; or why it did not.
+fn happened(story: &Story, robot: &str, step: u64, mishap: &Mishap) -> Result<(u64, String), String> {
+    let is_it = |what: &str| {
+        let words: Vec<&str> = what.trim_matches(['(', ')']).split_whitespace().collect();
+        let with = |name: &str| words.iter().skip(1).any(|word| word.eq_ignore_ascii_case(name));
+        match mishap {
+            Mishap::Fail => what == "fail",
+            Mishap::Move(thing, to) => with(thing) && with(to),
+            Mishap::Close(door) => words.len() == 2 && with(door),
+            Mishap::Unable(skill) => with(skill),
+            Mishap::Any => what != "fail",
+        }
+    };
+    let found = story.lines.iter().find_map(|line| match &line.entry {
+        Entry::Happened(Happened { what, before: Some(before), impossible, .. })
+            if before == robot && is_it(what) =>
+        {
+            Some((line.t, what, impossible))
+        }
+        _ => None,
+    });
+    match found {
+        None => Err(format!("{robot} has not come to step {step}")),
+        Some((_, _, Some(why))) => Err(why.clone()),
+        Some((t, what, None)) if what == "fail" => {
+            Ok((t, format!("the simulator refused step {step} of {robot}")))
+        }
+        Some((t, what, None)) => Ok((t, format!("{what} before step {step} of {robot}"))),
+    }
+}
+
+/// The name that people know a node by.
+pub fn name_of(spec: &RunSpec, node: &str) -> String {
+    let index = node.strip_prefix("robot-").and_then(|index| index.parse::<usize>().ok());
+    let names = spec.source.names();
+    index.and_then(|index| names.get(index)).map_or(node, |name| name).to_string()
+}
+
+impl Evidence {
+    /// The robot that is gone for good with this.
+    pub fn gone<'a>(&'a self, fault: &'a Fault) -> Option<&'a str> {
+        let for_good = match fault {
+            Fault::Process(_, Blow::Kill(None) | Blow::Pause(None), _) => true,
+            Fault::Link(Some(Whom::Robot(robot)), Weather::Cut, _, None) => return Some(robot),
+            Fault::Process(..) | Fault::Link(..) | Fault::World(..) | Fault::Model(_) => false,
+        };
+        self.who.as_deref().filter(|_| for_good && self.landed)
+    }
+}

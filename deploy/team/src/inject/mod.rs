@@ -1,0 +1,10 @@
+//! Fault injection: [`check`] validates faults against a run, [`stage`] hands each to the process that injects it, and
+//! [`evidence`] shows from the record that it took effect.
+
+pub mod check;
+pub mod evidence;
+pub mod gaps;
+pub mod model;
+pub mod stage;
+pub mod story;
+pub mod wake;

@@ -1,0 +1,184 @@
+//! Who brings a fault about: the endpoint of the process that it befalls, the simulator, or the language model.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use lamma_bus::Bus;
+use lamma_bus::faulty::{Board, Grip, Harm, Landing, Life, Plan, StagedBus, Trap, When};
+use lamma_domains::world::WorldSetup;
+use lamma_planner::GroundAct;
+use lamma_planner::interpreter::Interpreter;
+use lamma_protocol::record::{Entry, Injected};
+use lamma_protocol::{AgentId, Node};
+use lamma_simulator::{Event, Happening};
+
+use super::evidence::name_of;
+use crate::error::Failure;
+use crate::fault::grammar::{Blow, Fault, Mishap, Nonsense, Point, Weather, Whom};
+use crate::run::events;
+use crate::run::spec::RunSpec;
+
+/// Actions after which a robot holds the thing they are done to, and those after which it does not.
+const TAKES: [&str; 2] = ["PickupObject", "PickupTogether"];
+const LEAVES: [&str; 4] = ["PutObject", "PutTogether", "DropHandObject", "ThrowObject"];
+
+/// Puts the faults of a run in front of the endpoint of one of its nodes; gives it back as it is if there are none.
+pub fn staged<B: Bus>(
+    bus: B,
+    spec: &RunSpec,
+    folder: &Path,
+    life: Life,
+) -> Result<Result<StagedBus<B>, B>, Failure> {
+    let always = spec.faults()?;
+    let faults = spec.injected()?;
+    if faults.is_empty() && always.is_none() {
+        return Ok(Err(bus));
+    }
+    let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
+    let traps = traps(spec, &faults, bus.node());
+    let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
+    let tell = move |landing: &Landing| {
+        let fault = faults.get(landing.fault as usize - 1).map(ToString::to_string).unwrap_or_default();
+        let (target, evidence) = (Some(who.clone()), landing.what.clone());
+        if let Some(pen) = &pen {
+            pen.write(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
+        }
+    };
+    let always = always.unwrap_or_default();
+    Ok(Ok(StagedBus::new(bus, always, spec.seed, traps, board, life).telling(Box::new(tell))))
+}
+
+/// Who is started again after a kill, and how long after it. Who holds a thing is not known yet: any robot may be hit.
+pub fn comebacks(spec: &RunSpec) -> Result<Vec<(Node, Duration)>, Failure> {
+    let robots: Vec<(Node, String)> =
+        spec.agents().map(|(agent, name)| (Node::Robot(agent), name.to_string())).collect();
+    let mut back = Vec::new();
+    for fault in spec.injected()? {
+        let Fault::Process(whom, Blow::Kill(Some(after)), _) = fault else { continue };
+        let is_hit = |(_, name): &&(Node, String)| match &whom {
+            Whom::Robot(robot) => robot == name,
+            Whom::Holder(_) => true,
+            Whom::Coordinator | Whom::Simulator => false,
+        };
+        back.extend(robots.iter().filter(is_hit).map(|(node, _)| (*node, after)));
+        back.extend((whom == Whom::Coordinator).then_some((Node::Coordinator, after)));
+        back.extend((whom == Whom::Simulator).then_some((Node::Simulator, after)));
+    }
+    Ok(back)
+}
+
+/// What the endpoint of `node` does to itself, and when.
+fn traps(spec: &RunSpec, faults: &[Fault], node: Node) -> Vec<Trap> {
+    let own_name = match node {
+        Node::Robot(agent) => spec.source.names().get(agent.index()).map(ToString::to_string),
+        Node::Supervisor | Node::Coordinator | Node::Simulator => None,
+    };
+    let is_hit = |whom: &Whom| match whom {
+        Whom::Robot(name) => own_name.as_deref() == Some(name),
+        Whom::Holder(_) => own_name.is_some(),
+        Whom::Coordinator => node == Node::Coordinator,
+        Whom::Simulator => node == Node::Simulator,
+    };
+    let trap = |(id, fault): (u32, &Fault)| {
+        let (whom, harm, point) = match fault {
+            Fault::Process(whom, Blow::Kill(_), point) => (Some(whom), Harm::Kill, point),
+            Fault::Process(whom, Blow::Pause(length), point) => (Some(whom), Harm::Pause(*length), point),
+            Fault::Link(whom, weather, point, length) => (whom.as_ref(), weather.harm(*length), point),
+            Fault::World(..) | Fault::Model(_) => return None,
+        };
+        let holding = match whom {
+            Some(Whom::Holder(thing)) => Some(grip(thing)),
+            _ => None,
+        };
+        whom.is_none_or(is_hit).then(|| Trap { id, harm, when: point.when(), holding })
+    };
+    (1..).zip(faults).filter_map(trap).collect()
+}
+
+fn grip(thing: &str) -> Grip {
+    let set = |names: &[&str]| names.iter().map(ToString::to_string).collect::<BTreeSet<String>>();
+    Grip { thing: thing.into(), takes: set(&TAKES), leaves: set(&LEAVES) }
+}
+
+impl Weather {
+    fn harm(self, length: Option<Duration>) -> Harm {
+        let calm = Plan::default();
+        let plan = match self {
+            Weather::Cut => return Harm::Cut(length),
+            Weather::Loss(loss, burst) => Plan { loss, burst: burst.unwrap_or(0.0), ..calm },
+            Weather::Delay(delay) => Plan { delay, ..calm },
+            Weather::Duplicate(dup) => Plan { dup, ..calm },
+            Weather::Reorder(reorder) => Plan { reorder, ..calm },
+            Weather::Corrupt(corrupt) => Plan { corrupt, ..calm },
+        };
+        Harm::Link(plan, length)
+    }
+}
+
+impl Point {
+    fn when(&self) -> When {
+        match self {
+            Point::Start => When::At(Duration::ZERO),
+            Point::At(time) => When::At(*time),
+            Point::Step(moment, step) => When::Step(*moment, *step),
+            Point::Phase(phase) => When::Phase(phase.name().into()),
+            Point::Following(fault, delay) => When::Following(*fault, *delay),
+        }
+    }
+}
+
+/// What the simulator lets happen. Only a household has doors and things that can be moved.
+pub fn events(spec: &RunSpec, household: Option<&WorldSetup>) -> Result<Vec<Event>, Failure> {
+    let names = spec.source.names();
+    let event = |(id, fault): (u64, Fault)| {
+        let Fault::World(robot, step, mishap) = fault else { return None };
+        let agent = AgentId(u16::try_from(names.iter().position(|name| *name == robot)?).ok()?);
+        let mishap = match mishap {
+            Mishap::Any => disturbance(household?, spec.seed.wrapping_add(id), &[])?,
+            settled => settled,
+        };
+        let what = match mishap {
+            Mishap::Fail | Mishap::Any => Happening::Fail,
+            Mishap::Move(thing, to) => act("ObjectMoved", &[&thing, &to]),
+            Mishap::Close(door) => act("DoorClosed", &[&door]),
+            Mishap::Unable(skill) => act("SkillLost", &[&robot, &skill]),
+        };
+        Some(Event { agent, step, what })
+    };
+    Ok((1..).zip(spec.injected()?).filter_map(event).collect())
+}
+
+fn act(action: &str, args: &[&str]) -> Happening {
+    Happening::Act(GroundAct::new(action, args.iter().copied()))
+}
+
+/// Draws from which nothing possible has come before the search is given up.
+const DRAWS: u64 = 5_000;
+
+/// A thing moved or a door shut, drawn by the seed from what is possible at the start: of `among`, if that names things.
+pub fn disturbance(setup: &WorldSetup, seed: u64, among: &[String]) -> Option<Mishap> {
+    let interpreter = Interpreter::new(&setup.domain, &setup.objects).ok()?;
+    let start = interpreter.initial(&setup.init).ok()?;
+    let draw = |more: u64| {
+        let line = events::random(setup, 1, seed.rotate_left(8).wrapping_add(more));
+        let event = events::resolve(&line, setup).ok()?.pop()?;
+        let Happening::Act(act) = event.what else { return None };
+        let thing = act.args.first()?.to_string();
+        let is_meant = among.is_empty() || among.contains(&thing);
+        let action = interpreter.instantiate(&act).ok().filter(|_| is_meant)?;
+        interpreter.check(&start, &action).ok()?;
+        Some(match act.args.get(1) {
+            Some(to) => Mishap::Move(thing, to.to_string()),
+            None => Mishap::Close(thing),
+        })
+    };
+    (0..DRAWS).find_map(draw)
+}
+
+/// What befalls the language model, and which fault of the run that is.
+pub fn nonsense(faults: &[Fault]) -> Option<(u32, Nonsense)> {
+    (1..)
+        .zip(faults)
+        .find_map(|(id, fault)| if let Fault::Model(harm) = fault { Some((id, *harm)) } else { None })
+}

@@ -1,0 +1,234 @@
+//! A run from start to end, seen from the outside: start the team, watch, tear down.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use lamma_bus::driver::birth_by_clock;
+use lamma_bus::{Bus, Received};
+use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_protocol::message::{Command, Outcome};
+use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
+
+use crate::Transport;
+use crate::error::Failure;
+use crate::inject::evidence::{Evidence, injected};
+use crate::inject::stage::comebacks;
+use crate::inject::wake::Waking;
+use crate::record::ProcessRecord;
+use crate::record::{Chronicle, put_aside};
+use crate::run::account::Account;
+use crate::run::spec::RunSpec;
+use crate::run::world::World;
+use crate::team::host::Host;
+use crate::team::inproc::InprocHost;
+use crate::team::processes::ProcessHost;
+use crate::watch::Watcher;
+
+/// How long the team may take beyond its own limit before it counts as hung.
+const OVERTIME: Duration = Duration::from_secs(10);
+/// How often the supervisor repeats itself and looks for the dead when nothing wakes it.
+const PULSE: Duration = Duration::from_millis(50);
+
+/// How long the coordinator has for its last word after an interrupt.
+const LAST_WORD: Duration = Duration::from_millis(500);
+
+/// What a run leaves.
+#[derive(Debug)]
+pub struct Launched {
+    /// The outcome.
+    pub result: RunResult,
+    /// Who took part.
+    pub processes: Vec<ProcessRecord>,
+    /// Logs and artefacts.
+    pub folder: PathBuf,
+    /// From the call to the end of the teardown.
+    pub elapsed: Duration,
+    /// What is known of the faults that were asked for.
+    pub injected: Vec<Evidence>,
+}
+
+/// Runs the spec. Whatever happens, nothing of the run is left when this returns.
+pub fn launch(
+    mut spec: RunSpec,
+    world: Arc<World>,
+    bus: Transport,
+    folder: &Path,
+    watcher: &mut dyn Watcher,
+) -> Result<Launched, Failure> {
+    let start = Instant::now();
+    spec.lm.account = Some(Account::begin(folder));
+    spec.write(folder, &world)?;
+    let limit = limit(&spec);
+    let spec = Arc::new(spec);
+    put_aside(folder);
+    let chronicle = Chronicle::begin(&spec, &world, bus.name(), folder);
+    if spec.workers.is_some() && bus != Transport::Iceoryx2 {
+        return Err(Failure::bad_input(
+            "--workers is for --bus iceoryx2: the others host all robots their own way",
+        ));
+    }
+    let mut host: Box<dyn Host> = match bus {
+        Transport::Inproc => Box::new(InprocHost::start(&spec, &world, folder)?),
+        Transport::Iceoryx2 | Transport::Zenoh => Box::new(ProcessHost::start(&spec, bus, folder)?),
+    };
+    for (node, after) in comebacks(&spec)? {
+        host.bring_back(node, Some(after))?;
+    }
+    let waking = Waking::start(&spec, folder)?;
+    let (mut result, processes) = supervise(host, limit, watcher, &chronicle)?;
+    drop(waking);
+    spec.source.unveil(&mut result)?;
+    let injected = injected(&spec, folder, &chronicle)?;
+    Ok(Launched { result, processes, folder: folder.to_path_buf(), elapsed: start.elapsed(), injected })
+}
+
+/// Watches over a run that has been started, to its end, and ends everything whatever comes of it.
+pub fn supervise(
+    mut host: Box<dyn Host>,
+    limit: Duration,
+    watcher: &mut dyn Watcher,
+    chronicle: &Chronicle,
+) -> Result<(RunResult, Vec<ProcessRecord>), Failure> {
+    chronicle.started(&host.processes());
+    let watched = Conversation::new(limit).watch(host.as_mut(), watcher, chronicle);
+    let processes = host.processes();
+    let ended = host.end();
+    match &watched {
+        Ok(result) => chronicle.end(result),
+        Err(failure) => chronicle.end(&RunResult::unfinished(OutcomeKind::Error, &failure.text)),
+    }
+    let result = watched?;
+    ended?;
+    Ok((result, processes))
+}
+
+/// How long a run may take in all.
+pub fn limit(spec: &RunSpec) -> Duration {
+    Duration::from_millis(spec.time_limit_ms) + OVERTIME
+}
+
+/// The launcher's side of what it and the coordinator tell each other.
+struct Conversation {
+    started: Instant,
+    limit: Duration,
+    command: Command,
+    revision: Revision,
+    outcome: Option<(Revision, Outcome)>,
+    next_event: u64,
+    interrupted: Option<Instant>,
+}
+
+impl Conversation {
+    fn new(limit: Duration) -> Self {
+        Conversation {
+            started: Instant::now(),
+            limit,
+            command: Command::default(),
+            // Where the coordinator is started by hand, its launcher's part is started again with it.
+            revision: birth_by_clock(),
+            outcome: None,
+            next_event: 0,
+            interrupted: None,
+        }
+    }
+
+    fn watch(
+        &mut self,
+        host: &mut dyn Host,
+        watcher: &mut dyn Watcher,
+        chronicle: &Chronicle,
+    ) -> Result<RunResult, Failure> {
+        loop {
+            let received = self.receive(host.bus());
+            self.tell(watcher);
+            if let Some(result) = self.result()? {
+                self.command.stop = true;
+                self.say(host.bus())?;
+                return Ok(result);
+            }
+            // Who was told to stop may end.
+            let deaths = if self.command.stop { Vec::new() } else { host.deaths() };
+            if let Some(failure) = host.failure() {
+                return Err(failure);
+            }
+            for death in deaths {
+                chronicle.died(&death.name, &death.how);
+                self.died(death.node, &death.how)?;
+                self.say(host.bus())?;
+            }
+            for node in host.returned() {
+                self.command.lost.retain(|agent| Node::Robot(*agent) != node);
+                self.say(host.bus())?;
+            }
+            if host.interrupted() && self.interrupted.is_none() {
+                self.interrupted = Some(Instant::now());
+                self.command.stop = true;
+                self.say(host.bus())?;
+            }
+            // The coordinator says how far the run had come, if it still can.
+            if self.interrupted.is_some_and(|at| at.elapsed() > LAST_WORD) {
+                return Ok(RunResult::unfinished(OutcomeKind::GaveUp, "interrupted"));
+            }
+            if self.started.elapsed() > self.limit {
+                return Err(Failure::fault(
+                    "the coordinator has not answered within the time limit; see its log in the run's folder",
+                ));
+            }
+            if !received {
+                watcher.pulse();
+                host.bus().wait(Some(PULSE)).map_err(Failure::fault)?;
+            }
+        }
+    }
+
+    fn died(&mut self, node: Node, how: &str) -> Result<(), Failure> {
+        match node {
+            Node::Robot(agent) => {
+                self.command.lost.push(agent);
+                Ok(())
+            }
+            Node::Coordinator | Node::Simulator | Node::Supervisor => Err(Failure::fault(format!(
+                "the {node} has ended unexpectedly ({how}); see its log in the run's folder"
+            ))),
+        }
+    }
+
+    fn say(&mut self, bus: &mut dyn Bus) -> Result<(), Failure> {
+        self.revision = self.revision.next();
+        let envelope = Envelope { revision: self.revision, message: Message::Command(self.command.clone()) };
+        bus.publish(Topic::Command, &envelope).map_err(Failure::fault)
+    }
+
+    /// Takes what has come; false if nothing has.
+    fn receive(&mut self, bus: &mut dyn Bus) -> bool {
+        let newest = &mut self.outcome;
+        bus.receive(&mut |received| {
+            if let Received::Message(Topic::Outcome, envelope) = received
+                && let Message::Outcome(outcome) = envelope.message
+                && newest.as_ref().is_none_or(|(seen, _)| envelope.revision > *seen)
+            {
+                *newest = Some((envelope.revision, outcome));
+            }
+        }) > 0
+    }
+
+    fn tell(&mut self, watcher: &mut dyn Watcher) {
+        let Some((_, outcome)) = &self.outcome else { return };
+        for (number, event) in (outcome.first_event..).zip(&outcome.events) {
+            if number >= self.next_event {
+                watcher.event(event);
+                self.next_event = number + 1;
+            }
+        }
+    }
+
+    fn result(&self) -> Result<Option<RunResult>, Failure> {
+        let Some(json) = self.outcome.as_ref().and_then(|(_, outcome)| outcome.result.as_ref()) else {
+            return Ok(None);
+        };
+        serde_json::from_str(json)
+            .map(Some)
+            .map_err(|e| Failure::fault(format!("the coordinator's result: {e}")))
+    }
+}

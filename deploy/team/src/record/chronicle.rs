@@ -1,0 +1,94 @@
+//! The launcher's own lines: the task, who was started, who died, and the end.
+
+use std::fs::{File, OpenOptions};
+use std::io::{BufRead, BufReader, Write};
+use std::path::{Path, PathBuf};
+
+use lamma_coordinator::result::RunResult;
+use lamma_protocol::record::{Entry, Line};
+use serde::Serialize;
+
+use super::opening;
+use super::pen::{FILE, Pen};
+use crate::run::folder::log_file;
+use crate::run::spec::RunSpec;
+use crate::run::world::World;
+
+/// A process of the run, for the record.
+#[derive(Clone, Debug, Serialize)]
+pub struct ProcessRecord {
+    /// `robot`, `coordinator` or `simulator`.
+    pub role: &'static str,
+    /// `robot1`, or the role.
+    pub name: String,
+    /// Its process id.
+    pub pid: u32,
+    /// How often it was started again.
+    pub restarts: u32,
+}
+
+/// Lines that a killed process is remembered by in its log.
+const LAST_WORDS: usize = 5;
+
+/// Who writes them.
+pub struct Chronicle {
+    pen: Option<Pen>,
+    folder: PathBuf,
+}
+
+impl Chronicle {
+    /// Begins the record, unless the run has none, with what the run is about.
+    pub fn begin(spec: &RunSpec, world: &World, bus: &str, folder: &Path) -> Chronicle {
+        let chronicle = Chronicle::of(spec, folder);
+        chronicle.write(&opening::task(spec, bus));
+        if let Some(room) = opening::room(world) {
+            chronicle.write(&room);
+        }
+        chronicle
+    }
+
+    /// More lines for a record that has begun.
+    pub fn of(spec: &RunSpec, folder: &Path) -> Chronicle {
+        Chronicle { pen: spec.pen(folder), folder: folder.into() }
+    }
+
+    /// A line, if there is a record.
+    pub fn write(&self, entry: &Entry) {
+        if let Some(pen) = &self.pen {
+            pen.write("launcher", entry);
+        }
+    }
+
+    /// Who takes part.
+    pub fn started(&self, processes: &[ProcessRecord]) {
+        for ProcessRecord { role, name, pid, restarts } in processes {
+            let (role, name) = ((*role).to_string(), name.clone());
+            self.write(&Entry::Started { role, name, pid: *pid, restarts: *restarts });
+        }
+    }
+
+    /// A process has ended too early: its log gets the last that it wrote into the record.
+    pub fn died(&self, name: &str, how: &str) {
+        self.write(&Entry::Died { name: name.into(), how: how.into() });
+        let last = last_lines(&self.folder.join(FILE), name);
+        let log = OpenOptions::new().create(true).append(true).open(log_file(&self.folder, name));
+        // A log that cannot be written is no reason to end the run.
+        if let Ok(mut log) = log {
+            let _ = writeln!(log, "{name} {how}; the last it did:");
+            last.iter().for_each(|line| drop(writeln!(log, "  {line}")));
+        }
+    }
+
+    /// The run is over.
+    pub fn end(&self, result: &RunResult) {
+        let outcome = result.outcome.name().to_string();
+        self.write(&Entry::End { outcome, reason: result.reason.clone() });
+    }
+}
+
+fn last_lines(record: &Path, by: &str) -> Vec<String> {
+    let Ok(file) = File::open(record) else { return Vec::new() };
+    let own = |line: &String| serde_json::from_str::<Line>(line).is_ok_and(|line| line.by == by);
+    let mut lines: Vec<String> = BufReader::new(file).lines().map_while(Result::ok).filter(own).collect();
+    lines.split_off(lines.len().saturating_sub(LAST_WORDS))
+}

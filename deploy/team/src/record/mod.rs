@@ -1,0 +1,13 @@
+//! The record of a run: one file that every process of it appends to, a line for each thing that happened.
+//!
+//! The lines are those of [`lamma_protocol::record`]; `docs/record.md` describes them.
+
+mod chronicle;
+mod clock;
+mod model;
+mod opening;
+mod pen;
+
+pub use chronicle::{Chronicle, ProcessRecord};
+pub use model::recorded;
+pub use pen::{FILE, Pen, put_aside};

@@ -1,0 +1,166 @@
+//! Writing lines into the record.
+
+use std::fs::{File, OpenOptions};
+use std::io::{self, BufRead, BufReader, Write};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
+
+use lamma_bus::driver::Sink;
+use lamma_protocol::record::{Begin, Clock, Entry, Line, VERSION};
+use lamma_protocol::{Node, Tick};
+use serde::Serialize;
+
+use super::clock;
+use crate::run::spec::RunSpec;
+
+/// The record's name in the folder of a run.
+pub const FILE: &str = "record.jsonl";
+
+/// A [`Line`] of what belongs to others.
+#[derive(Serialize)]
+struct Written<'e> {
+    t: u64,
+    by: &'e str,
+    #[serde(flatten)]
+    entry: &'e Entry,
+}
+
+/// Appends whole lines to the record, by one `write` to a file opened for appending: the lines of many processes do
+/// not mix, and what a process has written stays when it is killed. Clones write to the same file.
+#[derive(Clone, Debug)]
+pub struct Pen {
+    file: Arc<File>,
+    /// What this host's clock showed when the record began.
+    origin_us: u64,
+    failed: Arc<AtomicBool>,
+}
+
+impl RunSpec {
+    /// What a process of the run in `folder` writes its record with, if it has one.
+    pub fn pen(&self, folder: &Path) -> Option<Pen> {
+        if self.unrecorded { None } else { Pen::open(folder, &self.id) }
+    }
+}
+
+impl Pen {
+    /// The pen of a process of the run in `folder`, if its launcher has begun a record.
+    pub fn join(folder: &Path) -> Option<Pen> {
+        folder.join(FILE).exists().then(|| Pen::open(folder, "")).flatten()
+    }
+
+    /// Opens the record of the run in `folder`; the first to come begins it. A run goes on without its record where
+    /// that cannot be written.
+    pub fn open(folder: &Path, run: &str) -> Option<Pen> {
+        let pen = Pen::try_open(&folder.join(FILE), run);
+        pen.inspect_err(|e| tracing::warn!("this run has no record: {}: {e}", folder.join(FILE).display()))
+            .ok()
+    }
+
+    fn try_open(path: &Path, run: &str) -> io::Result<Pen> {
+        let now = clock::now();
+        let zero = match begin(path, run, &now) {
+            Ok(()) => now.clone(),
+            Err(e) if e.kind() == io::ErrorKind::AlreadyExists => beginning(path)?.clock,
+            Err(e) => return Err(e),
+        };
+        let file = OpenOptions::new().append(true).open(path)?;
+        let pen =
+            Pen { file: Arc::new(file), origin_us: clock::origin_us(&zero, &now), failed: Arc::default() };
+        Ok(pen)
+    }
+
+    /// Microseconds since the record began.
+    pub fn now(&self) -> u64 {
+        clock::monotonic_us().saturating_sub(self.origin_us)
+    }
+
+    /// Writes down what has happened now.
+    pub fn write(&self, by: &str, entry: &Entry) {
+        let mut text = Vec::new();
+        self.line(&mut text, self.now(), by, entry);
+        self.append(&text);
+    }
+
+    fn line(&self, text: &mut Vec<u8>, t: u64, by: &str, entry: &Entry) {
+        let start = text.len();
+        // Not as a `Line`: a large team writes tens of thousands a second, and each entry would be copied.
+        if let Err(error) = serde_json::to_writer(&mut *text, &Written { t, by, entry }) {
+            text.truncate(start);
+            tracing::warn!("a line of the record is lost: {error}");
+            return;
+        }
+        tracing::info!("{}", String::from_utf8_lossy(&text[start..]));
+        text.push(b'\n');
+    }
+
+    fn append(&self, lines: &[u8]) {
+        // One warning is enough: a full disk must not end a run.
+        if !self.failed.load(Ordering::Relaxed)
+            && let Err(error) = (&*self.file).write_all(lines)
+        {
+            self.failed.store(true, Ordering::Relaxed);
+            tracing::warn!("the record ends here: {error}");
+        }
+    }
+
+    /// What a driver hands the entries of its machines to. `start` is when the driver's tick 0 was, and `team` the
+    /// names of the robots.
+    pub fn sink(self, start: Instant, team: Vec<String>) -> Sink<'static> {
+        let tick_0 =
+            self.now().saturating_sub(u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX));
+        let mut text = Vec::new();
+        Box::new(move |entries: &[(Tick, Node, Box<Entry>)]| {
+            text.clear();
+            for (tick, node, entry) in entries {
+                let by = match node {
+                    Node::Supervisor => "launcher",
+                    Node::Coordinator => "coordinator",
+                    Node::Simulator => "simulator",
+                    Node::Robot(agent) => team.get(agent.index()).map_or("robot", String::as_str),
+                };
+                self.line(&mut text, tick_0 + tick.0, by, entry);
+            }
+            self.append(&text);
+        })
+    }
+}
+
+/// Puts the record of an earlier run in this folder aside.
+pub fn put_aside(folder: &Path) {
+    // There is none, as a rule.
+    let _ = std::fs::rename(folder.join(FILE), folder.join(FILE).with_extension("old.jsonl"));
+}
+
+/// Makes the file with its first line, at once and only if there is none.
+fn begin(path: &Path, run: &str, now: &Clock) -> io::Result<()> {
+    if path.exists() {
+        return Err(io::ErrorKind::AlreadyExists.into());
+    }
+    let begin = Begin {
+        record: VERSION,
+        lamma: env!("CARGO_PKG_VERSION").into(),
+        run: run.into(),
+        clock: now.clone(),
+    };
+    let line = Line { t: 0, by: "launcher".into(), entry: Entry::Begin(begin) };
+    let mut text = serde_json::to_string(&line)?;
+    text.push('\n');
+    // Processes that were started by hand may come at the same moment: none sees a file without its first line.
+    let own = path.with_extension(format!("{}.new", std::process::id()));
+    std::fs::write(&own, text)?;
+    let made = std::fs::hard_link(&own, path);
+    std::fs::remove_file(&own)?;
+    made
+}
+
+/// The first line.
+fn beginning(path: &Path) -> io::Result<Begin> {
+    let mut first = String::new();
+    BufReader::new(File::open(path)?).read_line(&mut first)?;
+    match serde_json::from_str(&first) {
+        Ok(Line { entry: Entry::Begin(begin), .. }) => Ok(begin),
+        _ => Err(io::Error::new(io::ErrorKind::InvalidData, "the first line is not that of a record")),
+    }
+}

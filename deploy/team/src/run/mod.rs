@@ -1,0 +1,8 @@
+//! The description of a run: its specification, world, team and folder.
+
+pub mod account;
+pub mod events;
+pub mod folder;
+pub mod members;
+pub mod spec;
+pub mod world;

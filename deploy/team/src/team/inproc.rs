@@ -1,0 +1,128 @@
+//! A run whose machines are threads of this process.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::thread::JoinHandle;
+use std::time::Instant;
+
+use lamma_bus::Bus;
+use lamma_bus::driver::{DriverError, End, Settings, Stop, drive};
+use lamma_bus::inproc::{Hub, Inproc};
+use lamma_protocol::{Machine, Node};
+
+use crate::error::Failure;
+use crate::record::{Pen, ProcessRecord};
+use crate::run::spec::RunSpec;
+use crate::run::world::World;
+use crate::team::host::{Death, Host};
+use crate::team::join::behind_faults;
+use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, robot_parts};
+
+/// All machines as threads of this process.
+pub struct InprocHost {
+    bus: Inproc,
+    stop: Stop,
+    threads: Vec<(Node, JoinHandle<Result<End, DriverError>>)>,
+    records: Vec<ProcessRecord>,
+    pen: Option<Pen>,
+    team: Vec<String>,
+}
+
+impl InprocHost {
+    /// Starts a thread for each machine.
+    pub fn start(spec: &Arc<RunSpec>, world: &Arc<World>, folder: &Path) -> Result<Self, Failure> {
+        let hub = Hub::new(spec.team_size());
+        let endpoint = |node| hub.open(node).ok_or_else(|| Failure::fault(format!("no endpoint for {node}")));
+        let mut host = InprocHost {
+            bus: endpoint(Node::Supervisor)?,
+            stop: Stop::default(),
+            threads: Vec::new(),
+            records: Vec::new(),
+            pen: spec.pen(folder),
+            team: spec.source.names().into_iter().map(String::from).collect(),
+        };
+        let endpoint =
+            |node| -> Result<Box<dyn Bus + Send>, Failure> { behind_faults(endpoint(node)?, spec, folder) };
+        let parts = arbiter_parts(spec, world, None)?;
+        host.run(Node::Simulator, "simulator", endpoint(Node::Simulator)?, parts)?;
+        let parts = coordinator_parts(spec, folder, None, || Ok(world.clone()))?;
+        host.run(Node::Coordinator, "coordinator", endpoint(Node::Coordinator)?, parts)?;
+        for (agent, name) in spec.agents() {
+            let parts = robot_parts(spec, folder, agent)?;
+            host.run(Node::Robot(agent), name, endpoint(Node::Robot(agent))?, parts)?;
+        }
+        Ok(host)
+    }
+
+    fn run<M>(
+        &mut self,
+        node: Node,
+        name: &str,
+        mut bus: Box<dyn Bus + Send>,
+        parts: Parts<M, M::Job, M::Done>,
+    ) -> Result<(), Failure>
+    where
+        M: Machine + Send + 'static,
+        M::Job: Send + 'static,
+        M::Done: Send + 'static,
+    {
+        let start = Instant::now();
+        let sink = self.pen.clone().map(|pen| pen.sink(start, self.team.clone()));
+        let settings = Settings { start, stop: self.stop.clone(), sink, ..Settings::default() };
+        let Parts { mut machine, workers } = parts;
+        let thread = std::thread::Builder::new()
+            .name(name.to_string())
+            .spawn(move || drive(&mut machine, bus.as_mut(), settings, workers))
+            .map_err(|e| Failure::fault(format!("no thread for {name}: {e}")))?;
+        self.threads.push((node, thread));
+        let role = match node {
+            Node::Robot(_) => "robot",
+            Node::Coordinator => "coordinator",
+            Node::Simulator | Node::Supervisor => "simulator",
+        };
+        self.records.push(ProcessRecord { role, name: name.into(), pid: std::process::id(), restarts: 0 });
+        Ok(())
+    }
+}
+
+impl Host for InprocHost {
+    fn bus(&mut self) -> &mut dyn Bus {
+        &mut self.bus
+    }
+
+    fn deaths(&mut self) -> Vec<Death> {
+        let (ended, running) = self.threads.drain(..).partition(|(_, thread)| thread.is_finished());
+        self.threads = running;
+        let ended: Vec<(Node, JoinHandle<_>)> = ended;
+        ended
+            .into_iter()
+            .map(|(node, thread)| {
+                let name = thread.thread().name().unwrap_or_default().to_string();
+                let how = match thread.join() {
+                    Ok(Ok(end)) => format!("{end:?}"),
+                    Ok(Err(error)) => error.to_string(),
+                    Err(_) => "panicked".into(),
+                };
+                Death { node, name, how }
+            })
+            .collect()
+    }
+
+    fn interrupted(&mut self) -> bool {
+        // The signal ends this one process as a whole.
+        false
+    }
+
+    fn processes(&self) -> Vec<ProcessRecord> {
+        self.records.clone()
+    }
+
+    fn end(self: Box<Self>) -> Result<(), Failure> {
+        self.stop.stop();
+        for (_, thread) in self.threads {
+            // What went wrong in a thread before the end was told by `deaths`.
+            let _ = thread.join();
+        }
+        Ok(())
+    }
+}

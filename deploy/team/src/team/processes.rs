@@ -1,0 +1,313 @@
+//! A run as processes: one for the simulator, one for the coordinator, one for each robot.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::mpsc::Receiver;
+use std::time::Duration;
+
+use lamma_bus::Bus;
+use lamma_protocol::{AgentId, Node};
+use rustix::process::Signal;
+use tracing::Level;
+use tracing::level_filters::LevelFilter;
+
+use crate::Transport;
+use crate::error::Failure;
+use crate::record::{Chronicle, ProcessRecord};
+use crate::run::folder::log_file;
+use crate::run::spec::RunSpec;
+use crate::team::comeback::Comebacks;
+use crate::team::host::{Death, Host};
+use crate::team::join::Place;
+use crate::team::meeting::Meeting;
+use crate::team::standstill::{PATIENCE, Standstill};
+use crate::team::supervise::{Ending, Event, Grace, Spec, Supervisor};
+
+/// The processes of a run and the place they meet in.
+pub struct ProcessHost {
+    // Order matters when this is dropped: first the processes end, then their place goes.
+    supervisor: Supervisor,
+    events: Receiver<Event>,
+    bus: Box<dyn Bus>,
+    meeting: Meeting,
+    /// Which members of the team a process is, by its name.
+    nodes: BTreeMap<String, Vec<Node>>,
+    records: Vec<ProcessRecord>,
+    comebacks: Comebacks,
+    /// How long after its death a robot is started again, if nothing else is said.
+    robots_back: Option<Duration>,
+    standstill: Standstill,
+    deaths: Vec<Death>,
+    /// Members whose death was told.
+    dead: BTreeSet<Node>,
+    returned: Vec<Node>,
+    interrupted: bool,
+    /// A process has found no shared memory where it had to write.
+    starved: bool,
+    chronicle: Chronicle,
+    executable: Option<PathBuf>,
+}
+
+impl ProcessHost {
+    /// Creates the place, then starts the processes.
+    pub fn start(spec: &Arc<RunSpec>, bus: Transport, folder: &Path) -> Result<Self, Failure> {
+        let mut host = ProcessHost::with_authorities(spec, bus, folder)?;
+        host.seat(spec, folder)?;
+        Ok(host)
+    }
+
+    /// As [`ProcessHost::start`], without the robots that live on other hosts, and with a bridge to these, which is
+    /// told where it can be joined.
+    #[cfg(feature = "zenoh")]
+    pub fn start_hub(spec: &Arc<RunSpec>, folder: &Path, listen: Vec<OsString>) -> Result<Self, Failure> {
+        let mut host = ProcessHost::with_authorities(spec, Transport::Iceoryx2, folder)?;
+        let join =
+            [host.meeting.arguments(), vec!["--host".into(), crate::run::spec::HUB.into()], listen].concat();
+        let bridge = member("bridge", "bridge", folder, join, None);
+        let pid = host.supervisor.spawn(bridge).map_err(Failure::fault)?;
+        host.records.push(ProcessRecord { role: "bridge", name: "bridge".into(), pid, restarts: 0 });
+        for (agent, name) in spec.agents().filter(|(a, _)| !spec.away.values().flatten().any(|n| *n == a.0)) {
+            let pid = host.spawn("robot", name, vec![Node::Robot(agent)], folder)?;
+            host.records.push(ProcessRecord { role: "robot", name: name.into(), pid, restarts: 0 });
+        }
+        Ok(host)
+    }
+
+    fn with_authorities(spec: &Arc<RunSpec>, bus: Transport, folder: &Path) -> Result<Self, Failure> {
+        lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
+        let meeting = Meeting::create(bus, Place::of(spec), spec.per_seat())?;
+        let bus = meeting.open(Node::Supervisor)?;
+        let (supervisor, events) = Supervisor::start(Some(bus.waker())).map_err(Failure::fault)?;
+        let mut host = ProcessHost {
+            supervisor,
+            events,
+            bus,
+            meeting,
+            nodes: BTreeMap::new(),
+            records: Vec::new(),
+            comebacks: Comebacks::default(),
+            robots_back: spec.back_ms.map(Duration::from_millis),
+            standstill: Standstill::default(),
+            deaths: Vec::new(),
+            dead: BTreeSet::new(),
+            returned: Vec::new(),
+            interrupted: false,
+            starved: false,
+            chronicle: Chronicle::of(spec, folder),
+            executable: spec.executable.clone(),
+        };
+        host.spawn("simulator", "simulator", vec![Node::Simulator], folder)?;
+        host.spawn("coordinator", "coordinator", vec![Node::Coordinator], folder)?;
+        Ok(host)
+    }
+
+    /// One process for each seat of robots.
+    fn seat(&mut self, spec: &RunSpec, folder: &Path) -> Result<(), Failure> {
+        let team: Vec<(AgentId, &str)> = spec.agents().collect();
+        for (worker, seat) in team.chunks(usize::from(spec.per_seat())).enumerate() {
+            let robots = seat.iter().map(|&(agent, _)| Node::Robot(agent)).collect();
+            let pid = match seat {
+                [(_, one)] => self.spawn("robot", one, robots, folder)?,
+                _ => self.spawn("robot", &format!("worker{worker}"), robots, folder)?,
+            };
+            let record = |name: &str| ProcessRecord { role: "robot", name: name.into(), pid, restarts: 0 };
+            self.records.extend(seat.iter().map(|(_, name)| record(name)));
+        }
+        Ok(())
+    }
+
+    fn spawn(
+        &mut self,
+        role: &'static str,
+        name: &str,
+        nodes: Vec<Node>,
+        folder: &Path,
+    ) -> Result<u32, Failure> {
+        let agent = nodes.first().and_then(|n| if let Node::Robot(agent) = n { Some(*agent) } else { None });
+        let spec = Spec {
+            env: self.meeting.environment(),
+            ties_itself: true,
+            program: self.executable.clone(),
+            ..member(role, name, folder, self.meeting.arguments(), agent)
+        };
+        let pid = self.supervisor.spawn(spec.clone()).map_err(Failure::fault)?;
+        let back = match nodes.first() {
+            Some(Node::Robot(_)) => self.robots_back,
+            // They go on from their journals.
+            _ => Some(Duration::ZERO),
+        };
+        self.comebacks.started(spec, pid, back);
+        if !matches!(nodes.first(), Some(Node::Robot(_))) {
+            self.records.push(ProcessRecord { role, name: name.into(), pid, restarts: 0 });
+        }
+        self.nodes.insert(name.into(), nodes);
+        Ok(pid)
+    }
+
+    fn is_of_robots(&self, process: &str) -> bool {
+        matches!(self.nodes.get(process).and_then(|nodes| nodes.first()), Some(Node::Robot(_)))
+    }
+
+    fn listen(&mut self) {
+        for event in self.events.try_iter() {
+            match event {
+                // A robot ends in good order only when it was told to leave: the run is over, whether or not that is
+                // known here yet.
+                Event::Ended { name, how: Ending::Exited(0), .. } if self.is_of_robots(&name) => {}
+                Event::Ended { how, .. } if how.is_memory_fault() => self.starved = true,
+                Event::Ended { name, how, .. } => {
+                    self.meeting.bury_the_dead();
+                    if self.comebacks.ended(&name, how) {
+                        self.chronicle.died(&name, &how.to_string());
+                        tracing::warn!("the {name} {how}: it is started again");
+                        continue;
+                    }
+                    match self.nodes.get(&name) {
+                        Some(nodes) => {
+                            tell_deaths(&mut self.deaths, &mut self.dead, &name, nodes, &how.to_string())
+                        }
+                        // Those behind it are late then, and are given up by the coordinator in time.
+                        None => tracing::error!("the {name} {how}; see its log in the run's folder"),
+                    }
+                }
+                Event::Interrupted { .. } => self.interrupted = true,
+            }
+        }
+        self.start_again();
+        self.replace_the_stopped();
+    }
+
+    /// Who was stopped and does not go on is given up; one that is to come back is killed for that, since there can be
+    /// but one. If others take its place it may wake late: nothing it then asks for is done.
+    fn replace_the_stopped(&mut self) {
+        let overdue = self.standstill.overdue(self.comebacks.living().map(|(_, pid, _)| pid));
+        for (name, pid, back) in self.comebacks.living().filter(|(_, pid, _)| overdue.contains(pid)) {
+            let how = format!("has been stopped for {} s", PATIENCE.as_secs());
+            tracing::warn!("the {name} (process {pid}) {how}");
+            if back {
+                // If it has ended meanwhile, that is what was wanted.
+                let _ = self.supervisor.signal(name, Signal::KILL);
+            } else if let Some(nodes) = self.nodes.get(name) {
+                tell_deaths(&mut self.deaths, &mut self.dead, name, nodes, &how);
+            }
+        }
+    }
+
+    /// Starts again who is due.
+    fn start_again(&mut self) {
+        for due in self.comebacks.due() {
+            let name = due.spec.name.clone();
+            match self.supervisor.spawn(due.spec) {
+                Ok(pid) => {
+                    self.comebacks.lives(&name, pid);
+                    for record in self.records.iter_mut().filter(|record| record.pid == due.pid) {
+                        (record.pid, record.restarts) = (pid, due.restarts);
+                        self.chronicle.started(std::slice::from_ref(record));
+                    }
+                    let nodes = self.nodes.get(&name).into_iter().flatten();
+                    self.returned.extend(nodes.filter(|node| self.dead.remove(node)));
+                }
+                Err(error) => {
+                    let nodes = self.nodes.get(&name).into_iter().flatten();
+                    let death = |&node| Death { node, name: name.clone(), how: error.to_string() };
+                    self.deaths.extend(nodes.map(death));
+                }
+            }
+        }
+    }
+
+    /// The name of the process that the node lives in.
+    fn process_of(&self, node: Node) -> Result<String, Failure> {
+        let process = self.nodes.iter().find(|(_, nodes)| nodes.contains(&node));
+        process
+            .map(|(name, _)| name.clone())
+            .ok_or_else(|| Failure::bad_input(format!("{node} has no process on this host")))
+    }
+}
+
+/// Notes the end of a process for each of its nodes, once.
+fn tell_deaths(deaths: &mut Vec<Death>, dead: &mut BTreeSet<Node>, name: &str, nodes: &[Node], how: &str) {
+    let new = nodes.iter().filter(|node| dead.insert(**node));
+    deaths.extend(new.map(|&node| Death { node, name: name.into(), how: how.into() }));
+}
+
+/// How a process of the run in `folder` is started: its role first, then where it joins.
+pub fn member(role: &str, name: &str, folder: &Path, join: Vec<OsString>, agent: Option<AgentId>) -> Spec {
+    let mut args: Vec<OsString> = vec![role.into(), "--run-dir".into(), folder.into()];
+    args.extend(join);
+    args.push("--launched".into());
+    args.extend(verbosity());
+    if let Some(agent) = agent {
+        args.extend(["--agent".into(), agent.0.to_string().into()]);
+    }
+    Spec { name: name.into(), args, log: log_file(folder, name), ..Spec::default() }
+}
+
+/// The `-v`s that this process was given: its children say as much in their logs.
+fn verbosity() -> Option<OsString> {
+    match LevelFilter::current().into_level()? {
+        Level::ERROR | Level::WARN => None,
+        Level::INFO => Some("-v".into()),
+        Level::DEBUG => Some("-vv".into()),
+        Level::TRACE => Some("-vvv".into()),
+    }
+}
+
+/// How long a bridge may take to bring the last word to other hosts: a link may lose it several times.
+const LAST_WORD: Duration = Duration::from_secs(10);
+
+impl Host for ProcessHost {
+    fn bus(&mut self) -> &mut dyn Bus {
+        self.bus.as_mut()
+    }
+
+    fn deaths(&mut self) -> Vec<Death> {
+        self.listen();
+        std::mem::take(&mut self.deaths)
+    }
+
+    fn returned(&mut self) -> Vec<Node> {
+        std::mem::take(&mut self.returned)
+    }
+
+    fn bring_back(&mut self, node: Node, after: Option<Duration>) -> Result<(), Failure> {
+        self.listen();
+        let process = self.process_of(node)?;
+        let lives = !self.dead.contains(&node);
+        self.comebacks.set(&process, after, lives);
+        Ok(())
+    }
+
+    fn signal(&mut self, node: Node, signal: Signal) -> Result<u32, Failure> {
+        let process = self.process_of(node)?;
+        self.supervisor.signal(&process, signal).map_err(Failure::fault)?;
+        self.comebacks.pid(&process).ok_or_else(|| Failure::fault(format!("{process} was never started")))
+    }
+
+    fn failure(&mut self) -> Option<Failure> {
+        self.starved.then(|| Failure::fault(lamma_bus::iceoryx::FULL))
+    }
+
+    fn interrupted(&mut self) -> bool {
+        self.listen();
+        self.interrupted
+    }
+
+    fn processes(&self) -> Vec<ProcessRecord> {
+        self.records.clone()
+    }
+
+    fn end(self: Box<Self>) -> Result<(), Failure> {
+        let ProcessHost { supervisor, bus, meeting, records, .. } = *self;
+        let mut patience = Grace::default();
+        if records.iter().any(|record| record.role == "bridge") {
+            // It ends when the other hosts have the last word. Without that their robots would wait for ever.
+            patience.ask = LAST_WORD;
+        }
+        supervisor.end(patience);
+        drop(bus);
+        meeting.end()
+    }
+}

@@ -1,0 +1,19 @@
+//! Progress events of a run.
+
+use lamma_protocol::message::Event;
+
+/// Sees events as they happen.
+pub trait Watcher {
+    /// Something happened.
+    fn event(&mut self, event: &Event);
+
+    /// Time has passed.
+    fn pulse(&mut self) {}
+}
+
+/// Nobody looks.
+pub struct Silent;
+
+impl Watcher for Silent {
+    fn event(&mut self, _event: &Event) {}
+}
