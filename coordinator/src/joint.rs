@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_pddl::ast::{Condition, GroundAtom, Init};
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::interpreter::{Interpreter, WorldState};
 use lamma_planner::partial_order::{PartialOrder, deorder};
 use lamma_planner::{Countdown, Limits, MakespanLimits, Outcome, Plan, SearchOptions, Task};
@@ -131,11 +131,7 @@ fn search(
 
 /// Where the plan begins.
 fn start(input: &JointInput) -> WorldState {
-    let value = |item: &Init| match item {
-        Init::Value(function, value) => Some((function.clone(), value.value())),
-        Init::Fact(_) => None,
-    };
-    WorldState { facts: input.facts.clone(), values: input.team.numbers.iter().filter_map(value).collect() }
+    input.team.state(input.facts.clone())
 }
 
 fn explain(input: &JointInput, interpreter: &Interpreter, plan: &Plan) -> Result<PartialOrder, String> {

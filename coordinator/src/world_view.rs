@@ -2,15 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::{Decimal, GroundAtom, Init};
 use lamma_pddl::parse_ground_atom;
-use lamma_protocol::{AgentId, Epoch, Frame, StepIndex};
+use lamma_planner::WorldState;
+use lamma_protocol::message::Step;
+use lamma_protocol::{AgentId, Epoch, Frame, Status, StepIndex};
+
+use crate::team::Team;
 
 /// What is known of the world.
 #[derive(Debug, Default)]
 pub(crate) struct WorldView {
     facts: Vec<Option<GroundAtom>>,
     words: Vec<u64>,
+    status: Status,
 }
 
 impl WorldView {
@@ -28,6 +33,7 @@ impl WorldView {
         }
         self.words.clear();
         self.words.extend_from_slice(frame.words());
+        self.status = frame.status();
         true
     }
 
@@ -45,6 +51,49 @@ impl WorldView {
         Some(frame.true_facts().filter_map(|bit| self.facts.get(bit as usize)?.clone()).collect())
     }
 
+    /// Facts and numbers, once the vocabulary covers the frame. Numbers that never changed come from `team`.
+    pub fn world_state(&self, team: &Team) -> Option<WorldState> {
+        let mut state = team.state(self.state()?);
+        let changed = self.status.numbers.iter();
+        state
+            .values
+            .extend(changed.filter_map(|(term, value)| Some((parse_ground_atom(term).ok()?, *value))));
+        Some(state)
+    }
+
+    /// Time, numbers and open attempts of the newest frame.
+    pub fn status(&self) -> &Status {
+        &self.status
+    }
+
+    /// The logical time from which a new plan starts.
+    pub fn time(&self) -> f64 {
+        self.status.time
+    }
+
+    /// When the last applied step ended.
+    pub fn makespan(&self) -> f64 {
+        self.status.makespan
+    }
+
+    /// Whether an executor's step is running or in doubt. Any other step may be waiting for it.
+    pub fn has_open_attempts(&self) -> bool {
+        !self.status.attempts.is_empty()
+    }
+
+    /// The robots whose step is in doubt.
+    pub fn in_doubt(&self) -> impl Iterator<Item = AgentId> {
+        self.status.attempts.iter().filter(|attempt| attempt.doubt.is_some()).map(|attempt| attempt.agent)
+    }
+
+    /// Whether a robot's next step waits for nothing but the robot's request.
+    pub fn is_ready(&self, step: &Step) -> bool {
+        self.frame().is_some_and(|frame| step.gates.iter().all(|gate| frame.open(*gate)))
+            && step.act.slot().is_none_or(|slot| {
+                slot.rank == self.status.next_rank || slot.flexible && self.status.has_executors
+            })
+    }
+
     /// The open epoch.
     pub fn epoch(&self) -> Epoch {
         self.frame().map_or(Epoch(0), |f| f.epoch())
@@ -53,5 +102,23 @@ impl WorldView {
     /// Steps of the open epoch that `agent` has done.
     pub fn progress(&self, agent: AgentId) -> StepIndex {
         self.frame().map_or(StepIndex(0), |f| f.progress(agent))
+    }
+}
+
+impl Team {
+    /// The state with these facts and the team's numbers.
+    pub fn state(&self, facts: BTreeSet<GroundAtom>) -> WorldState {
+        let value = |item: &Init| match item {
+            Init::Value(function, value) => Some((function.clone(), value.value())),
+            Init::Fact(_) => None,
+        };
+        WorldState { facts, values: self.numbers.iter().filter_map(value).collect() }
+    }
+
+    /// The same team, planning from the numbers of `state`.
+    pub fn with_numbers(&self, state: &WorldState) -> Team {
+        let numbers =
+            state.values.iter().map(|(term, value)| Init::Value(term.clone(), Decimal(value.to_string())));
+        Team { numbers: numbers.collect(), ..self.clone() }
     }
 }

@@ -21,6 +21,13 @@ impl Execution {
         Execution { agent, epoch, steps, done: StepIndex(0), asked: None, closed: None, refused: None }
     }
 
+    /// Takes a longer list of the same steps. True if there are new ones.
+    pub fn extend(&mut self, steps: Vec<Step>) -> bool {
+        let known = self.steps.len();
+        self.steps.extend(steps.into_iter().skip(known));
+        self.steps.len() > known
+    }
+
     pub fn epoch(&self) -> Epoch {
         self.epoch
     }

@@ -1,6 +1,6 @@
 //! The robot's state machine: joins, plans what it is given, carries out its steps.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use lamma_pddl::ast::Domain;
@@ -34,10 +34,8 @@ pub struct RobotConfig {
 /// What the robot is doing.
 #[derive(Debug)]
 enum Phase {
-    /// It has said that it is here and waits for the first directive.
+    /// It has no steps in this epoch.
     Idle,
-    /// It plans packages; those planned are in `plans`.
-    Planning { jobs: BTreeMap<JobId, PackageId> },
     /// It carries out its steps.
     Executing(Execution),
     /// The run is over.
@@ -50,6 +48,8 @@ pub struct Robot {
     config: RobotConfig,
     epoch: Epoch,
     phase: Phase,
+    /// The packages that it is planning, in any phase.
+    jobs: BTreeMap<JobId, PackageId>,
     plans: Vec<PackageReport>,
     heard: Option<Revision>,
     answered: Option<Revision>,
@@ -70,6 +70,7 @@ impl Robot {
             config,
             epoch: Epoch(0),
             phase: Phase::Idle,
+            jobs: BTreeMap::new(),
             plans: Vec::new(),
             heard: None,
             answered: None,
@@ -127,18 +128,18 @@ impl Robot {
     }
 
     fn cancel_jobs(&mut self) {
-        if let Phase::Planning { jobs } = &self.phase {
-            self.outputs.extend(jobs.keys().map(|job| Output::Cancel(*job)));
-        }
+        self.outputs.extend(std::mem::take(&mut self.jobs).into_keys().map(Output::Cancel));
     }
 
-    /// Begins with the packages that it does not know; true if there are any.
+    /// Begins with the packages that it does not know, and forgets those no longer listed; true if it begins any.
     fn plan(&mut self, packages: Vec<Package>) -> bool {
         let Ok(domain) = self.config.domain.clone() else { return false };
-        if let Phase::Idle = self.phase {
-            self.phase = Phase::Planning { jobs: BTreeMap::new() };
-        }
-        let Phase::Planning { jobs } = &mut self.phase else { return false };
+        let listed: BTreeSet<PackageId> = packages.iter().map(|package| package.id).collect();
+        self.plans.retain(|plan| listed.contains(&plan.id));
+        let jobs = &mut self.jobs;
+        self.outputs
+            .extend(jobs.iter().filter(|(_, id)| !listed.contains(id)).map(|(job, _)| Output::Cancel(*job)));
+        jobs.retain(|_, id| listed.contains(id));
         let first = self.next_job;
         for package in packages {
             let known =
@@ -155,26 +156,27 @@ impl Robot {
         self.next_job > first
     }
 
-    /// Begins to carry out the steps, if it has not begun; true if it begins now.
+    /// Begins to carry out the steps, or appends those that are new; true if it does either.
     fn execute(&mut self, steps: Vec<Step>) -> bool {
-        let begins = !matches!(self.phase, Phase::Executing(_));
-        if begins {
-            self.cancel_jobs();
-            // Who hands out steps has heard the plans: they need not be said again and again.
-            self.plans.clear();
-            self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, steps));
-            let seen = std::mem::take(&mut self.seen);
-            if let Ok(frame) = Frame::new(&seen) {
-                self.frame(&frame);
+        self.cancel_jobs();
+        // Who hands out steps has heard the plans: they need not be said again and again.
+        self.plans.clear();
+        if let Phase::Executing(execution) = &mut self.phase {
+            if !execution.extend(steps) {
+                return false;
             }
+        } else {
+            self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, steps));
         }
-        begins
+        let seen = std::mem::take(&mut self.seen);
+        if let Ok(frame) = Frame::new(&seen) {
+            self.frame(&frame);
+        }
+        true
     }
 
     fn planned(&mut self, job: JobId, done: RobotDone) {
-        if let Phase::Planning { jobs } = &mut self.phase
-            && jobs.remove(&job).is_some()
-        {
+        if self.jobs.remove(&job).is_some() {
             let (steps, why) = match &done.result {
                 PlanResult::Found(acts) => (Some(acts.len() as u32), None),
                 PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
@@ -204,8 +206,11 @@ impl Robot {
             self.outputs
                 .push_back(Output::Publish(Topic::Request(self.config.id), Message::Request(request)));
         }
-        if changed && self.finished() {
-            self.report();
+        if self.finished() {
+            self.seen = frame.without_facts();
+            if changed {
+                self.report();
+            }
         }
     }
 
@@ -225,7 +230,7 @@ impl Robot {
     fn say_report(&mut self) {
         let (done, refused) = match &self.phase {
             Phase::Executing(execution) => (execution.done(), execution.refused().cloned()),
-            Phase::Idle | Phase::Planning { .. } | Phase::Left => (StepIndex(0), None),
+            Phase::Idle | Phase::Left => (StepIndex(0), None),
         };
         let report = Report {
             epoch: self.epoch,
@@ -310,7 +315,7 @@ impl Machine for Robot {
         match &self.phase {
             Phase::Executing(execution) => execution.awaits(),
             // Directives come first.
-            Phase::Idle | Phase::Planning { .. } | Phase::Left => Awaits::NoFrame,
+            Phase::Idle | Phase::Left => Awaits::NoFrame,
         }
     }
 }

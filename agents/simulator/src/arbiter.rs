@@ -3,6 +3,7 @@
 //! It interprets the lifted domain directly (the plain semantics), so a grounding bug of a planner shows
 //! up here as a refusal, not as a wrong world.
 
+mod injection;
 mod journal;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -427,7 +428,11 @@ impl Arbiter {
             closed: self.closed.clone(),
             facts: self.facts.facts().len() as u32,
         };
-        let words = write_frame(&header, self.facts.words());
+        let mut words = write_frame(&header, self.facts.words());
+        let mut status = lamma_protocol::Status::default();
+        (status.time, status.makespan) = (self.clock.last(), self.clock.last());
+        status.numbers = self.state.values.iter().map(|(term, value)| (term.to_string(), *value)).collect();
+        status.append_to(&mut words);
         self.outputs.push_back(Output::PublishFrame(words));
     }
 }

@@ -29,15 +29,19 @@ impl LogicalClock {
         LogicalClock { base: 0.0, ends: vec![Vec::new(); agents], last: 0.0 }
     }
 
-    /// A step of `agent` was applied. Its gates were open, so the steps behind them have end times.
-    /// Gives when it started and ended.
-    pub fn applied(&mut self, agent: AgentId, gates: &[Gate], duration: f64) -> (f64, f64) {
+    /// When the next step of `agent` starts. Its gates are open, so the steps behind them have end times.
+    pub fn start(&self, agent: AgentId, gates: &[Gate]) -> f64 {
         let own = self.ends[agent.index()].last().copied();
         let others = gates.iter().filter_map(|gate| {
             let done = gate.done.index().checked_sub(1)?;
             self.ends.get(gate.agent.index())?.get(done).copied()
         });
-        let start = others.chain(own).fold(self.base, f64::max);
+        others.chain(own).fold(self.base, f64::max)
+    }
+
+    /// A step of `agent` was applied. Gives when it started and ended.
+    pub fn applied(&mut self, agent: AgentId, gates: &[Gate], duration: f64) -> (f64, f64) {
+        let start = self.start(agent, gates);
         let end = start + duration;
         self.ends[agent.index()].push(end);
         self.last = self.last.max(end);
@@ -70,6 +74,11 @@ impl LogicalClock {
             std::iter::repeat_n(self.base, gone as usize).chain(tail).collect()
         });
         self.ends = ends.collect();
+    }
+
+    /// When the last step ended.
+    pub fn last(&self) -> f64 {
+        self.last
     }
 
     /// The makespan so far, in whole steps.

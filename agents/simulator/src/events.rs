@@ -36,12 +36,14 @@ pub(crate) struct Events {
     pending: Vec<Event>,
     /// Steps of each agent that were judged for good.
     judged: Vec<u64>,
+    /// Agents whose next step fails, without being held first.
+    failing: Vec<AgentId>,
     changed_at: Tick,
 }
 
 impl Events {
     pub fn new(pending: Vec<Event>, agents: usize) -> Self {
-        Events { pending, judged: vec![0; agents], changed_at: Tick(0) }
+        Events { pending, judged: vec![0; agents], ..Events::default() }
     }
 
     /// Whether something happens before the agent's next step.
@@ -63,7 +65,13 @@ impl Events {
         let (now, later) = std::mem::take(&mut self.pending).into_iter().partition(|e| self.is_now(e, agent));
         self.pending = later;
         let now: Vec<Event> = now;
-        now.into_iter().map(|e| e.what).collect()
+        let failing = self.failing.extract_if(.., |failing| *failing == agent).map(|_| Happening::Fail);
+        now.into_iter().map(|e| e.what).chain(failing).collect()
+    }
+
+    /// Makes the agent's next step fail.
+    pub fn fail_next(&mut self, agent: AgentId) {
+        self.failing.push(agent);
     }
 
     /// A step of the agent was judged for good.

@@ -65,6 +65,19 @@ pub fn encode(envelope: &Envelope) -> Result<Vec<u8>, CodecError> {
     Ok(bytes)
 }
 
+/// A value as the words of a frame, padded with zeros.
+pub(crate) fn to_words(value: &impl serde::Serialize) -> Vec<u64> {
+    // Names and numbers do encode.
+    let bytes = bincode::serde::encode_to_vec(value, config()).unwrap_or_default();
+    bytes.chunks(8).map(|chunk| chunk.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte))).collect()
+}
+
+/// The inverse of [`to_words`].
+pub(crate) fn from_words<T: serde::de::DeserializeOwned>(words: &[u64]) -> Option<T> {
+    let bytes: Vec<u8> = words.iter().flat_map(|word| word.to_le_bytes()).collect();
+    bincode::serde::decode_from_slice(&bytes, config()).ok().map(|(value, _)| value)
+}
+
 /// The envelope in `bytes`.
 pub fn decode(bytes: &[u8]) -> Result<Envelope, CodecError> {
     if bytes.len() > MAX_MESSAGE_BYTES {

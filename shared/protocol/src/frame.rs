@@ -13,7 +13,8 @@
 //! | 6 | logical time: the makespan, in steps, of what was applied so far |
 //! | 7 .. | progress: steps applied in this epoch, one word per agent |
 //! | then | closed: steps applied in the epoch before this one, one word per agent |
-//! | rest | one bit per fact of the vocabulary, lowest bit first |
+//! | then | one bit per fact of the vocabulary, lowest bit first |
+//! | rest | the encoded [`Status`](crate::Status), if there is one |
 
 use thiserror::Error;
 
@@ -190,7 +191,13 @@ impl<'a> Frame<'a> {
     pub fn without_facts(&self) -> Vec<u64> {
         let mut words = self.words[..FIXED + 2 * self.agents].to_vec();
         words[5] = self.agents as u64;
+        words.extend(self.trailer());
         words
+    }
+
+    /// The words after the facts.
+    pub(crate) fn trailer(&self) -> &'a [u64] {
+        &self.words[FIXED + 2 * self.agents + bit_words(self.facts)..]
     }
 
     /// All words, to record or to send on.

@@ -2,7 +2,10 @@
 //!
 //! Knows no planner and no transport: PDDL names cross the wire, never indices.
 
+mod annotation;
+pub mod attempt;
 pub mod codec;
+pub mod control;
 pub mod frame;
 pub mod id;
 pub mod journal;
@@ -10,6 +13,8 @@ pub mod machine;
 pub mod message;
 pub mod record;
 pub mod repeat;
+pub mod status;
+pub mod timing;
 pub mod topic;
 
 pub use frame::{Frame, FrameHeader};
@@ -17,4 +22,5 @@ pub use id::{AgentId, Epoch, JobId, Node, PackageId, Revision, StepIndex, Tick};
 pub use machine::{Awaits, Input, Machine, Output};
 pub use message::{Act, Envelope, Message};
 pub use repeat::{Repeat, SaidToEach};
+pub use status::Status;
 pub use topic::Topic;

@@ -121,9 +121,10 @@ pub struct Directive {
 pub enum Order {
     /// Nothing, for now.
     Stand,
-    /// Plan for each of these; the list only grows within an epoch, and replanning is a new package.
+    /// Plan for each of these; replanning is a new package, and one that is no longer listed is forgotten. Steps that
+    /// are being carried out go on.
     Plan(Vec<Package>),
-    /// Carry these out, in order, each when its gates are open.
+    /// Carry these out, in order, each when its gates are open. Within an epoch the list only grows.
     Execute(Vec<Step>),
     /// The run is over.
     Leave,

@@ -5,13 +5,16 @@
 //! be added within a version.
 
 mod deeds;
+mod extension;
 mod setting;
+mod steps;
 mod thoughts;
 
 use serde::{Deserialize, Serialize};
 
 pub use deeds::{Applied, Change, Happened, Injected, Ordered, Refused};
 pub use setting::{Begin, Clock, Placed, Robot, Room, Task};
+pub use steps::{StepEntry, TimedFact};
 pub use thoughts::{Awarded, Bid, Gate, Model, Outcome, Plan, PlannedStep, Subtask, Unable, Understood};
 
 /// The version of the format, stated by the first line.
@@ -31,7 +34,7 @@ pub struct Line {
 
 /// What happened. Steps count from 1, within their epoch; names are those of the run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "kind", rename_all = "snake_case")]
+#[serde(remote = "Self", tag = "kind", rename_all = "snake_case")]
 pub enum Entry {
     /// The first line of a file.
     Begin(Begin),

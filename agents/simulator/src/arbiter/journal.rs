@@ -83,6 +83,11 @@ impl Arbiter {
         Ok(arbiter)
     }
 
+    /// Whether this journal record makes all earlier ones unnecessary.
+    pub fn is_snapshot(record: &str) -> bool {
+        record.starts_with(WHOLE_HEAD)
+    }
+
     /// Does again what the record tells of, without a word, and gives the version that it led to.
     fn again(&mut self, entry: Entry) -> Result<u64, String> {
         let version = match entry {

@@ -1,0 +1,22 @@
+//! Fault injection at a logical time, for experiments that wrap the arbiter.
+
+use lamma_protocol::AgentId;
+use lamma_protocol::message::Request;
+
+use super::Arbiter;
+use crate::events::Happening;
+
+impl Arbiter {
+    /// The logical time at which `request`, the agent's next one and with open gates, would begin.
+    pub fn time_of(&self, agent: AgentId, request: &Request) -> f64 {
+        request.act.slot().map_or_else(|| self.clock.start(agent, &request.gates), |slot| slot.start.units())
+    }
+
+    /// Applies an action now, or makes the agent's next step fail. This is not journalled.
+    pub fn inject(&mut self, agent: AgentId, what: Happening) {
+        match what {
+            Happening::Act(act) => self.befall(&act, Some(agent)),
+            Happening::Fail => self.events.fail_next(agent),
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The part of the world state that follows the facts in a frame: time, numbers and open attempts.
+
+use serde::{Deserialize, Serialize};
+
+use crate::codec;
+use crate::frame::Frame;
+use crate::id::{AgentId, Epoch, StepIndex};
+use crate::message::Act;
+
+/// Time, numbers and open attempts, as of one frame.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Status {
+    /// The logical time from which a new plan starts.
+    pub time: f64,
+    /// When the last applied step ended.
+    pub makespan: f64,
+    /// The [`Slot::rank`](crate::timing::Slot::rank) of the next step to begin.
+    pub next_rank: u32,
+    /// Some robots have executors, so a [flexible](crate::timing::Slot::flexible) plan runs by its gates alone.
+    pub has_executors: bool,
+    /// The numeric functions that have changed since the initial state, by term.
+    pub numbers: Vec<(String, f64)>,
+    /// Executor steps that have begun and whose outcome is not known; at most one for each robot.
+    pub attempts: Vec<Attempt>,
+    /// For each robot whose last attempt failed, that attempt and the reason.
+    pub failed: Vec<(Attempt, String)>,
+    /// A new epoch is granted, and opens when no attempt is running.
+    pub draining: bool,
+    /// The number of the last [`Intervention`](crate::control::Intervention) that was handled.
+    pub handled: u64,
+    /// Recent interventions that were refused, with the reason.
+    pub rejected: Vec<(u64, String)>,
+    /// For each robot with an executor, its session and the number of its last observation that was handled.
+    pub observed: Vec<(AgentId, Session, u64)>,
+    /// How often the state was changed unexpectedly: by an observation, by settling a doubt, or by the failure of an
+    /// attempt of an earlier epoch.
+    pub disturbances: u64,
+}
+
+/// Identifies one start of a robot's process. Only the session that asked for a step may start it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Session(pub u64);
+
+/// One try at a step by an executor.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Attempt {
+    /// Unique, also among runs.
+    pub id: String,
+    /// Whose step.
+    pub agent: AgentId,
+    /// The session that asked for it.
+    pub session: Session,
+    /// The epoch in which it began.
+    pub epoch: Epoch,
+    /// Which step of that epoch.
+    pub step: StepIndex,
+    /// The ground action.
+    pub act: Act,
+    /// Its planned duration, in logical time.
+    pub duration: f64,
+    /// Why it is in doubt; `None` while it is known to be running.
+    pub doubt: Option<String>,
+    /// The executor is asked to stop it.
+    pub stop: bool,
+}
+
+impl Status {
+    /// Appends the status to the words of a frame.
+    pub fn append_to(&self, frame: &mut Vec<u64>) {
+        frame.extend(codec::to_words(self));
+    }
+}
+
+impl Frame<'_> {
+    /// Decodes the status. A frame without one has whole-numbered time and nothing else.
+    pub fn status(&self) -> Status {
+        let whole = self.makespan() as f64;
+        codec::from_words(self.trailer()).unwrap_or(Status {
+            time: whole,
+            makespan: whole,
+            ..Status::default()
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::frame::{FrameHeader, write_frame};
+
+    #[test]
+    fn the_status_survives_dropping_the_facts() {
+        let status = Status { time: 0.1 + 0.2, numbers: vec![("(wh r1)".into(), -1.5)], ..Status::default() };
+        let mut words = write_frame(&FrameHeader { facts: 70, ..FrameHeader::default() }, &[1, 1]);
+        status.append_to(&mut words);
+        let frame = Frame::new(&words).unwrap();
+        assert_eq!((frame.status(), frame.true_facts().count()), (status.clone(), 2));
+        assert_eq!(Frame::new(&frame.without_facts()).unwrap().status(), status);
+    }
+}
