@@ -1,12 +1,11 @@
 //! What nobody may do on the way: "without opening the drawer", "do not use the microwave".
 //!
-//! A ban is held by what planning is told of the world: a thing that may not be opened is planned for as one
-//! that cannot be. So it holds for every robot and every way of cutting the work, and no action knows of it.
-//! What cannot be reached under the bans is infeasible, like what cannot be reached for want of a skill.
+//! A ban is a pattern over ground actions. [`restrict`] compiles bans into preconditions, so that a goal which needs a
+//! forbidden action is infeasible.
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::{Condition, Domain, GroundAtom, Term};
 use lamma_protocol::message::Act;
 use serde::{Deserialize, Serialize};
 
@@ -15,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub struct Ban {
     /// `OpenObject`
     pub skill: String,
-    /// `Fridge_1`
+    /// `Fridge_1`, or an argument pattern in parentheses: see [`Ban::matching`].
     pub object: String,
     /// Only with this in hand: `Egg_1` may not be put into `Microwave_1`.
     pub item: Option<String>,
@@ -30,18 +29,30 @@ impl std::fmt::Display for Ban {
 }
 
 impl Ban {
-    /// Whether an act is the one that is forbidden.
-    pub fn forbids(&self, act: &Act) -> bool {
-        let is = |arg: &String, name: &str| arg.eq_ignore_ascii_case(name);
-        act.action.eq_ignore_ascii_case(&self.skill)
-            && match &self.item {
-                Some(item) => {
-                    act.args.iter().any(|a| is(a, item))
-                        && act.args.last().is_some_and(|a| is(a, &self.object))
-                }
-                None if self.skill == "PutObject" => act.args.last().is_some_and(|a| is(a, &self.object)),
-                None => act.args.get(1).is_some_and(|a| is(a, &self.object)),
+    /// Forbids an action with these arguments, the actor first. `None` and missing arguments match any object.
+    pub fn matching(action: &str, args: &[Option<impl AsRef<str>>]) -> Self {
+        let args: Vec<&str> = args.iter().map(|arg| arg.as_ref().map_or("*", AsRef::as_ref)).collect();
+        Self { skill: action.to_owned(), object: format!("({})", args.join(" ")), item: None }
+    }
+
+    /// The forbidden arguments, as given to [`Ban::matching`].
+    pub fn pattern(&self) -> Vec<Option<&str>> {
+        match self.object.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')) {
+            Some(args) => args.split_whitespace().map(|arg| (arg != "*").then_some(arg)).collect(),
+            // In the short form, which stored records have, the object of putting is the destination.
+            None if self.item.is_some() || self.skill == "PutObject" => {
+                vec![None, self.item.as_deref(), Some(&self.object)]
             }
+            None => vec![None, Some(&self.object)],
+        }
+    }
+
+    /// Whether a ground action is forbidden.
+    pub fn forbids(&self, act: &Act) -> bool {
+        let matches = |(at, name): (usize, Option<&str>)| {
+            name.is_none_or(|name| act.args.get(at).is_some_and(|arg| arg.eq_ignore_ascii_case(name)))
+        };
+        act.action.eq_ignore_ascii_case(&self.skill) && self.pattern().into_iter().enumerate().all(matches)
     }
 
     /// Whether the forbidden act needs a fact that planning need not know of. `holds` tells what is so now: the
@@ -67,7 +78,32 @@ impl Ban {
     }
 }
 
-/// The world as planning is told of it.
+/// The domain in which forbidden actions are inapplicable. Its preconditions name objects of the problem.
+pub fn restrict(domain: &Domain, bans: &[Ban]) -> Domain {
+    let mut domain = domain.clone();
+    for action in &mut domain.actions {
+        let patterns = bans.iter().filter(|ban| action.name == ban.skill.as_str()).map(Ban::pattern);
+        let mut parts = Vec::new();
+        for pattern in patterns.filter(|pattern| pattern.len() <= action.params.len()) {
+            let differs = action.params.iter().zip(pattern).filter_map(|(parameter, object)| {
+                let equal =
+                    Condition::Equal(Term::Variable(parameter.name.clone()), Term::Constant(object?.into()));
+                Some(Condition::Not(Box::new(equal)))
+            });
+            parts.push(
+                <[_; 1]>::try_from(differs.collect::<Vec<_>>()).map_or_else(Condition::Or, |[one]| one),
+            );
+        }
+        match &mut action.precondition {
+            _ if parts.is_empty() => {}
+            Condition::And(known) => known.extend(parts),
+            other => *other = Condition::And([vec![other.clone()], parts].concat()),
+        }
+    }
+    domain
+}
+
+/// A household state without the facts that enable forbidden actions. [`restrict`] works in any world.
 pub fn as_planned(facts: BTreeSet<GroundAtom>, bans: &[Ban]) -> BTreeSet<GroundAtom> {
     if bans.is_empty() {
         return facts;

@@ -3,14 +3,20 @@
 //! The model is told what the scene is like now, and its answer is grounded in that scene; nothing it says
 //! becomes a fact of the world.
 
+mod instruction;
+mod world;
+
+pub use instruction::Instruction;
+pub use world::{WorldAuthor, in_world};
+
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
 
 use lamma_domains::condition::{Goal, condition as goal};
 use lamma_domains::goal::{Content, GoalEntry};
 use lamma_domains::view::views;
 use lamma_domains::world::{Thing, WorldSetup};
+use lamma_lm::answer::LEFT_OUT;
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
     Subtask,
@@ -21,17 +27,6 @@ use crate::bans::Ban;
 use crate::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
 use crate::written::{NotWritten, WriteInput};
 
-/// What the person wants and how it is to be read.
-#[derive(Clone, Debug)]
-pub struct Instruction {
-    /// In plain English.
-    pub text: String,
-    /// Take the best reading instead of asking.
-    pub assume: bool,
-    /// How long the language model may take.
-    pub deadline: Duration,
-}
-
 /// Asks the model and grounds its answer in the scene.
 pub fn decompose(
     model: &mut dyn LanguageModel,
@@ -41,14 +36,14 @@ pub fn decompose(
     cancel: &AtomicBool,
 ) -> Understood {
     let request = request(world, facts, instruction);
-    let decomposition = match model.decompose(&request, cancel) {
+    let mut decomposition = match model.decompose(&request, cancel) {
         Ok(Answer::Understood(decomposition)) => decomposition,
         Ok(Answer::Clarify(clarification)) => return Understood::Ask(clarification),
-        Err(error @ (LmError::Unusable { .. } | LmError::Deadline(_) | LmError::Budget(_))) => {
-            return Understood::NoAnswer(error.to_string());
-        }
-        Err(error) => return Understood::Failed(error.to_string()),
+        Err(error) => return error.into(),
     };
+    if instruction.assume {
+        drop_unfit(world, &mut decomposition);
+    }
     match ground(world, &decomposition) {
         Ok(understanding) if understanding.subgoals.is_empty() => {
             Understood::Ask(nothing_to_do(instruction, &decomposition))
@@ -67,11 +62,32 @@ pub fn decompose(
     }
 }
 
+/// Leaves out the sub-tasks that do not fit the scene, unless none would remain.
+fn drop_unfit(world: &WorldSetup, decomposition: &mut Decomposition) {
+    let Decomposition { subtasks, assumptions, .. } = decomposition;
+    if subtasks.iter().all(|subtask| goal(&subtask.goal, world).is_err()) {
+        return;
+    }
+    while let Some((at, error)) =
+        subtasks.iter().enumerate().find_map(|(at, s)| Some((at, goal(&s.goal, world).err()?)))
+    {
+        let dropped = subtasks.remove(at);
+        assumptions.push(format!("{LEFT_OUT}\"{}\" ({})", dropped.text, error.in_words()));
+        for later in subtasks.iter_mut().filter(|later| later.after.contains(&dropped.id)) {
+            later.after.extend(dropped.after.iter().cloned());
+        }
+    }
+}
+
 /// Those of the robots that the person names: what a model advises beyond that binds nobody.
 fn named_in(instruction: &str, robots: &[String]) -> Vec<String> {
+    const NUMBERS: [&str; 10] =
+        ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
     let words = |text: &str| -> Vec<String> {
         let words = text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
-        words.map(str::to_lowercase).collect()
+        let digits =
+            |word: String| NUMBERS.iter().position(|n| *n == word).map_or(word, |at| (at + 1).to_string());
+        words.map(str::to_lowercase).map(digits).collect()
     };
     let said = words(instruction);
     let is_named = |robot: &&String| {
@@ -182,7 +198,15 @@ fn bans(world: &WorldSetup, ban: &lamma_lm::Ban) -> Vec<Ban> {
             item: item.clone(),
         })
     };
-    named(&ban.object).into_iter().flat_map(of).collect()
+    let mut bans: Vec<Ban> = named(&ban.object).into_iter().flat_map(of).collect();
+    // What one robot may not carry, a crew may not either.
+    let has_crews = world.objects.iter().any(|object| object.types.iter().any(|kind| kind == "crew"));
+    if let Some(verb @ ("Pickup" | "Put")) = ban.skill.strip_suffix("Object").filter(|_| has_crews) {
+        let together =
+            |ban: &Ban| Ban::matching(&format!("{verb}Together"), &[vec![None], ban.pattern()].concat());
+        bans.extend(bans.iter().map(together).collect::<Vec<_>>());
+    }
+    bans
 }
 
 /// The goal of a sub-task with what earlier ones demand of the same objects: "wash the fork, put it in the

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::Clarification;
+use lamma_lm::answer::LEFT_OUT;
+use lamma_lm::{Clarification, LmError};
 use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
 
@@ -97,7 +98,17 @@ pub struct Understanding {
     pub bans: Vec<Ban>,
 }
 
+/// The parts of an instruction that led to nothing, each with the reason. They are stored among the assumptions.
+pub fn ignored(assumptions: &[String]) -> Vec<String> {
+    assumptions.iter().filter_map(|text| text.strip_prefix(LEFT_OUT)).map(str::to_owned).collect()
+}
+
 impl Understanding {
+    /// The parts of the instruction that led to nothing.
+    pub fn ignored(&self) -> Vec<String> {
+        ignored(&self.assumptions)
+    }
+
     /// The same as one task: what is reached on the way, and in which order, is lost.
     pub fn undivided(self) -> Self {
         let lasting = || self.subgoals.iter().filter(|s| s.lasting);
@@ -140,4 +151,15 @@ pub enum Understood {
     NoAnswer(String),
     /// Neither model nor fall-back could be asked.
     Failed(String),
+}
+
+impl From<LmError> for Understood {
+    fn from(error: LmError) -> Self {
+        match error {
+            LmError::Unusable { .. } | LmError::Deadline(_) | LmError::Budget(_) => {
+                Self::NoAnswer(error.to_string())
+            }
+            _ => Self::Failed(error.to_string()),
+        }
+    }
 }

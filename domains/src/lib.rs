@@ -1,4 +1,12 @@
 //! The household: robots, scenes, union domain, task files.
+//!
+//! ```
+//! let kitchen = lamma_domains::setup("FloorPlan6", &[], None, 0)?;
+//! let entry = serde_json::from_str(r#"{"object": "Fridge", "contains": ["Apple"]}"#)?;
+//! let goal = lamma_domains::condition(&[entry], &kitchen)?;
+//! assert_eq!(goal.condition().to_string(), "(in Apple_1 Fridge_1)");
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 pub mod condition;
 pub mod crews;
@@ -12,6 +20,7 @@ mod house_rules;
 pub mod inventory;
 pub mod kinds;
 pub mod matthor;
+mod motion;
 pub mod nearest;
 pub mod place;
 pub mod property;

@@ -29,21 +29,7 @@ pub fn same(a: &str, b: &str) -> bool {
 
 /// How many single-letter edits and swaps of neighbours lead from one word to the other.
 pub fn distance(a: &str, b: &str) -> usize {
-    let (a, b): (Vec<char>, Vec<char>) = (a.chars().collect(), b.chars().collect());
-    let edge = |i: usize, j: usize| if i == 0 { j } else { i };
-    let row = |i: usize| (0..=b.len()).map(|j| edge(i, j)).collect();
-    let mut rows: Vec<Vec<usize>> = (0..=a.len()).map(row).collect();
-    for i in 1..=a.len() {
-        for j in 1..=b.len() {
-            let change = usize::from(a[i - 1] != b[j - 1]);
-            let mut best = (rows[i - 1][j] + 1).min(rows[i][j - 1] + 1).min(rows[i - 1][j - 1] + change);
-            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
-                best = best.min(rows[i - 2][j - 2] + 1);
-            }
-            rows[i][j] = best;
-        }
-    }
-    rows[a.len()][b.len()]
+    strsim::osa_distance(a, b)
 }
 
 #[cfg(test)]

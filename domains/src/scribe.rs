@@ -9,6 +9,7 @@ use crate::goal::{Content, GoalEntry, PropertyValue};
 use crate::goal_error::{GoalProblem, GoalProblemKind};
 use crate::goal_fact::{GoalFact, GoalGroup};
 use crate::kinds::Kinds;
+use crate::motion;
 use crate::property::Property;
 use crate::resolve::{Candidates, is_a, resolve};
 use crate::world::{Thing, WorldSetup};
@@ -141,6 +142,12 @@ impl<'a> Scribe<'a> {
         let mut candidates = resolve(self.setup, &entry.object, path)?;
         for (name, value) in &entry.is {
             let unknown = |what: String| GoalProblem::new(GoalProblemKind::Unknown, path, what);
+            if let Some(goal) =
+                motion::goal(name, value, &Term::Constant(Name::new(&entry.object)), self.setup)
+            {
+                goal.map_err(unknown)?;
+                continue;
+            }
             let property = Property::parse(name).map_err(unknown)?;
             property.check_value(value).map_err(unknown)?;
             let has = |thing: &Thing| property.applies(&thing.kind, |a| thing.can(a));
@@ -157,7 +164,13 @@ impl<'a> Scribe<'a> {
     /// What the entry says of its object.
     fn describe(&mut self, meant: &Meant, entry: &GoalEntry, path: &str, depth: usize) {
         for (name, value) in &entry.is {
-            if let Ok(property) = Property::parse(name) {
+            if let Some(Ok((words, condition))) = motion::goal(name, value, &meant.term, self.setup) {
+                self.facts.push(Draft {
+                    text: format!("{} {words}", meant.label),
+                    condition,
+                    implied: false,
+                });
+            } else if let Ok(property) = Property::parse(name) {
                 let text = format!("{} {}", meant.label, words(property, value));
                 let condition = property.condition(&meant.term, value);
                 self.facts.push(Draft { text, condition, implied: false });

@@ -1,9 +1,18 @@
 //! Random numbers that are the same everywhere: SplitMix64 (Steele, Lea & Flood, "Fast splittable pseudorandom
 //! number generators", OOPSLA 2014), with a seed made of a number and words.
 
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+
 /// A stream of numbers.
 #[derive(Clone, Debug)]
-pub struct Seed(u64);
+pub struct Seed(SplitMix64);
+
+impl From<u64> for Seed {
+    fn from(state: u64) -> Self {
+        Seed(SplitMix64::seed_from_u64(state))
+    }
+}
 
 impl Seed {
     /// A stream of its own for each number and list of words.
@@ -13,15 +22,12 @@ impl Seed {
         for byte in words.iter().flat_map(|w| w.bytes().chain([0xff])) {
             hash = (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
         }
-        Seed(hash)
+        hash.into()
     }
 
     /// The next number.
     pub fn next_u64(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let z = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
+        self.0.next_u64()
     }
 
     /// A number below `limit`, or 0 if there is none.

@@ -5,6 +5,23 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+/// Begins each assumption that records a part of the instruction as ignored.
+pub const LEFT_OUT: &str = "this can be left out: ";
+
+/// The longest instruction that is read without a chat model, in bytes.
+const LONGEST_INSTRUCTION: usize = 16 * 1024;
+
+/// The refusal of an instruction that is too long to be read in full.
+pub(crate) fn too_long(said: &str) -> Option<Clarification> {
+    (said.len() > LONGEST_INSTRUCTION).then(|| Clarification {
+question: format!(
+            "The instruction is too long: it has {} bytes, and the limit is {LONGEST_INSTRUCTION}. What shall be done \
+             first? Give the rest in further runs.", said.len()),
+not_understood: vec![said.chars().take(200).chain(" …".chars()).collect()],
+..Clarification::default()
+})
+}
+
 /// One sub-task.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -14,9 +14,9 @@ use crate::modules::prompts::Prompts;
 pub use crate::transport::{Reply, Transport, TransportError};
 pub use crate::usage::Usage;
 use crate::usage::{Ledger, Spent};
+use crate::world::{Interpretation, WorldRequest};
 use crate::{
-    Answer, Clarification, LanguageModel, LmError, Request, Script, ScriptRequest, Wording, decode, prompt,
-    refusal, script,
+    Answer, LanguageModel, LmError, Request, Script, ScriptRequest, Wording, decode, prompt, refusal, script,
 };
 
 /// The name and the JSON schema of an answer.
@@ -331,14 +331,24 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         };
         Ok(match answer {
             Said::Answer(answer) => answer,
-            Said::No(words) => Answer::Clarify(Clarification {
-                question: format!(
-                    "The language model {} refuses: \"{words}\" What shall be done instead?",
-                    self.model
-                ),
-                not_understood: vec![request.instruction.clone()],
-                ..Clarification::default()
-            }),
+            Said::No(words) => Answer::Clarify(refusal::question(&self.model, &words, &request.instruction)),
+        })
+    }
+
+    fn interpret(
+        &mut self,
+        request: &WorldRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<Interpretation, LmError> {
+        let prompt = crate::world::chat::Prompt::new(request);
+        let (first, schema) =
+            (prompt.messages(&std::mem::take(&mut self.objections)), ("goals", prompt.schema()));
+        let deadline = Deadline::within(request.deadline);
+        Ok(match self.insist(&first, &schema, deadline, cancel, &|text| prompt.read(text))? {
+            Said::Answer(answer) => answer,
+            Said::No(words) => {
+                Interpretation::Clarify(refusal::question(&self.model, &words, request.instruction))
+            }
         })
     }
 

@@ -3,13 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
-use lamma_domains::nearest::same;
+use lamma_domains::nearest::{distance, same};
 use lamma_domains::robots::SKILLS;
 use lamma_domains::spelling;
 use serde::Deserialize;
 
 use crate::answer::json_part;
-use crate::offline::damerau_levenshtein;
 use crate::{Answer, Ban, Clarification, Decomposition, Request, Subtask};
 
 /// Longer answers are not read, in bytes.
@@ -227,15 +226,12 @@ impl<'r> Checker<'r> {
 
 /// `; did you mean "…"?`, or nothing when nothing is near.
 pub(crate) fn nearest(word: &str, known: &BTreeSet<&str>) -> String {
-    let letters: Vec<char> = word.to_lowercase().chars().take(64).collect();
-    let best = known
-        .iter()
-        .map(|known| {
-            (damerau_levenshtein(&letters, &known.to_lowercase().chars().collect::<Vec<_>>()), known)
-        })
-        .min();
+    let letters: String = word.to_lowercase().chars().take(64).collect();
+    let best = known.iter().map(|known| (distance(&letters, &known.to_lowercase()), known)).min();
     match best {
-        Some((distance, known)) if distance <= 2 + letters.len() / 4 => format!("; did you mean {known:?}?"),
+        Some((distance, known)) if distance <= 2 + letters.chars().count() / 4 => {
+            format!("; did you mean {known:?}?")
+        }
         _ => String::new(),
     }
 }

@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use crate::usage::{Ledger, Usage};
+use crate::world::{Interpretation, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest};
 
 /// A model with the embedded default behind it.
@@ -44,6 +45,24 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
                 Answer::Clarify(clarification)
             }
         })
+    }
+
+    fn interpret(
+        &mut self,
+        request: &WorldRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<Interpretation, LmError> {
+        let error = match self.model.interpret(request, cancel) {
+            Err(error) if !matches!(error, LmError::Cancelled | LmError::Configuration(_)) => error,
+            result => return result,
+        };
+        let note = format!("{} failed ({error}); the built-in matcher was used", self.model.name());
+        let mut answer = self.offline.interpret(request, cancel)?;
+        match &mut answer {
+            Interpretation::Understood(meaning) => meaning.assumptions.insert(0, note),
+            Interpretation::Clarify(question) => question.not_understood.insert(0, note),
+        }
+        Ok(answer)
     }
 
     fn object(&mut self, why: &str) {

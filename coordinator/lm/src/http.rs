@@ -4,12 +4,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 
+use lamma_domains::seed::Seed;
 use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use crate::answer::json_part;
 use crate::transport::{Reply, Transport, TransportError};
-use crate::{order, retry_after};
+use crate::{endpoint, order, retry_after};
 
 /// Longer response bodies are not read, in bytes.
 const LONGEST_BODY: u64 = 1024 * 1024;
@@ -25,7 +26,7 @@ pub struct Http {
     url: String,
     key: Option<String>,
     retries: u32,
-    random: u64,
+    random: Seed,
     pause: (Duration, Duration),
     agent: ureq::Agent,
 }
@@ -42,12 +43,12 @@ struct Failure {
 impl Http {
     /// An endpoint by its base URL (`https://host/v1`); `seed` draws the pauses between tries.
     pub fn new(base_url: &str, key: Option<String>, retries: u32, seed: u64) -> Self {
-        let config = ureq::Agent::config_builder().http_status_as_error(false).max_redirects(0).build();
+        let config = endpoint::config().build();
         Self {
-            url: format!("{}/chat/completions", base_url.trim_end_matches('/')),
+            url: endpoint::url(base_url, "chat/completions"),
             key,
             retries,
-            random: seed,
+            random: seed.into(),
             pause: PAUSE,
             agent: config.into(),
         }
@@ -99,11 +100,7 @@ impl Http {
     fn pause(&mut self, tries: u32, asked: Option<Duration>) -> Duration {
         let (first, longest) = self.pause;
         let ceiling = first.saturating_mul(1 << tries.min(16)).min(longest);
-        self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut drawn = self.random;
-        drawn = (drawn ^ (drawn >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        drawn = (drawn ^ (drawn >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        let share = ((drawn ^ (drawn >> 31)) >> 11) as f64 / (1u64 << 53) as f64;
+        let share = (self.random.next_u64() >> 11) as f64 / (1u64 << 53) as f64;
         asked.unwrap_or_else(|| ceiling.mul_f64(share))
     }
 }
@@ -160,7 +157,9 @@ fn exchange(
 ) -> Result<Reply, Failure> {
     let mut request = agent.post(url).header("content-type", "application/json");
     if let Some(key) = key {
-        request = request.header("authorization", format!("Bearer {key}"));
+        for (name, value) in endpoint::credentials(url, key) {
+            request = request.header(name, value);
+        }
     }
     let sent = request.config().timeout_global(Some(left)).build().send(body);
     let mut response = sent.map_err(|error| connection(&error))?;
@@ -170,6 +169,14 @@ fn exchange(
     let read = response.body_mut().with_config().limit(LONGEST_BODY).read_to_vec();
     if !(200..300).contains(&status) {
         let text = String::from_utf8_lossy(read.as_deref().unwrap_or_default()).into_owned();
+        if status == 400
+            && serde_json::from_str::<Value>(&text)
+                .is_ok_and(|body| body["error"]["code"] == "content_filter")
+        {
+            return Err(last(TransportError::Refused(
+                "the service's content filter has rejected the prompt".to_owned(),
+            )));
+        }
         let again = matches!(status, 408 | 409 | 425 | 429) || status >= 500 && status != 501;
         let loading = status == 503 && text.to_ascii_lowercase().contains("loading");
         let error = TransportError::Status { status, body: text.chars().take(500).collect() };

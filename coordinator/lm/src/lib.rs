@@ -1,9 +1,25 @@
 //! Language models behind one trait: the embedded default and a chat-completions client.
+//!
+//! ```
+//! use lamma_lm::{Answer, Offline, Request};
+//!
+//! let kitchen = lamma_domains::setup("FloorPlan6", &[], None, 0)?;
+//! let answer = Offline::new()?.read(&Request {
+//!     instruction: "Slice the tomato, then switch off the light".into(),
+//!     objects: lamma_domains::view::views(&kitchen, kitchen.facts()),
+//!     robots: Vec::new(),
+//!     assume: false,
+//!     deadline: std::time::Duration::from_secs(5),
+//! });
+//! assert!(matches!(answer, Answer::Understood(reading) if reading.subtasks[1].after == ["s1"]));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 pub mod answer;
 pub mod cassette;
 pub mod chat;
 pub mod decode;
+mod endpoint;
 pub mod fallback;
 pub mod http;
 mod language;
@@ -17,10 +33,12 @@ pub mod prompt;
 mod refusal;
 pub mod request;
 mod retry_after;
+mod schema;
 pub mod script;
 pub mod spec;
 mod transport;
 mod usage;
+pub mod world;
 
 pub use answer::{Answer, Ban, Clarification, Decomposition, LmError, Subtask};
 pub use chat::ChatModel;
@@ -46,6 +64,16 @@ pub trait LanguageModel: Send {
 
     /// Decomposes the instruction. Returns within the request's deadline, or soon after `cancel` is set.
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError>;
+
+    /// Reads an instruction in any PDDL world. By default its words are matched with the world's names.
+    fn interpret(
+        &mut self,
+        request: &world::WorldRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<world::Interpretation, LmError> {
+        let _ = cancel;
+        Ok(world::matcher::interpret(request))
+    }
 
     /// What was read last cannot be brought about, and why: the next reading takes it into account.
     fn object(&mut self, why: &str) {

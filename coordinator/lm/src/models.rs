@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use serde_json::Value;
 
+use crate::endpoint;
+
 /// An endpoint that takes longer to say what it has will hardly answer in time.
 const PATIENCE: Duration = Duration::from_secs(3);
 
@@ -16,11 +18,13 @@ pub fn models(base_url: &str, key_variable: &str) -> Result<Vec<String>, String>
     if !base_url.starts_with("http://") && !base_url.starts_with("https://") {
         return Err("it is no URL: give one like http://127.0.0.1:8080/v1".into());
     }
-    let config = ureq::Agent::config_builder().http_status_as_error(false).max_redirects(0);
+    let config = endpoint::config();
     let agent: ureq::Agent = config.timeout_global(Some(PATIENCE)).build().into();
-    let mut request = agent.get(format!("{}/models", base_url.trim_end_matches('/')));
+    let mut request = agent.get(endpoint::url(base_url, "models"));
     if let Some(key) = std::env::var(key_variable).ok().filter(|key| !key.trim().is_empty()) {
-        request = request.header("authorization", format!("Bearer {}", key.trim()));
+        for (name, value) in endpoint::credentials(base_url, key.trim()) {
+            request = request.header(name, value);
+        }
     }
     let mut response =
         request.call().map_err(|error| format!("{error}: is the server up, and the address right?"))?;

@@ -8,11 +8,10 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 /// Keys of answers. What is not listed comes after these, by the alphabet.
-const KEYS: [&str; 33] = [
+const KEYS: [&str; 34] = [
     "parts",
     "put",
     "make",
-    "never",
     "in",
     "be",
     "many",
@@ -21,12 +20,14 @@ const KEYS: [&str; 33] = [
     "at",
     "robot",
     "action",
+    "predicate",
     "args",
     "subtasks",
     "id",
     "text",
     "then",
     "goal",
+    "never",
     "skill",
     "object",
     "item",

@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use crate::usage::{Ledger, Usage};
+use crate::world::{Interpretation, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Request, Script, ScriptRequest};
 
 /// A call that has been answered, or has failed.
@@ -44,6 +45,14 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
 
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
         self.call("decompose", |model| model.decompose(request, cancel))
+    }
+
+    fn interpret(
+        &mut self,
+        request: &WorldRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<Interpretation, LmError> {
+        self.call("decompose", |model| model.interpret(request, cancel))
     }
 
     fn object(&mut self, why: &str) {

@@ -1,5 +1,7 @@
 //! A model that does not want to: what it says is for the person, not for another try.
 
+use crate::Clarification;
+
 /// How refusals begin, in lower case. Chat interfaces have a field for them, which few servers fill in.
 const BEGIN: [&str; 16] = [
     "i can't",
@@ -31,6 +33,15 @@ pub(crate) fn in_words(text: &str) -> Option<String> {
     let start: String =
         text.trim().chars().take(BY).collect::<String>().to_lowercase().replace('\u{2019}', "'");
     BEGIN.iter().any(|begin| start.contains(begin)).then(|| text.trim().chars().take(LONGEST).collect())
+}
+
+/// Passes a refusal on to the user.
+pub(crate) fn question(model: &str, words: &str, instruction: &str) -> Clarification {
+    Clarification {
+        question: format!("The language model {model} refuses: \"{words}\" What shall be done instead?"),
+        not_understood: vec![instruction.to_owned()],
+        ..Clarification::default()
+    }
 }
 
 #[cfg(test)]

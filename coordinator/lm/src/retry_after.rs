@@ -18,24 +18,9 @@ pub(crate) fn wait(ms: Option<&str>, after: Option<&str>, server_time: Option<&s
     wait.filter(|seconds| (0.0..LONGEST).contains(seconds)).map(Duration::from_secs_f64)
 }
 
-/// Seconds since 1970 of a date such as `Sun, 06 Nov 1994 08:49:37 GMT`. The days are counted after H. Hinnant,
-/// "chrono-compatible low-level date algorithms" (2013), `days_from_civil`.
+/// Seconds since 1970 of a date such as `Sun, 06 Nov 1994 08:49:37 GMT`.
 fn seconds(date: &str) -> Option<f64> {
-    const MONTHS: [&str; 12] =
-        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-    let mut parts = date.split_once(',')?.1.split_whitespace();
-    let day: i64 = parts.next()?.parse().ok()?;
-    let month = parts.next()?;
-    let month = MONTHS.iter().position(|known| known.eq_ignore_ascii_case(month))? as i64 + 1;
-    let year: i64 = parts.next()?.parse().ok().filter(|year| (1970..10_000).contains(year))?;
-    let clock: Vec<i64> = parts.next()?.split(':').map(|part| part.parse().ok()).collect::<Option<_>>()?;
-    let [hour, minute, second] = clock[..] else { return None };
-    let year = year - i64::from(month <= 2);
-    let (era, year_of_era) = (year / 400, year % 400);
-    let day_of_year = (153 * (month + if month > 2 { -3 } else { 9 }) + 2) / 5 + day - 1;
-    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    let days = era * 146_097 + day_of_era - 719_468;
-    Some((days * 86_400 + hour * 3_600 + minute * 60 + second) as f64)
+    Some(httpdate::parse_http_date(date).ok()?.duration_since(UNIX_EPOCH).ok()?.as_secs_f64())
 }
 
 #[cfg(test)]
@@ -52,7 +37,7 @@ mod tests {
             (None, Some("Sun, 06 Nov 1994 08:49:00 GMT"), Some(0)),
             (None, Some("soon"), None),
             (None, Some("-1"), None),
-            (None, Some("Sun, 06 Nov 2094 08:49:00 GMT"), None),
+            (None, Some("Sat, 06 Nov 2094 08:49:00 GMT"), None),
             (None, None, None),
         ] {
             assert_eq!(wait(ms, after, now), wanted.map(Duration::from_millis), "{ms:?} {after:?}");

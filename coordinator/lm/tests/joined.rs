@@ -42,16 +42,11 @@ enum Others {
     These(Vec<(&'static str, &'static str)>),
 }
 
-/// Steele, Lea and Flood's `SplitMix64`.
-struct Random(u64);
+struct Random(lamma_domains::seed::Seed);
 
 impl Random {
     fn below(&mut self, end: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        ((mixed ^ (mixed >> 31)) % end.max(1) as u64) as usize
+        self.0.below(end)
     }
 
     fn pick<'t, T>(&mut self, of: &'t [T]) -> &'t T {
@@ -131,7 +126,7 @@ fn named(text: &str, thing: &str, other: &str) -> String {
 #[test]
 fn joined_orders_are_all_understood() {
     let offline = Offline::new().expect("what was learned is built in");
-    let (orders, mut random) = (orders(), Random(7));
+    let (orders, mut random) = (orders(), Random(7.into()));
     let lines: String = (0..SENTENCES).map(|_| sentence(&orders, &mut random)).collect();
     let outcomes = judge::outcomes(&lines, &offline).expect("the grammar writes lines");
     let bad: Vec<_> = outcomes.iter().filter(|outcome| !outcome.good).collect();

@@ -127,16 +127,3 @@ fn missing(said: &str, room: &Room<'_>) -> Option<String> {
         .any(|kind| spaced(kind).split(' ').any(|word| spaced(absent).split(' ').any(|w| w == word)));
     (!here).then(|| format!("there is no {} here", spaced(absent)))
 }
-
-/// Refuses what is longer than is read: nothing of it is left out in silence.
-pub fn too_long(said: &str, most: usize) -> Answer {
-    Answer::Clarify(Clarification {
-        question: format!(
-            "That is too long for me: it has {} letters, and at most {most} are read at once. What shall be done first? \
-             Give the rest in further runs.",
-            said.len()
-        ),
-        not_understood: vec![shortened(said)],
-        ..Clarification::default()
-    })
-}

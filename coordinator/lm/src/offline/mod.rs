@@ -15,7 +15,6 @@ pub(crate) mod reading;
 pub(crate) mod robots;
 pub(crate) mod room;
 mod situation;
-mod spelling;
 pub(crate) mod states;
 mod subtasks;
 mod text;
@@ -31,16 +30,12 @@ use crate::{Answer, LanguageModel, LmError, Request, language};
 use lexicon::Lexicon;
 use reading::Reading;
 use room::{Room, spaced};
-pub(crate) use spelling::damerau_levenshtein;
 use states::Label;
 pub use text::squash;
 use weights::Weights;
 
 /// What was learned.
 static LEARNED: &[u8] = include_bytes!("../../reader.bin");
-
-/// The longest instruction, in bytes.
-const LONGEST_INSTRUCTION: usize = 16 * 1024;
 
 /// The embedded default.
 pub struct Offline {
@@ -104,8 +99,8 @@ impl Offline {
     /// What it makes of an instruction.
     pub fn read(&self, request: &Request) -> Answer {
         let said = request.instruction.as_str();
-        if said.len() > LONGEST_INSTRUCTION {
-            return answer::too_long(said, LONGEST_INSTRUCTION);
+        if let Some(refusal) = crate::answer::too_long(said) {
+            return Answer::Clarify(refusal);
         }
         if let Some(language) = language::foreign(said) {
             return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
@@ -182,16 +177,11 @@ mod tests {
 
     const LINES: &str = include_str!("../../tests/data/household.txt");
 
-    /// Steele, Lea and Flood's `SplitMix64`.
-    struct Random(u64);
+    struct Random(lamma_domains::seed::Seed);
 
     impl Random {
         fn below(&mut self, end: usize) -> usize {
-            self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-            let mut mixed = self.0;
-            mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-            mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-            ((mixed ^ (mixed >> 31)) % end.max(1) as u64) as usize
+            self.0.below(end)
         }
 
         /// Mostly small: what is unlikely.
@@ -250,7 +240,8 @@ mod tests {
         let sentences: Vec<&str> = LINES.lines().filter_map(|line| line.split(" | ").nth(1)).collect();
         let rooms = ["FloorPlan6", "FloorPlan201", "FloorPlan303", "FloorPlan414"].map(room);
         let network = Network::get().expect("it is built in");
-        let (offline, mut random) = (Offline::new().expect("it is built in"), Random(1));
+        let (offline, mut random) =
+            (Offline::new().expect("it is built in"), Random(lamma_domains::seed::Seed::from(1)));
         for number in 0..count {
             let request = Request {
                 instruction: random.text(&sentences),

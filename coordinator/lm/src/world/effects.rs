@@ -1,0 +1,83 @@
+//! What a domain's actions can make true or false, and which goals undo each other.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Atom, Condition, Domain, Effect, Term};
+
+/// An atom and its truth value.
+pub type Literal<'a> = (&'a Atom, bool);
+
+/// A predicate and one of its argument positions.
+type Slot<'a> = (&'a Name, usize);
+
+/// The add and delete effects, conditional ones included.
+pub fn effects(effect: &Effect) -> Vec<Literal<'_>> {
+    match effect {
+        Effect::And(parts) => parts.iter().flat_map(effects).collect(),
+        Effect::Forall(_, inner) | Effect::When(_, inner) => effects(inner),
+        Effect::Add(atom) => vec![(atom, true)],
+        Effect::Delete(atom) => vec![(atom, false)],
+        Effect::Assign(..) => Vec::new(),
+    }
+}
+
+/// The literals that a condition requires outright, with its variables left free.
+pub fn literals(condition: &Condition) -> Vec<Literal<'_>> {
+    match condition {
+        Condition::And(parts) => parts.iter().flat_map(literals).collect(),
+        Condition::Exists(_, inner) | Condition::Forall(_, inner) => literals(inner),
+        Condition::Atom(atom) => vec![(atom, true)],
+        Condition::Not(inner) => match inner.as_ref() {
+            Condition::Atom(atom) => vec![(atom, false)],
+            _ => Vec::new(),
+        },
+        _ => Vec::new(),
+    }
+}
+
+/// Whether some action or axiom can give atoms of a predicate this value.
+pub fn achievable(domain: &Domain, predicate: &Name, value: bool) -> bool {
+    let mut all = domain.actions.iter().flat_map(|action| effects(&action.effect));
+    all.any(|(atom, set)| atom.predicate == *predicate && set == value)
+        || domain.axioms.iter().any(|axiom| axiom.head.name == *predicate)
+}
+
+/// Whether reaching `later` ends `earlier`. Only the first `arguments` of `earlier` count as shared objects.
+pub fn undoes(domain: &Domain, later: Literal<'_>, earlier: Literal<'_>, arguments: usize) -> bool {
+    if later.0 == earlier.0 || !later.1 || !earlier.1 {
+        return later.0 == earlier.0 && later.1 != earlier.1;
+    }
+    let shared = earlier.0.args.iter().enumerate().take(arguments);
+    shared.filter(|(_, term)| matches!(term, Term::Constant(_))).any(|(at, object)| {
+        slots(&[later], object, true).into_iter().any(|to| replaces(domain, to, (&earlier.0.predicate, at)))
+    })
+}
+
+fn slots<'a>(literals: &[Literal<'a>], term: &Term, value: bool) -> Vec<Slot<'a>> {
+    let slot =
+        |(atom, _): &Literal<'a>| Some((&atom.predicate, atom.args.iter().position(|arg| arg == term)?));
+    literals.iter().filter(|(_, set)| *set == value).filter_map(slot).collect()
+}
+
+/// Whether an object gains one property by giving up another, directly or through others: the property spaces of Fox
+/// and Long, "The automatic inference of state invariants in TIM", JAIR 9, 1998.
+fn replaces<'a>(domain: &'a Domain, new: Slot<'a>, old: Slot<'a>) -> bool {
+    let (mut open, mut seen) = (vec![new], BTreeSet::new());
+    while let Some(gained) = open.pop() {
+        for Action { effect, precondition, .. } in &domain.actions {
+            let all = effects(effect);
+            let adds = all.iter().filter(|(atom, set)| *set && atom.predicate == *gained.0);
+            for term in adds.filter_map(|(atom, _)| atom.args.get(gained.1)) {
+                let lost = slots(&all, term, false);
+                let kept = slots(&all, term, true).contains(&old)
+                    || slots(&literals(precondition), term, true).contains(&old) && !lost.contains(&old);
+                if gained == new && (lost.is_empty() || new != old && kept) {
+                    return false;
+                }
+                open.extend(lost.into_iter().filter(|slot| seen.insert(*slot)));
+            }
+        }
+    }
+    seen.contains(&old)
+}

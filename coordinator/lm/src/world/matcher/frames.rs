@@ -1,0 +1,210 @@
+//! The ways to ask for something in a world: its phrases, predicates and actions, and plain movement.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
+
+use super::clauses::{Clause, FILLERS, is_content};
+use super::mentions::{Index, PREPOSITIONS};
+use crate::world::effects::{achievable, effects};
+use crate::world::vocabulary::Vocabulary;
+use crate::world::words::{Word, listed, stem, stems, words};
+
+const MOTION: &str = "move take bring carry deliver put place send drive fly transport transfer return haul fetch drop set \
+    park store stow leave head come navigate travel enter visit shift relocate run";
+const LOCATION: &str = "at in on inside located location loc position pos";
+/// General English synonyms, and their opposites.
+const SENSES: [(&str, &str); 9] = [
+    ("open", "close shut"),
+    ("on start activate active enable running powered", "off stop deactivate disable"),
+    ("clean wash scrub wipe", "dirty"),
+    ("fill full refill", "empty drain"),
+    ("repair fix mend", "broken faulty damaged"),
+    ("inspect check examine", ""),
+    ("pick pickup grab collect hold carrying", ""),
+    ("photograph photo picture image", ""),
+    ("raise", "lower"),
+];
+
+/// A word's synonym class, and false if it is the opposite.
+fn sense(word: &Word) -> (String, bool) {
+    let has = |list: &str| {
+        list.split(' ').any(|known| {
+            known == word.text
+                || !known.ends_with("ing") && !known.ends_with("ed") && stem(known) == word.stem
+        })
+    };
+    if let Some((class, _)) = SENSES.iter().find(|(same, opposite)| has(same) || has(opposite)) {
+        return ((*class).to_owned(), has(class));
+    }
+    let without =
+        |prefix: &str| word.stem.strip_prefix(prefix).filter(|rest| rest.len() > 2 && *rest != "mov");
+    let opposite = without("un").or(without("dis"));
+    (opposite.or(without("re")).unwrap_or(&word.stem).to_owned(), opposite.is_none())
+}
+
+pub fn is_motion(word: &Word) -> bool {
+    MOTION.split(' ').any(|verb| stem(verb) == word.stem) || word.is("going")
+}
+
+/// Where a frame comes from. Of two that fit equally well, the earlier wins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Source {
+    Phrase,
+    Predicate,
+    Location,
+    Action,
+    Relation,
+}
+
+pub struct Frame {
+    pub source: Source,
+    /// The words of its name or phrase.
+    pub words: Vec<Word>,
+    /// Those that are neither types nor function words.
+    pub keys: Vec<Word>,
+    /// Stems that may accompany them.
+    context: Vec<String>,
+    pub params: Vec<TypedName>,
+    pub literals: Vec<(Atom, bool)>,
+}
+
+pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
+    let domain = &vocabulary.domain;
+    let frame = |source, name: &Name, text: &str, params: &[TypedName], literals| {
+        let words: Vec<Word> = words(text).into_iter().filter(|word| word.number().is_none()).collect();
+        let is_key = |(at, word): &(usize, &Word)| {
+            let verb = *at == 0 && source != Source::Predicate || word.text.ends_with("ed");
+            let particle = word.is("on")
+                && (params.len() < 2 || source == Source::Action && words[0].is("turn switch power"));
+            particle
+                || is_content(word)
+                    && !word.is("turn switch switched turned up not no")
+                    && (verb || !index.is_type(&word.stem))
+        };
+        let keys = words.iter().enumerate().filter(is_key).map(|(_, word)| word.clone()).collect();
+        let context = stems(&format!("{text} {}", vocabulary.comments.get(name).map_or("", String::as_str)));
+        Frame { source, words, keys, context, params: params.to_vec(), literals }
+    };
+    let of_predicate = |source, predicate: &Signature, text: &str| {
+        let args = predicate.params.iter().map(|p| Term::Variable(p.name.clone())).collect();
+        let atom = Atom { predicate: predicate.name.clone(), args };
+        frame(source, &predicate.name, text, &predicate.params, vec![(atom, true)])
+    };
+    let mut all = Vec::new();
+    for (predicate, phrase) in &vocabulary.phrases {
+        let mut order: Vec<usize> = (0..predicate.params.len()).collect();
+        order.sort_by_key(|at| phrase.find(&format!("{{{at}}}")).unwrap_or(usize::MAX));
+        let params = order.into_iter().map(|at| predicate.params[at].clone()).collect();
+        all.push(Frame { params, ..of_predicate(Source::Phrase, predicate, phrase) });
+    }
+    for predicate in &domain.predicates {
+        let name = predicate.name.as_str();
+        all.push(of_predicate(Source::Predicate, predicate, name));
+        if predicate.params.len() == 2 && achievable(domain, &predicate.name, true) {
+            let locates = words(name).iter().any(|word| word.is(LOCATION));
+            // Otherwise it is a place only if reaching it takes the object from somewhere.
+            let moves = domain.actions.iter().map(|action| effects(&action.effect)).any(|all| {
+                let taken = |new: &Atom| {
+                    all.iter().any(|(old, set)| {
+                        !set && old.args.len() > 1 && old.args.iter().any(|arg| new.args.contains(arg))
+                    })
+                };
+                all.iter().any(|(new, set)| *set && new.predicate == predicate.name && taken(new))
+            });
+            if locates || moves {
+                all.push(of_predicate(
+                    if locates { Source::Location } else { Source::Relation },
+                    predicate,
+                    name,
+                ));
+            }
+        }
+    }
+    for action in &domain.actions {
+        let is_bound =
+            |term: &Term| !matches!(term, Term::Variable(v) if action.params.iter().all(|p| p.name != *v));
+        let literals = effects(&action.effect).into_iter().filter(|(atom, _)| atom.args.iter().all(is_bound));
+        let literals = literals.map(|(atom, set)| (atom.clone(), set)).collect();
+        all.push(frame(Source::Action, &action.name, action.name.as_str(), &action.params, literals));
+    }
+    all
+}
+
+impl Frame {
+    pub fn knows(&self, word: &Word) -> bool {
+        self.keys.iter().any(|key| sense(key).0 == sense(word).0)
+    }
+
+    pub fn is_place(&self) -> bool {
+        matches!(self.source, Source::Location | Source::Relation)
+    }
+
+    /// If it accounts for every word of the clause: how loosely, and whether it is wanted or its opposite.
+    /// `is_verb` tells the words that ask for something else and must not pass as context.
+    pub fn fit(&self, clause: &Clause, is_verb: &dyn Fn(&Word) -> bool) -> Option<(usize, bool)> {
+        let mut content = clause.words.iter().filter(|word| is_content(word));
+        if self.is_place() {
+            let directed = clause
+                .arguments
+                .last()
+                .is_some_and(|last| listed("to into onto in on at inside through aboard", &last.preposition));
+            let enters = clause.words.iter().any(|word| listed("enter visit", &word.stem));
+            let carries = |word: &Word| {
+                is_motion(word)
+                    || word.is("up down out off")
+                    || clause.arguments.len() > 1 && word.is("load unload")
+            };
+            let has_verb = clause.words.iter().any(is_motion) || content.clone().all(|word| !word.is("off"));
+            let loose = self.keys.iter().filter(|key| !key.is(LOCATION)).count().min(1);
+            return ((directed || enters) && has_verb && content.all(carries)).then_some((loose, true));
+        }
+        let (mut loose, mut wanted) = (
+            0,
+            self.source != Source::Predicate || !self.words.iter().any(|word| word.is("not no needs need")),
+        );
+        let mut matched = false;
+        for (at, key) in self.keys.iter().enumerate() {
+            let (class, sign) = sense(key);
+            // Before a second object, "on" is a preposition.
+            let is_particle = |word: &&Word| {
+                !word.is("on") || !clause.arguments.iter().skip(1).any(|a| a.preposition == "on")
+            };
+            match clause.words.iter().filter(is_particle).find(|word| sense(word).0 == class) {
+                Some(word) if sense(word).1 == sign => {
+                    (loose, matched) = (loose + usize::from(word.stem != key.stem), true)
+                }
+                Some(_) if self.source == Source::Predicate => {
+                    (loose, wanted, matched) = (loose + 2, !wanted, true)
+                }
+                None if clause.arguments.iter().any(|argument| argument.head == key.stem) => {}
+                None if self.source == Source::Action
+                    && sign
+                    && !key.is("on down out")
+                    && (at > 0 || is_motion(key) || key.is("power")) =>
+                {
+                    loose += 1
+                }
+                _ => return None,
+            }
+        }
+        let verbatim = self.source == Source::Phrase
+            && self.words.iter().all(|word| clause.words.iter().any(|said| said.stem == word.stem));
+        let accompanies = |word: &Word| {
+            let described = self.context.contains(&word.stem)
+                && !is_verb(word)
+                && !word.is("if when unless until or except only no not out off");
+            let particle = word.is("up down") && !self.words.iter().any(|own| own.is("up down"));
+            described
+                || particle
+                || listed("turn switch power tak giv", &word.stem)
+                || self.words.iter().any(|own| own.stem == word.stem)
+        };
+        ((matched || verbatim) && content.all(|word| self.knows(word) || accompanies(word)))
+            .then_some((loose, wanted))
+    }
+}
+
+/// Whether a word means something in any world.
+pub fn is_common(word: &Word) -> bool {
+    word.is(FILLERS) || word.is(PREPOSITIONS) || word.is("turn switch up down") || is_motion(word)
+}

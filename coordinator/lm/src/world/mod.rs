@@ -1,0 +1,13 @@
+//! Instructions in any PDDL world: a matcher over the world's own names, or a chat model prompted with them.
+//!
+//! Both produce a [`Meaning`] through [`LanguageModel::interpret`](crate::LanguageModel::interpret).
+
+pub(crate) mod chat;
+mod effects;
+pub(crate) mod matcher;
+mod meaning;
+mod vocabulary;
+mod words;
+
+pub use meaning::{Forbidden, Interpretation, Meaning, Step, WorldRequest};
+pub use vocabulary::Vocabulary;
