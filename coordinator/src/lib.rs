@@ -3,6 +3,14 @@
 //! The paper's modules (LaMMA-P, section III) map to rooms: Precondition Identifier to [`understand`], Task
 //! Allocator to [`allocate`] and [`split`], Problem Generator to [`problem`], Sub-Plan Combiner to
 //! [`combine`]. The state machine that calls on them is [`machine`].
+//!
+//! ```
+//! use lamma_coordinator::Understanding;
+//!
+//! let goal = lamma_pddl::parse_condition("(and (at tote1 bay3) (closed gate))").unwrap();
+//! let score = Understanding::of_goal(&goal).goal.judge(|fact| fact.to_string() == "(closed gate)");
+//! assert_eq!(score.missing, ["(at tote1 bay3)"]);
+//! ```
 
 pub mod allocate;
 pub mod allocation;
@@ -12,34 +20,26 @@ pub mod bans;
 pub mod bound;
 pub mod combine;
 mod costs;
-mod deadline;
 pub mod decompose;
+mod fleet;
 pub mod house;
 mod hurry;
 pub mod job;
 pub mod joint;
-mod loss;
 pub mod machine;
-mod memory;
 pub mod merge;
 pub mod method;
 pub mod mission;
 mod named;
 mod offers;
 pub mod parts;
-mod patience;
 mod phase;
 pub mod problem;
 mod reason;
-mod record;
 pub mod result;
-mod returning;
-mod roster;
-mod saying;
 mod sequence;
 pub mod shorten;
 pub mod split;
-mod stopwatch;
 pub mod team;
 mod text;
 mod travel_bound;
@@ -49,10 +49,10 @@ mod world_view;
 pub mod written;
 
 pub use allocation::AllocationRule;
+pub use fleet::patience::Patience;
 pub use job::{Author, CoordinatorDone, CoordinatorJob};
-pub use machine::{Coordinator, CoordinatorConfig};
+pub use machine::{Coordinator, CoordinatorConfig, Options};
 pub use method::{Method, Steps};
 pub use mission::Mission;
-pub use patience::Patience;
 pub use team::{Member, Relaxation, Team};
 pub use understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};

@@ -4,28 +4,34 @@
 //! what is known and takes every transition that has become possible. Nothing depends on having seen a
 //! message at the right moment, which is what makes lost and repeated messages harmless.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+mod deadline;
+mod memory;
+mod options;
+mod publish;
+mod record;
+
 use std::sync::Arc;
 
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
-use lamma_protocol::message::{Command, Directive, Event, EventKind, Message, Report, Share};
-use lamma_protocol::{AgentId, Epoch, Input, JobId, Machine, Output, Revision, SaidToEach, Tick, Topic};
+use lamma_protocol::liveness::Liveness;
+use lamma_protocol::message::{Command, EventKind, Message, Report};
+use lamma_protocol::{AgentId, Input, JobId, Machine, Output, Revision, Tick, Topic};
 
-use crate::allocation::{Allocation, AllocationRule, Cut};
-use crate::combine::TeamPlan;
+use crate::allocation::AllocationRule;
+use crate::fleet::Fleet;
+use crate::fleet::patience::Patience;
 use crate::job::{CoordinatorDone, CoordinatorJob};
 use crate::method::Method;
 use crate::mission::Mission;
-use crate::patience::Patience;
+use crate::mission::state::MissionState;
 use crate::phase::Phase;
-use crate::result::{ActionResult, FaultResult, OutcomeKind};
-use crate::roster::Roster;
-use crate::stopwatch::Stopwatch;
+use crate::result::OutcomeKind;
 use crate::team::Team;
 use crate::understand::{ScoreGoal, Understanding};
-use crate::world_view::WorldView;
-use crate::written::Written;
+use memory::Journalling;
+pub use options::Options;
+use publish::Outbox;
 
 /// What a coordinator is born with.
 #[derive(Clone, Debug)]
@@ -60,52 +66,14 @@ pub struct CoordinatorConfig {
 /// The coordinator.
 pub struct Coordinator {
     pub(crate) config: CoordinatorConfig,
+    pub(crate) options: Options,
     pub(crate) interpreter: Interpreter,
-    pub(crate) roster: Roster,
-    pub(crate) view: WorldView,
+    pub(crate) fleet: Fleet,
+    pub(crate) mission: MissionState,
     pub(crate) phase: Phase,
-    pub(crate) understanding: Option<Understanding>,
-    /// Who does each sub-task: for the person.
-    pub(crate) who: BTreeMap<usize, Vec<usize>>,
-    pub(crate) lower_bound: Option<f64>,
-    pub(crate) first_plan: Option<(f64, f64)>,
-    pub(crate) history: Vec<ActionResult>,
-    pub(crate) faults: Vec<FaultResult>,
-    pub(crate) recoveries: Vec<FaultResult>,
-    pub(crate) stopwatch: Stopwatch,
-    /// Where the plan leads, when it is not carried out.
-    pub(crate) planned_state: Option<BTreeSet<lamma_pddl::ast::GroundAtom>>,
-    pub(crate) epoch: Epoch,
-    pub(crate) granted_lost: Vec<AgentId>,
-    /// What the robots told of their task, where it comes from them.
-    pub(crate) shares: BTreeMap<AgentId, Share>,
-    /// The team's plan of the epoch that is being closed.
-    pub(crate) closing: Option<TeamPlan>,
-    pub(crate) reached_on_the_way: BTreeSet<usize>,
-    pub(crate) excluded: BTreeSet<(usize, usize)>,
-    pub(crate) cut: Cut,
-    /// What a model has written and is still to be done.
-    pub(crate) written: Option<Written>,
-    pub(crate) replans: u32,
-    /// How often the language model was asked again.
-    pub(crate) refined: u32,
-    pub(crate) next_job: u64,
+    pub(crate) outbox: Outbox,
+    pub(crate) journal: Journalling,
     pub(crate) now: Tick,
-    pub(crate) commanded: Option<Revision>,
-    pub(crate) events: VecDeque<Event>,
-    pub(crate) events_dropped: u64,
-    pub(crate) result: Option<String>,
-    pub(crate) directives: SaidToEach<Directive>,
-    pub(crate) repeat_at: Tick,
-    pub(crate) outputs: VecDeque<Output<CoordinatorJob>>,
-    pub(crate) untold: bool,
-    /// Whether it keeps what it must not forget, and whether there is something new of that.
-    pub(crate) keeps: bool,
-    pub(crate) unkept: bool,
-    /// It was started again, and has not said so.
-    pub(crate) returning: bool,
-    /// Who was given what in this epoch, before it was started again.
-    pub(crate) allocated_before: Option<Allocation>,
 }
 
 impl CoordinatorConfig {
@@ -123,49 +91,26 @@ impl Coordinator {
         let members = config.team.members.len();
         Ok(Coordinator {
             interpreter,
-            roster: Roster::new(members),
-            view: WorldView::default(),
+            options: Options::default(),
+            fleet: Fleet::new(members),
+            mission: MissionState::new(config.understanding(), &config.method),
             phase: Phase::Joining,
-            understanding: config.understanding(),
-            who: BTreeMap::new(),
-            lower_bound: None,
-            first_plan: None,
-            history: Vec::new(),
-            faults: Vec::new(),
-            recoveries: Vec::new(),
-            stopwatch: Stopwatch::default(),
-            planned_state: None,
-            epoch: Epoch(0),
-            granted_lost: Vec::new(),
-            shares: BTreeMap::new(),
-            closing: None,
-            reached_on_the_way: BTreeSet::new(),
-            excluded: BTreeSet::new(),
-            cut: if config.method.divide { Cut::Parts } else { Cut::Whole },
-            written: None,
-            replans: 0,
-            refined: 0,
-            next_job: 0,
+            outbox: Outbox::new(members),
+            journal: Journalling::default(),
             now: Tick(0),
-            commanded: None,
-            events: VecDeque::new(),
-            events_dropped: 0,
-            result: None,
-            directives: SaidToEach::nothing(members),
-            repeat_at: Tick(0),
-            outputs: VecDeque::new(),
-            untold: true,
-            keeps: false,
-            unkept: false,
-            returning: false,
-            allocated_before: None,
             config,
         })
     }
 
+    /// Sets the options, after [`Coordinator::new`] or [`Coordinator::resume`] and before the first input.
+    #[must_use]
+    pub fn with_options(self, options: Options) -> Self {
+        Coordinator { options, ..self }
+    }
+
     /// The result as JSON, once the run is over.
     pub fn result(&self) -> Option<&str> {
-        self.result.as_deref()
+        self.mission.result.as_deref()
     }
 
     /// The phase, for people and tests.
@@ -194,9 +139,11 @@ impl Coordinator {
 impl Coordinator {
     pub(crate) fn enter(&mut self, phase: Phase) {
         self.cancel_job();
-        self.stopwatch.enter(self.now, &phase);
-        self.phase = phase;
-        self.unkept = true;
+        self.mission.stopwatch.enter(self.now, &phase);
+        if let Phase::Executing(following) = std::mem::replace(&mut self.phase, phase) {
+            self.mission.closing = Some(following.plan);
+        }
+        self.journal.dirty = true;
         if !matches!(self.phase, Phase::Granting) {
             self.event(EventKind::Phase, self.phase.label());
         }
@@ -209,7 +156,7 @@ impl Coordinator {
         | Phase::PlanningJointly(job)
         | Phase::Writing(job, _) = &self.phase
         {
-            self.outputs.push_back(Output::Cancel(*job));
+            self.outbox.outputs.push_back(Output::Cancel(*job));
         }
     }
 
@@ -217,7 +164,7 @@ impl Coordinator {
     pub(crate) fn advance(&mut self) {
         loop {
             let before = std::mem::discriminant(&self.phase);
-            let epoch = self.epoch;
+            let epoch = self.fleet.epoch;
             match &self.phase {
                 Phase::Joining => self.try_leave_joining(),
                 Phase::Granting => self.try_leave_granting(),
@@ -228,31 +175,38 @@ impl Coordinator {
                 | Phase::Combining(..)
                 | Phase::PlanningJointly(_)
                 | Phase::Writing(..)
+                | Phase::Waiting
+                | Phase::Idle
                 | Phase::Finished => return,
             }
-            if before == std::mem::discriminant(&self.phase) && epoch == self.epoch {
+            if before == std::mem::discriminant(&self.phase) && epoch == self.fleet.epoch {
                 return;
             }
         }
     }
 
     pub(crate) fn command(&mut self, revision: Revision, command: Command) {
-        if self.commanded.is_some_and(|seen| revision <= seen) {
+        if self.fleet.commanded.is_some_and(|seen| revision <= seen) {
             return;
         }
-        self.commanded = Some(revision);
+        self.fleet.commanded = Some(revision);
         if command.stop {
             if !matches!(self.phase, Phase::Finished) {
                 self.finish(OutcomeKind::GaveUp, Some("interrupted".into()));
             }
             self.say_outcome();
-            self.outputs.push_back(Output::Finish);
+            self.outbox.outputs.push_back(Output::Finish);
             return;
         }
-        self.roster.declare_dead(&command.lost);
+        let Liveness { dead, paused, .. } = Liveness::of(&command);
+        let dead: Vec<AgentId> = dead.into_iter().collect();
+        self.fleet.roster.declare_dead(&dead);
         let mut news = false;
-        for agent in command.lost {
+        for agent in dead {
             news |= self.lose(agent, "has died");
+        }
+        for agent in self.fleet.roster.declare_paused(paused) {
+            news |= self.lose(agent, "is paused");
         }
         if news {
             self.after_loss();
@@ -260,8 +214,8 @@ impl Coordinator {
     }
 
     pub(crate) fn report(&mut self, agent: AgentId, revision: Revision, report: Report) {
-        let news = self.roster.report(agent) != Some(&report);
-        if self.roster.hear(agent, revision, report.clone()) && news {
+        let news = self.fleet.roster.report(agent) != Some(&report);
+        if self.fleet.roster.hear(agent, revision, report.clone()) && news {
             self.write_heard(self.name_of(agent), &report);
         }
     }
@@ -306,11 +260,15 @@ impl Machine for Coordinator {
                 (Topic::Report(agent), Message::Report(report)) => {
                     self.report(agent, envelope.revision, report);
                 }
-                (Topic::Vocabulary, Message::Vocabulary(vocabulary)) => self.view.learn(&vocabulary.facts),
-                (topic, _) => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
+                (Topic::Vocabulary, Message::Vocabulary(vocabulary)) => {
+                    self.fleet.view.learn(&vocabulary.facts)
+                }
+                (topic, _) => {
+                    self.outbox.outputs.push_back(Output::Log(format!("nothing to do with {topic}")))
+                }
             },
             Input::Frame(frame) => {
-                self.view.see(&frame);
+                self.fleet.view.see(&frame);
             }
             Input::Done(job, done) => self.done(job, done),
             Input::Timeout => self.timeout(),
@@ -320,19 +278,18 @@ impl Machine for Coordinator {
         self.welcome_back();
         self.advance();
         self.tell_return();
-        if self.untold {
+        if self.outbox.untold {
             self.say_outcome();
         }
         self.keep();
     }
 
     fn poll_output(&mut self) -> Option<Output<CoordinatorJob>> {
-        self.outputs.pop_front()
+        self.outbox.outputs.pop_front()
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        let limit =
-            (!matches!(self.phase, Phase::Finished)).then(|| Tick(0).after_ms(self.config.time_limit_ms));
-        [Some(self.repeat_at), self.phase_deadline(), limit].into_iter().flatten().min()
+        let limit = (!matches!(self.phase, Phase::Finished)).then(|| self.time_limit());
+        [Some(self.outbox.repeat_at), self.phase_deadline(), limit].into_iter().flatten().min()
     }
 }

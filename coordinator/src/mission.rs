@@ -1,5 +1,8 @@
 //! What a coordinator is there for, and the way from there to a plan.
 
+pub(crate) mod state;
+mod stopwatch;
+
 use std::sync::Arc;
 
 use lamma_pddl::Name;

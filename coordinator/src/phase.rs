@@ -46,11 +46,28 @@ pub(crate) enum Phase {
     Writing(JobId, Option<Allocation>),
     /// Robots act.
     Executing(Box<Following>),
+    /// There is no plan without a robot that may still return.
+    Waiting,
+    /// A standing team has an open epoch, and its scheduler decides what to plan in it.
+    Idle,
     /// The outcome is out.
     Finished,
 }
 
 impl Phase {
+    /// Whether a plan is being made or carried out, which a change of the team makes void.
+    pub fn has_plan(&self) -> bool {
+        !matches!(
+            self,
+            Phase::Joining
+                | Phase::Granting
+                | Phase::Decomposing(_)
+                | Phase::Waiting
+                | Phase::Idle
+                | Phase::Finished
+        )
+    }
+
     /// The phase's name for people.
     pub fn label(&self) -> &'static str {
         match self {
@@ -62,6 +79,8 @@ impl Phase {
             Phase::Combining(..) => "combining",
             Phase::PlanningJointly(_) | Phase::Writing(..) => "planning",
             Phase::Executing(_) => "executing",
+            Phase::Waiting => "waiting",
+            Phase::Idle => "idle",
             Phase::Finished => "finished",
         }
     }

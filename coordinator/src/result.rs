@@ -1,6 +1,10 @@
 //! The outcome of a run, as the contract prints it.
 
+mod details;
+
 use serde::{Deserialize, Serialize};
+
+pub use details::{Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
 
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,21 +16,23 @@ use lamma_protocol::message::EventKind;
 
 impl Coordinator {
     pub(crate) fn allocate(&mut self) {
-        let (Some(understanding), Some(facts)) = (&self.understanding, self.planned_from()) else { return };
+        let (Some(understanding), Some(facts)) = (&self.mission.understanding, self.planned_from()) else {
+            return;
+        };
         let mut subgoals = understanding.subgoals.clone();
-        for &s in &self.reached_on_the_way {
+        for &s in &self.mission.reached_on_the_way {
             // Reached and left behind before this plan: nothing to do, and nothing waits for it.
             subgoals[s].goal = lamma_pddl::ast::Condition::TRUE;
             subgoals[s].after.clear();
         }
         let input = AllocateInput {
-            cut: self.cut,
+            cut: self.mission.cut,
             rule: self.config.rule,
             team: self.config.team.clone(),
-            available: self.roster.available(),
+            available: self.fleet.roster.available(),
             facts,
             subgoals,
-            excluded: self.excluded.clone(),
+            excluded: self.mission.excluded.clone(),
             final_goal: understanding.final_goal(),
             expansions: self.config.expansions,
         };
@@ -40,11 +42,11 @@ impl Coordinator {
 
     /// The world as plans are made from it: without what the person has forbidden.
     pub(crate) fn planned_from(&self) -> Option<BTreeSet<GroundAtom>> {
-        Some(as_planned(self.view.state()?, self.bans()))
+        Some(as_planned(self.fleet.view.state()?, self.bans()))
     }
 
     pub(crate) fn bans(&self) -> &[Ban] {
-        self.understanding.as_ref().map_or(&[], |understanding| &understanding.bans)
+        self.mission.understanding.as_ref().map_or(&[], |understanding| &understanding.bans)
     }
 
     pub(crate) fn allocated(&mut self, allocation: Result<Allocation, NoAllocation>) {
@@ -56,7 +58,7 @@ impl Coordinator {
         };
         self.write_awards(&allocation);
         let Some(facts) = self.planned_from() else { return };
-        self.lower_bound.get_or_insert(allocation.lower_bound);
+        self.mission.lower_bound.get_or_insert(allocation.lower_bound);
         for note in &allocation.notes {
             self.remark(note.clone());
         }
@@ -64,26 +66,30 @@ impl Coordinator {
             return self.write_as_allocated(allocation);
         }
         let merger = Merger::new(world_state(&facts));
-        let round = Round::new(allocation, merger, self.directives.agents());
+        let round = Round::new(allocation, merger, self.outbox.directives.agents());
         self.enter(Phase::Planning(Box::new(round)));
     }
 
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.
     pub(crate) fn infeasible(&mut self, why: &str) {
-        let untouched = self.history.is_empty() && self.roster.lost().is_empty();
+        if self.wait_for_absent() {
+            return;
+        }
+        let untouched = self.mission.history.is_empty() && self.fleet.roster.lost().is_empty();
         let read = matches!(self.config.mission, Mission::Divide(None));
-        if read && untouched && self.refined < self.config.method.refinements {
-            let Some(facts) = self.view.state() else { return };
-            self.refined += 1;
+        if read && untouched && self.mission.refined < self.config.method.refinements {
+            let Some(facts) = self.fleet.view.state() else { return };
+            self.mission.refined += 1;
             self.event(EventKind::Note, format!("out of reach, asks the language model again: {why}"));
             let job = self.spawn(CoordinatorJob::UnderstandAnew { facts, why: why.to_owned() });
             return self.enter(Phase::Decomposing(job));
         }
         let lost: Vec<String> = self
+            .fleet
             .roster
             .lost()
             .into_iter()
-            .filter_map(|a| self.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
+            .filter_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
             .collect();
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };
         let forbidden: BTreeSet<String> = self.bans().iter().map(ToString::to_string).collect();

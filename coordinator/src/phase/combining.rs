@@ -52,7 +52,7 @@ impl Coordinator {
 
     /// Steps may be chosen anew where nothing was asked for that is over before the end.
     pub(crate) fn shorten(&self, round: &Round) -> Shorten {
-        let subgoals = self.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
+        let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
         let lasting = self.config.method.divide && subgoals.iter().all(|s| s.lasting);
         let kept_to = &round.allocation.kept_to;
         let wanted = |(index, s): (usize, &Subgoal)| Wanted {
@@ -61,7 +61,7 @@ impl Coordinator {
             by: kept_to.get(&index).cloned(),
         };
         Shorten {
-            available: self.roster.available(),
+            available: self.fleet.roster.available(),
             bound: round.allocation.lower_bound,
             wanted: lasting.then(|| subgoals.iter().enumerate().map(wanted).collect()),
             limits: self.config.makespan.clone(),
@@ -70,7 +70,7 @@ impl Coordinator {
 
     /// Everything that shall hold at the end.
     pub(crate) fn final_goal(&self) -> Condition {
-        self.understanding.as_ref().map_or(Condition::TRUE, |u| u.final_goal())
+        self.mission.understanding.as_ref().map_or(Condition::TRUE, |u| u.final_goal())
     }
 
     pub(crate) fn reaches(&self, state: &WorldState, goal: &Condition) -> bool {
@@ -102,11 +102,11 @@ impl Coordinator {
         end: BTreeSet<GroundAtom>,
         bound: f64,
     ) {
-        if self.first_plan.is_none() {
+        if self.mission.first_plan.is_none() {
             // Later plans start where the first has led: what is proved of them is not about the whole.
-            self.lower_bound = Some(bound);
+            self.mission.lower_bound = Some(bound);
             let busy = plan.timeline.iter().map(|step| step.duration).sum();
-            self.first_plan = Some((plan.makespan, busy));
+            self.mission.first_plan = Some((plan.makespan, busy));
         }
         let mut steps = plan.steps.iter().flatten();
         if let Some(step) = steps.find(|step| self.bans().iter().any(|ban| ban.forbids(&step.act))) {
@@ -126,10 +126,10 @@ impl Coordinator {
         if self.config.solve_only {
             let everything: Vec<StepIndex> = plan.steps.iter().map(|s| StepIndex(s.len() as u32)).collect();
             self.record(&plan, &everything);
-            self.planned_state = Some(end);
+            self.mission.planned_state = Some(end);
             return self.finish(OutcomeKind::Success, None);
         }
-        for agent in self.roster.alive().collect::<Vec<_>>() {
+        for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
             self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
         }
         let following =

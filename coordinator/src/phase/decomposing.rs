@@ -31,10 +31,11 @@ impl Coordinator {
                 }
                 let already = self.already(&understanding);
                 let divide = self.config.method.divide;
-                self.understanding = Some(if divide { understanding } else { understanding.undivided() });
+                self.mission.understanding =
+                    Some(if divide { understanding } else { understanding.undivided() });
                 already.into_iter().for_each(|text| self.remark(text));
                 self.write_understanding();
-                if self.roster.lost() == self.granted_lost {
+                if self.fleet.roster.lost() == self.fleet.granted_lost {
                     self.plan_for_team()
                 } else {
                     self.begin_epoch()
@@ -52,7 +53,7 @@ impl Coordinator {
 
     /// What is asked for and is so from the start: a run that does nothing for it must say why.
     fn already(&self, understanding: &Understanding) -> Vec<String> {
-        let Some(facts) = self.view.state() else { return Vec::new() };
+        let Some(facts) = self.fleet.view.state() else { return Vec::new() };
         let state = world_state(&facts);
         let on_the_way = || understanding.subgoals.iter().filter(|subgoal| !subgoal.lasting);
         // "off and on again": what is undone on the way has to be done.

@@ -16,14 +16,15 @@ impl Coordinator {
         let moved = self.tell_steps(&mut following);
         if moved {
             following.last_progress = self.now;
-            self.stopwatch.step(self.now);
+            self.mission.stopwatch.step(self.now);
         }
         let done = following.told.iter().zip(&following.plan.steps).all(|(t, s)| t.index() >= s.len());
         let refusal = self
+            .fleet
             .roster
             .alive()
-            .filter_map(|a| self.roster.report(a).map(|r| (a, r)))
-            .filter(|(_, r)| r.epoch == self.epoch)
+            .filter_map(|a| self.fleet.roster.report(a).map(|r| (a, r)))
+            .filter(|(_, r)| r.epoch == self.fleet.epoch)
             .find_map(|(a, r)| r.refused.clone().map(|refusal| (a, refusal)));
         if self.is_written() && !done {
             let skipped = self.skipped(&following);
@@ -42,7 +43,7 @@ impl Coordinator {
     }
 
     pub(crate) fn tell_steps(&mut self, following: &mut Following) -> bool {
-        if self.view.epoch() != self.epoch {
+        if self.fleet.view.epoch() != self.fleet.epoch {
             return false;
         }
         let total = following.plan.timeline.len() as u32;
@@ -64,7 +65,7 @@ impl Coordinator {
 
     /// Every step is applied: is the goal reached?
     pub(crate) fn executed(&mut self) {
-        let Some(facts) = self.view.state() else { return };
+        let Some(facts) = self.fleet.view.state() else { return };
         let reached = self.reaches(&world_state(&facts), &self.final_goal());
         if reached || self.is_written() {
             return self.finish(OutcomeKind::Success, None);
@@ -75,8 +76,9 @@ impl Coordinator {
 
     /// Members whose next step has open gates and does not come.
     pub(crate) fn stuck(&self, following: &Following) -> Vec<AgentId> {
-        let Some(frame) = self.view.frame() else { return Vec::new() };
-        self.roster
+        let Some(frame) = self.fleet.view.frame() else { return Vec::new() };
+        self.fleet
+            .roster
             .alive()
             .filter(|agent| {
                 let done: StepIndex = frame.progress(*agent);
@@ -90,10 +92,10 @@ impl Coordinator {
     /// Steps that were applied go into the history, later than everything there.
     pub(crate) fn record(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
         self.note_reached_on_the_way(plan, done);
-        let base = self.history.iter().map(ActionResult::end).fold(0.0, f64::max);
+        let base = self.mission.history.iter().map(ActionResult::end).fold(0.0, f64::max);
         for step in plan.timeline.iter().filter(|s| s.index < done[s.member]) {
             let robot = self.config.team.members[step.member].name.to_string();
-            self.history.push(ActionResult {
+            self.mission.history.push(ActionResult {
                 start: base + step.start,
                 duration: step.duration,
                 action: own_name(&step.act.action, &robot).to_string(),
@@ -104,16 +106,16 @@ impl Coordinator {
     }
 
     pub(crate) fn progress(&self) -> Vec<StepIndex> {
-        (0..self.directives.agents() as u16).map(|a| self.view.progress(AgentId(a))).collect()
+        (0..self.outbox.directives.agents() as u16).map(|a| self.fleet.view.progress(AgentId(a))).collect()
     }
 
     /// Sub-goals that need not last and whose packages are done are not planned for again.
     pub(crate) fn note_reached_on_the_way(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
-        let Some(understanding) = &self.understanding else { return };
+        let Some(understanding) = &self.mission.understanding else { return };
         for (s, subgoal) in understanding.subgoals.iter().enumerate() {
             let mut ends = plan.ends.iter().filter(|e| e.subgoals.contains(&s)).peekable();
             if !subgoal.lasting && ends.peek().is_some() && ends.all(|e| done[e.member] >= e.done) {
-                self.reached_on_the_way.insert(s);
+                self.mission.reached_on_the_way.insert(s);
             }
         }
     }

@@ -7,8 +7,8 @@ use lamma_protocol::{AgentId, StepIndex};
 use crate::machine::Coordinator;
 use crate::phase::Phase;
 use crate::result::{
-    ActionResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult, SubtaskResult,
-    UnderstoodResult,
+    ActionResult, FullResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult,
+    SubtaskResult, UnderstoodResult,
 };
 use crate::understand::ScoreGoal;
 
@@ -27,15 +27,18 @@ impl Coordinator {
             let plan = following.plan.clone();
             let done: Vec<StepIndex> = self.progress();
             self.record(&plan, &done);
+        } else if let Some(plan) = self.mission.closing.take_if(|_| matches!(self.phase, Phase::Waiting)) {
+            self.record(&plan, &self.progress());
         }
         self.enter(Phase::Finished);
         let result = self.build_result(kind, reason, ask);
         self.write_outcome(&result);
-        self.result = serde_json::to_string(&result).ok();
-        for agent in (0..self.directives.agents() as u16).map(AgentId) {
+        let result = FullResult { result, details: self.mission.details.clone() };
+        self.mission.result = serde_json::to_string(&result).ok();
+        for agent in (0..self.outbox.directives.agents() as u16).map(AgentId) {
             self.direct(agent, Order::Leave);
         }
-        self.untold = true;
+        self.outbox.untold = true;
     }
 
     pub(crate) fn build_result(
@@ -45,7 +48,7 @@ impl Coordinator {
         clarification: Option<serde_json::Value>,
     ) -> RunResult {
         let state = self.final_state();
-        let score = self.config.score.as_ref().or(self.understanding.as_ref().map(|u| &u.goal));
+        let score = self.config.score.as_ref().or(self.mission.understanding.as_ref().map(|u| &u.goal));
         let (goal, reached) = score.map_or((GoalResult::default(), false), |s| self.judge(s, &state));
         let (kind, reason) = match kind {
             // The simulator's state has the last word.
@@ -62,15 +65,16 @@ impl Coordinator {
             goal,
             understood: self.understood_result(),
             plan: self.plan_result(),
-            time_ms: self.stopwatch.read(self.now),
-            faults: self.faults.clone(),
-            recoveries: self.recoveries.clone(),
+            time_ms: self.mission.stopwatch.read(self.now),
+            faults: self.mission.faults.clone(),
+            recoveries: self.mission.recoveries.clone(),
             clarification,
         }
     }
 
     pub(crate) fn final_state(&self) -> WorldState {
-        let facts = self.planned_state.clone().or_else(|| self.view.state()).unwrap_or_default();
+        let facts =
+            self.mission.planned_state.clone().or_else(|| self.fleet.view.state()).unwrap_or_default();
         WorldState { facts, values: Default::default() }
     }
 
@@ -86,11 +90,11 @@ impl Coordinator {
     pub(crate) fn metrics(&self, kind: OutcomeKind, goal: &GoalResult) -> Metrics {
         let success = kind == OutcomeKind::Success;
         let (requested, applied, makespan) =
-            self.view.frame().map_or((0, 0, 0), |f| (f.requested(), f.applied(), f.makespan()));
+            self.fleet.view.frame().map_or((0, 0, 0), |f| (f.requested(), f.applied(), f.makespan()));
         let makespan = if self.config.solve_only { self.plan_makespan() } else { makespan as f64 };
         let timed = self.config.team.travel.is_some();
         let used = match self.config.solve_only || timed {
-            true => self.history.iter().map(|action| action.duration).sum(),
+            true => self.mission.history.iter().map(|action| action.duration).sum(),
             false => applied as f64,
         };
         let (measured_against, reference) = self.reference().filter(|_| success).unzip();
@@ -114,11 +118,11 @@ impl Coordinator {
     fn reference(&self) -> Option<(Reference, (f64, f64))> {
         let known = self.config.reference.map(|known| (Reference::BestKnown, known));
         // Where nothing had to be done there is nothing to measure.
-        let own = self.first_plan.filter(|first| first.0 > 0.0).and_then(|first| {
-            let proved = self.lower_bound.is_some_and(|bound| first.0 <= bound);
+        let own = self.mission.first_plan.filter(|first| first.0 > 0.0).and_then(|first| {
+            let proved = self.mission.lower_bound.is_some_and(|bound| first.0 <= bound);
             match () {
                 () if proved => Some((Reference::ProvedShortest, first)),
-                () if self.replans > 0 => Some((Reference::FirstPlan, first)),
+                () if self.mission.replans > 0 => Some((Reference::FirstPlan, first)),
                 () => None,
             }
         });
@@ -126,26 +130,26 @@ impl Coordinator {
     }
 
     pub(crate) fn plan_makespan(&self) -> f64 {
-        self.history.iter().map(ActionResult::end).fold(0.0, f64::max)
+        self.mission.history.iter().map(ActionResult::end).fold(0.0, f64::max)
     }
 
     pub(crate) fn plan_result(&self) -> PlanResult {
-        let mut actions = self.history.clone();
+        let mut actions = self.mission.history.clone();
         actions.sort_by(|a, b| a.start.total_cmp(&b.start).then_with(|| a.robot.cmp(&b.robot)));
-        let executed = self.view.frame().map_or(0, |f| f.makespan()) as f64;
+        let executed = self.fleet.view.frame().map_or(0, |f| f.makespan()) as f64;
         PlanResult {
             length: actions.len(),
             makespan: if self.config.solve_only { self.plan_makespan() } else { executed },
-            makespan_lower_bound: self.lower_bound.unwrap_or(0.0),
+            makespan_lower_bound: self.mission.lower_bound.unwrap_or(0.0),
             actions,
         }
     }
 
     pub(crate) fn understood_result(&self) -> UnderstoodResult {
-        let Some(understanding) = &self.understanding else { return UnderstoodResult::default() };
+        let Some(understanding) = &self.mission.understanding else { return UnderstoodResult::default() };
         let id = |s: usize| understanding.subgoals[s].id.clone();
         let robots = |s: usize| {
-            let members = self.who.get(&s).into_iter().flatten();
+            let members = self.mission.who.get(&s).into_iter().flatten();
             members.map(|&m| self.name_of(AgentId(m as u16))).collect()
         };
         let subtasks = understanding.subgoals.iter().enumerate().map(|(s, subgoal)| SubtaskResult {

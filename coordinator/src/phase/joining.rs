@@ -15,35 +15,35 @@ use crate::understand::Understanding;
 
 impl Coordinator {
     pub(crate) fn try_leave_joining(&mut self) {
-        for agent in self.roster.alive().collect::<Vec<_>>() {
-            if let Some(why) = self.roster.report(agent).and_then(|r| r.broken.clone()) {
+        for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
+            if let Some(why) = self.fleet.roster.report(agent).and_then(|r| r.broken.clone()) {
                 self.lose(agent, format!("cannot work: {why}"));
             }
         }
         if self.nobody_left() {
             return;
         }
-        if self.roster.all_joined() && self.view.state().is_some() {
+        if self.fleet.roster.all_joined() && self.fleet.view.state().is_some() {
             if let Err(why) = self.meet_team() {
                 return self.finish(OutcomeKind::Error, Some(why));
             }
             // Where there is nothing to read.
             self.write_understanding();
-            self.event(EventKind::Note, crowd(self.roster.available().len()));
+            self.event(EventKind::Note, crowd(self.fleet.roster.available().len()));
             self.begin_epoch();
         }
     }
 
     /// Everybody is here: what they have told of themselves makes the task, if it was not known before.
     pub(crate) fn meet_team(&mut self) -> Result<(), String> {
-        if !matches!(self.config.mission, Mission::JointAsTold) || self.understanding.is_some() {
+        if !matches!(self.config.mission, Mission::JointAsTold) || self.mission.understanding.is_some() {
             return Ok(());
         }
-        for agent in self.roster.alive() {
-            let share = self.roster.report(agent).and_then(|report| report.share.clone());
+        for agent in self.fleet.roster.alive() {
+            let share = self.fleet.roster.report(agent).and_then(|report| report.share.clone());
             let share =
                 share.ok_or_else(|| format!("{} has told nothing of its task", self.name_of(agent)))?;
-            self.shares.insert(agent, share);
+            self.fleet.shares.insert(agent, share);
         }
         self.learn_task()
     }
@@ -51,23 +51,24 @@ impl Coordinator {
     /// Puts the task together from what the robots have told.
     pub(crate) fn learn_task(&mut self) -> Result<(), String> {
         let members = &self.config.team.members;
-        let parts = self.shares.iter().map(|(agent, share)| part_of(&members[agent.index()].name, share));
+        let parts =
+            self.fleet.shares.iter().map(|(agent, share)| part_of(&members[agent.index()].name, share));
         let parts = parts.collect::<Result<Vec<Part>, String>>()?;
         let task = union(&parts).map_err(|e| e.to_string())?;
         let names: Vec<Name> = self.config.team.members.iter().map(|member| member.name.clone()).collect();
         let team = Team::of_task(&task, &names);
         self.interpreter = team.interpreter().map_err(|e| e.to_string())?;
         self.config.team = Arc::new(team);
-        self.understanding = Some(Understanding::of_goal(&task.goal));
+        self.mission.understanding = Some(Understanding::of_goal(&task.goal));
         Ok(())
     }
 
     pub(crate) fn nobody_left(&mut self) -> bool {
-        let nobody = self.roster.available().is_empty();
-        if nobody {
-            let why = (0..self.directives.agents() as u16)
+        let nobody = self.fleet.roster.available().is_empty();
+        if nobody && (matches!(self.phase, Phase::Joining) || !self.wait_for_absent()) {
+            let why = (0..self.outbox.directives.agents() as u16)
                 .map(AgentId)
-                .find_map(|a| self.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
+                .find_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
                 .unwrap_or_default();
             self.finish(OutcomeKind::Infeasible, Some(format!("no robot is left ({why})")));
         }

@@ -16,7 +16,7 @@ impl Coordinator {
     /// Adds packages for what does not hold where the merged plans lead. Whether there are any.
     pub(crate) fn mend(&self, round: &mut Round) -> bool {
         round.mended += 1;
-        let Some(understanding) = self.understanding.as_ref().filter(|_| round.mended <= MOST) else {
+        let Some(understanding) = self.mission.understanding.as_ref().filter(|_| round.mended <= MOST) else {
             return false;
         };
         let mut undone: BTreeMap<usize, Vec<usize>> = BTreeMap::new();

@@ -60,7 +60,7 @@ impl Coordinator {
     pub(crate) fn answers(&self, round: &Round) -> Option<Vec<(usize, PlanResult)>> {
         let answer = |(&package, id): (&usize, &PackageId)| {
             let member = AgentId(round.allocation.packages[package].member as u16);
-            let report = self.roster.report(member).filter(|r| r.epoch == self.epoch)?;
+            let report = self.fleet.roster.report(member).filter(|r| r.epoch == self.fleet.epoch)?;
             let plan = report.plans.iter().find(|p| p.id == *id)?;
             Some((package, plan.result.clone()))
         };
@@ -73,7 +73,7 @@ impl Coordinator {
             let spec = round.allocation.packages[package].clone();
             let acts: Vec<GroundAct> = match (result, &spec.fallback) {
                 // Each robot has planned its part; the team's own plan is what is known to fit together.
-                (_, Some(whole)) if self.cut == Cut::Team => whole.clone(),
+                (_, Some(whole)) if self.mission.cut == Cut::Team => whole.clone(),
                 (PlanResult::Found(acts), _) => acts.iter().map(ground_act).collect(),
                 (_, Some(fallback)) => fallback.clone(),
                 (
@@ -114,9 +114,9 @@ impl Coordinator {
                 }
                 let spec = round.allocation.packages[package].clone();
                 let name = self.name_of(AgentId(spec.member as u16));
-                let known = self.excluded.len();
-                self.excluded.extend(spec.subgoals.iter().map(|&s| (s, spec.member)));
-                if self.excluded.len() == known {
+                let known = self.mission.excluded.len();
+                self.mission.excluded.extend(spec.subgoals.iter().map(|&s| (s, spec.member)));
+                if self.mission.excluded.len() == known {
                     // The same again: nobody else can do it as the work is cut.
                     return self.coarsen(OutcomeKind::GaveUp, why);
                 }
@@ -128,9 +128,10 @@ impl Coordinator {
     /// Members that have not answered for some package of the batch.
     pub(crate) fn unanswered(&self, round: &Round) -> Vec<AgentId> {
         let answered = |member: AgentId, id: &PackageId| {
-            self.roster
+            self.fleet
+                .roster
                 .report(member)
-                .is_some_and(|r| r.epoch == self.epoch && r.plans.iter().any(|p| p.id == *id))
+                .is_some_and(|r| r.epoch == self.fleet.epoch && r.plans.iter().any(|p| p.id == *id))
         };
         let mut late: Vec<AgentId> = round
             .asked

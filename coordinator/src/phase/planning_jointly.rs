@@ -9,16 +9,19 @@ use crate::job::CoordinatorJob;
 use crate::joint::{JointInput, JointPlan};
 use crate::machine::Coordinator;
 use crate::phase::Phase;
-use crate::result::OutcomeKind;
+use crate::result::{Origin, OutcomeKind};
 
 /// What is kept back from the time limit to carry the plan out and to tell of it, in milliseconds.
 const RESERVE_MS: u64 = 1_000;
 
 impl Coordinator {
     pub(crate) fn plan_jointly(&mut self) {
-        let (Some(understanding), Some(facts)) = (&self.understanding, self.view.state()) else { return };
+        let (Some(understanding), Some(facts)) = (&self.mission.understanding, self.fleet.view.state())
+        else {
+            return;
+        };
         // A frame shows facts and no numbers.
-        let begun = self.view.frame().is_some_and(|frame| frame.applied() > 0);
+        let begun = self.fleet.view.frame().is_some_and(|frame| frame.applied() > 0);
         if begun && changes_numbers(&self.config.team.domain) {
             let why = "a plan that changes numbers has failed, and what they are now is not known";
             return self.finish(OutcomeKind::GaveUp, Some(why.into()));
@@ -27,11 +30,11 @@ impl Coordinator {
             let why = "the goal compares numbers: plan it with `lamma plan`, a team cannot be planned for it";
             return self.finish(OutcomeKind::GaveUp, Some(why.into()));
         }
-        let spent = self.now.0 / 1_000 + RESERVE_MS;
+        let spent = self.now.since_us(self.mission.began) / 1_000 + RESERVE_MS;
         let left = self.config.time_limit_ms.saturating_sub(spent).max(1);
         let input = JointInput {
             team: self.config.team.clone(),
-            available: self.roster.available(),
+            available: self.fleet.roster.available(),
             facts,
             goal: understanding.final_goal(),
             time_ms: left,
@@ -51,6 +54,7 @@ impl Coordinator {
                 if !names.is_empty() {
                     self.event(EventKind::Note, format!("taking part: {}", names.join(", ")));
                 }
+                self.mission.details.plan.origin = Some(Origin::Joint);
                 self.carry_out(plan, &allocation, end, bound);
             }
             Err(NoAllocation::Infeasible(why)) => self.infeasible(&why),

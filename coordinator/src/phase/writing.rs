@@ -16,12 +16,12 @@ use crate::written::{NotWritten, WriteInput, Written, WrittenPlan};
 impl Coordinator {
     /// Asks the model for the plan: of these sub-tasks, or of the instruction as it is.
     pub(crate) fn write_plan(&mut self, parts: Vec<Allotted>, allocation: Option<Allocation>) {
-        let Some(facts) = self.view.state() else { return };
-        let understood = self.understanding.as_ref().map(|u| u.final_goal());
+        let Some(facts) = self.fleet.view.state() else { return };
+        let understood = self.mission.understanding.as_ref().map(|u| u.final_goal());
         let scored = self.config.score.as_ref().map(|s| s.joint());
         let input = WriteInput {
             team: self.config.team.clone(),
-            available: self.roster.available(),
+            available: self.fleet.roster.available(),
             facts,
             check: understood.clone().filter(|_| self.config.method.checked),
             goal: scored.or(understood).unwrap_or(Condition::TRUE),
@@ -33,7 +33,7 @@ impl Coordinator {
 
     /// The sub-tasks go to whom the model has named.
     pub(crate) fn write_as_advised(&mut self) {
-        let Some(understanding) = &self.understanding else { return };
+        let Some(understanding) = &self.mission.understanding else { return };
         let parts: Vec<Allotted> = understanding
             .subgoals
             .iter()
@@ -57,7 +57,7 @@ impl Coordinator {
 
     /// The sub-tasks go to whom the allocator has chosen.
     pub(crate) fn write_as_allocated(&mut self, allocation: Allocation) {
-        let subgoals = self.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
+        let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
         let robots = |s| allocation.members_of(s).into_iter().map(|m| self.name_of(AgentId(m as u16)));
         let part = |(s, subgoal): (usize, &crate::understand::Subgoal)| Allotted {
             text: subgoal.text.clone(),
@@ -79,7 +79,7 @@ impl Coordinator {
             Ok(WrittenPlan { script, bound }) => {
                 let mut allocation = allocation.unwrap_or_default();
                 allocation.lower_bound = f64::from(bound);
-                self.written = Some(Written::new(&self.config.team, &script, allocation));
+                self.mission.written = Some(Written::new(&self.config.team, &script, allocation));
                 self.carry_on_written();
             }
             Err(NotWritten::Unusable(why)) => self.finish(OutcomeKind::GaveUp, Some(why)),
@@ -89,11 +89,11 @@ impl Coordinator {
 
     /// An epoch is open: on with what is left of the written plan.
     pub(crate) fn carry_on_written(&mut self) {
-        let (Some(written), Some(facts)) = (&self.written, self.view.state()) else { return };
-        let (plan, end) = written.plan(&self.interpreter, &self.roster.available(), &facts);
+        let (Some(written), Some(facts)) = (&self.mission.written, self.fleet.view.state()) else { return };
+        let (plan, end) = written.plan(&self.interpreter, &self.fleet.roster.available(), &facts);
         let allocation = written.allocation.clone();
         let bound = allocation.lower_bound;
-        if plan.timeline.is_empty() && self.first_plan.is_some() {
+        if plan.timeline.is_empty() && self.mission.first_plan.is_some() {
             // Everything was tried: the world as it is now is the outcome.
             return self.finish(OutcomeKind::Success, None);
         }
@@ -102,21 +102,21 @@ impl Coordinator {
 
     /// What was refused, once nobody can do more without it.
     pub(crate) fn skipped(&self, following: &Following) -> Vec<(AgentId, Refusal)> {
-        let Some(frame) = self.view.frame().filter(|frame| frame.epoch() == self.epoch) else {
+        let Some(frame) = self.fleet.view.frame().filter(|frame| frame.epoch() == self.fleet.epoch) else {
             return Vec::new();
         };
         let refused = |agent: AgentId| {
-            let report = self.roster.report(agent).filter(|r| r.epoch == self.epoch);
+            let report = self.fleet.roster.report(agent).filter(|r| r.epoch == self.fleet.epoch);
             report.and_then(|r| r.refused.clone())
         };
         let rests = |agent: AgentId| {
             let next = following.plan.steps[agent.index()].get(frame.progress(agent).index());
             refused(agent).is_some() || next.is_none_or(|step| !step.gates.iter().all(|g| frame.open(*g)))
         };
-        if !self.roster.alive().all(rests) {
+        if !self.fleet.roster.alive().all(rests) {
             return Vec::new();
         }
-        self.roster.alive().filter_map(|agent| Some((agent, refused(agent)?))).collect()
+        self.fleet.roster.alive().filter_map(|agent| Some((agent, refused(agent)?))).collect()
     }
 
     /// Leaves these steps out and goes on with the rest.
@@ -127,7 +127,7 @@ impl Coordinator {
         for (agent, refusal) in refusals {
             let name = self.name_of(agent);
             self.fault(format!("{name}: {} was refused and is left out: {}", refusal.act, refusal.reason));
-            if let Some(written) = &mut self.written {
+            if let Some(written) = &mut self.mission.written {
                 written.skip.insert(agent.index());
             }
         }

@@ -9,6 +9,7 @@ pub mod control;
 pub mod frame;
 pub mod id;
 pub mod journal;
+pub mod liveness;
 pub mod machine;
 pub mod message;
 pub mod record;

@@ -13,7 +13,7 @@ impl Coordinator {
             return false;
         }
         let reason = reason.into();
-        let new = self.roster.lose(agent, reason.clone());
+        let new = self.fleet.roster.lose(agent, reason.clone());
         if new {
             self.write(Entry::Lost { robot: self.name_of(agent), why: reason.clone() });
             self.fault(format!("{} {reason}", self.name_of(agent)));
@@ -26,15 +26,8 @@ impl Coordinator {
         if matches!(self.phase, Phase::Finished) || self.nobody_left() {
             return;
         }
-        match self.phase {
-            Phase::Joining | Phase::Decomposing(_) | Phase::Finished => {}
-            Phase::Granting
-            | Phase::Allocating(_)
-            | Phase::Planning(_)
-            | Phase::Combining(..)
-            | Phase::PlanningJointly(_)
-            | Phase::Writing(..)
-            | Phase::Executing(_) => self.replan("the team has changed"),
+        if self.phase.has_plan() || matches!(self.phase, Phase::Granting) {
+            self.replan("the team has changed");
         }
     }
 }

@@ -4,48 +4,50 @@
 //! anything of that phase is said. So no directive, grant or outcome is ever out that is not remembered, no language
 //! model is asked for what it has answered, and a team that acts does not notice that its coordinator was away.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use lamma_protocol::message::{Order, Share};
 use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
-use crate::allocation::{Allocation, Cut};
+use crate::allocation::Allocation;
 use crate::combine::{TeamPlan, world_state};
+use crate::fleet::roster::Losses;
 use crate::machine::{Coordinator, CoordinatorConfig};
 use crate::merge::Merger;
+use crate::mission::state::MissionState;
 use crate::phase::{Following, Phase, Round};
-use crate::result::{ActionResult, FaultResult};
-use crate::roster::Losses;
-use crate::stopwatch::Stopwatch;
-use crate::understand::Understanding;
-use crate::written::Written;
 
-/// A record.
+/// The state of the journal.
+#[derive(Debug, Default)]
+pub(crate) struct Journalling {
+    pub enabled: bool,
+    /// Something has changed since the last record.
+    pub dirty: bool,
+    /// The process was restarted and has not reported that yet.
+    pub resumed: bool,
+}
+
+/// A record. Its halves are read one by one, since serde cannot read integer keys through `flatten`.
+#[derive(Serialize)]
+struct Record<'a> {
+    #[serde(flatten)]
+    memory: Memory,
+    #[serde(flatten)]
+    mission: &'a MissionState,
+}
+
+/// What a record holds beside the mission's state.
 #[derive(Serialize, Deserialize)]
 struct Memory {
     at: Tick,
     epoch: Epoch,
     granted_lost: Vec<AgentId>,
     doing: Doing,
-    understanding: Option<Understanding>,
     shares: BTreeMap<AgentId, Share>,
-    who: BTreeMap<usize, Vec<usize>>,
-    lower_bound: Option<f64>,
-    first_plan: Option<(f64, f64)>,
-    history: Vec<ActionResult>,
-    faults: Vec<FaultResult>,
-    recoveries: Vec<FaultResult>,
-    stopwatch: Stopwatch,
-    reached_on_the_way: BTreeSet<usize>,
-    excluded: BTreeSet<(usize, usize)>,
-    cut: Cut,
-    written: Option<Written>,
-    replans: u32,
     losses: Losses,
     /// Lines that the person was told.
     events: u64,
-    result: Option<String>,
 }
 
 /// Where the run is.
@@ -58,6 +60,8 @@ enum Doing {
     /// Robots plan what they were given.
     Planning(Allocation),
     Executing(TeamPlan),
+    /// For an absent robot; and the plan of this epoch.
+    Waiting(Option<TeamPlan>),
     Finished,
 }
 
@@ -70,103 +74,92 @@ impl Coordinator {
         now: Tick,
     ) -> Result<Self, String> {
         let mut coordinator = Coordinator::new(config)?;
-        coordinator.keeps = true;
+        coordinator.journal.enabled = true;
         if let Some(record) = records.into_iter().last() {
-            let memory =
-                serde_json::from_str(record).map_err(|e| format!("its journal does not fit: {e}"))?;
             coordinator.now = now;
-            coordinator.remember(memory)?;
+            coordinator.remember(record)?;
         }
         Ok(coordinator)
     }
 
     /// Keeps everything, if there is something new since the last time.
     pub(crate) fn keep(&mut self) {
-        if !std::mem::take(&mut self.unkept) || !self.keeps {
+        if !std::mem::take(&mut self.journal.dirty) || !self.journal.enabled {
             return;
         }
+        self.outbox.outputs.push_back(Output::Persist(self.snapshot()));
+    }
+
+    /// The journal record of the present state.
+    pub(crate) fn snapshot(&self) -> String {
         let doing = match &self.phase {
             Phase::Joining => Doing::Joining,
-            Phase::Granting | Phase::Decomposing(_) | Phase::Allocating(_) => {
-                Doing::Opening(self.closing.clone())
+            Phase::Granting | Phase::Idle | Phase::Decomposing(_) | Phase::Allocating(_) => {
+                Doing::Opening(self.mission.closing.clone())
             }
             Phase::PlanningJointly(_) | Phase::Writing(..) => Doing::Opening(None),
             Phase::Planning(round) | Phase::Combining(_, round) => Doing::Planning(round.allocation.clone()),
             Phase::Executing(following) => Doing::Executing(following.plan.clone()),
+            Phase::Waiting => Doing::Waiting(self.mission.closing.clone()),
             Phase::Finished => Doing::Finished,
         };
         let memory = Memory {
             at: self.now,
-            epoch: self.epoch,
-            granted_lost: self.granted_lost.clone(),
+            epoch: self.fleet.epoch,
+            granted_lost: self.fleet.granted_lost.clone(),
             doing,
-            understanding: self.understanding.clone(),
-            shares: self.shares.clone(),
-            who: self.who.clone(),
-            lower_bound: self.lower_bound,
-            first_plan: self.first_plan,
-            history: self.history.clone(),
-            faults: self.faults.clone(),
-            recoveries: self.recoveries.clone(),
-            stopwatch: self.stopwatch.clone(),
-            reached_on_the_way: self.reached_on_the_way.clone(),
-            excluded: self.excluded.clone(),
-            cut: self.cut,
-            written: self.written.clone(),
-            replans: self.replans,
-            losses: self.roster.losses(),
-            events: self.events_dropped + self.events.len() as u64,
-            result: self.result.clone(),
+            shares: self.fleet.shares.clone(),
+            losses: self.fleet.roster.losses(),
+            events: self.outbox.events_dropped + self.outbox.events.len() as u64,
         };
         // Names, numbers and texts do encode.
-        self.outputs.push_back(Output::Persist(serde_json::to_string(&memory).unwrap_or_default()));
+        serde_json::to_string(&Record { memory, mission: &self.mission }).unwrap_or_default()
     }
 
-    fn remember(&mut self, memory: Memory) -> Result<(), String> {
+    fn remember(&mut self, record: &str) -> Result<(), String> {
+        let misfit = |e| format!("its journal does not fit: {e}");
+        let memory: Memory = serde_json::from_str(record).map_err(misfit)?;
         if !memory.shares.is_empty() {
-            self.shares = memory.shares;
+            self.fleet.shares = memory.shares;
             self.learn_task()?;
         }
-        self.understanding = memory.understanding;
-        (self.epoch, self.granted_lost) = (memory.epoch, memory.granted_lost);
-        (self.who, self.lower_bound) = (memory.who, memory.lower_bound);
-        (self.first_plan, self.history) = (memory.first_plan, memory.history);
-        (self.faults, self.recoveries) = (memory.faults, memory.recoveries);
-        (self.reached_on_the_way, self.excluded) = (memory.reached_on_the_way, memory.excluded);
-        (self.cut, self.written, self.replans) = (memory.cut, memory.written, memory.replans);
-        self.roster.remember(memory.losses);
-        self.events_dropped = memory.events;
-        self.result = memory.result;
-        self.stopwatch = memory.stopwatch;
+        self.mission = serde_json::from_str(record).map_err(misfit)?;
+        (self.fleet.epoch, self.fleet.granted_lost) = (memory.epoch, memory.granted_lost);
+        self.fleet.roster.remember(memory.losses);
+        self.outbox.events_dropped = memory.events;
         self.phase = match memory.doing {
             Doing::Joining => Phase::Joining,
             Doing::Opening(closing) => {
-                self.closing = closing;
+                self.mission.closing = closing;
                 Phase::Granting
             }
             Doing::Planning(allocation) => {
-                self.allocated_before = Some(allocation);
+                self.mission.allocated_before = Some(allocation);
                 Phase::Granting
             }
             Doing::Executing(plan) => self.adopt(plan),
+            Doing::Waiting(closing) => {
+                self.mission.closing = closing;
+                Phase::Waiting
+            }
             Doing::Finished => {
                 self.everybody().into_iter().for_each(|agent| self.direct(agent, Order::Leave));
                 Phase::Finished
             }
         };
         // The time that it was away counts as time of what it did before.
-        self.stopwatch.enter(self.now, &self.phase);
-        self.returning = true;
+        self.mission.stopwatch.enter(self.now, &self.phase);
+        self.journal.resumed = true;
         Ok(())
     }
 
     fn everybody(&self) -> Vec<AgentId> {
-        (0..self.directives.agents() as u16).map(AgentId).collect()
+        (0..self.outbox.directives.agents() as u16).map(AgentId).collect()
     }
 
     /// Goes on following a plan that the team may still be carrying out. Who has the steps already does not heed them.
     fn adopt(&mut self, plan: TeamPlan) -> Phase {
-        for agent in self.roster.alive().collect::<Vec<_>>() {
+        for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
             self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
         }
         let told = vec![StepIndex(0); plan.steps.len()];
@@ -176,17 +169,17 @@ impl Coordinator {
     /// The epoch is open in which these packages were given out: the robots that have planned them say so again.
     pub(crate) fn plan_as_before(&mut self, allocation: Allocation) {
         let Some(facts) = self.planned_from() else { return };
-        let round = Round::new(allocation, Merger::new(world_state(&facts)), self.directives.agents());
+        let round = Round::new(allocation, Merger::new(world_state(&facts)), self.outbox.directives.agents());
         self.enter(Phase::Planning(Box::new(round)));
     }
 
     /// Tells that it was away, behind the lines that were told before.
     pub(crate) fn tell_return(&mut self) {
         let acting = matches!(self.phase, Phase::Executing(_));
-        if self.returning && (!acting || self.view.epoch() == self.epoch) {
-            self.returning = false;
+        if self.journal.resumed && (!acting || self.fleet.view.epoch() == self.fleet.epoch) {
+            self.journal.resumed = false;
             self.recovery("the coordinator was started again and goes on");
-            self.unkept = true;
+            self.journal.dirty = true;
         }
     }
 }

@@ -16,6 +16,8 @@ pub(crate) struct Roster {
     losses: Losses,
     /// Those whose process has ended, as the supervisor has said last.
     dead: BTreeSet<AgentId>,
+    /// Those whose process is stopped, likewise.
+    paused: BTreeSet<AgentId>,
 }
 
 /// Who is lost, and who has come back: what of the roster nobody would say again.
@@ -34,11 +36,19 @@ struct Loss {
     dead: bool,
     /// Which start of its process was heard last.
     heard: Option<u32>,
+    /// Its last report, while it is worth waiting for a newer one.
+    #[serde(default)]
+    awaited: Option<Revision>,
 }
 
 impl Roster {
     pub fn new(members: usize) -> Self {
-        Roster { reports: vec![None; members], losses: Losses::default(), dead: BTreeSet::new() }
+        Roster {
+            reports: vec![None; members],
+            losses: Losses::default(),
+            dead: BTreeSet::new(),
+            paused: BTreeSet::new(),
+        }
     }
 
     pub fn losses(&self) -> Losses {
@@ -64,13 +74,43 @@ impl Roster {
         self.dead = dead.iter().copied().collect();
     }
 
+    /// Takes the supervisor's whole view of who is paused, and returns those that were not before.
+    pub fn declare_paused(&mut self, paused: BTreeSet<AgentId>) -> Vec<AgentId> {
+        let before = std::mem::replace(&mut self.paused, paused);
+        self.paused.difference(&before).copied().collect()
+    }
+
+    /// Lost members whose process may still be alive, and that have not been waited for in vain.
+    pub fn absent(&self) -> Vec<AgentId> {
+        let awaited = self.losses.lost.iter().filter(|(_, loss)| loss.awaited.is_some());
+        awaited.map(|(agent, _)| *agent).filter(|agent| !self.dead.contains(agent)).collect()
+    }
+
+    pub fn give_up_absent(&mut self) {
+        self.losses.lost.values_mut().for_each(|loss| loss.awaited = None);
+    }
+
+    /// Counts in again, and returns, the absent members that have reported since they were lost.
+    pub fn take_woken(&mut self) -> Vec<AgentId> {
+        let mut woken = self.absent();
+        woken.retain(|agent| {
+            let newest = self.reports[agent.index()].as_ref().map(|(revision, _)| *revision);
+            newest > self.losses.lost[agent].awaited
+        });
+        self.losses.lost.retain(|agent, _| !woken.contains(agent));
+        woken
+    }
+
     /// Counts a member as lost, with the reason. True if it was not before.
     pub fn lose(&mut self, agent: AgentId, reason: impl Into<String>) -> bool {
         if agent.index() >= self.reports.len() || self.losses.lost.contains_key(&agent) {
             return false;
         }
         let (dead, heard) = (self.dead.contains(&agent), self.incarnation(agent));
-        self.losses.lost.insert(agent, Loss { reason: reason.into(), dead, heard });
+        let working = self.reports[agent.index()].as_ref().filter(|(_, report)| report.broken.is_none());
+        let unheard = self.paused.contains(&agent).then_some(Revision { incarnation: 0, number: 0 });
+        let awaited = working.map(|(revision, _)| *revision).or(unheard).filter(|_| !dead);
+        self.losses.lost.insert(agent, Loss { reason: reason.into(), dead, heard, awaited });
         true
     }
 

@@ -13,10 +13,16 @@ const GRANT_MS: u64 = 30_000;
 const PLAN_MS: u64 = 60_000;
 
 impl Coordinator {
+    /// When the mission's time is up.
+    pub(crate) fn time_limit(&self) -> Tick {
+        self.mission.began.after_ms(self.config.time_limit_ms)
+    }
+
     pub(crate) fn phase_deadline(&self) -> Option<Tick> {
-        let after = |ms| Some(self.stopwatch.since().after_ms(ms));
+        let after = |ms| Some(self.mission.stopwatch.since().after_ms(ms));
         match &self.phase {
             Phase::Joining => after(self.config.patience.join_ms),
+            Phase::Waiting => after(self.options.return_timeout_ms),
             Phase::Granting => after(GRANT_MS),
             Phase::Planning(round) => Some(round.asked_at.after_ms(PLAN_MS)),
             Phase::Executing(following) => {
@@ -28,18 +34,19 @@ impl Coordinator {
             | Phase::Combining(..)
             | Phase::PlanningJointly(_)
             | Phase::Writing(..)
+            | Phase::Idle
             | Phase::Finished => None,
         }
     }
 
     pub(crate) fn timeout(&mut self) {
-        if self.now >= self.repeat_at {
+        if self.now >= self.outbox.repeat_at {
             self.repeat();
         }
         if matches!(self.phase, Phase::Finished) {
             return;
         }
-        if self.now >= Tick(0).after_ms(self.config.time_limit_ms) {
+        if self.now >= self.time_limit() {
             let reason = format!("out of time while {}", self.phase.label());
             return self.finish(OutcomeKind::GaveUp, Some(reason));
         }
@@ -50,16 +57,17 @@ impl Coordinator {
 
     pub(crate) fn overdue(&mut self) {
         let late: Vec<AgentId> = match &self.phase {
+            Phase::Waiting => return self.give_up_absent(),
             Phase::Granting => {
                 let reason = "the simulator does not answer".into();
                 return self.finish(OutcomeKind::Error, Some(reason));
             }
             Phase::Joining => {
-                if self.view.state().is_none() {
+                if self.fleet.view.state().is_none() {
                     let reason = "no world: the simulator has not joined".into();
                     return self.finish(OutcomeKind::Error, Some(reason));
                 }
-                self.roster.alive().filter(|a| self.roster.report(*a).is_none()).collect()
+                self.fleet.roster.alive().filter(|a| self.fleet.roster.report(*a).is_none()).collect()
             }
             Phase::Planning(round) => self.unanswered(round),
             Phase::Executing(following) => self.stuck(following),
@@ -68,6 +76,7 @@ impl Coordinator {
             | Phase::Combining(..)
             | Phase::PlanningJointly(_)
             | Phase::Writing(..)
+            | Phase::Idle
             | Phase::Finished => return,
         };
         if late.is_empty() {

@@ -39,12 +39,12 @@ impl Stopwatch {
         } += spent;
         self.since = now;
         self.running = match phase {
-            Phase::Joining | Phase::Granting => Slot::Start,
+            Phase::Joining | Phase::Idle | Phase::Granting => Slot::Start,
             Phase::Decomposing(_) => Slot::Decompose,
             Phase::Allocating(_) => Slot::Allocate,
             Phase::Planning(_) | Phase::PlanningJointly(_) | Phase::Writing(..) => Slot::Plan,
             Phase::Combining(..) => Slot::Combine,
-            Phase::Executing(_) | Phase::Finished => Slot::Execute,
+            Phase::Executing(_) | Phase::Waiting | Phase::Finished => Slot::Execute,
         };
     }
 

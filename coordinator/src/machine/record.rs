@@ -12,7 +12,7 @@ use crate::result::RunResult;
 
 impl Coordinator {
     pub(crate) fn write(&mut self, entry: Entry) {
-        self.outputs.push_back(Output::Record(Box::new(entry)));
+        self.outbox.outputs.push_back(Output::Record(Box::new(entry)));
     }
 
     /// A report that says something new.
@@ -23,7 +23,7 @@ impl Coordinator {
 
     /// What is wanted, as far as it is known.
     pub(crate) fn write_understanding(&mut self) {
-        let Some(understanding) = &self.understanding else { return };
+        let Some(understanding) = &self.mission.understanding else { return };
         let id = |&s: &usize| understanding.subgoals[s].id.clone();
         let subtasks = understanding.subgoals.iter().map(|subgoal| Subtask {
             id: subgoal.id.clone(),
@@ -47,14 +47,14 @@ impl Coordinator {
     }
 
     fn subtask(&self, subgoal: usize) -> String {
-        let subgoals = self.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
+        let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
         subgoals.get(subgoal).map_or_else(String::new, |s| s.id.clone())
     }
 
     /// The plan that is carried out.
     pub(crate) fn write_team_plan(&mut self, plan: &TeamPlan, bound: f64) {
         let steps = plan.timeline.iter().map(|timed| self.planned_step(plan, timed)).collect();
-        self.write(Entry::Plan(Plan { epoch: self.epoch.0, makespan: plan.makespan, bound, steps }));
+        self.write(Entry::Plan(Plan { epoch: self.fleet.epoch.0, makespan: plan.makespan, bound, steps }));
     }
 
     fn planned_step(&self, plan: &TeamPlan, timed: &TimedStep) -> PlannedStep {

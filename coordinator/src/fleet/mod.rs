@@ -1,0 +1,46 @@
+//! The fleet: members, liveness and the world state. It outlives every mission.
+
+mod absence;
+mod loss;
+pub(crate) mod patience;
+mod returning;
+pub(crate) mod roster;
+
+use std::collections::BTreeMap;
+
+use lamma_protocol::message::Share;
+use lamma_protocol::{AgentId, Epoch, Revision};
+
+use crate::world_view::WorldView;
+use roster::Roster;
+
+/// The coordinator's state that belongs to no mission.
+#[derive(Debug)]
+pub(crate) struct Fleet {
+    /// The team stays up between missions.
+    pub standing: bool,
+    pub roster: Roster,
+    pub view: WorldView,
+    /// The epoch last requested from the arbiter.
+    pub epoch: Epoch,
+    /// The members that this request named as lost.
+    pub granted_lost: Vec<AgentId>,
+    /// The robots' parts of a factored task.
+    pub shares: BTreeMap<AgentId, Share>,
+    /// The revision of the supervisor's newest command.
+    pub commanded: Option<Revision>,
+}
+
+impl Fleet {
+    pub fn new(members: usize) -> Self {
+        Fleet {
+            standing: false,
+            roster: Roster::new(members),
+            view: WorldView::default(),
+            epoch: Epoch(0),
+            granted_lost: Vec::new(),
+            shares: BTreeMap::new(),
+            commanded: None,
+        }
+    }
+}

@@ -1,0 +1,28 @@
+//! Members that were given up and are here again.
+
+use crate::machine::Coordinator;
+use crate::phase::Phase;
+
+impl Coordinator {
+    /// Counts in again who is back, and plans with it.
+    pub(crate) fn welcome_back(&mut self) {
+        if matches!(self.phase, Phase::Finished) {
+            return;
+        }
+        let waiting = matches!(self.phase, Phase::Waiting);
+        let mut back = self.fleet.roster.take_returned();
+        if waiting {
+            back.extend(self.fleet.roster.take_woken());
+        }
+        for agent in &back {
+            let name = self.name_of(*agent);
+            self.recovery(format!("{name} is back"));
+        }
+        // The other phases look at who is there when they end.
+        if !back.is_empty() && (waiting || self.phase.has_plan()) {
+            self.begin_epoch();
+        } else if waiting && self.fleet.roster.absent().is_empty() {
+            self.give_up_absent();
+        }
+    }
+}

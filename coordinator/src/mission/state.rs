@@ -1,0 +1,90 @@
+//! The state of the work in hand.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::ast::GroundAtom;
+use lamma_protocol::Tick;
+use lamma_protocol::message::Act;
+use serde::{Deserialize, Serialize};
+
+use super::stopwatch::Stopwatch;
+use crate::allocation::{Allocation, Cut};
+use crate::combine::TeamPlan;
+use crate::method::Method;
+use crate::result::{ActionResult, Details, FaultResult};
+use crate::understand::Understanding;
+use crate::written::Written;
+
+/// Goal, budget and progress of what the team works on. The fields are keys of the journal: a new one needs
+/// `#[serde(default)]`.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct MissionState {
+    pub understanding: Option<Understanding>,
+    /// The members that serve each sub-goal.
+    pub who: BTreeMap<usize, Vec<usize>>,
+    pub lower_bound: Option<f64>,
+    /// Makespan and busy time of the first plan.
+    pub first_plan: Option<(f64, f64)>,
+    /// The steps applied in closed epochs.
+    pub history: Vec<ActionResult>,
+    pub faults: Vec<FaultResult>,
+    pub recoveries: Vec<FaultResult>,
+    pub stopwatch: Stopwatch,
+    /// Intermediate sub-goals that have been reached.
+    pub reached_on_the_way: BTreeSet<usize>,
+    pub excluded: BTreeSet<(usize, usize)>,
+    pub cut: Cut,
+    /// What is left of a plan that a model wrote.
+    pub written: Option<Written>,
+    pub replans: u32,
+    /// Ground actions that keep failing, which plans must avoid.
+    #[serde(default)]
+    pub forbidden: BTreeSet<Act>,
+    /// How often the language model was asked again.
+    #[serde(default)]
+    pub refined: u32,
+    #[serde(default)]
+    pub details: Details,
+    /// The result as JSON, once there is one.
+    pub result: Option<String>,
+    /// When the time limit began to run.
+    #[serde(default)]
+    pub began: Tick,
+    /// Where the plan leads, when it is not carried out.
+    #[serde(skip)]
+    pub planned_state: Option<BTreeSet<GroundAtom>>,
+    /// The plan of the epoch that is being closed.
+    #[serde(skip)]
+    pub closing: Option<TeamPlan>,
+    /// This epoch's allocation from before a restart.
+    #[serde(skip)]
+    pub allocated_before: Option<Allocation>,
+}
+
+impl MissionState {
+    pub fn new(understanding: Option<Understanding>, method: &Method) -> Self {
+        MissionState {
+            understanding,
+            who: BTreeMap::new(),
+            lower_bound: None,
+            first_plan: None,
+            history: Vec::new(),
+            faults: Vec::new(),
+            recoveries: Vec::new(),
+            stopwatch: Stopwatch::default(),
+            reached_on_the_way: BTreeSet::new(),
+            excluded: BTreeSet::new(),
+            cut: if method.divide { Cut::Parts } else { Cut::Whole },
+            written: None,
+            replans: 0,
+            forbidden: BTreeSet::new(),
+            refined: 0,
+            details: Details::default(),
+            result: None,
+            began: Tick(0),
+            planned_state: None,
+            closing: None,
+            allocated_before: None,
+        }
+    }
+}
