@@ -2,15 +2,24 @@
 //!
 //! A record is kept once `write` has returned: it is the kernel's then, and outlives the process, however that ends. It
 //! need not outlive the kernel: nothing is synchronised with the disk, which would hold up each action of a team by
-//! milliseconds.
+//! milliseconds. A standing team pays that price: see [`Journal::open_durable`].
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use lamma_protocol::journal::{self, Damage, END, Head, JOURNAL_VERSION};
 use thiserror::Error;
+
+use crate::disk;
+
+/// How a record begins that makes all records before it redundant.
+const SNAPSHOT: &str = "{\"whole\":";
+
+/// Disk space that a durable journal holds in advance, so that work in hand goes on when the disk fills up.
+const RESERVED_BYTES: u64 = 8 << 20;
 
 /// A journal that is being written.
 #[derive(Debug)]
@@ -18,7 +27,8 @@ pub struct Journal {
     file: File,
     path: PathBuf,
     sum: u32,
-    began_us: u64,
+    head: Head,
+    durable: bool,
 }
 
 /// Why a journal cannot be used.
@@ -65,6 +75,16 @@ impl Journal {
         Journal::read(path, of)
     }
 
+    /// Opens a journal that neither ends nor expires. Each append is synchronised with the disk, and a snapshot (a
+    /// record that begins with `{"whole":`) atomically replaces everything before it.
+    pub fn open_durable(path: &Path, of: &str) -> Result<(Journal, Vec<String>), JournalError> {
+        let (journal, records) = Journal::read(path, of)?;
+        let synced = journal.file.sync_all().and_then(|()| disk::sync_parent(path));
+        synced.map_err(|source| journal.unwritable(source))?;
+        disk::reserve(&journal.file, RESERVED_BYTES);
+        Ok((Journal { durable: true, ..journal }, records))
+    }
+
     fn read(path: &Path, of: &str) -> Result<(Journal, Vec<String>), JournalError> {
         let fail = |verb| move |source| JournalError::Io { verb, path: path.into(), source };
         let mut options = OpenOptions::new();
@@ -76,6 +96,10 @@ impl Journal {
                 return Err(JournalError::Taken { path: path.into(), of: of.into() });
             }
             Err(TryLockError::Error(error)) => return Err(fail("lock")(error)),
+        }
+        // A writer that compacted since we opened the file holds the lock on its successor.
+        if file.metadata().map_err(fail("read"))?.ino() != path.metadata().map_err(fail("read"))?.ino() {
+            return Err(JournalError::Taken { path: path.into(), of: of.into() });
         }
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes).map_err(fail("read"))?;
@@ -95,39 +119,73 @@ impl Journal {
         if let Some(contents) = contents {
             let records = contents.records.into_iter().map(str::to_owned).collect();
             return Ok((
-                Journal { file, path, sum: contents.sum, began_us: contents.head.began_us },
+                Journal { file, path, sum: contents.sum, head: contents.head, durable: false },
                 records,
             ));
         }
         let head = Head { version: JOURNAL_VERSION, of: of.into(), began_us: now_us() };
-        let mut journal = Journal { file, path, sum: 0, began_us: head.began_us };
-        // A head of three plain fields does encode.
-        let head = serde_json::to_string(&head).unwrap_or_default();
-        journal.append([head])?;
+        let mut journal = Journal { file, path, sum: 0, head, durable: false };
+        journal.append([journal.head_record()])?;
         Ok((journal, Vec::new()))
     }
 
     /// Keeps records: when this returns they outlive the process.
     pub fn append(&mut self, records: impl IntoIterator<Item = String>) -> Result<(), JournalError> {
-        let mut text = String::new();
-        let sum = records.into_iter().fold(self.sum, |sum, record| journal::write(&mut text, sum, &record));
-        let path = &self.path;
-        let fail = |source| JournalError::Io { verb: "write", path: path.clone(), source };
-        self.file.write_all(text.as_bytes()).map_err(fail)?;
-        self.sum = sum;
+        let records: Vec<String> = records.into_iter().collect();
+        if self.durable
+            && let Some(at) = records.iter().rposition(|record| record.starts_with(SNAPSHOT))
+        {
+            match self.replace(&records[at..]) {
+                Ok(()) => return disk::sync_parent(&self.path).map_err(|source| self.unwritable(source)),
+                Err(error) => tracing::warn!("{} is not compacted: {error}", self.path.display()),
+            }
+        }
+        self.sum = write(&self.file, self.sum, &records).map_err(|source| self.unwritable(source))?;
+        if self.durable {
+            self.file.sync_data().map_err(|source| self.unwritable(source))?;
+        }
         Ok(())
     }
 
-    /// The run is over: nobody shall go on from here.
+    /// Replaces the file by one with these records. After an error the old file is still the journal.
+    fn replace(&mut self, records: &[String]) -> io::Result<()> {
+        let new = self.path.with_extension("new");
+        let file = File::create(&new)?;
+        file.try_lock()?;
+        let sum = write(&file, write(&file, 0, &[self.head_record()])?, records)?;
+        file.sync_all()?;
+        std::fs::rename(&new, &self.path)?;
+        (self.file, self.sum) = (file, sum);
+        disk::reserve(&self.file, RESERVED_BYTES);
+        Ok(())
+    }
+
+    fn head_record(&self) -> String {
+        // Three plain fields do encode.
+        serde_json::to_string(&self.head).unwrap_or_default()
+    }
+
+    fn unwritable(&self, source: io::Error) -> JournalError {
+        JournalError::Io { verb: "write", path: self.path.clone(), source }
+    }
+
+    /// The run is over: nobody shall go on from here, unless the journal is durable.
     pub fn end(&mut self) -> Result<(), JournalError> {
-        self.append([END.to_owned()])
+        if self.durable { Ok(()) } else { self.append([END.to_owned()]) }
     }
 
     /// When tick 0 of the run was. The clock must not be set while a process is away.
     pub fn start(&self) -> Instant {
-        let age = Duration::from_micros(now_us().saturating_sub(self.began_us));
+        let age = Duration::from_micros(now_us().saturating_sub(self.head.began_us));
         Instant::now().checked_sub(age).unwrap_or_else(Instant::now)
     }
+}
+
+/// Writes records after one with the checksum `sum`, and returns the last checksum.
+fn write(mut file: &File, sum: u32, records: &[String]) -> io::Result<u32> {
+    let mut text = String::new();
+    let sum = records.iter().fold(sum, |sum, record| journal::write(&mut text, sum, record));
+    file.write_all(text.as_bytes()).map(|()| sum)
 }
 
 fn now_us() -> u64 {
@@ -170,6 +228,23 @@ mod tests {
         let error = Journal::open(&path, "simulator", LONG).unwrap_err().to_string();
         assert!(error.contains(&path.display().to_string()) && error.contains("line 1"), "{error}");
         assert_eq!(std::fs::read(&path).unwrap(), bytes, "a damaged journal is left as it is");
+        std::fs::remove_file(&path).unwrap();
+    }
+
+    #[test]
+    fn a_durable_journal_is_compacted_at_a_snapshot_and_keeps_its_lock() {
+        let path = new_path("durable");
+        let (mut journal, _) = Journal::open_durable(&path, "simulator").unwrap();
+        journal.append(["1", "{\"whole\":1}", "2"].map(String::from)).unwrap();
+        assert!(matches!(Journal::open_durable(&path, "simulator"), Err(JournalError::Taken { .. })));
+        // Compaction fails from here on, and appending goes on.
+        std::fs::create_dir(path.with_extension("new")).unwrap();
+        journal.append(["{\"whole\":2}".to_owned()]).unwrap();
+        journal.end().unwrap();
+        drop(journal);
+        let records = Journal::open_durable(&path, "simulator").unwrap().1;
+        assert_eq!(records, ["{\"whole\":1}", "2", "{\"whole\":2}"]);
+        std::fs::remove_dir(path.with_extension("new")).unwrap();
         std::fs::remove_file(&path).unwrap();
     }
 

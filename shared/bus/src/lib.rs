@@ -4,6 +4,20 @@
 //! who joins late still gets it. Everything that knows clocks, threads, shared memory or file descriptors
 //! is in this crate; the machines know none of it.
 //!
+//! ```
+//! use lamma_bus::{Bus, inproc::Hub};
+//! use lamma_protocol::message::Command;
+//! use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
+//!
+//! let hub = Hub::new(1);
+//! let mut supervisor = hub.open(Node::Supervisor).unwrap();
+//! let mut coordinator = hub.open(Node::Coordinator).unwrap();
+//! let revision = Revision { incarnation: 0, number: 1 };
+//! supervisor.publish(Topic::Command, &Envelope { revision, message: Message::Command(Command::default()) })?;
+//! assert_eq!(coordinator.receive(&mut |_| {}), 1);
+//! # Ok::<(), lamma_bus::PublishError>(())
+//! ```
+//!
 //! | module | what |
 //! |---|---|
 //! | [`inproc`] | many endpoints in one process, for tests and single-process runs |
@@ -18,6 +32,7 @@
 
 pub mod bridge;
 pub mod content;
+pub mod disk;
 pub mod driver;
 mod error;
 pub mod faulty;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Awaits, Envelope, Frame, Input, Machine, Node, Output, Revision, Tick, Topic};
 
-use super::{Recorder, Settings, Sink, Stop};
+use super::{Port, Recorder, Settings, Sink, Stop};
 use crate::journal::{Journal, JournalError};
 
 /// The machines of a driver.
@@ -203,6 +203,17 @@ impl<'a, M: Machine> Crowd<'a, M> {
             self.feed(machine, Input::Frame(frame));
         }
         self.frame = words;
+    }
+
+    /// Feeds the machine of `node`, if it is one of these.
+    pub(super) fn deliver(&mut self, node: Node, input: Input<'_, M::Done>) {
+        if let Some(&machine) = self.places.get(&node) {
+            self.handle(machine, input);
+        }
+    }
+
+    pub(super) fn flush(&mut self, port: &mut dyn Port<M>) {
+        self.seats.iter_mut().for_each(|seat| port.flush(seat.node, seat.machine));
     }
 
     pub(super) fn hint(&mut self, agent: AgentId) {

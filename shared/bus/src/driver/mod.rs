@@ -6,6 +6,7 @@
 
 mod crowd;
 mod jobs;
+mod port;
 mod stop;
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
@@ -19,6 +20,7 @@ use crate::{Bus, PublishError, Received, WaitError};
 use crowd::Crowd;
 use jobs::Pool;
 pub use jobs::Worker;
+pub use port::{PORT, Port};
 pub use stop::Stop;
 
 /// How a driver works.
@@ -130,7 +132,7 @@ where
     B: Bus + ?Sized,
 {
     let node = bus.node();
-    drive_all(Crowd::new([(node, machine)], settings), bus, workers)
+    drive_all(Crowd::new([(node, machine)], settings), bus, workers, None)
 }
 
 /// As [`drive`], for many machines on one endpoint, each the one of a node: all robots of a seat (see
@@ -148,13 +150,32 @@ where
     M::Done: Send + 'static,
     B: Bus + ?Sized,
 {
-    drive_all(Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings), bus, workers)
+    drive_all(Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings), bus, workers, None)
 }
 
-fn drive_all<M, B>(
-    crowd: Crowd<'_, M>,
+/// As [`drive_crowd`], with a [`Port`] beside the bus.
+pub fn drive_with_port<M, B>(
+    machines: &mut [(Node, M)],
     bus: &mut B,
+    settings: Settings<'_, M::Done>,
     workers: Vec<Worker<M::Job, M::Done>>,
+    port: &mut dyn Port<M>,
+) -> Result<End, DriverError>
+where
+    M: Machine,
+    M::Job: Send + 'static,
+    M::Done: Send + 'static,
+    B: Bus + ?Sized,
+{
+    port.connect(bus.waker());
+    drive_all(Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings), bus, workers, Some(port))
+}
+
+fn drive_all<'a, M, B>(
+    crowd: Crowd<'a, M>,
+    bus: &'a mut B,
+    workers: Vec<Worker<M::Job, M::Done>>,
+    port: Option<&'a mut dyn Port<M>>,
 ) -> Result<End, DriverError>
 where
     M: Machine,
@@ -165,13 +186,14 @@ where
     let waker = bus.waker();
     crowd.stop.register(&waker);
     let jobs = Pool::start(bus.node(), workers, waker)?;
-    Driver { crowd, bus, jobs }.run()
+    Driver { crowd, bus, jobs, port }.run()
 }
 
 struct Driver<'a, M: Machine, B: Bus + ?Sized> {
     crowd: Crowd<'a, M>,
     bus: &'a mut B,
     jobs: Pool<M::Job, M::Done>,
+    port: Option<&'a mut dyn Port<M>>,
 }
 
 impl<M, B> Driver<'_, M, B>
@@ -217,6 +239,10 @@ where
             }
             some = true;
         }
+        for (node, input) in self.port.as_mut().map(|port| port.receive()).unwrap_or_default() {
+            self.crowd.deliver(node, Input::Done(PORT, input));
+            some = true;
+        }
         Ok(self.crowd.handle_timeouts() || some)
     }
 
@@ -243,6 +269,9 @@ where
             }
         }
         self.crowd.write_down();
+        if let Some(port) = &mut self.port {
+            self.crowd.flush(*port);
+        }
         Ok(())
     }
 

@@ -21,6 +21,8 @@ use std::time::{Duration, Instant};
 
 use lamma_protocol::codec::MAX_MESSAGE_BYTES;
 use lamma_protocol::{Awaits, Node, Topic};
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
 pub use board::{Board, Landing, Toll};
 pub use plan::{Partition, Plan, PlanError};
@@ -103,16 +105,15 @@ impl fmt::Display for Faults {
     }
 }
 
-/// SplitMix64: G. Steele, D. Lea, C. Flood, "Fast splittable pseudorandom number generators" (OOPSLA 2014).
-struct Random(u64);
+struct Random(SplitMix64);
 
 impl Random {
+    fn new(seed: u64) -> Self {
+        Random(SplitMix64::seed_from_u64(seed))
+    }
+
     fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
+        self.0.next_u64()
     }
 
     /// From 0 to 1, without 1.
@@ -130,7 +131,7 @@ impl<B: Bus> FaultyBus<B> {
             Node::Simulator => 2,
             Node::Robot(agent) => 3 + u64::from(agent.0),
         };
-        let random = Random(Random(seed).next() ^ Random(!node).next());
+        let random = Random::new(Random::new(seed).next() ^ Random::new(!node).next());
         let (held, overtaken) = (BTreeMap::new(), BTreeMap::new());
         let (opened, faults) = (Instant::now(), Faults::default());
         FaultyBus { inner, plan, random, opened, held, overtaken, count: 0, faults, losing: false }

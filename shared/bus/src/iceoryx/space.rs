@@ -1,8 +1,6 @@
 //! How much shared memory a run needs, and how much there is. A file in shared memory has its size long before it has
 //! its pages: who writes to one that cannot be had any more is killed. So a run looks before it begins.
-#![expect(unsafe_code, reason = "the standard library does not tell how full a file system is")]
 
-use std::ffi::CString;
 use std::io;
 
 use super::OpenError;
@@ -32,14 +30,7 @@ pub struct Space {
 impl Space {
     /// As it is now.
     pub fn now() -> io::Result<Space> {
-        let path = CString::new(SHARED_MEMORY)?;
-        // SAFETY: a plain value of integers, for which zeros are valid.
-        let mut told: libc::statvfs = unsafe { std::mem::zeroed() };
-        // SAFETY: both pointers are of values that outlive the call.
-        if unsafe { libc::statvfs(path.as_ptr(), &raw mut told) } != 0 {
-            return Err(io::Error::last_os_error());
-        }
-        Ok(Space { total: told.f_blocks * told.f_frsize, free: told.f_bavail * told.f_frsize })
+        crate::disk::space(SHARED_MEMORY.as_ref()).map(|(total, free)| Space { total, free })
     }
 
     /// The largest team that fits, a process for each robot.
