@@ -254,6 +254,9 @@ impl Machine for Coordinator {
 
     fn handle(&mut self, now: Tick, input: Input<'_, CoordinatorDone>) {
         self.now = now;
+        if self.running_attempts().next().is_some() {
+            self.fleet.active_at = now;
+        }
         match input {
             Input::Message(topic, envelope) => match (topic, envelope.message) {
                 (Topic::Command, Message::Command(command)) => self.command(envelope.revision, command),
@@ -269,6 +272,7 @@ impl Machine for Coordinator {
             },
             Input::Frame(frame) => {
                 self.fleet.view.see(&frame);
+                self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }
             Input::Done(job, done) => self.done(job, done),
             Input::Timeout => self.timeout(),

@@ -7,11 +7,15 @@ use crate::phase::Phase;
 
 impl Coordinator {
     /// Call before settling for less than the goal. True if a lost robot may still return: the coordinator then
-    /// waits, and plans again when the robot is back or the timeout has passed.
+    /// waits, and plans again when the robot is back or the timeout has passed. Also true if a failing action gets
+    /// another try.
     pub(crate) fn wait_for_absent(&mut self) -> bool {
+        if self.retry_avoided() {
+            return true;
+        }
         let timeout = self.options.return_timeout_ms;
         let absent = self.fleet.roster.absent();
-        if absent.is_empty() || timeout == 0 {
+        if absent.is_empty() || timeout == 0 || self.fleet.standing {
             return false;
         }
         let names: Vec<String> = absent.iter().map(|agent| self.name_of(*agent)).collect();

@@ -1,6 +1,7 @@
 //! The fleet: members, liveness and the world state. It outlives every mission.
 
 mod absence;
+mod attempts;
 mod loss;
 pub(crate) mod patience;
 mod returning;
@@ -9,7 +10,7 @@ pub(crate) mod roster;
 use std::collections::BTreeMap;
 
 use lamma_protocol::message::Share;
-use lamma_protocol::{AgentId, Epoch, Revision};
+use lamma_protocol::{AgentId, Epoch, Revision, Tick};
 
 use crate::world_view::WorldView;
 use roster::Roster;
@@ -29,6 +30,10 @@ pub(crate) struct Fleet {
     pub shares: BTreeMap<AgentId, Share>,
     /// The revision of the supervisor's newest command.
     pub commanded: Option<Revision>,
+    /// When an executor's step was last seen running.
+    pub active_at: Tick,
+    /// The count of disturbances against which the plan was last checked.
+    pub disturbances: u64,
 }
 
 impl Fleet {
@@ -41,6 +46,8 @@ impl Fleet {
             granted_lost: Vec::new(),
             shares: BTreeMap::new(),
             commanded: None,
+            active_at: Tick(0),
+            disturbances: 0,
         }
     }
 }

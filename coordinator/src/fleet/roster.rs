@@ -18,6 +18,8 @@ pub(crate) struct Roster {
     dead: BTreeSet<AgentId>,
     /// Those whose process is stopped, likewise.
     paused: BTreeSet<AgentId>,
+    /// Those whose last step is in doubt: they get no work.
+    pub in_doubt: BTreeSet<AgentId>,
 }
 
 /// Who is lost, and who has come back: what of the roster nobody would say again.
@@ -48,6 +50,7 @@ impl Roster {
             losses: Losses::default(),
             dead: BTreeSet::new(),
             paused: BTreeSet::new(),
+            in_doubt: BTreeSet::new(),
         }
     }
 
@@ -143,9 +146,9 @@ impl Roster {
         self.losses.lost.get(&agent).map(|loss| loss.reason.as_str())
     }
 
-    /// Members that are alive, by index.
+    /// Members that can be given work, by index.
     pub fn available(&self) -> Vec<usize> {
-        self.alive().map(AgentId::index).collect()
+        self.alive().filter(|agent| !self.in_doubt.contains(agent)).map(AgentId::index).collect()
     }
 
     pub fn alive(&self) -> impl Iterator<Item = AgentId> + '_ {

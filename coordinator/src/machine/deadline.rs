@@ -23,11 +23,12 @@ impl Coordinator {
         match &self.phase {
             Phase::Joining => after(self.config.patience.join_ms),
             Phase::Waiting => after(self.options.return_timeout_ms),
-            Phase::Granting => after(GRANT_MS),
+            // An executor's step takes as long as it takes, and any other step may be waiting for it.
+            Phase::Granting => after(GRANT_MS).max(Some(self.fleet.active_at.after_ms(GRANT_MS))),
             Phase::Planning(round) => Some(round.asked_at.after_ms(PLAN_MS)),
             Phase::Executing(following) => {
                 let stall = self.config.patience.stall_ms + 2 * self.config.step_ms;
-                Some(following.last_progress.after_ms(stall))
+                Some(following.last_progress.max(self.fleet.active_at).after_ms(stall))
             }
             Phase::Decomposing(_)
             | Phase::Allocating(_)
@@ -70,6 +71,9 @@ impl Coordinator {
                 self.fleet.roster.alive().filter(|a| self.fleet.roster.report(*a).is_none()).collect()
             }
             Phase::Planning(round) => self.unanswered(round),
+            Phase::Executing(_) if self.fleet.view.has_open_attempts() => {
+                return self.finish(OutcomeKind::GaveUp, self.doubt(|_| true));
+            }
             Phase::Executing(following) => self.stuck(following),
             Phase::Decomposing(_)
             | Phase::Allocating(_)

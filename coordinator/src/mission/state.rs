@@ -27,6 +27,9 @@ pub(crate) struct MissionState {
     pub first_plan: Option<(f64, f64)>,
     /// The steps applied in closed epochs.
     pub history: Vec<ActionResult>,
+    /// The logical time at which this epoch's plan starts.
+    #[serde(default)]
+    pub plan_start: f64,
     pub faults: Vec<FaultResult>,
     pub recoveries: Vec<FaultResult>,
     pub stopwatch: Stopwatch,
@@ -37,6 +40,9 @@ pub(crate) struct MissionState {
     /// What is left of a plan that a model wrote.
     pub written: Option<Written>,
     pub replans: u32,
+    /// How often in a row each ground action has failed.
+    #[serde(default)]
+    pub failures: BTreeMap<String, u32>,
     /// Ground actions that keep failing, which plans must avoid.
     #[serde(default)]
     pub forbidden: BTreeSet<Act>,
@@ -77,6 +83,8 @@ impl MissionState {
             cut: if method.divide { Cut::Parts } else { Cut::Whole },
             written: None,
             replans: 0,
+            plan_start: 0.0,
+            failures: BTreeMap::new(),
             forbidden: BTreeSet::new(),
             refined: 0,
             details: Details::default(),

@@ -42,7 +42,7 @@ impl Coordinator {
 
     /// The world as plans are made from it: without what the person has forbidden.
     pub(crate) fn planned_from(&self) -> Option<BTreeSet<GroundAtom>> {
-        Some(as_planned(self.fleet.view.state()?, self.bans()))
+        Some(as_planned(self.expected_state()?.facts, self.bans()))
     }
 
     pub(crate) fn bans(&self) -> &[Ban] {

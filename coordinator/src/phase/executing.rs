@@ -4,7 +4,7 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::message::EventKind;
 use lamma_protocol::{AgentId, StepIndex};
 
-use crate::combine::{TeamPlan, TimedStep, world_state};
+use crate::combine::{TeamPlan, TimedStep};
 use crate::machine::Coordinator;
 use crate::phase::{Following, Phase};
 use crate::result::{ActionResult, OutcomeKind};
@@ -31,6 +31,18 @@ impl Coordinator {
             self.put_phase(Phase::Executing(following));
             return self.skip(skipped);
         }
+        let broken = !done && self.is_broken(&following);
+        let failed =
+            refusal.as_ref().filter(|(_, refusal)| refusal.is_failure()).and_then(|(agent, refusal)| {
+                following
+                    .plan
+                    .timeline
+                    .iter()
+                    .find(|step| (step.member, step.index) == (agent.index(), refusal.step))
+            });
+        if let Some(step) = failed {
+            self.count_failure(step.act.clone());
+        }
         self.put_phase(Phase::Executing(following));
         if done {
             return self.executed();
@@ -39,7 +51,26 @@ impl Coordinator {
             let name = self.name_of(agent);
             self.fault(format!("{name}: {} was refused: {}", refusal.act, refusal.reason));
             self.replan("a step was refused");
+        } else if broken {
+            self.replan("the world has changed and the plan no longer works");
         }
+    }
+
+    /// After a disturbance: whether the rest of the plan fails. A temporal plan cannot be replayed as a sequence, and is
+    /// left to the arbiter's checks.
+    fn is_broken(&mut self, following: &Following) -> bool {
+        let disturbances = self.fleet.view.status().disturbances;
+        if disturbances == self.fleet.disturbances || self.fleet.view.epoch() != self.fleet.epoch {
+            return false;
+        }
+        let Some(mut state) = self.expected_state() else { return false };
+        self.fleet.disturbances = disturbances;
+        if following.plan.steps.iter().flatten().any(|step| step.act.slot().is_some()) {
+            return false;
+        }
+        let mut rest =
+            following.plan.timeline.iter().filter(|step| step.index >= following.told[step.member]);
+        !(rest.all(|step| self.simulate(&mut state, &step.act)) && self.reaches(&state, &self.final_goal()))
     }
 
     pub(crate) fn tell_steps(&mut self, following: &mut Following) -> bool {
@@ -55,6 +86,7 @@ impl Coordinator {
         let before: u32 = following.told.iter().map(|t| t.0).sum();
         for (told, step) in (before + 1..).zip(&new) {
             following.told[step.member] = following.told[step.member].next();
+            self.mission.failures.remove(&step.act.to_string());
             let args: Vec<&str> = step.act.args.iter().skip(1).map(String::as_str).collect();
             let name = self.name_of(AgentId(step.member as u16));
             let text = format!("{name} {} {}", step.act.action, args.join(" "));
@@ -65,8 +97,11 @@ impl Coordinator {
 
     /// Every step is applied: is the goal reached?
     pub(crate) fn executed(&mut self) {
-        let Some(facts) = self.fleet.view.state() else { return };
-        let reached = self.reaches(&world_state(&facts), &self.final_goal());
+        if self.running_attempts().next().is_some() {
+            return;
+        }
+        let Some(state) = self.fleet.view.world_state(&self.config.team) else { return };
+        let reached = self.reaches(&state, &self.final_goal());
         if reached || self.is_written() {
             return self.finish(OutcomeKind::Success, None);
         }
@@ -84,7 +119,7 @@ impl Coordinator {
                 let done: StepIndex = frame.progress(*agent);
                 following.plan.steps[agent.index()]
                     .get(done.index())
-                    .is_some_and(|step| step.gates.iter().all(|gate| frame.open(*gate)))
+                    .is_some_and(|step| self.fleet.view.is_ready(step))
             })
             .collect()
     }
@@ -92,7 +127,7 @@ impl Coordinator {
     /// Steps that were applied go into the history, later than everything there.
     pub(crate) fn record(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
         self.note_reached_on_the_way(plan, done);
-        let base = self.mission.history.iter().map(ActionResult::end).fold(0.0, f64::max);
+        let base = self.mission.plan_start;
         for step in plan.timeline.iter().filter(|s| s.index < done[s.member]) {
             let robot = self.config.team.members[step.member].name.to_string();
             self.mission.history.push(ActionResult {

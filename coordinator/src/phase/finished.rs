@@ -23,6 +23,7 @@ impl Coordinator {
         reason: Option<String>,
         ask: Option<serde_json::Value>,
     ) {
+        let (kind, reason) = self.qualify(kind, reason);
         if let Phase::Executing(following) = &self.phase {
             let plan = following.plan.clone();
             let done: Vec<StepIndex> = self.progress();
@@ -73,9 +74,8 @@ impl Coordinator {
     }
 
     pub(crate) fn final_state(&self) -> WorldState {
-        let facts =
-            self.mission.planned_state.clone().or_else(|| self.fleet.view.state()).unwrap_or_default();
-        WorldState { facts, values: Default::default() }
+        let planned = self.mission.planned_state.clone().map(|facts| self.config.team.state(facts));
+        planned.or_else(|| self.fleet.view.world_state(&self.config.team)).unwrap_or_default()
     }
 
     pub(crate) fn judge(&self, score: &ScoreGoal, state: &WorldState) -> (GoalResult, bool) {
@@ -89,9 +89,8 @@ impl Coordinator {
 
     pub(crate) fn metrics(&self, kind: OutcomeKind, goal: &GoalResult) -> Metrics {
         let success = kind == OutcomeKind::Success;
-        let (requested, applied, makespan) =
-            self.fleet.view.frame().map_or((0, 0, 0), |f| (f.requested(), f.applied(), f.makespan()));
-        let makespan = if self.config.solve_only { self.plan_makespan() } else { makespan as f64 };
+        let (requested, applied) = self.fleet.view.frame().map_or((0, 0), |f| (f.requested(), f.applied()));
+        let makespan = if self.config.solve_only { self.plan_makespan() } else { self.fleet.view.makespan() };
         let timed = self.config.team.travel.is_some();
         let used = match self.config.solve_only || timed {
             true => self.mission.history.iter().map(|action| action.duration).sum(),
@@ -136,7 +135,7 @@ impl Coordinator {
     pub(crate) fn plan_result(&self) -> PlanResult {
         let mut actions = self.mission.history.clone();
         actions.sort_by(|a, b| a.start.total_cmp(&b.start).then_with(|| a.robot.cmp(&b.robot)));
-        let executed = self.fleet.view.frame().map_or(0, |f| f.makespan()) as f64;
+        let executed = self.fleet.view.makespan();
         PlanResult {
             length: actions.len(),
             makespan: if self.config.solve_only { self.plan_makespan() } else { executed },

@@ -36,6 +36,7 @@ impl Coordinator {
                 written.advance(&done);
             }
         }
+        self.mission.plan_start = self.fleet.view.time();
         let allocated = self.mission.allocated_before.take();
         if self.fleet.roster.lost() != self.fleet.granted_lost {
             return self.begin_epoch();

@@ -9,6 +9,7 @@ use lamma_protocol::message::{EventKind, Share};
 
 use crate::machine::Coordinator;
 use crate::mission::Mission;
+use crate::phase::Phase;
 use crate::result::OutcomeKind;
 use crate::team::Team;
 use crate::understand::Understanding;
@@ -64,7 +65,7 @@ impl Coordinator {
     }
 
     pub(crate) fn nobody_left(&mut self) -> bool {
-        let nobody = self.fleet.roster.available().is_empty();
+        let nobody = !self.fleet.standing && self.fleet.roster.alive().next().is_none();
         if nobody && (matches!(self.phase, Phase::Joining) || !self.wait_for_absent()) {
             let why = (0..self.outbox.directives.agents() as u16)
                 .map(AgentId)

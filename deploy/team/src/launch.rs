@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::driver::birth_by_clock;
 use lamma_bus::{Bus, Received};
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_coordinator::result::{FullResult, OutcomeKind, RunResult};
+use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::{Command, Outcome};
 use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
 
@@ -37,7 +38,7 @@ const LAST_WORD: Duration = Duration::from_millis(500);
 #[derive(Debug)]
 pub struct Launched {
     /// The outcome.
-    pub result: RunResult,
+    pub result: FullResult,
     /// Who took part.
     pub processes: Vec<ProcessRecord>,
     /// Logs and artefacts.
@@ -89,7 +90,7 @@ pub fn supervise(
     limit: Duration,
     watcher: &mut dyn Watcher,
     chronicle: &Chronicle,
-) -> Result<(RunResult, Vec<ProcessRecord>), Failure> {
+) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
     chronicle.started(&host.processes());
     let watched = Conversation::new(limit).watch(host.as_mut(), watcher, chronicle);
     let processes = host.processes();
@@ -113,6 +114,7 @@ struct Conversation {
     started: Instant,
     limit: Duration,
     command: Command,
+    liveness: Liveness,
     revision: Revision,
     outcome: Option<(Revision, Outcome)>,
     next_event: u64,
@@ -125,6 +127,7 @@ impl Conversation {
             started: Instant::now(),
             limit,
             command: Command::default(),
+            liveness: Liveness::default(),
             // Where the coordinator is started by hand, its launcher's part is started again with it.
             revision: birth_by_clock(),
             outcome: None,
@@ -138,7 +141,7 @@ impl Conversation {
         host: &mut dyn Host,
         watcher: &mut dyn Watcher,
         chronicle: &Chronicle,
-    ) -> Result<RunResult, Failure> {
+    ) -> Result<FullResult, Failure> {
         loop {
             let received = self.receive(host.bus());
             self.tell(watcher);
@@ -158,7 +161,12 @@ impl Conversation {
                 self.say(host.bus())?;
             }
             for node in host.returned() {
-                self.command.lost.retain(|agent| Node::Robot(*agent) != node);
+                self.liveness.dead.retain(|agent| Node::Robot(*agent) != node);
+                self.say(host.bus())?;
+            }
+            let paused = host.paused();
+            if paused != self.liveness.paused {
+                self.liveness.paused = paused;
                 self.say(host.bus())?;
             }
             if host.interrupted() && self.interrupted.is_none() {
@@ -168,7 +176,7 @@ impl Conversation {
             }
             // The coordinator says how far the run had come, if it still can.
             if self.interrupted.is_some_and(|at| at.elapsed() > LAST_WORD) {
-                return Ok(RunResult::unfinished(OutcomeKind::GaveUp, "interrupted"));
+                return Ok(RunResult::unfinished(OutcomeKind::GaveUp, "interrupted").into());
             }
             if self.started.elapsed() > self.limit {
                 return Err(Failure::fault(
@@ -185,7 +193,7 @@ impl Conversation {
     fn died(&mut self, node: Node, how: &str) -> Result<(), Failure> {
         match node {
             Node::Robot(agent) => {
-                self.command.lost.push(agent);
+                self.liveness.dead.insert(agent);
                 Ok(())
             }
             Node::Coordinator | Node::Simulator | Node::Supervisor => Err(Failure::fault(format!(
@@ -195,6 +203,7 @@ impl Conversation {
     }
 
     fn say(&mut self, bus: &mut dyn Bus) -> Result<(), Failure> {
+        self.command.lost = self.liveness.lost();
         self.revision = self.revision.next();
         let envelope = Envelope { revision: self.revision, message: Message::Command(self.command.clone()) };
         bus.publish(Topic::Command, &envelope).map_err(Failure::fault)
@@ -223,7 +232,7 @@ impl Conversation {
         }
     }
 
-    fn result(&self) -> Result<Option<RunResult>, Failure> {
+    fn result(&self) -> Result<Option<FullResult>, Failure> {
         let Some(json) = self.outcome.as_ref().and_then(|(_, outcome)| outcome.result.as_ref()) else {
             return Ok(None);
         };

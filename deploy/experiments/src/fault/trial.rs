@@ -92,7 +92,7 @@ fn go(spec: &RunSpec, world: &Arc<World>, bus: Transport, folder: &Path) -> Resu
     let start = Instant::now();
     // A run that the software cannot end in order is a result too.
     let result = match launch(spec.clone(), world.clone(), bus, folder, &mut Silent) {
-        Ok(launched) => launched.result,
+        Ok(launched) => launched.result.result,
         Err(failure) => RunResult::unfinished(OutcomeKind::Error, failure.text),
     };
     let took_ms = start.elapsed().as_secs_f64() * 1e3;

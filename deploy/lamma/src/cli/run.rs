@@ -140,6 +140,9 @@ pub struct CommonArgs {
     /// Stall timeout in seconds: after this long without progress, robots with a ready action are marked lost.
     #[arg(long, default_value_t = 4.0, value_parser = seconds, help_heading = "Faults and recovery")]
     pub stall_limit: f64,
+    /// Return timeout in seconds: how long to wait for a paused or unreachable robot that nobody can replace.
+    #[arg(long, default_value_t = 10.0, value_parser = seconds, help_heading = "Faults and recovery")]
+    pub return_limit: f64,
     /// Timeout for all processes to join, in seconds.
     #[arg(long, default_value_t = 15.0, value_parser = seconds, help_heading = "Execution")]
     pub join_limit: f64,

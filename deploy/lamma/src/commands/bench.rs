@@ -180,7 +180,7 @@ fn try_one(
     let launched = launch(spec, world.clone(), args.common.bus, folder, &mut Silent)?;
     let json = json::run(&launched, args.common.bus, args.common.seed, &args.common.lm);
     let compat = args.compat.then(|| compat::score(setup, &launched.result, &entry.truth)).flatten();
-    Ok((launched.result, json, compat))
+    Ok((launched.result.result, json, compat))
 }
 
 fn report(

@@ -89,7 +89,7 @@ fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, 
         OutcomeKind::Success => check(task, &plain.world(args.common.seed)?, &launched.result),
         _ => None,
     };
-    Ok((launched.result, json, invalid))
+    Ok((launched.result.result, json, invalid))
 }
 
 /// What a validator says against the plan: on our own compilation, and on the set's if it has one.

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use lamma_coordinator::{Method, Patience};
+use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
 use lamma_team::error::Failure;
@@ -83,7 +83,10 @@ const REFINEMENTS: u32 = 2;
 
 /// A spec with what the common options say.
 pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
+    let mut options = Options::default();
+    options.return_timeout_ms = (common.return_limit * 1e3) as u64;
     RunSpec {
+        options,
         seed: common.seed,
         allocator: common.allocator,
         method: Method {

@@ -18,6 +18,7 @@ mod methods;
 mod models;
 mod modules;
 mod orders;
+mod pauses;
 mod pddl;
 mod picture;
 mod planner;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use lamma_bus::faulty::Plan;
 use lamma_coordinator::decompose::Instruction;
-use lamma_coordinator::{Method, Patience};
+use lamma_coordinator::{Method, Options, Patience};
 use lamma_lm::Wording;
 use lamma_protocol::AgentId;
 use serde::{Deserialize, Serialize};
@@ -63,6 +63,9 @@ pub struct RunSpec {
     /// How long the others are waited for.
     #[serde(default)]
     pub patience: Patience,
+    /// The coordinator's optional settings.
+    #[serde(default)]
+    pub options: Options,
     /// Robots that live on other hosts, by the host's name.
     #[serde(default)]
     pub away: BTreeMap<String, Vec<u16>>,
@@ -158,6 +161,7 @@ impl RunSpec {
             events: Vec::new(),
             random_events: 0,
             patience: Patience::default(),
+            options: Options::default(),
             away: BTreeMap::new(),
             fault_bus: None,
             back_ms: None,

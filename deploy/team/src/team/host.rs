@@ -1,9 +1,10 @@
 //! Where the machines of a run live, as the launcher sees it.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lamma_bus::Bus;
-use lamma_protocol::Node;
+use lamma_protocol::{AgentId, Node};
 use rustix::process::Signal;
 
 use crate::error::Failure;
@@ -31,6 +32,11 @@ pub trait Host {
     /// Members that had ended, were told of by [`Host::deaths`], and live again since the last call.
     fn returned(&mut self) -> Vec<Node> {
         Vec::new()
+    }
+
+    /// Robots whose process has been stopped by a signal for too long, and has not continued.
+    fn paused(&self) -> BTreeSet<AgentId> {
+        BTreeSet::new()
     }
 
     /// Whenever the member's process ends from now on, it is started again so long after its end; never with `None`.

@@ -243,7 +243,7 @@ pub fn coordinator_parts(
         Some(kept) => Coordinator::resume(config, kept.lines(), kept.now()),
         None => Coordinator::new(config),
     };
-    let machine = machine.map_err(Failure::fault)?;
+    let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone());
     // Who has nothing to read does not learn the words either.
     let reading = match spec.instruction() {
         Some(instruction) => {

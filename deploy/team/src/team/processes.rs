@@ -189,8 +189,8 @@ impl ProcessHost {
             if back {
                 // If it has ended meanwhile, that is what was wanted.
                 let _ = self.supervisor.signal(name, Signal::KILL);
-            } else if let Some(nodes) = self.nodes.get(name) {
-                tell_deaths(&mut self.deaths, &mut self.dead, name, nodes, &how);
+            } else {
+                self.chronicle.died(name, &how);
             }
         }
     }
@@ -270,6 +270,13 @@ impl Host for ProcessHost {
 
     fn returned(&mut self) -> Vec<Node> {
         std::mem::take(&mut self.returned)
+    }
+
+    fn paused(&self) -> BTreeSet<AgentId> {
+        let paused =
+            self.comebacks.living().filter(|(_, pid, back)| !back && self.standstill.paused.contains(pid));
+        let nodes = paused.filter_map(|(name, ..)| self.nodes.get(name)).flatten();
+        nodes.filter_map(|node| if let Node::Robot(agent) = node { Some(*agent) } else { None }).collect()
     }
 
     fn bring_back(&mut self, node: Node, after: Option<Duration>) -> Result<(), Failure> {

@@ -1,6 +1,6 @@
 //! Processes that were stopped (Ctrl-Z, a debugger, a fault on purpose) and do not go on.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, WaitId, WaitIdOptions, waitid};
@@ -16,6 +16,8 @@ const LOOK: Duration = Duration::from_millis(50);
 pub struct Standstill {
     looked: Option<Instant>,
     since: BTreeMap<u32, Instant>,
+    /// Those that were reported overdue and have not continued.
+    pub paused: BTreeSet<u32>,
 }
 
 impl Standstill {
@@ -30,6 +32,7 @@ impl Standstill {
         let long = |since: &Instant| now - *since >= PATIENCE;
         let overdue: Vec<u32> = self.since.iter().filter(|(_, since)| long(since)).map(|(c, _)| *c).collect();
         self.since.retain(|_, since| !long(since));
+        self.paused.extend(&overdue);
         overdue
     }
 
@@ -42,6 +45,7 @@ impl Standstill {
                 self.since.insert(child, now);
             } else {
                 self.since.remove(&child);
+                self.paused.remove(&child);
             }
         }
     }

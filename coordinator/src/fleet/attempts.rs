@@ -1,0 +1,76 @@
+//! Steps that executors carry out: running, in doubt, or failed.
+
+use lamma_planner::WorldState;
+use lamma_protocol::message::Act;
+use lamma_protocol::status::Attempt;
+
+use crate::combine::ground_act;
+use crate::machine::Coordinator;
+use crate::result::OutcomeKind;
+
+/// After so many failures in a row plans avoid a ground action.
+const FAILURES_TO_AVOID: u32 = 3;
+/// If no plan avoids it, it is tried so often in all.
+const FAILURES_TO_GIVE_UP: u32 = 8;
+
+impl Coordinator {
+    /// The attempts that are known to be running.
+    pub(crate) fn running_attempts(&self) -> impl Iterator<Item = &Attempt> {
+        self.fleet.view.status().attempts.iter().filter(|attempt| attempt.doubt.is_none())
+    }
+
+    /// The state from which this epoch's plan goes on: steps that were carried over from earlier epochs count as done.
+    /// Their reservations hold back whatever depends on them.
+    pub(crate) fn expected_state(&self) -> Option<WorldState> {
+        let mut state = self.fleet.view.world_state(&self.config.team)?;
+        for attempt in self.running_attempts().filter(|attempt| attempt.epoch < self.fleet.view.epoch()) {
+            // One that an observation has invalidated is being stopped.
+            self.simulate(&mut state, &attempt.act);
+        }
+        Some(state)
+    }
+
+    /// Applies the action, if it is applicable.
+    pub(crate) fn simulate(&self, state: &mut WorldState, act: &Act) -> bool {
+        let action = self.interpreter.instantiate(&ground_act(act));
+        action.is_ok_and(|action| self.interpreter.apply(state, &action).is_ok())
+    }
+
+    /// Describes the first of the `wanted` attempts that is in doubt.
+    pub(crate) fn doubt(&self, wanted: impl Fn(&Attempt) -> bool) -> Option<String> {
+        self.fleet.view.status().attempts.iter().filter(|attempt| wanted(attempt)).find_map(|attempt| {
+            Some(format!("attempt {} ({}) is in doubt: {}", attempt.id, attempt.act, attempt.doubt.as_ref()?))
+        })
+    }
+
+    pub(crate) fn count_failure(&mut self, act: Act) {
+        let failures = self.mission.failures.entry(act.to_string()).or_default();
+        *failures += 1;
+        if *failures >= FAILURES_TO_AVOID {
+            self.mission.forbidden.insert(act);
+        }
+    }
+
+    /// No plan avoids the failing actions. True if some have tries left, and planning starts again with them.
+    pub(crate) fn retry_avoided(&mut self) -> bool {
+        let (forbidden, failures) = (&mut self.mission.forbidden, &self.mission.failures);
+        let before = forbidden.len();
+        forbidden.retain(|act| failures.get(&act.to_string()) >= Some(&FAILURES_TO_GIVE_UP));
+        let retry = forbidden.len() < before;
+        if retry {
+            self.begin_epoch();
+        }
+        retry
+    }
+
+    /// A search that left out a failing action, or a robot whose step is in doubt, proves nothing about the task.
+    pub(crate) fn qualify(&self, kind: OutcomeKind, reason: Option<String>) -> (OutcomeKind, Option<String>) {
+        let failing = || self.mission.forbidden.first().map(|act| format!("{act} keeps failing"));
+        match self.doubt(|_| true).or_else(failing) {
+            Some(cause) if kind == OutcomeKind::Infeasible => {
+                (OutcomeKind::GaveUp, Some(format!("{cause}; without it: {}", reason.unwrap_or_default())))
+            }
+            _ => (kind, reason),
+        }
+    }
+}
