@@ -40,6 +40,7 @@ pub mod result;
 mod sequence;
 pub mod shorten;
 pub mod split;
+pub mod standing;
 pub mod team;
 mod text;
 mod travel_bound;

@@ -293,7 +293,6 @@ impl Machine for Coordinator {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        let limit = (!matches!(self.phase, Phase::Finished)).then(|| self.time_limit());
-        [Some(self.outbox.repeat_at), self.phase_deadline(), limit].into_iter().flatten().min()
+        [Some(self.outbox.repeat_at), self.phase_deadline(), self.time_limit()].into_iter().flatten().min()
     }
 }

@@ -22,16 +22,22 @@ struct World {
 
 impl World {
     fn load(name: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
-        let text = |file: &str| std::fs::read_to_string(format!("{}/tests/data/worlds/{name}/{file}", env!("CARGO_MANIFEST_DIR"))).expect(file);
+        let text = |file: &str| {
+            std::fs::read_to_string(format!("{}/tests/data/worlds/{name}/{file}", env!("CARGO_MANIFEST_DIR")))
+                .expect(file)
+        };
         let domain = parse_domain(&Source::new(name, text("domain.pddl"))).expect("a domain").value;
         let mut problem = parse_problem(&Source::new(name, text("problem.pddl"))).expect("a problem").value;
         problem.objects.extend(more);
         let is_robot = |of: &TypedName| of.types.iter().any(|kind| kind == "robot");
-        let acts = |o: &&TypedName| is_robot(o) || domain.types.iter().any(|t| o.types.contains(&t.name) && is_robot(t));
+        let acts = |o: &&TypedName| {
+            is_robot(o) || domain.types.iter().any(|t| o.types.contains(&t.name) && is_robot(t))
+        };
         let robots: Vec<_> = problem.objects.iter().filter(acts).map(|robot| robot.name.clone()).collect();
         let fact = |init| if let Init::Fact(fact) = init { Some(fact) } else { None };
         Self {
-            vocabulary: Vocabulary::new(&domain, &problem.objects, &robots).with_comments(&text("domain.pddl")),
+            vocabulary: Vocabulary::new(&domain, &problem.objects, &robots)
+                .with_comments(&text("domain.pddl")),
             facts: problem.init.into_iter().filter_map(fact).collect(),
             commands: text("commands.txt"),
         }
@@ -39,7 +45,8 @@ impl World {
 
     fn ask(&self, model: &mut dyn LanguageModel, instruction: &str, assume: bool) -> Result<Meaning, String> {
         let Self { vocabulary, facts, .. } = self;
-        let request = WorldRequest { vocabulary, facts, instruction, assume, deadline: Duration::from_secs(120) };
+        let request =
+            WorldRequest { vocabulary, facts, instruction, assume, deadline: Duration::from_secs(120) };
         match model.interpret(&request, &AtomicBool::new(false)).map_err(|error| error.to_string())? {
             Interpretation::Understood(meaning) => Ok(meaning),
             Interpretation::Clarify(asked) => Err(asked.question),
@@ -53,13 +60,17 @@ impl World {
     /// How many of every `stride`-th command are right, not acted on, and silently wrong.
     fn score(&self, model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {
         let mut counts = [0; 3];
-        for line in self.commands.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).step_by(stride) {
+        for line in
+            self.commands.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).step_by(stride)
+        {
             let fields: Vec<&str> = line.split(" | ").collect();
             let (verdict, got) = match self.ask(model, fields[0], false) {
                 Err(question) => (usize::from(fields[1] != "?"), question),
                 Ok(meaning) => {
-                    let named: BTreeSet<&str> = meaning.steps.iter().flat_map(|s| &s.robots).map(|r| r.as_str()).collect();
-                    let right = fields[1] != "?" && fields[1].split(" / ").any(|label| is_labelled(&meaning, label))
+                    let named: BTreeSet<&str> =
+                        meaning.steps.iter().flat_map(|s| &s.robots).map(|r| r.as_str()).collect();
+                    let right = fields[1] != "?"
+                        && fields[1].split(" / ").any(|label| is_labelled(&meaning, label))
                         && fields.get(2).is_none_or(|robots| named == robots.split_whitespace().collect());
                     (if right { 0 } else { 2 }, format!("WRONG: {} by {named:?}", goals(&meaning)))
                 }
@@ -79,16 +90,25 @@ fn offline() -> Offline {
 
 /// Intermediate goals are marked with `~`.
 fn goals(meaning: &Meaning) -> String {
-    meaning.steps.iter().map(|s| format!("{}{}", if s.lasting { "" } else { "~" }, s.goal)).collect::<Vec<_>>().join(" ")
+    meaning
+        .steps
+        .iter()
+        .map(|s| format!("{}{}", if s.lasting { "" } else { "~" }, s.goal))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn is_labelled(meaning: &Meaning, label: &str) -> bool {
     let (mut used, mut earlier) = (BTreeSet::new(), Vec::new());
     for group in label.split(" < ") {
-        let Ok(Condition::And(literals)) = parse_condition(&format!("(and {group})")) else { panic!("{label}") };
+        let Ok(Condition::And(literals)) = parse_condition(&format!("(and {group})")) else {
+            panic!("{label}")
+        };
         let find = |literal: &Condition| {
             let mut steps = meaning.steps.iter().enumerate();
-            steps.position(|(at, s)| s.goal == *literal && earlier.iter().all(|e| s.after.contains(e)) && used.insert(at))
+            steps.position(|(at, s)| {
+                s.goal == *literal && earlier.iter().all(|e| s.after.contains(e)) && used.insert(at)
+            })
         };
         let Some(found) = literals.iter().map(find).collect() else { return false };
         earlier = found;
@@ -106,7 +126,10 @@ fn the_development_commands_are_all_right() {
 fn a_goal_that_a_later_one_undoes_is_intermediate() {
     let farm = World::load("farm", []);
     for (said, wanted) in [
-        ("open gate a, then weigh t1, then close gate a", "~(gate-open gate-a) (weighed t1) (not (gate-open gate-a))"),
+        (
+            "open gate a, then weigh t1, then close gate a",
+            "~(gate-open gate-a) (weighed t1) (not (gate-open gate-a))",
+        ),
         ("t1 to bay 2, then load it on the truck", "~(tote-at t1 bay2) (loaded t1 truck1)"),
         ("t1 to bay 2, then t2 to bay 2, then weigh t1", "(tote-at t1 bay2) (tote-at t2 bay2) (weighed t1)"),
         ("r1, pick up t1 and take it to bay 7", "~(carries r1 t1) (tote-at t1 bay7)"),
@@ -119,10 +142,16 @@ fn a_goal_that_a_later_one_undoes_is_intermediate() {
 #[test]
 fn prohibitions_become_action_patterns() {
     let farm = World::load("farm", []);
-    for said in ["weigh t1 without entering bay 2", "Weigh t1. Don't go to bay 2!", "weigh t1 and avoid bay 2"] {
+    for said in
+        ["weigh t1 without entering bay 2", "Weigh t1. Don't go to bay 2!", "weigh t1 and avoid bay 2"]
+    {
         let meaning = farm.read(said).expect(said);
-        let bans: Vec<_> = meaning.forbidden.iter().map(|ban| format!("{} {:?}", ban.action, ban.args)).collect();
-        assert_eq!((goals(&meaning).as_str(), bans.concat().as_str()), ("(weighed t1)", "drive [None, None, Some(bay2)]"));
+        let bans: Vec<_> =
+            meaning.forbidden.iter().map(|ban| format!("{} {:?}", ban.action, ban.args)).collect();
+        assert_eq!(
+            (goals(&meaning).as_str(), bans.concat().as_str()),
+            ("(weighed t1)", "drive [None, None, Some(bay2)]")
+        );
     }
 }
 
@@ -133,29 +162,51 @@ fn a_question_quotes_the_clause_and_shows_sentences_that_work() {
     assert!(question.contains("\"mop the floor\"") && examples.len() > 2, "{question}");
     assert!(examples.iter().all(|example| question.contains(example) && farm.read(example).is_ok()));
     let assumed = farm.ask(&mut offline(), said, true).expect(said);
-    assert!(goals(&assumed) == "(weighed t1)" && assumed.assumptions[0].contains("left out: \"mop the floor\""));
+    assert!(
+        goals(&assumed) == "(weighed t1)" && assumed.assumptions[0].contains("left out: \"mop the floor\"")
+    );
 }
 
 #[test]
 fn phrases_and_names_extend_the_vocabulary() {
     let mut farm = World::load("farm", []);
     let table = |key: &str, value: &str| BTreeMap::from([(key.to_owned(), vec![value.to_owned()])]);
-    for (key, phrase, message) in [("tote-ta", "x", "did you mean `tote-at`"), ("tote-at", "{2}", "has 2 arguments")] {
-        assert!(farm.vocabulary.clone().with_phrases(&table(key, phrase)).expect_err(key).to_string().contains(message));
+    for (key, phrase, message) in
+        [("tote-ta", "x", "did you mean `tote-at`"), ("tote-at", "{2}", "has 2 arguments")]
+    {
+        assert!(
+            farm.vocabulary
+                .clone()
+                .with_phrases(&table(key, phrase))
+                .expect_err(key)
+                .to_string()
+                .contains(message)
+        );
     }
     let named = farm.vocabulary.with_names(&table("bay7", "packing area")).expect("an object");
     farm.vocabulary = named.with_phrases(&table("tote-at", "supply {1} with {0}")).expect("a predicate");
-    assert_eq!(goals(&farm.read("Supply the packing area with tote 2").expect("a phrase")), "(tote-at t2 bay7)");
+    assert_eq!(
+        goals(&farm.read("Supply the packing area with tote 2").expect("a phrase")),
+        "(tote-at t2 bay7)"
+    );
 }
 
 #[test]
 fn shuffled_words_give_an_ordered_meaning_or_a_question() {
     let (farm, mut random) = (World::load("farm", []), Seed::from(1));
-    let words: Vec<&str> = farm.commands.lines().filter_map(|l| l.split('|').next()).flat_map(|l| l.split(' ')).chain(["é", "٣", "\n"]).collect();
+    let words: Vec<&str> = farm
+        .commands
+        .lines()
+        .filter_map(|l| l.split('|').next())
+        .flat_map(|l| l.split(' '))
+        .chain(["é", "٣", "\n"])
+        .collect();
     for _ in 0..500 {
         let said: Vec<&str> = (0..random.below(12)).map(|_| words[random.below(words.len())]).collect();
         match farm.ask(&mut offline(), &said.join(" "), true) {
-            Ok(meaning) => assert!(meaning.steps.iter().enumerate().all(|(at, s)| s.after.iter().all(|e| *e < at))),
+            Ok(meaning) => {
+                assert!(meaning.steps.iter().enumerate().all(|(at, s)| s.after.iter().all(|e| *e < at)))
+            }
             Err(question) => assert!(question.contains('?')),
         }
     }
@@ -166,7 +217,9 @@ fn a_chat_model_gets_a_short_prompt_for_a_large_world_and_diagnostics_for_repair
     let farm = World::load("farm", (4..=1000).map(|n| TypedName::new(format!("t{n}"), "tote")));
     let answer = r#"{"steps": [{"text": "a", "goal": [{"predicate": "tote-at", "args": ["t777", "bay7"]}], "robots": ["r2", "r1"]},
         {"text": "b", "then": true, "goal": [{"predicate": "weighed", "args": ["all tote"]}]}]}"#;
-    let server = Server::start(Box::new(move |n, _| says(&answer.replace("tote-at", if n == 1 { "tote-ta" } else { "tote-at" }))));
+    let server = Server::start(Box::new(move |n, _| {
+        says(&answer.replace("tote-at", if n == 1 { "tote-ta" } else { "tote-at" }))
+    }));
     let said = "r2, take tote 777 to bay 7. Then weigh all totes";
     let meaning = farm.ask(&mut server.model(0), said, false).expect("the second answer is right");
     assert_eq!((meaning.steps.len(), &meaning.steps[0].robots[..]), (1001, &["r2".into()][..]));

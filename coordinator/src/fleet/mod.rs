@@ -9,6 +9,7 @@ pub(crate) mod roster;
 
 use std::collections::BTreeMap;
 
+use lamma_protocol::control::Intervention;
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, Revision, Tick};
 
@@ -34,6 +35,8 @@ pub(crate) struct Fleet {
     pub active_at: Tick,
     /// The count of disturbances against which the plan was last checked.
     pub disturbances: u64,
+    /// Input for the arbiter that it has not acknowledged.
+    pub interventions: Vec<(u64, Intervention)>,
 }
 
 impl Fleet {
@@ -48,6 +51,7 @@ impl Fleet {
             commanded: None,
             active_at: Tick(0),
             disturbances: 0,
+            interventions: Vec::new(),
         }
     }
 }

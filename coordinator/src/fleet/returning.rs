@@ -11,7 +11,10 @@ impl Coordinator {
         }
         let waiting = matches!(self.phase, Phase::Waiting);
         let mut back = self.fleet.roster.take_returned();
-        if waiting {
+        if self.fleet.standing {
+            self.fleet.roster.forget_returns();
+        }
+        if waiting || self.fleet.standing {
             back.extend(self.fleet.roster.take_woken());
         }
         for agent in &back {

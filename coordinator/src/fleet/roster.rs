@@ -20,6 +20,8 @@ pub(crate) struct Roster {
     paused: BTreeSet<AgentId>,
     /// Those whose last step is in doubt: they get no work.
     pub in_doubt: BTreeSet<AgentId>,
+    /// Those that the operator has taken off duty.
+    pub off_duty: BTreeSet<AgentId>,
 }
 
 /// Who is lost, and who has come back: what of the roster nobody would say again.
@@ -51,6 +53,7 @@ impl Roster {
             dead: BTreeSet::new(),
             paused: BTreeSet::new(),
             in_doubt: BTreeSet::new(),
+            off_duty: BTreeSet::new(),
         }
     }
 
@@ -87,6 +90,11 @@ impl Roster {
     pub fn absent(&self) -> Vec<AgentId> {
         let awaited = self.losses.lost.iter().filter(|(_, loss)| loss.awaited.is_some());
         awaited.map(|(agent, _)| *agent).filter(|agent| !self.dead.contains(agent)).collect()
+    }
+
+    /// Lets every member return again, however often it has.
+    pub fn forget_returns(&mut self) {
+        self.losses.returns.clear();
     }
 
     pub fn give_up_absent(&mut self) {
@@ -148,7 +156,10 @@ impl Roster {
 
     /// Members that can be given work, by index.
     pub fn available(&self) -> Vec<usize> {
-        self.alive().filter(|agent| !self.in_doubt.contains(agent)).map(AgentId::index).collect()
+        self.alive()
+            .filter(|agent| !self.in_doubt.contains(agent) && !self.off_duty.contains(agent))
+            .map(AgentId::index)
+            .collect()
     }
 
     pub fn alive(&self) -> impl Iterator<Item = AgentId> + '_ {

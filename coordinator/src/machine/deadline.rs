@@ -13,9 +13,14 @@ const GRANT_MS: u64 = 30_000;
 const PLAN_MS: u64 = 60_000;
 
 impl Coordinator {
-    /// When the mission's time is up.
-    pub(crate) fn time_limit(&self) -> Tick {
-        self.mission.began.after_ms(self.config.time_limit_ms)
+    /// When the mission's time is up. In a standing team only planning is limited.
+    pub(crate) fn time_limit(&self) -> Option<Tick> {
+        let limited = match self.phase {
+            Phase::Finished => false,
+            Phase::Executing(_) => !self.fleet.standing,
+            _ => !self.fleet.standing || self.phase.has_plan(),
+        };
+        limited.then(|| self.mission.began.after_ms(self.config.time_limit_ms))
     }
 
     pub(crate) fn phase_deadline(&self) -> Option<Tick> {
@@ -23,6 +28,7 @@ impl Coordinator {
         match &self.phase {
             Phase::Joining => after(self.config.patience.join_ms),
             Phase::Waiting => after(self.options.return_timeout_ms),
+            Phase::Granting if self.fleet.standing => None,
             // An executor's step takes as long as it takes, and any other step may be waiting for it.
             Phase::Granting => after(GRANT_MS).max(Some(self.fleet.active_at.after_ms(GRANT_MS))),
             Phase::Planning(round) => Some(round.asked_at.after_ms(PLAN_MS)),
@@ -47,7 +53,7 @@ impl Coordinator {
         if matches!(self.phase, Phase::Finished) {
             return;
         }
-        if self.now >= self.time_limit() {
+        if self.time_limit().is_some_and(|limit| self.now >= limit) {
             let reason = format!("out of time while {}", self.phase.label());
             return self.finish(OutcomeKind::GaveUp, Some(reason));
         }

@@ -2,14 +2,15 @@
 
 use std::collections::VecDeque;
 
-use lamma_protocol::message::{Directive, Event, EventKind, Grant, Message, Order, Outcome};
+use lamma_protocol::control::{Control, Intervention, MAX_INTERVENTIONS};
+use lamma_protocol::message::{Directive, Event, EventKind, Grant, Message, Order, Outcome, Refusal};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, JobId, Output, SaidToEach, Tick, Topic};
 
 use crate::allocation::Allocation;
 use crate::job::CoordinatorJob;
 use crate::machine::Coordinator;
-use crate::result::FaultResult;
+use crate::result::{FaultResult, OutcomeKind};
 
 /// How often the coordinator looks whether something is to be said again, in milliseconds; grant and outcome are
 /// each time.
@@ -26,6 +27,9 @@ pub(crate) struct Outbox {
     /// The outcome topic is out of date.
     pub untold: bool,
     pub repeat_at: Tick,
+    /// For a standing team's scheduler: how the last plan ended, and the last refused step.
+    pub ended: Option<(OutcomeKind, Option<String>)>,
+    pub refused: Option<(Epoch, AgentId, Refusal)>,
     next_job: u64,
 }
 
@@ -38,6 +42,8 @@ impl Outbox {
             events_dropped: 0,
             untold: true,
             repeat_at: Tick(0),
+            ended: None,
+            refused: None,
             next_job: 0,
         }
     }
@@ -51,6 +57,10 @@ impl Coordinator {
             EventKind::Note => self.write(Entry::Note { text: event.text.clone() }),
             // The simulator writes down the steps, and faults are told apart below.
             EventKind::Step { .. } | EventKind::Fault | EventKind::Progress => {}
+        }
+        // Nobody watches a standing team through its supervisor.
+        if self.fleet.standing {
+            return;
         }
         self.outbox.events.push_back(event);
         if self.outbox.events.len() > EVENT_WINDOW {
@@ -109,7 +119,26 @@ impl Coordinator {
 
     pub(crate) fn say_grant(&mut self) {
         let grant = Grant { epoch: self.fleet.epoch, lost: self.fleet.granted_lost.clone() };
-        self.outbox.outputs.push_back(Output::Publish(Topic::Grant, Message::Grant(grant)));
+        let control = Control {
+            grant,
+            carry_over: self.may_carry_over(),
+            interventions: self.fleet.interventions.clone(),
+        };
+        self.outbox.outputs.push_back(Output::Publish(Topic::Grant, control.into_message()));
+    }
+
+    /// Sends input to the arbiter and returns its number; `None` if too much is waiting.
+    pub(crate) fn intervene(&mut self, intervention: Intervention) -> Option<u64> {
+        let pending = &mut self.fleet.interventions;
+        if pending.len() >= MAX_INTERVENTIONS {
+            return None;
+        }
+        // The clock keeps it apart from the numbers of an earlier process, which may still be in transit.
+        let last = pending.last().map_or(self.fleet.view.status().handled, |(number, _)| *number);
+        let number = self.now.0.max(last + 1);
+        pending.push((number, intervention));
+        self.say_grant();
+        Some(number)
     }
 
     pub(crate) fn direct(&mut self, agent: AgentId, order: Order) {

@@ -50,6 +50,7 @@ impl Coordinator {
         if let Some((agent, refusal)) = refusal {
             let name = self.name_of(agent);
             self.fault(format!("{name}: {} was refused: {}", refusal.act, refusal.reason));
+            self.outbox.refused = Some((self.fleet.epoch, agent, refusal));
             self.replan("a step was refused");
         } else if broken {
             self.replan("the world has changed and the plan no longer works");

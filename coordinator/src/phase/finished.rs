@@ -24,6 +24,10 @@ impl Coordinator {
         ask: Option<serde_json::Value>,
     ) {
         let (kind, reason) = self.qualify(kind, reason);
+        if self.fleet.standing {
+            self.outbox.ended = Some((kind, reason));
+            return self.begin_epoch();
+        }
         if let Phase::Executing(following) = &self.phase {
             let plan = following.plan.clone();
             let done: Vec<StepIndex> = self.progress();

@@ -1,0 +1,270 @@
+//! What clients ask a standing team, and its answers. The serde forms are those of the control socket.
+
+use serde::{Deserialize, Serialize};
+
+use crate::result::OutcomeKind;
+
+/// A client's request.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Request {
+    /// Hands in a mission. A known id returns that mission instead.
+    Submit(Submission),
+    /// Lists missions and robots.
+    Status {
+        /// Only this mission.
+        id: Option<String>,
+    },
+    /// Returns a mission. The control socket holds the answer back for a while if the mission has no outcome yet.
+    Wait {
+        /// The mission.
+        id: String,
+    },
+    /// Withdraws a mission. Nothing is undone.
+    Cancel {
+        /// The mission.
+        id: String,
+    },
+    /// Corrects the world state.
+    Observe {
+        /// PDDL literals and assignments; all are applied, or none.
+        observations: Vec<String>,
+    },
+    /// Settles a step that is in doubt.
+    Resolve {
+        /// The attempt's id.
+        attempt: String,
+        /// Whether the action had its effects.
+        done: bool,
+        /// Corrections, applied afterwards.
+        #[serde(default)]
+        observations: Vec<String>,
+    },
+    /// Takes a robot off duty once it has done the steps it was given.
+    Leave {
+        /// Its name.
+        robot: String,
+    },
+    /// Puts a robot back on duty.
+    Join {
+        /// Its name.
+        robot: String,
+    },
+    /// Ends the team's processes. Open missions continue when it is resumed.
+    Down,
+}
+
+/// What a mission is to achieve.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Objective {
+    /// Plain English.
+    Instruction(String),
+    /// A PDDL condition.
+    Goal(String),
+}
+
+impl Objective {
+    /// The user's text.
+    pub fn text(&self) -> &str {
+        match self {
+            Objective::Instruction(text) | Objective::Goal(text) => text,
+        }
+    }
+}
+
+/// A mission as it is handed in.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Submission {
+    /// Chosen by the client, which makes a repeated submission harmless.
+    pub id: String,
+    /// What to achieve.
+    #[serde(flatten)]
+    pub objective: Objective,
+    /// Greater is more urgent.
+    #[serde(default)]
+    pub priority: i32,
+    /// Take the best reading of an instruction instead of asking.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub assume: bool,
+    /// The mission fails if it is not done this long after its submission.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_limit_ms: Option<u64>,
+}
+
+impl Submission {
+    /// A mission of priority 0 without a time limit.
+    pub fn new(id: impl Into<String>, objective: Objective) -> Self {
+        Submission { id: id.into(), objective, priority: 0, assume: false, time_limit_ms: None }
+    }
+}
+
+/// Where a mission is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum State {
+    /// Accepted, and waiting for its turn.
+    Queued,
+    /// Part of the team's plan.
+    Running,
+    /// It cannot go on until the world or the team changes.
+    Blocked,
+    /// Its instruction was not understood.
+    NeedsClarification,
+    /// Withdrawn, while a step of it may still be running.
+    Cancelling,
+    /// Its goal was reached.
+    Done,
+    /// Given up.
+    Failed,
+    /// Withdrawn.
+    Cancelled,
+}
+
+impl State {
+    /// Whether the state can no longer change.
+    pub fn is_final(self) -> bool {
+        matches!(self, State::NeedsClarification | State::Done | State::Failed | State::Cancelled)
+    }
+}
+
+/// A mission as clients see it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct MissionStatus {
+    /// What was handed in.
+    #[serde(flatten)]
+    pub submission: Submission,
+    /// Where it is.
+    pub state: State,
+    /// Why it is there.
+    pub reason: Option<String>,
+    /// What `lamma run` would report: set in a final state, and while blocked with nothing left to wait for.
+    pub outcome: Option<OutcomeKind>,
+    /// What reading the instruction took for granted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assumptions: Vec<String>,
+    /// The robots that have worked on it.
+    pub robots: Vec<String>,
+    /// From its submission until its first step began.
+    pub first_step_ms: Option<f64>,
+    /// From its submission to its final state.
+    pub total_ms: Option<f64>,
+}
+
+/// What a robot is doing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RobotState {
+    /// Not heard from yet.
+    Joining,
+    /// It has no steps to do.
+    Idle,
+    /// It has steps to do.
+    Busy,
+    /// The outcome of its last step is unknown.
+    InDoubt,
+    /// It finishes its steps and then goes off duty.
+    Leaving,
+    /// It gets no work.
+    OffDuty,
+    /// Its process is dead or silent.
+    Lost,
+}
+
+/// A robot as clients see it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RobotStatus {
+    /// Its name.
+    pub name: String,
+    /// What it is doing.
+    pub state: RobotState,
+    /// Why it is lost or in doubt.
+    pub reason: Option<String>,
+    /// Its process.
+    pub pid: Option<u32>,
+    /// Its current step.
+    pub step: Option<String>,
+    /// The id of its executor's attempt at that step.
+    pub attempt: Option<String>,
+}
+
+/// The answer to a request: the missions that it concerns, and for `status` the robots.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Answer {
+    /// Finished missions in the order of their ends, then open ones in the order of submission.
+    pub missions: Vec<MissionStatus>,
+    /// In roster order.
+    pub robots: Vec<RobotStatus>,
+}
+
+impl From<MissionStatus> for Answer {
+    fn from(mission: MissionStatus) -> Self {
+        Answer { missions: vec![mission], robots: Vec::new() }
+    }
+}
+
+/// Why a request was refused. It has changed nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[serde(tag = "code", content = "message", rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Rejection {
+    /// The request is wrong.
+    #[error("{0}")]
+    BadRequest(String),
+    /// There is no such mission or robot.
+    #[error("{0}")]
+    NotFound(String),
+    /// A limit is reached; the request may succeed later.
+    #[error("{0}")]
+    Limit(String),
+    /// The team's folder cannot be used.
+    #[error("{0}")]
+    Storage(String),
+}
+
+/// Pairs a request with its answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Ticket(pub u64);
+
+/// What a standing team has for the outside. It may be passed on once the team's `Persist` outputs are on disk.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Notice {
+    /// The answer to a request.
+    Answer(Ticket, Result<Answer, Rejection>),
+    /// A mission has changed.
+    Mission(MissionStatus),
+    /// A robot has moved on to another step, or to none.
+    Step {
+        /// Its name.
+        robot: String,
+        /// The mission's id and the ground action.
+        step: Option<(String, String)>,
+    },
+}
+
+/// A line of the run's record, written at each change of a mission's state or reason.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum MissionEntry {
+    /// The mission after the change.
+    Mission(MissionStatus),
+}
+
+impl std::fmt::Display for State {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.serialize(f)
+    }
+}
+
+impl std::fmt::Display for RobotState {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.serialize(f)
+    }
+}
