@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-const CRATES: [&str; 12] = [
+const CRATES: &[&str] = &[
     "shared/pddl",
     "shared/planner",
     "shared/protocol",
@@ -18,6 +18,9 @@ const CRATES: [&str; 12] = [
     "coordinator/lm",
     "domains",
     "tests/testbed",
+    "deploy/team",
+    "deploy/experiments",
+    "deploy/report",
     "deploy/lamma",
 ];
 
@@ -49,7 +52,7 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
 
 #[test]
 fn a_crate_includes_only_what_lies_in_it() {
-    for member in CRATES.map(|member| root().join(member)) {
+    for member in CRATES.iter().map(|member| root().join(member)) {
         let mut files = Vec::new();
         sources(&member.join("src"), &mut files);
         for file in files {

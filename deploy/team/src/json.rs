@@ -29,6 +29,13 @@ pub fn run(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Value {
     value
 }
 
+/// Writes [`run`] to `result.json` in the run's folder, and returns it.
+pub fn save(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Result<Value, Failure> {
+    let (value, file) = (run(launched, bus, seed, lm), launched.folder.join("result.json"));
+    std::fs::write(&file, format!("{value:#}")).map_err(|e| Failure::io("write", &file, &e))?;
+    Ok(value)
+}
+
 /// A failure, with what is known of its places.
 pub fn failure(failure: &Failure) -> Value {
     let mut value = error(&failure.text);

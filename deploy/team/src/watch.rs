@@ -17,3 +17,9 @@ pub struct Silent;
 impl Watcher for Silent {
     fn event(&mut self, _event: &Event) {}
 }
+
+impl<F: FnMut(&Event)> Watcher for F {
+    fn event(&mut self, event: &Event) {
+        self(event);
+    }
+}

@@ -90,7 +90,26 @@ impl Crate {
 
     /// The files that import each other in a circle, each with one on its way round.
     pub fn circles(&self) -> Vec<String> {
-        let arrows = self.arrows();
+        self.cycles(&self.arrows())
+    }
+
+    /// The same among the folders of `src`, each taken as a whole.
+    pub fn folder_circles(&self) -> Vec<String> {
+        let is_folder =
+            |top: &&Place| top.len() == 1 && self.modules.keys().any(|p| p.len() > 1 && p.starts_with(top));
+        let folders: Vec<&Place> = self.modules.keys().filter(is_folder).collect();
+        let folder_of = |place: &Place| folders.iter().copied().find(|folder| place.starts_with(folder));
+        let mut arrows: BTreeMap<_, _> = folders.iter().map(|folder| (*folder, BTreeSet::new())).collect();
+        for (from, targets) in self.arrows() {
+            if let Some(from) = folder_of(from) {
+                let others = targets.iter().filter_map(folder_of).filter(|to| *to != from);
+                arrows.entry(from).or_default().extend(others.cloned());
+            }
+        }
+        self.cycles(&arrows)
+    }
+
+    fn cycles(&self, arrows: &BTreeMap<&Place, BTreeSet<Place>>) -> Vec<String> {
         let reached = |from: &Place| {
             let mut open: Vec<&Place> = arrows[from].iter().collect();
             let mut seen: BTreeSet<&Place> = BTreeSet::new();
@@ -170,4 +189,17 @@ fn a_circle_is_found_and_a_module_with_its_parts_is_none() {
     assert!(one.circles().is_empty(), "{:?}", one.circles());
     one.add("b.rs", "b.rs", "mod part;\nfn f() { crate::a::g(); }\n");
     assert_eq!(one.circles(), ["a.rs imports from b.rs", "b.rs imports from a.rs"]);
+}
+
+#[test]
+fn folders_can_form_a_circle_where_files_do_not() {
+    let mut one = Crate::default();
+    for (file, code) in
+        [("a/mod.rs", ""), ("b/mod.rs", ""), ("a/x.rs", "use crate::b::y;"), ("a/z.rs", ""), ("b/y.rs", "")]
+    {
+        one.add(file, file, code);
+    }
+    assert!(one.folder_circles().is_empty());
+    one.add("b/y.rs", "b/y.rs", "use crate::a::z;");
+    assert_eq!((one.circles().len(), one.folder_circles().len()), (0, 2));
 }

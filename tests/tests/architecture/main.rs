@@ -158,7 +158,7 @@ fn unsafe_code_is_only_in_the_bus_and_in_the_readers_arithmetic() {
 }
 
 #[test]
-fn no_files_import_each_other_in_a_circle() {
+fn no_files_or_folders_import_each_other_in_a_circle() {
     let mut crates: BTreeMap<String, imports::Crate> = BTreeMap::new();
     for (file, text) in TOP.iter().flat_map(|top| sources(top)) {
         if let Some((package, name)) = file.split_once("/src/") {
@@ -168,6 +168,16 @@ fn no_files_import_each_other_in_a_circle() {
     }
     let circles: Vec<String> = crates.values().flat_map(imports::Crate::circles).collect();
     assert!(circles.is_empty(), "files import each other in a circle:\n  {}", circles.join("\n  "));
+    let circles: Vec<String> = crates.values().flat_map(imports::Crate::folder_circles).collect();
+    assert!(circles.is_empty(), "folders import each other in a circle:\n  {}", circles.join("\n  "));
+}
+
+#[test]
+fn only_the_command_parses_arguments() {
+    for package in metadata()["packages"].as_array().unwrap() {
+        let uses_clap = package["dependencies"].as_array().unwrap().iter().any(|on| on["name"] == "clap");
+        assert_eq!(uses_clap, package["name"] == "lamma", "{}", package["name"]);
+    }
 }
 
 /// Text between quotes names nothing.

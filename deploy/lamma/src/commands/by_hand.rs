@@ -33,10 +33,7 @@ pub fn see_through(
     let injected = injected(spec, folder, &chronicle)?;
     let (folder, elapsed) = (folder.to_path_buf(), started.elapsed());
     let launched = Launched { result, processes, folder, elapsed, injected };
-    let json = json::run(&launched, bus, spec.seed, &spec.lm.spec);
-    let file = launched.folder.join("result.json");
-    let text = serde_json::to_string_pretty(&json).map_err(Failure::fault)?;
-    std::fs::write(&file, text).map_err(|e| Failure::io("write", &file, &e))?;
+    let json = json::save(&launched, bus, spec.seed, &spec.lm.spec)?;
     match format {
         Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
         Format::Text => say(show::result(&launched.result).trim_end()),

@@ -7,10 +7,10 @@ use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
 use lamma_team::error::Failure;
-use lamma_team::fault::sweep::{Course, sweep};
 use lamma_team::json;
 use lamma_team::launch::{Launched, launch};
 use lamma_team::run::events;
+use lamma_team::run::faults::single_faults;
 use lamma_team::run::folder::RunDir;
 use lamma_team::run::members::robots;
 use lamma_team::run::spec::Allocator;
@@ -28,23 +28,8 @@ pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
         check_lm(&args.common)?;
     }
     spec.events = script(&args.common)?;
-    spec.inject = inject(&args.fault, &spec)?;
+    spec.inject = single_faults(&args.fault, &spec)?;
     Ok(spec)
-}
-
-/// The faults of `--fault`, settled: who `any` is, the seed says.
-fn inject(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
-    let team = Course::unknown(spec.source.names());
-    let one = |line: &String| {
-        let faults = sweep(line, &team, spec.seed).map_err(Failure::bad_input)?;
-        match faults.as_slice() {
-            [one] => Ok(one.to_string()),
-            _ => Err(Failure::bad_input(format!(
-                "`{line}` stands for many faults, and a run has one of them: `lamma fault` tries them all"
-            ))),
-        }
-    };
-    lines.iter().map(one).collect()
 }
 
 /// What the run is about.
@@ -161,10 +146,7 @@ pub fn in_folder(
     spec.id = folder.id().to_string();
     let path: PathBuf = folder.path().to_path_buf();
     let launched = launch(spec, world, common.bus, &path, watcher)?;
-    let text = serde_json::to_string_pretty(&json::run(&launched, common.bus, common.seed, &common.lm))
-        .map_err(Failure::fault)?;
-    let file = path.join("result.json");
-    std::fs::write(&file, text).map_err(|e| Failure::io("write", &file, &e))?;
+    json::save(&launched, common.bus, common.seed, &common.lm)?;
     Ok(launched)
 }
 

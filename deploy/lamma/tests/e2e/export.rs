@@ -121,6 +121,15 @@ fn python_runs_what_is_for_ai2_thor() {
 }
 
 #[test]
+fn the_connector_finds_exactly_the_objects_of_the_plan() {
+    let run = Done::new("connector");
+    let Some(done) = read("ai2thor_connector.py", "re", &run.export("ai2thor", "plan.py")) else { return };
+    let target =
+        |step: Vec<String>| vec![step[1].clone(), step[if step[1] == "PutObject" { 3 } else { 2 }].clone()];
+    assert_eq!(BTreeSet::from_iter(strings(&done)), run.steps().into_iter().map(target).collect());
+}
+
+#[test]
 fn a_behaviour_tree_ticks_to_its_end() {
     let run = Done::new("tree");
     let Some(done) = read("behaviour_tree.py", "xmlschema", &run.export("bt", "plan.xml")) else { return };

@@ -13,6 +13,7 @@ mod faults;
 mod files;
 mod host;
 mod ill_models;
+mod library;
 mod looking;
 mod methods;
 mod models;
@@ -24,6 +25,7 @@ mod picture;
 mod planner;
 #[cfg(feature = "zenoh")]
 mod privacy;
+mod released;
 mod report;
 mod runs;
 mod scale;

@@ -136,7 +136,7 @@ fn the_documented_commands_show_a_report_with_a_fault_in_it() {
     browser.open(&folder.0.join(opened.trim()));
     assert!(browser.text("h1").contains("although robot17 was lost"), "{}", browser.text("h1"));
     let trouble = browser.text("#trouble");
-    assert!(trouble.contains("robot17") && trouble.contains("planned for anew"), "{trouble}");
+    assert!(trouble.contains("robot17") && trouble.contains("replanned"), "{trouble}");
     assert!(
         trouble.contains("lamma run") && trouble.contains("--fault"),
         "the command that repeats it: {trouble}"

@@ -39,18 +39,17 @@ class Tree:
         results = [self.tick(child) for child in node]
         return False if False in results else None if None in results else True
 
-    def RetryUntilSuccessful(self, node: ElementTree.Element) -> bool | None:
-        assert node.attrib["num_attempts"] == "-1"
-        return self.tick(node[0]) or None
+    def Precondition(self, node: ElementTree.Element) -> bool | None:
+        name, value = node.attrib["if"].split(" >= ")
+        return self.tick(node[0]) if self.values[name] >= int(value) else None
 
     def Script(self, node: ElementTree.Element) -> bool:
         name, value = node.attrib["code"].split(" := ")
         self.values[name] = int(value)
         return True
 
-    def ScriptCondition(self, node: ElementTree.Element) -> bool:
-        name, value = node.attrib["code"].split(" >= ")
-        return self.values[name] >= int(value)
+    def AlwaysSuccess(self, _node: ElementTree.Element) -> bool:
+        return True
 
     def Action(self, node: ElementTree.Element) -> bool:
         ports = {name: value for name, value in node.attrib.items() if name != "ID"}

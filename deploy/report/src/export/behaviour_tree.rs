@@ -46,9 +46,9 @@ fn part(out: &mut String, course: &Course, robot: usize) -> std::fmt::Result {
         for before in &step.after {
             let other = course.steps[*before].robot;
             let nth = course.part(other).position(|(at, _)| at == *before).unwrap_or(0) + 1;
-            writeln!(out, "      <RetryUntilSuccessful num_attempts=\"-1\">")?;
-            writeln!(out, "        <ScriptCondition code=\"@done_{other} &gt;= {nth}\"/>")?;
-            writeln!(out, "      </RetryUntilSuccessful>")?;
+            // A retry node would spin within one tick; this returns RUNNING at once.
+            writeln!(out, "      <Precondition if=\"@done_{other} &gt;= {nth}\" else=\"RUNNING\">")?;
+            writeln!(out, "        <AlwaysSuccess/>\n      </Precondition>")?;
         }
         let name = escaped(&course.task.team[robot].name);
         write!(out, "      <Action ID=\"{}\" robot=\"{name}\"", id(&step.action))?;

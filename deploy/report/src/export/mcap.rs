@@ -18,7 +18,7 @@ pub fn recording(begin: &Begin, lines: &[Line]) -> McapResult<Vec<u8>> {
     let messages: Vec<(String, &Line, Value)> = lines
         .iter()
         .filter_map(|line| {
-            let json = serde_json::to_value(line).ok()?;
+            let json = viewable(serde_json::to_value(line).ok()?);
             let kind = json["kind"].as_str()?.to_string();
             let schema = schemas.entry(kind.clone()).or_insert_with(|| json!({}));
             describe(schema, &json);
@@ -26,7 +26,8 @@ pub fn recording(begin: &Begin, lines: &[Line]) -> McapResult<Vec<u8>> {
         })
         .collect();
     let mut channels = BTreeMap::new();
-    for (kind, schema) in &schemas {
+    for (kind, schema) in &mut schemas {
+        complete(schema);
         let schema =
             writer.add_schema(&format!("lamma.{kind}"), "jsonschema", schema.to_string().as_bytes())?;
         channels.insert(
@@ -56,6 +57,43 @@ pub fn recording(begin: &Begin, lines: &[Line]) -> McapResult<Vec<u8>> {
     Ok(writer.into_inner().into_inner())
 }
 
+/// The value without nulls and arrays of arrays, which Lichtblick and Foxglove reject: name-value pairs become an
+/// object, and other inner arrays objects keyed by index.
+fn viewable(value: Value) -> Value {
+    let pair = |item: &Value| match item.as_array()?.as_slice() {
+        [Value::String(name), number @ Value::Number(_)] => Some((name.clone(), number.clone())),
+        _ => None,
+    };
+    let indexed = |item| match item {
+        Value::Array(inner) => inner.into_iter().enumerate().map(|(i, v)| (format!("_{i}"), v)).collect(),
+        other => other,
+    };
+    match value {
+        Value::Array(items) => match items.iter().map(pair).collect::<Option<Map<_, _>>>() {
+            Some(pairs) if !pairs.is_empty() => pairs.into(),
+            _ => items.into_iter().map(indexed).map(viewable).collect(),
+        },
+        Value::Object(fields) => {
+            fields.into_iter().filter(|(_, v)| !v.is_null()).map(|(name, v)| (name, viewable(v))).collect()
+        }
+        other => other,
+    }
+}
+
+/// Viewers need exactly one type everywhere: always-empty arrays get one, fields with several stay undeclared.
+fn complete(schema: &mut Value) {
+    if schema["type"].is_null() {
+        schema["type"] = "string".into();
+    }
+    schema.get_mut("items").into_iter().for_each(complete);
+    if let Some(Value::Object(fields)) = schema.get_mut("properties") {
+        fields.retain(|_, field| {
+            !["/type", "/items/type"].iter().any(|at| field.pointer(at).is_some_and(Value::is_array))
+        });
+        fields.values_mut().for_each(complete);
+    }
+}
+
 /// Widens a JSON schema so that it holds the value too.
 fn describe(schema: &mut Value, value: &Value) {
     let kind = match value {
@@ -70,7 +108,6 @@ fn describe(schema: &mut Value, value: &Value) {
     let types = &mut schema["type"];
     match types {
         Value::Null => *types = kind.into(),
-        // Pairs of a name and a number, say.
         Value::String(known) if known != kind => *types = json!([known, kind]),
         Value::Array(known) if known.iter().all(|known| known != kind) => known.push(kind.into()),
         _ => {}

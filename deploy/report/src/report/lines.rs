@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::look::reader::read_raw;
 
 /// Kinds that a report does not show.
-const UNSHOWN: [&str; 5] = ["heard", "ordered", "planned", "requested", "note"];
+const UNSHOWN: [&str; 6] = ["progress", "heard", "ordered", "planned", "requested", "note"];
 
 /// The data that fits into a report, in bytes; with the page it stays below 300 kB.
 const MOST: usize = 220_000;
@@ -31,7 +31,7 @@ pub fn of(folder: &Path) -> Result<Vec<Value>, Failure> {
 /// Leaves out what a very large run has done late, and says so.
 fn fit(lines: Vec<Value>) -> Vec<Value> {
     let size = |line: &Value| line.to_string().len() + 1;
-    let many = ["applied", "plan", "awarded", "refused", "started"];
+    let many = ["applied", "plan", "awarded", "refused", "started", "begun", "numbers"];
     let is_one_of_many = |line: &Value| many.iter().any(|kind| line["kind"] == *kind);
     let mut left = MOST.saturating_sub(lines.iter().filter(|l| !is_one_of_many(l)).map(size).sum());
     let mut left_out = 0;

@@ -2,6 +2,7 @@
 
 pub mod account;
 pub mod events;
+pub mod faults;
 pub mod folder;
 pub mod members;
 pub mod spec;

@@ -33,6 +33,8 @@ const list = (words, and = 'and') =>
 const number = n => Number.isInteger(n) ? String(n) : Number(n).toFixed(2).replace(/0+$/, '').replace(/\.$/, '');
 const time = us => us < 1e6 ? `${Math.round(us / 1e3)} ms` : us < 6e7 ? `${(us / 1e6).toFixed(2)} s`
   : `${Math.floor(us / 6e7)} min ${Math.round(us / 1e6 % 60)} s`;
+/** The next of 1, 2, 5, 10, 20 … for the ticks of an axis. */
+const roundStep = least => [1, 2, 5, 10].map(n => n * 10 ** Math.floor(Math.log10(least))).find(n => n >= least);
 const unique = items => [...new Set(items)];
 
 /** A section of the page with its heading. */

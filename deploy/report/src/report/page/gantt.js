@@ -13,15 +13,19 @@ function gantt(run) {
   const idle = run.robots.filter(robot => !busy.includes(robot));
   const planned = run.plans.flatMap(plan => plan.steps.map(step =>
     ({ ...step, epoch: plan.epoch, from: run.base(plan.epoch) + step.start })));
-  const end = Math.max(1, run.length, ...planned.map(step => step.from + step.duration));
-  const unit = Math.max(6, Math.min(UNIT, 6000 / end));
+  const work = Math.max(1, run.length, ...run.aborted.map(step => step.end), ...planned.map(step => step.from + step.duration));
+  // A distant deadline would squeeze the bars; it is listed below the chart.
+  const literals = run.literals.filter(literal => literal.time <= 2 * work);
+  const end = Math.max(work, ...literals.map(literal => literal.time));
+  const most = Math.max(1, ...rows.map(robot => planned.filter(step => step.robot === robot).length));
+  const unit = run.timed ? Math.min(6000, Math.max(840, most * 80)) / end : Math.max(6, Math.min(UNIT, 6000 / end));
   const x = t => 8 + t * unit;
   const y = robot => TOP + rows.indexOf(robot) * ROW;
   const svg = s('svg', { width: x(end) + 26, height: TOP + rows.length * ROW + 6, role: 'group', class: 'gantt',
     'aria-label': 'Timeline: one row a robot. Arrow keys move from step to step.' },
   s('defs', {}, s('marker', { id: 'arrow', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 7, markerHeight: 7,
     orient: 'auto-start-reverse' }, s('path', { d: 'M0 0 8 4 0 8z', class: 'head' }))));
-  const every = Math.max(1, Math.ceil(46 / unit));
+  const every = Math.max(1, roundStep(46 / unit));
   for (let t = 0; t <= end; t += every) {
     svg.append(s('line', { x1: x(t), x2: x(t), y1: TOP - 8, y2: TOP + rows.length * ROW, class: 'tick' }),
       s('text', { x: x(t), y: 14, class: 'tick-label', 'text-anchor': 'middle' }, t));
@@ -38,16 +42,25 @@ function gantt(run) {
   const bars = run.applied.filter(step => rows.includes(step.robot)).map(step => bar(run, step, x, y, unit));
   waits(run, rows, x, y).forEach(mark => svg.append(mark));
   svg.append(...bars.map(({ element }) => element), ...arrows(run, rows, x, y), ...marks(run, rows, x, y, end));
+  svg.append(...literals.map(literal => s('line', { class: literal.holds ? 'opening' : 'deadline', x1: x(literal.time),
+    x2: x(literal.time), y1: TOP - 10, y2: TOP + rows.length * ROW }, s('title', {}, timedFact(literal)))));
+  svg.append(...run.aborted.filter(step => rows.includes(step.robot)).map(step => s('rect', { class: 'aborted', x: x(step.start) + 1,
+    y: y(step.robot) + 27, width: Math.max(3, (step.end - step.start) * unit - 3), height: 40, rx: 7 },
+  s('title', {}, `Aborted: ${told(step)}: ${step.reason}`))));
   walk(run, bars, panel);
   const legend = h('ul', { class: 'legend', 'aria-label': 'Legend' },
     ['planned', 'done', 'waits', 'hand-over', 'refused', 'lost'].map(kind => h('li', { class: `key ${kind}` }, kind)));
   return section('timeline', 'Who did what when',
-    'Columns are time steps. The thin line is the plan, the bars are what was done.',
+    `${run.timed ? 'Bar lengths are durations.' : 'Columns are time steps.'} The thin line is the plan, the bars are what was done.`,
     h('div', { class: 'scroll chart', tabindex: -1 }, svg), panel, legend,
+    run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
+      h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(literal)))),
     busy.length > rows.length && h('p', {}, `${plural(busy.length - rows.length, 'more robot')} are in the table below.`),
     idle.length > 0 && h('p', {}, `${list(idle.slice(0, 12))}${idle.length > 12 ? ' and others' : ''} had nothing to do.`),
     every_step(run));
 }
+
+const timedFact = ({ fact, holds, time }) => holds ? `${fact} holds from ${number(time)}` : `deadline: ${fact} ends at ${number(time)}`;
 
 function bar(run, step, x, y, unit) {
   const width = Math.max(3, (step.end - step.start) * unit - 3);
@@ -55,7 +68,7 @@ function bar(run, step, x, y, unit) {
   const fit = text => text.length * 6.6 > width - 10 ? text.slice(0, Math.max(0, Math.floor((width - 16) / 6.6))) + '…' : text;
   const texts = width > 34 ? [s('text', { x: 9, y: 17 }, fit(verb)), s('text', { x: 9, y: 32, class: 'thing' }, fit(rest.join(' ')))] : [];
   const element = s('g', { transform: `translate(${x(step.start) + 1} ${y(step.robot) + 27})`, class: 'done', role: 'button',
-    tabindex: -1, style: `--c:${run.colour(step.robot)}`, 'aria-label': `${step.robot}, time step ${number(step.start + 1)}: ${told(step, true)}` },
+    tabindex: -1, style: `--c:${run.colour(step.robot)}`, 'aria-label': `${step.robot}, time step ${run.when(step)}: ${told(step, true)}` },
   s('rect', { width, height: 40, rx: 7 }), texts);
   return { step, element };
 }
@@ -106,7 +119,7 @@ function marks(run, rows, x, y, end) {
     return [!back && s('path', { d: `M${x(from) + 14} ${y(robot) + 47}H${x(end)}`, class: 'gone' }),
       cross(x(from) + 10, y(robot) + 47, 'lost', `${robot} ${line.why || line.how}`)].filter(Boolean);
   });
-  const anew = run.of('replanned').map(line => s('g', { class: 'anew' }, s('title', {}, `Planned anew: ${line.why}`),
+  const anew = run.of('replanned').map(line => s('g', { class: 'anew' }, s('title', {}, `Replanned: ${line.why}`),
     s('line', { x1: x(run.logical(line.t)), x2: x(run.logical(line.t)), y1: TOP - 10, y2: TOP + rows.length * ROW })));
   return [...anew, ...refused, ...lost];
 }
@@ -121,7 +134,7 @@ function walk(run, bars, panel) {
     const goal = ((run.planned(step) || {}).subtasks || []).map(run.subtask).filter(Boolean);
     const changed = changes(run, step);
     panel.replaceChildren(h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`),
-      ` in time step ${number(step.start + 1)}, ${time(step.t)} after the start.`),
+      ` in time step ${run.when(step)}, ${time(step.t)} after the start.`),
     goal.length ? h('p', {}, 'For: ', own(goal.map(subtask => subtask.text).join('; '))) : '',
     h('p', {}, changed.length ? `It changed: ${changed.join('; ')}.` : 'It changed only where the robot stands.'));
     document.dispatchEvent(new CustomEvent('moment', { detail: step.end }));
@@ -153,7 +166,7 @@ function every_step(run) {
   const asked = [...run.applied, ...run.refused].sort((a, b) => a.t - b.t);
   if (!asked.length) return null;
   const rows = asked.map(step => [
-    step.kind === 'applied' ? number(step.start + 1) : '–', time(step.t), step.robot,
+    step.kind === 'applied' ? run.when(step) : '–', time(step.t), step.robot,
     step.kind === 'applied' ? told(step, true) : h('span', { class: 'no' }, `could not ${told(step)}`),
     ((run.planned(step) || {}).subtasks || []).join(', '),
     step.kind === 'applied' ? changes(run, step).join('; ') : step.reason,

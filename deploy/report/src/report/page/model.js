@@ -17,6 +17,19 @@ function understand(lines) {
     robots: task.team.map(member => member.name),
   };
   run.household = Boolean(task.scene);
+  run.literals = (last('timed_literals') || {}).literals || [];
+  run.aborted = of('aborted');
+  run.timed = run.literals.length > 0 || applied.some(step => step.end - step.start !== 1)
+    || plans.some(plan => plan.steps.some(step => step.duration !== 1));
+  run.when = step => run.timed ? `${number(step.start)} to ${number(step.end)}` : number(step.start + 1);
+  // A durative step's start effects are recorded when it begins.
+  for (const begun of of('begun')) {
+    const step = applied.find(a => a.epoch === begun.epoch && a.robot === begun.robot && a.step === begun.step);
+    if (!step) continue;
+    const net = (kept, undone) => [...(begun[kept] || []).filter(fact => !(step[undone] || []).includes(fact)),
+      ...(step[kept] || []).filter(fact => !(begun[undone] || []).includes(fact))];
+    [step.added, step.deleted] = [net('added', 'deleted'), net('deleted', 'added')];
+  }
   run.length = applied.reduce((end, step) => Math.max(end, step.end), 0);
   /** The logical time when something happened: all that was applied before had ended. */
   run.logical = t => applied.reduce((end, step) => step.t <= t ? Math.max(end, step.end) : end, 0);

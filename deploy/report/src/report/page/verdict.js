@@ -8,7 +8,7 @@ function verdict(run) {
   const victims = unique([...run.of('lost').map(l => l.robot), ...run.of('died').map(l => l.name)]);
   const although = victims.length ? `, although ${list(victims)} ${victims.length > 1 ? 'were' : 'was'} lost on the way`
     : run.refused.length ? `, although ${plural(run.refused.length, 'step')} failed on the way`
-      : run.of('injected').some(l => l.landed) ? ', although faults were brought about' : '';
+      : run.of('injected').some(l => l.landed) ? ', although faults were injected' : '';
   const said = {
     success: [run.applied.length || !run.plans.length ? `Done${steps}${although}.` : 'There is a plan.', 'good'],
     goal_not_reached: ['The team has finished, and the goal is not reached.', 'bad'],
@@ -39,7 +39,7 @@ function troubles(run) {
   const injected = run.of('injected');
   const victim = line => run.of('lost').some(lost => lost.robot === line.target);
   for (const line of injected.filter(line => !line.landed || !victim(line))) {
-    shown.push({ line, what: `${line.fault}: ${line.landed ? 'brought about on purpose' : 'did not take effect'}`,
+    shown.push({ line, what: `${line.fault}: ${line.landed ? 'injected' : 'did not take effect'}`,
       how: line.evidence, again: again(run) });
   }
   for (const line of run.of('happened')) {
@@ -64,6 +64,9 @@ function troubles(run) {
   for (const line of run.refused) {
     shown.push({ line, what: `${line.robot} could not ${told(line)}`, how: line.reason, again: again(run) });
   }
+  for (const line of run.of('in_doubt')) {
+    shown.push({ line, what: `The outcome of ${line.robot}'s attempt ${line.attempt} was unknown`, how: line.reason, again: again(run) });
+  }
   const missing = (run.outcome || {}).outcome === 'goal_not_reached' ? run.outcome.missing || [] : [];
   if (missing.length) {
     shown.push({ line: run.outcome, what: 'At the end this does not hold', how: missing.join('; '), again: again(run) });
@@ -74,7 +77,7 @@ function troubles(run) {
   const items = shown.map(({ line, what, how, again }) => h('li', {},
     h('p', { class: 'what' }, h('time', {}, time(line.t)), ' ', h('strong', {}, own(what))),
     how && h('p', {}, own(how)),
-    line.kind !== 'outcome' && line.landed !== false && next(line) && h('p', { class: 'mended' }, `The rest of the team was planned for anew: ${next(line).why}.`),
+    line.kind !== 'outcome' && line.landed !== false && next(line) && h('p', { class: 'mended' }, `The team replanned: ${next(line).why}.`),
     h('details', {}, h('summary', {}, 'See it again'), command(again))));
   return section('trouble', 'What went wrong', null, h('ol', { class: 'trouble' }, items));
 }

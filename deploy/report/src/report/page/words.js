@@ -36,7 +36,7 @@ function meaning(run) {
   return section('meaning', run.task.instruction ? 'What was understood' : 'What was wanted', null, sentence,
     h('ol', { class: 'subtasks' }, items),
     assumptions.length > 0 && [h('h3', {}, 'What was assumed'), h('ul', {}, assumptions.map(text => h('li', {}, own(text))))],
-    bans.length > 0 && [h('h3', {}, 'What nobody may do'), h('ul', {}, bans.map(text => h('li', {}, own(text))))]);
+    bans.length > 0 && [h('h3', {}, 'Prohibitions'), h('ul', {}, bans.map(text => h('li', {}, own(text))))]);
 }
 
 /** Who it went to in the plan, if that is no longer the one it was awarded to. */
@@ -64,7 +64,7 @@ function awards(run) {
   const since = award => anew.filter(line => line.t < award.t).length;
   const tables = [undefined, ...anew].map((line, turn) => {
     const rows = all.filter(award => since(award) === turn).map(row);
-    const caption = line ? `Planned anew after ${time(line.t)}: ${line.why}` : 'Who could do each part';
+    const caption = line ? `Replanned after ${time(line.t)}: ${line.why}` : 'Who could do each part';
     return rows.length > 0 && [line && h('h3', {}, caption),
       table(caption, ['Part', 'Given to', 'Why', 'Others who could', 'Who could not'], rows)];
   });

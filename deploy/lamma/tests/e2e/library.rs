@@ -1,0 +1,23 @@
+//! A team started from a Rust program.
+
+use lamma_team::{Error, OutcomeKind, Team};
+
+use crate::tools::{Folder, README};
+
+#[test]
+fn a_program_starts_robot_processes_and_gets_a_result_or_a_typed_error() {
+    let folder = Folder::new("library");
+    let team = Team::household("FloorPlan6", &["robot1", "robot17", "robot24"]).unwrap();
+    let team = team.run_dir(folder.0.join("run")).executable(env!("CARGO_BIN_EXE_lamma"));
+    assert!(matches!(team.clone().run(), Err(Error::NoTask)));
+    let team = team.instruction(README);
+    assert!(matches!(team.clone().executable("no-such-lamma").run(), Err(Error::ExecutableNotFound(_))));
+    assert!(matches!(team.clone().fault("kill nobody before 1").run(), Err(Error::Input(_))));
+
+    let mut events = 0;
+    let run = team.clone().fault("kill robot24 before 1").run_with(|_| events += 1).unwrap();
+    assert_eq!(run.result.outcome, OutcomeKind::Success);
+    assert!(events > 0 && run.injected[0].landed && run.folder.join("result.json").is_file());
+    assert_eq!(run.processes.iter().filter(|process| process.pid != std::process::id()).count(), 5);
+    assert!(matches!(team.run(), Err(Error::RunDirInUse(_))));
+}

@@ -1,0 +1,81 @@
+//! Files written by the release 849a6c6 (`tests/released`) keep working.
+
+use std::process::Command;
+use std::sync::Arc;
+
+use lamma_team::run::spec::RunSpec;
+use lamma_team::team::journals::Kept;
+use lamma_team::team::machines::{arbiter_parts, coordinator_parts};
+use serde_json::Value;
+
+use crate::tools::{Folder, json, output, run_args};
+
+fn fixtures(name: &str) -> Folder {
+    let folder = Folder::new(name);
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/.");
+    assert!(Command::new("cp").args(["-r", stored]).arg(&folder.0).status().unwrap().success());
+    folder
+}
+
+#[test]
+fn stored_runs_benchmarks_and_campaigns_are_read() {
+    let folder = fixtures("released-files");
+    for (command, prints) in [
+        ("logs run", "robot24 SwitchOff(LightSwitch_1)"),
+        ("top run --once", "success"),
+        ("report run", "report.html"),
+        ("report bench", "report.html"),
+        ("report campaign", "report.html"),
+        ("export run --to bt --out -", "Fridge_1"),
+        ("export run --to mapddl --out task", "problem.pddl"),
+        ("bench --tasks tasks.jsonl --goals-given --out again", "2 tasks"),
+        ("compare bench again", "1.00"),
+        ("fault replay campaign 1", "kill robot1 before 1"),
+    ] {
+        let out = output(&folder, &command.split(' ').collect::<Vec<_>>());
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+}
+
+#[test]
+fn state_machines_resume_from_every_prefix_of_the_stored_journals() {
+    let folder = fixtures("released-journals");
+    let run = folder.0.join("run");
+    let spec = RunSpec::read(&run).unwrap();
+    let world = Arc::new(spec.world().unwrap());
+    for role in ["simulator", "coordinator"] {
+        let text = std::fs::read_to_string(run.join(format!("journal/{role}.jsonl"))).unwrap();
+        // The journal of a finished run is checked and put aside, so its records are fed in here.
+        let mut kept = Kept::open(&spec, &run, role).unwrap();
+        for line in text.lines().skip(1).filter(|line| line.ends_with('}')) {
+            kept.records.push(line.split_once(' ').unwrap().1.into());
+            let resumed = match role {
+                "simulator" => arbiter_parts(&spec, &world, Some(&kept)).map(drop),
+                _ => coordinator_parts(&spec, &run, Some(&kept), || Ok(world.clone())).map(drop),
+            };
+            assert!(resumed.is_ok(), "{line}: {resumed:?}");
+        }
+        assert!(kept.records.len() >= 5);
+    }
+}
+
+fn assert_same_shape(old: &Value, new: &Value, path: &str) {
+    assert_eq!(std::mem::discriminant(old), std::mem::discriminant(new), "{path}");
+    for (key, value) in old.as_object().into_iter().flatten() {
+        assert_same_shape(value, &new[key], &format!("{path}.{key}"));
+    }
+    if let Some(first) = old.get(0) {
+        assert_same_shape(first, &new[0], path);
+    }
+}
+
+#[test]
+fn a_result_keeps_the_released_keys() {
+    let folder = Folder::new("released-keys");
+    let args = run_args("Open the fridge, then switch off the light", "robot23,robot24,robot1", &[]);
+    let old = serde_json::from_str(include_str!("../released/run/result.json")).unwrap();
+    assert_same_shape(&old, &json(&output(&folder, &args)).1, "result");
+}

@@ -1,0 +1,20 @@
+//! The faults of a single run.
+
+use super::spec::RunSpec;
+use crate::error::Failure;
+use crate::fault::sweep::{Course, sweep};
+
+/// The faults of `--fault`, settled: who `any` is, the seed says.
+pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
+    let team = Course::unknown(spec.source.names());
+    let one = |line: &String| {
+        let faults = sweep(line, &team, spec.seed).map_err(Failure::bad_input)?;
+        match faults.as_slice() {
+            [one] => Ok(one.to_string()),
+            _ => Err(Failure::bad_input(format!(
+                "`{line}` stands for many faults, and a run has one of them: `lamma fault` tries them all"
+            ))),
+        }
+    };
+    lines.iter().map(one).collect()
+}
