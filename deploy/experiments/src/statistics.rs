@@ -18,6 +18,17 @@ impl Rate {
         (self.of > 0).then(|| self.did as f64 / self.of as f64)
     }
 
+    /// `9/10 = 90.0 % (59.6–98.2)`; without the interval if the rate is `exact`, not an estimate.
+    pub fn text(self, exact: bool) -> String {
+        let (Some(share), Some((low, high))) = (self.share(), self.interval()) else { return "0/0".into() };
+        let rate = format!("{}/{} = {:.1} %", self.did, self.of, 100.0 * share);
+        if exact {
+            format!("{rate}, every case")
+        } else {
+            format!("{rate} ({:.1}–{:.1})", 100.0 * low, 100.0 * high)
+        }
+    }
+
     /// The score interval of 95 % (E. B. Wilson, "Probable inference, the law of succession, and statistical
     /// inference", JASA 22, 1927): it stays between 0 and 1 and holds for few trials too.
     pub fn interval(self) -> Option<(f64, f64)> {
@@ -44,6 +55,54 @@ pub fn mcnemar(lost: u64, won: u64) -> f64 {
     (2.0 * sum).min(1.0)
 }
 
+/// A sample's mean with its 95 % confidence interval (Student's t).
+#[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
+pub struct Mean {
+    /// The sample's size.
+    pub n: usize,
+    /// Its mean.
+    pub mean: f64,
+    /// None for a single value.
+    pub interval: Option<(f64, f64)>,
+}
+
+impl Mean {
+    /// None without values.
+    pub fn of(values: impl IntoIterator<Item = f64>) -> Option<Mean> {
+        let values: Vec<f64> = values.into_iter().collect();
+        let (n, freedom) = (values.len(), values.len().checked_sub(1)?);
+        let mean = values.iter().sum::<f64>() / n as f64;
+        let interval = (freedom > 0).then(|| {
+            let variance = values.iter().map(|value| (value - mean).powi(2)).sum::<f64>() / freedom as f64;
+            let half = student(freedom) * (variance / n as f64).sqrt();
+            (mean - half, mean + half)
+        });
+        Some(Mean { n, mean, interval })
+    }
+
+    /// `1.25 ± 0.04`, or `-` without values.
+    pub fn text(mean: Option<Mean>, digits: usize) -> String {
+        match mean {
+            Some(Mean { mean, interval: Some((_, high)), .. }) => {
+                format!("{mean:.digits$} ± {:.digits$}", high - mean)
+            }
+            Some(Mean { mean, .. }) => format!("{mean:.digits$}"),
+            None => "-".into(),
+        }
+    }
+}
+
+/// The 97.5 % quantile of Student's t: tabulated for few degrees of freedom, then the Cornish-Fisher expansion.
+fn student(freedom: usize) -> f64 {
+    let f = freedom as f64;
+    let expansion =
+        Z + (Z.powi(3) + Z) / (4.0 * f) + (5.0 * Z.powi(5) + 16.0 * Z.powi(3) + 3.0 * Z) / (96.0 * f * f);
+    [12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306, 2.262]
+        .get(freedom - 1)
+        .copied()
+        .unwrap_or(expansion)
+}
+
 /// The value below which this share lies, between the two nearest in proportion (as spreadsheets do).
 pub fn quantile(values: &[f64], share: f64) -> Option<f64> {
     let mut sorted = values.to_vec();
@@ -59,6 +118,16 @@ mod tests {
 
     fn near(a: f64, b: f64, by: f64) {
         assert!((a - b).abs() <= by, "{a} is not {b}");
+    }
+
+    #[test]
+    fn a_mean_has_students_interval() {
+        let (low, high) = Mean::of([1.0, 2.0, 3.0]).and_then(|mean| mean.interval).expect("three values");
+        near(low, -0.484, 1e-3);
+        near(high, 4.484, 1e-3);
+        near(student(10), 2.228, 5e-3);
+        near(student(30), 2.042, 1e-3);
+        assert_eq!((Mean::text(Mean::of([7.0]), 0), Mean::text(Mean::of([]), 0)), ("7".into(), "-".into()));
     }
 
     /// R. G. Newcombe, "Two-sided confidence intervals for the single proportion", Statistics in Medicine 17, 1998,

@@ -3,6 +3,11 @@
 use std::fmt::Write;
 use std::ops::Range;
 
+use serde_json::Value;
+
+/// Sets box 0, no wider than the line.
+const FIT: &str = "\\ifdefined\\resizebox\\ifdim\\wd0>\\linewidth\\sbox0{\\resizebox{\\linewidth}{!}{\\usebox0}}\\fi\\fi\\usebox0\n";
+
 /// Rows under their heads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
@@ -87,7 +92,7 @@ impl Table {
         out
     }
 
-    /// For a paper: `booktabs` draws the lines.
+    /// For a paper: `booktabs` draws the lines, and `graphicx`, if loaded, shrinks a table that is wider than the text.
     pub fn latex(&self) -> String {
         let columns: String =
             (0..self.heads.len()).map(|i| if self.is_figures(i) { 'r' } else { 'l' }).collect();
@@ -96,7 +101,9 @@ impl Table {
         for note in &self.notes {
             out += &format!("% {}\n", note.replace(['\n', '\r'], " "));
         }
-        out += &format!("\\begin{{tabular}}{{{columns}}}\n\\toprule\n");
+        out += &format!(
+            "\\noindent\\sbox0{{\\small\\setlength{{\\tabcolsep}}{{4pt}}%\n\\begin{{tabular}}{{{columns}}}\n\\toprule\n"
+        );
         if let Some((_, first)) = self.spans().next() {
             let above = |(name, columns): (&str, Range<usize>)| {
                 format!("\\multicolumn{{{}}}{{c}}{{{}}}", columns.len(), escaped(name))
@@ -110,7 +117,7 @@ impl Table {
         out += &line(self.heads.iter().map(|head| escaped(head)).collect());
         out += "\\midrule\n";
         self.rows.iter().for_each(|row| out += &line(row.iter().map(|cell| escaped(cell)).collect()));
-        out + "\\bottomrule\n\\end{tabular}\n"
+        out + "\\bottomrule\n\\end{tabular}}%\n" + FIT
     }
 }
 
@@ -119,10 +126,23 @@ fn is_figure(cell: &str) -> bool {
         && !cell.contains(char::is_alphabetic)
 }
 
-/// Text as one cell of a CSV file, which no spreadsheet takes for a formula.
-pub fn cell(text: &str) -> String {
-    let text = if text.starts_with(['=', '+', '-', '@']) { format!("'{text}") } else { text.to_string() };
-    if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
+/// A CSV file with these comma-separated column names. Null is an empty cell, and text that a spreadsheet would take
+/// for a formula gets a leading apostrophe. `partial` output has one more column that says so.
+pub fn csv(columns: &str, rows: impl Iterator<Item = Value>, partial: bool) -> String {
+    let cell = |value: &Value| match value {
+        Value::Null => String::new(),
+        Value::String(text) if text.trim_start().starts_with(['=', '+', '-', '@']) => format!("'{text}"),
+        Value::String(text) => text.clone(),
+        other => other.to_string().trim_end_matches(".0").to_string(),
+    };
+    let mut writer = csv::WriterBuilder::new().flexible(true).from_writer(Vec::new());
+    // Writing to memory does not fail.
+    let _ = writer.write_record(columns.split(',').chain(partial.then_some("partial")));
+    for row in rows {
+        let _ = writer
+            .write_record(row.as_array().into_iter().flatten().map(cell).chain(partial.then(|| "1".into())));
+    }
+    String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
 }
 
 /// Text as Markdown shows it.
@@ -149,6 +169,7 @@ fn escaped(text: &str) -> String {
             '\\' => out += "\\textbackslash{}",
             '<' | '>' | '|' => out.extend(['$', letter, '$']),
             '–' => out += "--",
+            '±' => out += "$\\pm$",
             '\n' => out.push(' '),
             _ => out.push(letter),
         }

@@ -1,5 +1,12 @@
 //! Figures of a measurement as a picture: charts side by side. By [`svg`] both axes are logarithmic, so that what grows
 //! linearly is a straight line of slope one; by [`linear`] both begin at zero.
+//!
+//! ```
+//! use lamma_plot::{Chart, Series};
+//! let series = vec![Series { name: "median", colour: "#1f77b4", points: vec![(2.0, 0.1), (64.0, 1.5)] }];
+//! let picture = lamma_plot::svg(&[Chart { title: "start-up, s", over: "robots", series }]);
+//! assert!(picture.starts_with("<svg"));
+//! ```
 
 use std::fmt::Write;
 
@@ -30,12 +37,37 @@ pub struct Series<'a> {
 
 /// The charts as SVG, with logarithmic axes.
 pub fn svg(charts: &[Chart<'_>]) -> String {
-    draw(charts, Axis::decades)
+    with_error_bars(charts, Axes::Logarithmic, &[])
 }
 
 /// The charts as SVG, with axes that begin at zero.
 pub fn linear(charts: &[Chart<'_>]) -> String {
-    draw(charts, Axis::from_zero)
+    with_error_bars(charts, Axes::Linear, &[])
+}
+
+/// How figures are laid along the axes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Axes {
+    /// Both from zero.
+    Linear,
+    /// Both by powers of ten.
+    Logarithmic,
+    /// The horizontal one by powers of ten, the vertical one from zero.
+    LogarithmicX,
+}
+
+/// The uncertainty of a point.
+#[derive(Clone, Copy, Debug)]
+pub struct ErrorBar {
+    /// The index of its chart.
+    pub chart: usize,
+    /// The index of its series in that chart.
+    pub series: usize,
+    /// Where it stands.
+    pub x: f64,
+    /// Its lower and upper end.
+    pub range: (f64, f64),
 }
 
 /// Where figures lie along a side of a chart.
@@ -55,12 +87,15 @@ impl Axis {
     }
 
     fn from_zero(figures: &mut dyn Iterator<Item = f64>) -> Axis {
-        let most = figures.filter(|f| f.is_finite()).fold(0.0, f64::max);
+        let figures: Vec<f64> = figures.filter(|f| f.is_finite()).collect();
+        let most = figures.iter().copied().fold(0.0, f64::max);
+        let are_counts = most > 0.0 && figures.iter().all(|f| f.fract() == 0.0);
         let most = if most > 0.0 { most } else { 1.0 };
         // Steps of 1, 2 or 5 and their tenfold, of which four to nine reach the largest figure.
         let unit = 10f64.powf((most / 5.0).log10().floor());
         let step =
             [1.0, 2.0, 5.0, 10.0].into_iter().map(|s| s * unit).find(|s| most / s <= 8.0).unwrap_or(most);
+        let step = if are_counts { step.max(1.0) } else { step };
         let count = (most / step - 1e-9).ceil().max(1.0);
         let end = count * step;
         let mark = |i: u32| (f64::from(i) * step * 1e9).round() / 1e9;
@@ -68,19 +103,18 @@ impl Axis {
     }
 }
 
-/// How an axis is made of the figures along it.
-type Scale = fn(&mut dyn Iterator<Item = f64>) -> Axis;
-
-fn draw(charts: &[Chart<'_>], scale: Scale) -> String {
+/// The charts as SVG, with error bars.
+pub fn with_error_bars(charts: &[Chart<'_>], axes: Axes, bars: &[ErrorBar]) -> String {
     let (width, height) = (charts.len() as f64 * (WIDTH + MARGIN) + MARGIN, HEIGHT + 2.0 * MARGIN);
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
          font-family=\"sans-serif\" font-size=\"11\">\n<rect width=\"100%\" height=\"100%\" fill=\"white\"/>\n"
     );
     for (i, of) in charts.iter().enumerate() {
+        let bars: Vec<&ErrorBar> = bars.iter().filter(|bar| bar.chart == i).collect();
         let left = MARGIN + i as f64 * (WIDTH + MARGIN);
         // Writing to a string does not fail.
-        let _ = writeln!(out, "<g transform=\"translate({left},{MARGIN})\">{}</g>", chart(of, scale));
+        let _ = writeln!(out, "<g transform=\"translate({left},{MARGIN})\">{}</g>", chart(of, axes, &bars));
     }
     out + "</svg>\n"
 }
@@ -98,13 +132,17 @@ fn decades(figures: impl Iterator<Item = f64>) -> (i32, i32) {
     (low, high.max(low + 1))
 }
 
-fn chart(Chart { title, over, series }: &Chart<'_>, scale: Scale) -> String {
+fn chart(Chart { title, over, series }: &Chart<'_>, axes: Axes, bars: &[&ErrorBar]) -> String {
+    let (title, over) = (escaped(title), escaped(over));
     let points = || series.iter().flat_map(|s| s.points.iter());
-    let (xs, ys) = (scale(&mut points().map(|p| p.0)), scale(&mut points().map(|p| p.1)));
+    let axis = |logarithmic| if logarithmic { Axis::decades } else { Axis::from_zero };
+    let xs = axis(axes != Axes::Linear)(&mut points().map(|p| p.0));
+    let ys =
+        axis(axes == Axes::Logarithmic)(&mut points().map(|p| p.1).chain(bars.iter().map(|bar| bar.range.1)));
     let x = |v: f64| (xs.place)(v) * WIDTH;
     let y = |v: f64| HEIGHT - ((ys.place)(v) * HEIGHT).clamp(0.0, HEIGHT);
     let mut out = format!(
-        "<text x=\"0\" y=\"-18\" font-size=\"13\">{title}</text>\
+        "<text x=\"0\" y=\"-30\" font-size=\"13\">{title}</text>\
          <rect width=\"{WIDTH}\" height=\"{HEIGHT}\" fill=\"none\" stroke=\"#888\"/>"
     );
     for mark in &xs.marks {
@@ -125,7 +163,14 @@ fn chart(Chart { title, over, series }: &Chart<'_>, scale: Scale) -> String {
             at + 4.0,
         );
     }
-    let _ = write!(out, "<text x=\"{:.1}\" y=\"{:.1}\">{over}</text>", WIDTH / 2.0, HEIGHT + 34.0);
+    let _ = write!(
+        out,
+        "<text x=\"{:.1}\" y=\"{:.1}\" text-anchor=\"middle\">{over}</text>",
+        WIDTH / 2.0,
+        HEIGHT + 34.0
+    );
+    // The legend is a row above the frame, where no curve can cross it.
+    let mut legend = 0.0;
     for (i, series) in series.iter().enumerate() {
         let path: Vec<String> =
             series.points.iter().map(|(px, py)| format!("{:.1},{:.1}", x(*px), y(*py))).collect();
@@ -139,14 +184,28 @@ fn chart(Chart { title, over, series }: &Chart<'_>, scale: Scale) -> String {
             let _ =
                 write!(out, "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"3\" fill=\"{colour}\"/>", x(*px), y(*py));
         }
-        let _ = write!(
-            out,
-            "<text x=\"8\" y=\"{:.1}\" fill=\"{colour}\">{}</text>",
-            16.0 + 14.0 * i as f64,
-            series.name
-        );
+        for bar in bars.iter().filter(|bar| bar.series == i) {
+            let (at, low, high) = (x(bar.x), y(bar.range.0), y(bar.range.1));
+            let _ = write!(
+                out,
+                "<path class=\"error\" d=\"M{at:.1} {low:.1}m-4 0h8h-4V{high:.1}m-4 0h8\" fill=\"none\" stroke=\"{colour}\"/>"
+            );
+        }
+        if !series.name.is_empty() {
+            let _ = write!(
+                out,
+                "<path d=\"M{legend} -13h14\" stroke=\"{colour}\" stroke-width=\"3\"/><text x=\"{}\" y=\"-9\">{}</text>",
+                legend + 18.0,
+                escaped(series.name)
+            );
+            legend += 30.0 + 6.5 * series.name.chars().count() as f64;
+        }
     }
     out
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;")
 }
 
 #[cfg(test)]
@@ -177,10 +236,23 @@ mod tests {
 
     #[test]
     fn axes_from_zero_have_round_marks_up_to_the_largest_figure() {
-        for (most, marks) in [(100.0, 6), (1.17, 7), (7.0, 8), (0.0, 6)] {
+        for (most, marks) in [(100.0, 6), (1.17, 7), (7.0, 8), (2.0, 3), (0.0, 6)] {
             let axis = Axis::from_zero(&mut [most].into_iter());
             assert_eq!(axis.marks.len(), marks, "{most}: {:?}", axis.marks);
             assert!(axis.marks.last().is_some_and(|mark| *mark >= most));
+        }
+    }
+
+    #[test]
+    fn the_legend_is_outside_the_frame_and_error_bars_are_inside() {
+        let chart = Chart { title: "a < b", over: "n", series: vec![line(vec![(1.0, 2.0)])] };
+        let text = with_error_bars(
+            &[chart],
+            Axes::Linear,
+            &[ErrorBar { chart: 0, series: 0, x: 1.0, range: (0.0, 4.0) }],
+        );
+        for part in ["y=\"-9\">p50", "260.0m-4 0h8h-4V0.0", "a &lt; b"] {
+            assert!(text.contains(part), "{part}: {text}");
         }
     }
 

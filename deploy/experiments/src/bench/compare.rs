@@ -1,5 +1,7 @@
 //! Two results compared on the tasks that both have.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 
 use crate::bench::results::Results;
@@ -25,14 +27,21 @@ impl<'a> Pair<'a> {
     }
 
     fn of(first: &'a Results, other: &'a Results) -> Option<Pair<'a>> {
-        let (a, b) = (first.scores(), other.scores());
+        Pair::of_scores((&first.name, &first.scores()), (&other.name, &other.scores()))
+    }
+
+    /// Of two named methods, each with its success and goal share for each case.
+    pub fn of_scores<K: Ord>(
+        (first, a): (&'a str, &BTreeMap<K, (bool, f64)>),
+        (other, b): (&'a str, &BTreeMap<K, (bool, f64)>),
+    ) -> Option<Pair<'a>> {
         let common: Vec<_> = a.iter().filter_map(|(id, a)| Some((*a, *b.get(id)?))).collect();
         let only =
             |which: fn(bool, bool) -> bool| common.iter().filter(|(a, b)| which(a.0, b.0)).count() as u64;
         let goals: f64 = common.iter().map(|(a, b)| b.1 - a.1).sum();
         (!common.is_empty()).then(|| Pair {
-            first: &first.name,
-            other: &other.name,
+            first,
+            other,
             both: common.len(),
             only_first: only(|a, b| a && !b),
             only_other: only(|a, b| b && !a),

@@ -13,10 +13,11 @@ use lamma_domains::matthor::TruthEntry;
 use lamma_domains::view::{ObjectView, views};
 use lamma_domains::world::WorldSetup;
 use lamma_planner::{GroundAct, Interpreter};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The evaluator's scores of a run.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Compat {
     /// 1 exactly if GCR is.
     pub tc: f64,

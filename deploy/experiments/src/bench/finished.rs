@@ -2,11 +2,13 @@
 
 use lamma_coordinator::result::RunResult;
 use lamma_team::run::account::Account;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::bench::compat::Compat;
 
 /// One finished task.
+#[derive(Serialize, Deserialize)]
 pub struct Finished {
     /// Which.
     pub index: usize,

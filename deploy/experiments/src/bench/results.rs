@@ -12,15 +12,14 @@ use serde_json::{Value, json};
 use crate::bench::finished::Finished;
 use crate::bench::suite::{Suite, read_text};
 use crate::bench::table::Row;
+use crate::result_log::write_file;
 
 /// Keys of a task's result that differ from run to run.
 const OF_THE_RUN: [&str; 5] = ["run_dir", "processes", "time_ms", "elapsed_ms", "model_ms"];
 
 /// Writes the three files.
 pub fn write(out: &Path, value: &Value, suite: &Suite, finished: &[Finished]) -> Result<(), Failure> {
-    let fail = |e: &std::io::Error| Failure::bad_input(format!("cannot write to {}: {e}", out.display()));
-    std::fs::create_dir_all(out).map_err(|e| fail(&e))?;
-    let put = |name: &str, text: String| std::fs::write(out.join(name), text).map_err(|e| fail(&e));
+    let put = |name: &str, text: String| write_file(out, name, &text);
     let pretty = |value: &Value| serde_json::to_string_pretty(value).map_err(Failure::fault);
     let mut same = value.clone();
     without_the_run(&mut same);
@@ -92,7 +91,9 @@ impl Results {
             }
         };
         let cure = |why: String| {
-            Failure::bad_input(format!("{why}; name folders that `lamma bench --out DIR` has written"))
+            Failure::bad_input(format!(
+                "{why}; name folders that `lamma bench --out DIR` or `lamma fault --out DIR` has written"
+            ))
         };
         files.iter().map(one).collect::<Result<_, _>>().map_err(cure)
     }
@@ -106,7 +107,8 @@ impl Results {
     pub fn reader(&self) -> String {
         let model = self.value["model"]["name"].as_str().unwrap_or("embedded reader");
         let options = self.value["options"].as_array().into_iter().flatten().filter_map(Value::as_str);
-        std::iter::once(model).chain(options).collect::<Vec<_>>().join(" ")
+        let partial = (self.value["partial"] == true).then_some("(PARTIAL)");
+        std::iter::once(model).chain(options).chain(partial).collect::<Vec<_>>().join(" ")
     }
 
     /// The result of each task.

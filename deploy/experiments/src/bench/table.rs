@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::bench::finished::Finished;
 use crate::bench::suite::Suite;
-use crate::table::cell;
+use crate::table::csv;
 
 /// A row: means over the tasks of a category; RU and Eff over its successes.
 #[derive(Clone, Debug, Default)]
@@ -93,32 +93,25 @@ impl Row {
 
     /// One line per task, for spreadsheets.
     pub fn csv(suite: &Suite, finished: &[Finished]) -> String {
-        let mut out = String::from(
-            "id,category,outcome,sr,gcr,exe,ru,eff,steps,makespan,makespan_lower_bound,set_aside\n",
-        );
-        for f in finished {
+        let row = |f: &Finished| {
             let (entry, m, plan) = (&suite.entries[f.index], &f.result.metrics, &f.result.plan);
-            let outcome = serde_json::to_value(f.result.outcome).unwrap_or_default();
-            let optional = |v: Option<f64>| v.map(|v| v.to_string()).unwrap_or_default();
-            // Writing to a string does not fail.
-            let _ = writeln!(
-                out,
-                "{},{},{},{},{},{},{},{},{},{},{},{}",
-                cell(&entry.task.id),
-                cell(&entry.task.category),
-                outcome.as_str().unwrap_or_default(),
+            json!([
+                entry.task.id,
+                entry.task.category,
+                f.result.outcome,
                 m.sr,
                 m.gcr,
                 m.exe,
-                optional(m.ru),
-                optional(m.eff),
+                m.ru,
+                m.eff,
                 plan.length,
                 plan.makespan,
                 plan.makespan_lower_bound,
-                u8::from(entry.set_aside.is_some()),
-            );
-        }
-        out
+                u8::from(entry.set_aside.is_some())
+            ])
+        };
+        let columns = "id,category,outcome,sr,gcr,exe,ru,eff,steps,makespan,makespan_lower_bound,set_aside";
+        csv(columns, finished.iter().map(row), finished.len() < suite.entries.len())
     }
 }
 

@@ -2,24 +2,27 @@
 //!
 //! Every experiment is one, also that of a single line: the file in its folder makes it again.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::Path;
 
+use super::policy::Recovery;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::fault::sweep::lists;
+use lamma_team::fault::sweep::{MOST_LINES, lists};
 use serde::{Deserialize, Serialize};
 
-use super::experiment::{Experiment, Subject};
+use super::experiment::{Experiment, Plan, Subject, within_limit};
 use super::summary::Row;
 use super::verdict::Verdict;
+use crate::bench::suite::Unread;
 use crate::statistics::quantile;
 
 /// What is tried when nobody says otherwise: every single death.
 pub const EVERY_DEATH: &str = "kill each before every";
 
 /// The file. What is run is one of an instruction, a file of tasks, and PDDL.
-#[derive(Clone, Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Campaign {
     /// An instruction, with a scene and a team.
@@ -29,22 +32,22 @@ pub struct Campaign {
     #[serde(default)]
     pub scene: Option<String>,
     /// See `instruction`.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub team: Vec<String>,
     /// Robots that are not in the catalogue: `helper:GoTo+Pickup+Put:2.5`.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub robot: Vec<String>,
     /// A file of tasks, one JSON object a line.
     #[serde(default)]
     pub tasks: Option<String>,
     /// Plan for the tasks' own goals instead of understanding their sentences.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub goals_given: bool,
     /// Only tasks whose id contains this.
     #[serde(default)]
     pub only: Option<String>,
     /// A domain and a problem.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pddl: Vec<String>,
     /// A folder with a domain and a problem for each agent.
     #[serde(default)]
@@ -54,8 +57,11 @@ pub struct Campaign {
     pub seeds: Seeds,
     /// What is tried: each entry for itself; the faults of an inner list come together in one run.
     pub faults: Vec<Arm>,
+    /// The recovery policies that each case runs under.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub recovery: Vec<Recovery>,
     /// More options, as `lamma run` takes them.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<String>,
     /// What must come out.
     #[serde(default)]
@@ -63,11 +69,11 @@ pub struct Campaign {
 }
 
 /// See [`Campaign::seeds`].
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(untagged, expecting = "a number of seeds, such as 20, or a list of them, such as [0, 7]")]
 pub enum Seeds {
     /// So many, from 0.
-    Count(u32),
+    Count(u64),
     /// These.
     These(Vec<u64>),
 }
@@ -79,7 +85,7 @@ impl Default for Seeds {
 }
 
 /// See [`Campaign::faults`].
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(
     untagged,
     expecting = "a fault, such as \"kill each before every\", or a list of faults that come together"
@@ -110,18 +116,24 @@ pub struct Expect {
 }
 
 /// Turns a campaign's task and `options` into runs. The caller supplies it, because `options` are command-line words.
-pub type Resolve = fn(&Campaign) -> Result<(Vec<Subject>, Transport), Failure>;
+pub type Resolve = fn(&Campaign) -> Result<Tasks, Failure>;
 
-/// What a campaign says, ready to be planned.
-pub struct Program {
+/// See [`Resolve`].
+pub struct Tasks {
     /// What is run.
     pub subjects: Vec<Subject>,
     /// Over which transport.
     pub bus: Transport,
-    /// With which seeds.
-    pub seeds: Vec<u64>,
+    /// Tasks of its file that could not be read.
+    pub unread: Vec<Unread>,
+}
+
+/// What a campaign says, ready to be planned.
+pub struct Program {
     /// What is tried.
-    pub arms: Vec<Vec<String>>,
+    pub plan: Plan,
+    /// Tasks of its file that could not be read.
+    pub unread: Vec<Unread>,
     /// The campaign as a file that makes it again.
     pub text: String,
     /// What must come out.
@@ -130,7 +142,7 @@ pub struct Program {
 
 impl Expect {
     /// What did not come out as it must.
-    pub fn broken(&self, experiment: &Experiment, rows: &[Row]) -> Vec<String> {
+    pub fn broken(&self, experiment: &Experiment, rows: &[Row<'_>], unread: usize) -> Vec<String> {
         let mut broken = Vec::new();
         let mut most = |what: &str, is: f64, may: f64| {
             if is > may {
@@ -138,19 +150,23 @@ impl Expect {
             }
         };
         let count = |verdict| experiment.count(verdict) as f64;
-        most("runs lost", count(Verdict::Lost), self.lost as f64);
+        most("tasks not read", unread as f64, 0.0);
+        most("runs lost or undecided", count(Verdict::Lost) + count(Verdict::Undecided), self.lost as f64);
         // Nothing excuses a broken invariant.
         most("runs unsafe", count(Verdict::Unsafe), 0.0);
         if let Some(may) = self.not_landed {
             most("faults not landed", count(Verdict::NotLanded), may as f64);
         }
         for row in rows {
-            if let (Some(may), Some(is)) = (self.makespan, quantile(&row.ratios, 0.5)) {
+            if let (Some(may), Some(is)) = (self.makespan, quantile(&row.ratios(), 0.5)) {
                 most(&format!("{}: median makespan by the clean runs'", row.line), is, may);
             }
-            if let (Some(may), Some(is)) = (self.useful_within_ms, quantile(&row.useful, 1.0)) {
+            if let (Some(may), Some(is)) = (self.useful_within_ms, quantile(&row.times(|t| t.useful), 1.0)) {
                 most(&format!("{}: ms to the next useful step", row.line), is, may);
             }
+        }
+        if count(Verdict::Unharmed) + count(Verdict::Recovered) == 0.0 {
+            broken.push("no run reached its goal, so nothing was tested".into());
         }
         broken
     }
@@ -181,6 +197,12 @@ impl Campaign {
                         .map(|choice| [before.as_slice(), std::slice::from_ref(choice)].concat())
                         .collect()
                 };
+                if arms.len() + together.len() * choices.len() > MOST_LINES {
+                    return Err(bad(&format_args!(
+                        "line {}: the lists stand for more than {MOST_LINES} faults: shorten them",
+                        line(fault)
+                    )));
+                }
                 together = together.iter().flat_map(with).collect();
             }
             arms.extend(together.into_iter().filter(|faults| !faults.is_empty()));
@@ -192,70 +214,56 @@ impl Campaign {
     }
 
     /// Checks the whole and reads what it names.
-    pub fn program(&self, arms: Vec<Vec<String>>, resolve: Resolve) -> Result<Program, Failure> {
-        let seeds = match &self.seeds {
-            Seeds::Count(count) => (0..u64::from(*count)).collect(),
+    pub fn program(&self, mut arms: Vec<Vec<String>>, resolve: Resolve) -> Result<Program, Failure> {
+        let mut seeds = match &self.seeds {
+            Seeds::Count(count) => {
+                within_limit(usize::try_from(*count).unwrap_or(usize::MAX))?;
+                (0..*count).collect()
+            }
             Seeds::These(seeds) => seeds.clone(),
         };
         if seeds.is_empty() {
             return Err(Failure::bad_input("`seeds` is empty: give a number of seeds, or a list of them"));
         }
-        let (subjects, bus) = resolve(self)?;
-        let text = self.text(&arms, &seeds);
-        Ok(Program { subjects, bus, seeds, arms, text, expect: self.expect.clone() })
+        let Tasks { subjects, bus, unread } = resolve(self)?;
+        let mut policies = self.recovery.clone();
+        if policies.is_empty() {
+            policies.push(Recovery::default());
+        }
+        once_each("seeds", &mut seeds, |seed| *seed);
+        once_each("faults", &mut arms, Clone::clone);
+        once_each("recovery", &mut policies, ToString::to_string);
+        let text = self.text(&arms, &seeds)?;
+        Ok(Program {
+            plan: Plan { subjects, seeds, arms, policies, bus },
+            text,
+            expect: self.expect.clone(),
+            unread,
+        })
     }
 
-    /// The campaign as a file. Paths are whole, so that it can be run from anywhere.
-    fn text(&self, arms: &[Vec<String>], seeds: &[u64]) -> String {
-        #[derive(Serialize)]
-        struct File<'a> {
-            #[serde(skip_serializing_if = "Option::is_none")]
-            instruction: Option<&'a String>,
-            #[serde(skip_serializing_if = "Option::is_none")]
-            scene: Option<&'a String>,
-            #[serde(skip_serializing_if = "<[String]>::is_empty")]
-            team: &'a [String],
-            #[serde(skip_serializing_if = "<[String]>::is_empty")]
-            robot: &'a [String],
-            #[serde(skip_serializing_if = "Option::is_none")]
-            tasks: Option<String>,
-            #[serde(skip_serializing_if = "std::ops::Not::not")]
-            goals_given: bool,
-            #[serde(skip_serializing_if = "Option::is_none")]
-            only: Option<&'a String>,
-            #[serde(skip_serializing_if = "Vec::is_empty")]
-            pddl: Vec<String>,
-            #[serde(skip_serializing_if = "Option::is_none")]
-            codmap: Option<String>,
-            seeds: &'a [u64],
-            faults: &'a [Vec<String>],
-            #[serde(skip_serializing_if = "<[String]>::is_empty")]
-            options: &'a [String],
-            #[serde(skip_serializing_if = "Option::is_none")]
-            expect: Option<&'a Expect>,
+    /// The campaign as a file. Paths are absolute, so that it can be run from anywhere.
+    fn text(&self, arms: &[Vec<String>], seeds: &[u64]) -> Result<String, Failure> {
+        let faults = arms.iter().cloned().map(Arm::Together).collect();
+        let mut file = Campaign { seeds: Seeds::These(seeds.to_vec()), faults, ..self.clone() };
+        for path in file.pddl.iter_mut().chain(&mut file.tasks).chain(&mut file.codmap) {
+            if let Some(whole) = std::path::absolute(&*path).ok().filter(|whole| whole.exists()) {
+                *path = whole.display().to_string();
+            }
         }
-        let whole = |path: &String| {
-            std::path::absolute(path).map_or_else(|_| path.clone(), |path| path.display().to_string())
-        };
-        let file = File {
-            instruction: self.instruction.as_ref(),
-            scene: self.scene.as_ref(),
-            team: &self.team,
-            robot: &self.robot,
-            tasks: self
-                .tasks
-                .as_ref()
-                .map(|tasks| if Path::new(tasks).exists() { whole(tasks) } else { tasks.clone() }),
-            goals_given: self.goals_given,
-            only: self.only.as_ref(),
-            pddl: self.pddl.iter().map(whole).collect(),
-            codmap: self.codmap.as_ref().map(whole),
-            seeds,
-            faults: arms,
-            options: &self.options,
-            expect: self.expect.as_ref(),
-        };
-        // Plain data: it can always be written.
-        toml::to_string(&file).unwrap_or_default()
+        toml::to_string(&file)
+            .map_err(|e| Failure::bad_input(format!("the campaign cannot be written as TOML: {e}")))
+    }
+}
+
+/// Drops repetitions: the same run again is no further sample.
+fn once_each<T, K: Ord>(what: &str, items: &mut Vec<T>, key: impl Fn(&T) -> K) {
+    let (given, mut seen) = (items.len(), BTreeSet::new());
+    items.retain(|item| seen.insert(key(item)));
+    if items.len() < given {
+        eprintln!(
+            "warning: `{what}` has repeated entries; each of the {} different ones is run once",
+            items.len()
+        );
     }
 }

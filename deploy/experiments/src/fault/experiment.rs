@@ -1,32 +1,37 @@
-//! Many runs with faults: which there are, and carrying them out beside their clean twins.
+//! The cases of an experiment, and running them beside their clean twins.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::Mutex;
 
+use super::policy::Recovery;
 use lamma_domains::seed::Seed;
-use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::exit;
-use lamma_team::fault::grammar::{Fault, Mishap};
+use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
 use lamma_team::fault::sweep::{Course, never, sweep};
 use lamma_team::inject::check::check;
-use lamma_team::inject::stage::disturbance;
+use lamma_team::inject::disturbance::draw;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
+use lamma_team::{Transport, exit};
 
-use super::trial::{Tried, Twin, clean, disturbed};
+use super::judge::{Outlook, Tried};
+use super::trial::{NoTwin, Trial, Twin, clean};
 use super::verdict::Verdict;
 use crate::bench::batch::{self, Batch};
+use crate::result_log::ResultLog;
 
 /// The most runs of an experiment: at ten a second, more than a day.
-const MOST: usize = 1_000_000;
+pub const MOST_RUNS: usize = 1_000_000;
+
+/// Of more runs than this, only the folders of those that went wrong are kept.
+const KEPT_FOLDERS: usize = 200;
 
 /// A task that faults are tried on.
 pub struct Subject {
     /// Its name in tables.
     pub name: String,
-    /// Its run; the seed is the experiment's.
+    /// Its run; seed and recovery policy are the experiment's.
     pub spec: RunSpec,
 }
 
@@ -38,12 +43,20 @@ pub struct Plan {
     pub seeds: Vec<u64>,
     /// The faults: each entry for itself, and the lines of one entry together in one run.
     pub arms: Vec<Vec<String>>,
+    /// Each case runs once with each of these.
+    pub policies: Vec<Recovery>,
     /// Over which transport.
     pub bus: Transport,
+}
+
+/// Where an experiment runs.
+pub struct Workspace {
+    /// Its results so far.
+    pub log: ResultLog,
+    /// Where the runs' folders go.
+    pub runs: PathBuf,
     /// How many runs at once.
     pub jobs: usize,
-    /// Where the runs' folders go.
-    pub folder: PathBuf,
 }
 
 /// A task with a seed, and its run without faults.
@@ -52,27 +65,13 @@ pub struct Pair {
     pub subject: usize,
     /// With which seed.
     pub seed: u64,
-    spec: RunSpec,
-    world: Arc<World>,
     /// The clean run, or why there is none.
-    pub twin: Result<Twin, Failure>,
+    pub twin: Result<Twin, NoTwin>,
+    /// Makespans with faults that are there from the start: many cases share them.
+    foreseen: Mutex<BTreeMap<String, Option<f64>>>,
 }
 
-impl Pair {
-    /// Says which disturbance it is, where that was left open: one that concerns what the team works with.
-    fn settle(&self, fault: &mut Fault, twin: &Twin, more: u64) {
-        if let (Fault::World(robot, step, mishap @ Mishap::Any), World::Household(setup)) =
-            (fault, &*self.world)
-        {
-            let seed =
-                Seed::new(self.seed, &["disturb", robot, &step.to_string()]).next_u64().wrapping_add(more);
-            let found = disturbance(setup, seed, &twin.handled).or_else(|| disturbance(setup, seed, &[]));
-            *mishap = found.unwrap_or(Mishap::Any);
-        }
-    }
-}
-
-/// A run that is to be made.
+/// Faults on one task with one seed.
 pub struct Case {
     /// Which clean run it belongs to.
     pub pair: usize,
@@ -90,73 +89,125 @@ pub struct Experiment {
     pub plan: Plan,
     /// The clean runs.
     pub pairs: Vec<Pair>,
-    /// The runs with faults, in their order.
-    pub cases: Vec<Case>,
-    /// What came of them: fewer if it was interrupted.
-    pub tried: BTreeMap<usize, Tried>,
-    /// Whether the person has ended it.
-    pub interrupted: bool,
+    cases: Vec<Case>,
+    /// By case, a result for each policy; fewer cases if it was interrupted.
+    tried: Vec<(usize, Vec<Tried>)>,
+}
+
+/// A case under one policy.
+#[derive(Clone, Copy)]
+pub struct Run<'a> {
+    /// From 1.
+    pub number: usize,
+    /// The task's name.
+    pub task: &'a str,
+    /// The seed.
+    pub seed: u64,
+    /// The policy.
+    pub recovery: Recovery,
+    /// The faults.
+    pub case: &'a Case,
+    /// The clean run.
+    pub twin: &'a Twin,
+    /// The result.
+    pub tried: &'a Tried,
+}
+
+/// The faults of a run in one line.
+pub fn faults_of(faults: &[Fault]) -> String {
+    faults.iter().map(ToString::to_string).collect::<Vec<_>>().join(" + ")
+}
+
+/// The folder of the run of that number.
+pub fn folder_of(runs: &Path, number: usize) -> PathBuf {
+    runs.join(format!("run-{number}"))
+}
+
+/// Refuses more than [`MOST_RUNS`].
+pub fn within_limit(runs: usize) -> Result<(), Failure> {
+    if runs > MOST_RUNS {
+        return Err(Failure::bad_input(format!(
+            "that is more than {MOST_RUNS} runs: try fewer tasks, seeds or faults"
+        )));
+    }
+    Ok(())
+}
+
+impl Subject {
+    /// The lines of an entry, if it applies: `TEXT: FAULT` is only for tasks whose name contains the text.
+    fn lines<'a>(&self, arm: &'a [String]) -> Option<Vec<&'a str>> {
+        let own = |line: &'a String| match line.split_once(": ") {
+            Some((only, fault)) => self.name.contains(only).then_some(fault),
+            None => Some(line.as_str()),
+        };
+        arm.iter().map(own).collect()
+    }
 }
 
 impl Plan {
     /// Checks all lines against each task before anything starts. Whether the steps are there, only the clean runs know.
     pub fn check(&self) -> Result<(), Failure> {
-        for subject in &self.subjects {
-            let world = subject.spec.world()?;
-            let team = Course::unknown(subject.spec.source.names());
-            for arm in &self.arms {
-                let choices = arm.iter().map(|line| sweep(line, &team, 0)).collect::<Result<Vec<_>, _>>();
-                let choices = choices.map_err(Failure::bad_input)?;
-                let first: Vec<String> =
-                    choices.iter().filter_map(|c| c.first().map(ToString::to_string)).collect();
-                for (i, fault) in
-                    choices.iter().enumerate().flat_map(|(i, c)| c.iter().map(move |fault| (i, fault)))
-                {
-                    let mut inject = first.clone();
-                    inject[i] = fault.to_string();
-                    let spec = RunSpec { inject, ..subject.spec.clone() };
-                    check(&spec, &world)
-                        .map_err(|f| Failure { text: format!("{}: {f}", subject.name), ..f })?;
+        let sizes = [self.subjects.len(), self.seeds.len(), self.arms.len(), self.policies.len()];
+        within_limit(sizes.into_iter().fold(1, usize::saturating_mul))?;
+        for arm in &self.arms {
+            let mut subjects =
+                self.subjects.iter().filter_map(|subject| Some((subject, subject.lines(arm)?))).peekable();
+            if subjects.peek().is_none() {
+                eprintln!("warning: `{}` applies to none of the tasks", arm.join(" + "));
+            }
+            for (subject, lines) in subjects {
+                let team = Course::unknown(subject.spec.source.names());
+                let mut inject = Vec::new();
+                for line in lines {
+                    // Lists are expanded by now; the other choices differ only in robots and moments that exist.
+                    inject.extend(
+                        sweep(line, &team, 0, &[])
+                            .map_err(Failure::bad_input)?
+                            .first()
+                            .map(ToString::to_string),
+                    );
                 }
+                let spec = RunSpec { inject, ..subject.spec.clone() };
+                check(&spec, &spec.world()?)
+                    .map_err(|f| Failure { text: format!("{}: {f}", subject.name), ..f })?;
             }
         }
         Ok(())
     }
 
-    /// Makes the clean runs.
-    pub fn twins(&self) -> Result<(Vec<Pair>, bool), Failure> {
+    fn spec(&self, subject: usize, seed: u64, _: Recovery) -> RunSpec {
+        RunSpec { seed, ..self.subjects[subject].spec.clone() }
+    }
+
+    /// Makes the clean runs; None if that is interrupted.
+    pub fn twins(&self, place: &Workspace) -> Result<Option<Vec<Pair>>, Failure> {
         let all: Vec<(usize, u64)> =
             (0..self.subjects.len()).flat_map(|s| self.seeds.iter().map(move |seed| (s, *seed))).collect();
         let names: Vec<String> = all.iter().map(|(s, seed)| self.name_of(*s, *seed)).collect();
-        let mut open = Vec::new();
-        for (subject, seed) in &all {
-            let spec = RunSpec { seed: *seed, ..self.subjects[*subject].spec.clone() };
-            let world = Arc::new(spec.world()?);
-            open.push((spec, world));
-        }
         let run = |i: usize| {
-            let (spec, world) = &open[i];
             clean(
-                &with_id(spec, &format!("clean-{i}")),
-                world,
+                &self.spec(all[i].0, all[i].1, Recovery::default()),
                 self.bus,
-                &self.folder.join(format!("clean-{}", i + 1)),
+                &place.runs.join(format!("clean-{}", i + 1)),
             )
         };
-        let Batch { done, interrupted } = batch::each(&names, self.jobs, run, |i, twin| match twin {
-            Ok(twin) => format!(
-                "{:<28} clean: {} steps, makespan {}",
-                names[i],
-                twin.course.of("the team"),
-                twin.result.plan.makespan
-            ),
-            Err(failure) => format!("{:<28} clean: {failure}", names[i]),
+        let Batch { done, interrupted } =
+            batch::each(&place.log, "clean", &names, place.jobs, run, |i, twin| match twin {
+                Ok(twin) => format!(
+                    "{:<28} clean: {} steps, makespan {}",
+                    names[i],
+                    twin.course.of("the team"),
+                    twin.makespan
+                ),
+                Err(failure) => format!("{:<28} clean: {}", names[i], failure.text),
+            })?;
+        let pairs = done.into_iter().map(|(i, twin)| Pair {
+            subject: all[i].0,
+            seed: all[i].1,
+            twin,
+            foreseen: Mutex::default(),
         });
-        let mut twins: BTreeMap<usize, Result<Twin, Failure>> = done.into_iter().collect();
-        let pair = |(i, ((subject, seed), (spec, world))): (usize, ((usize, u64), (RunSpec, Arc<World>)))| {
-            Some(Pair { subject, seed, spec, world, twin: twins.remove(&i)? })
-        };
-        Ok((all.into_iter().zip(open).enumerate().filter_map(pair).collect(), interrupted))
+        Ok((!interrupted).then(|| pairs.collect()))
     }
 
     fn name_of(&self, subject: usize, seed: u64) -> String {
@@ -169,23 +220,23 @@ impl Plan {
         let mut cases = Vec::new();
         for (arm, lines) in self.arms.iter().enumerate() {
             for (index, pair) in pairs.iter().enumerate() {
-                let Ok(twin) = &pair.twin else { continue };
+                let (Ok(twin), Some(lines)) = (&pair.twin, self.subjects[pair.subject].lines(lines)) else {
+                    continue;
+                };
                 // The lines of one entry happen together: every choice of one with every choice of the others.
                 let mut together: Vec<Vec<Fault>> = vec![Vec::new()];
                 for line in lines {
-                    let choices = sweep(line, &twin.course, pair.seed).map_err(Failure::bad_input)?;
-                    let with = |faults: &Vec<Fault>| -> Vec<Vec<Fault>> {
-                        let one = |choice: &Fault| [faults.as_slice(), std::slice::from_ref(choice)].concat();
-                        choices.iter().map(one).collect()
-                    };
-                    if cases.len() + together.len() * choices.len() > MOST {
-                        let what = format!("that is more than {MOST} runs: try fewer tasks, seeds or faults");
-                        return Err(Failure::bad_input(what));
+                    for earlier in std::mem::take(&mut together) {
+                        let choices =
+                            sweep(line, &twin.course, pair.seed, &earlier).map_err(Failure::bad_input)?;
+                        together.extend(
+                            choices.into_iter().map(|choice| [earlier.clone(), vec![choice]].concat()),
+                        );
+                        within_limit((cases.len() + together.len()) * self.policies.len())?;
                     }
-                    together = together.iter().flat_map(with).collect();
                 }
                 for (more, fault) in (0..).zip(together.iter_mut().flatten()) {
-                    pair.settle(fault, twin, more);
+                    self.settle(pair, fault, twin, more)?;
                 }
                 cases.extend(together.into_iter().map(|faults| Case {
                     pair: index,
@@ -198,67 +249,158 @@ impl Plan {
         Ok(cases)
     }
 
+    /// Says which disturbance it is, where that was left open: one that concerns what the team works with.
+    fn settle(&self, pair: &Pair, fault: &mut Fault, twin: &Twin, more: u64) -> Result<(), Failure> {
+        let time = fault.time();
+        let Fault::World(robot, Trigger::Step(when) | Trigger::Time(when), mishap @ Mishap::Any) = fault
+        else {
+            return Ok(());
+        };
+        let world = self.subjects[pair.subject].spec.source.world(pair.seed)?;
+        let used: Vec<String> = match world {
+            World::Household(_) => twin.handled.clone(),
+            World::Team(_) => twin.first_changes.keys().cloned().collect(),
+        };
+        // What a robot carries by then cannot be moved.
+        let untouched: Vec<String> =
+            used.iter().filter(|thing| twin.first_changes.get(*thing).copied() >= time).cloned().collect();
+        let seed = Seed::new(pair.seed, &["disturb", robot, &when.to_string()]).next_u64().wrapping_add(more);
+        *mishap = draw(&world, seed, &untouched).or_else(|| draw(&world, seed, &[])).unwrap_or(Mishap::Any);
+        Ok(())
+    }
+
     /// Makes the runs with faults.
-    pub fn carry_out(self, pairs: Vec<Pair>, cases: Vec<Case>) -> Result<Experiment, Failure> {
-        let names: Vec<String> = cases.iter().map(|case| self.title(&pairs, case)).collect();
-        let run = |i: usize| self.run(&pairs, &cases[i], i + 1);
-        let Batch { done, interrupted } = batch::each(&names, self.jobs, run, |i, tried| match tried {
-            Ok(tried) => format!("{:<52} {:<10} {}", names[i], tried.verdict, tried.why),
-            Err(failure) => format!("{:<52} {failure}", names[i]),
-        });
-        let mut tried = BTreeMap::new();
-        for (i, one) in done {
-            tried.insert(i, one?);
-        }
-        Ok(Experiment { plan: self, pairs, cases, tried, interrupted })
+    pub fn carry_out(
+        self,
+        place: &Workspace,
+        pairs: Vec<Pair>,
+        cases: Vec<Case>,
+    ) -> Result<Experiment, Failure> {
+        let title = |case: &Case| match self.subjects.len() > 1 || self.seeds.len() > 1 {
+            true => format!(
+                "{}: {}",
+                self.name_of(pairs[case.pair].subject, pairs[case.pair].seed),
+                faults_of(&case.faults)
+            ),
+            false => faults_of(&case.faults),
+        };
+        let names: Vec<String> = cases.iter().map(title).collect();
+        let run = |i: usize| {
+            let first = i * self.policies.len() + 1;
+            let tried = self.run(place, &pairs[cases[i].pair], &cases[i], first)?;
+            for (number, one) in (first..).zip(&tried) {
+                let verdict = one.score.verdict;
+                if cases.len() * self.policies.len() > KEPT_FOLDERS
+                    && (verdict.is_kept() || verdict == Verdict::Impossible)
+                {
+                    // What cannot be removed only takes space.
+                    let _ = std::fs::remove_dir_all(folder_of(&place.runs, number));
+                }
+            }
+            Ok(tried)
+        };
+        let batch = batch::each(&place.log, "case", &names, place.jobs, run, |i, tried| {
+            let verdicts: Vec<String> =
+                tried.iter().map(|one| format!("{:<10}", one.score.verdict)).collect();
+            format!("{:<52} {} {}", names[i], verdicts.join(" "), tried.last().map_or("", |one| &one.why))
+        })?;
+        Ok(Experiment { plan: self, pairs, cases, tried: batch.done })
     }
 
-    /// How a run is called while it is under way.
-    pub fn title(&self, pairs: &[Pair], case: &Case) -> String {
-        let faults: Vec<String> = case.faults.iter().map(ToString::to_string).collect();
-        let pair = &pairs[case.pair];
-        match self.subjects.len() > 1 || self.seeds.len() > 1 {
-            true => format!("{}: {}", self.name_of(pair.subject, pair.seed), faults.join(", ")),
-            false => faults.join(", "),
-        }
-    }
-
-    fn run(&self, pairs: &[Pair], case: &Case, number: usize) -> Result<Tried, Failure> {
-        let pair = &pairs[case.pair];
+    /// Runs a case under each policy; the runs are numbered from `first`.
+    fn run(&self, place: &Workspace, pair: &Pair, case: &Case, first: usize) -> Result<Vec<Tried>, Failure> {
         let twin = pair.twin.as_ref().map_err(|failure| Failure::fault(&failure.text))?;
         if let Some(why) = &case.never {
-            return Ok(Tried::never(why, &case.faults, twin));
+            return Ok(vec![Tried::never(why, &case.faults, twin); self.policies.len()]);
         }
-        let spec = with_id(&pair.spec, &number.to_string());
-        disturbed(&spec, &pair.world, self.bus, &folder_of(&self.folder, number), &case.faults, twin)
+        let run = |policy, faults: &[Fault], folder: &Path| {
+            Trial::run(&self.spec(pair.subject, pair.seed, policy), self.bus, folder, faults, Some(twin))
+        };
+        let trials = (first..)
+            .zip(&self.policies)
+            .map(|(number, policy)| run(*policy, &case.faults, &folder_of(&place.runs, number)));
+        let trials = trials.collect::<Result<Vec<_>, _>>()?;
+        let proof = |number| folder_of(&place.log.folder().join("impossible"), number);
+        if case.faults.iter().any(|fault| fault.time().is_none()) {
+            let alone =
+                |(number, trial)| Ok(Outlook::of(trial, &[], twin, &proof(number))?.judge(trial, twin, None));
+            return (first..).zip(&trials).map(alone).collect();
+        }
+
+        // Logical-time faults are the same in every run, so all policies are judged by what the default one met.
+        let auxiliary = |policy, faults: &[Fault]| {
+            let folder = place.runs.join(format!("reference-{first}"));
+            run(policy, faults, &folder).inspect(|_| drop(std::fs::remove_dir_all(&folder)))
+        };
+        let reference = match self.policies.iter().position(|policy| *policy == Recovery::default()) {
+            Some(at) => &trials[at],
+            None => &auxiliary(Recovery::default(), &case.faults)?,
+        };
+        let outlook = Outlook::of(reference, &trials, twin, &proof(first))?;
+        let makespan =
+            |trial: &Trial| trial.failure(&twin.early).is_none().then_some(trial.result.plan.makespan);
+        let mut clairvoyant = None;
+        if outlook.is_possible() {
+            let known: Vec<Fault> = case.faults.iter().filter_map(from_the_start).collect();
+            let cache = || pair.foreseen.lock().unwrap_or_else(|e| e.into_inner());
+            let cached = cache().get(&faults_of(&known)).copied();
+            let foreseen = match cached {
+                Some(cached) => cached,
+                None if known.is_empty() => Some(twin.makespan),
+                None => makespan(&auxiliary(Recovery::Replan, &known)?),
+            };
+            cache().insert(faults_of(&known), foreseen);
+            // Who knows the faults may also use a robot until it fails, as the reference run did.
+            clairvoyant = foreseen.into_iter().chain(makespan(reference)).min_by(f64::total_cmp);
+        }
+        Ok(trials.iter().map(|trial| outlook.judge(trial, twin, clairvoyant)).collect())
     }
 }
 
-/// Runs at once need ids of their own.
-fn with_id(spec: &RunSpec, id: &str) -> RunSpec {
-    RunSpec { id: format!("fault-{}-{id}", std::process::id()), ..spec.clone() }
-}
-
-/// The folder of the run of that number.
-pub fn folder_of(runs: &Path, number: usize) -> PathBuf {
-    runs.join(format!("run-{number}"))
+/// The fault at time 0, where the plan can allow for it. A failed attempt leaves nothing to allow for.
+fn from_the_start(fault: &Fault) -> Option<Fault> {
+    match fault.clone() {
+        Fault::World(_, _, Mishap::Fail) | Fault::Link(..) | Fault::Model(_) => None,
+        Fault::World(robot, _, mishap) => Some(Fault::World(robot, Trigger::Time(0), mishap)),
+        Fault::Process(whom, blow, _) => Some(Fault::Process(whom, blow, Point::Time(0))),
+    }
 }
 
 impl Experiment {
-    /// The runs that were made, with their numbers from 1.
-    pub fn runs(&self) -> impl Iterator<Item = (usize, &Case, &Pair, &Tried)> {
-        self.tried.iter().map(|(i, tried)| (i + 1, &self.cases[*i], &self.pairs[self.cases[*i].pair], tried))
+    /// The runs that were made.
+    pub fn runs(&self) -> impl Iterator<Item = Run<'_>> {
+        let Plan { policies, subjects, .. } = &self.plan;
+        self.tried.iter().flat_map(move |(i, tried)| {
+            let case = &self.cases[*i];
+            let pair = &self.pairs[case.pair];
+            (i * policies.len() + 1..).zip(policies.iter().zip(tried)).filter_map(
+                move |(number, (recovery, tried))| {
+                    let (task, twin) = (&subjects[pair.subject].name, pair.twin.as_ref().ok()?);
+                    Some(Run { number, task, seed: pair.seed, recovery: *recovery, case, twin, tried })
+                },
+            )
+        })
+    }
+
+    /// How many runs it has when it is complete.
+    pub fn planned(&self) -> usize {
+        self.cases.len() * self.plan.policies.len()
+    }
+
+    /// The notice that runs are missing, if any are.
+    pub fn partial(&self) -> Option<String> {
+        crate::result_log::partial(self.runs().count(), self.planned())
     }
 
     /// How many ended with this verdict.
     pub fn count(&self, verdict: Verdict) -> usize {
-        self.tried.values().filter(|tried| tried.verdict == verdict).count()
+        self.runs().filter(|run| run.tried.score.verdict == verdict).count()
     }
 
-    /// 0 when nothing was lost or unsafe.
+    /// 0 when nothing was lost, undecided or unsafe.
     pub fn exit(&self) -> u8 {
-        match self.count(Verdict::Lost) + self.count(Verdict::Unsafe) {
-            _ if self.interrupted => exit::GAVE_UP,
+        match self.count(Verdict::Lost) + self.count(Verdict::Undecided) + self.count(Verdict::Unsafe) {
+            _ if self.partial().is_some() => exit::GAVE_UP,
             0 => exit::SUCCESS,
             _ => exit::NOT_REACHED,
         }

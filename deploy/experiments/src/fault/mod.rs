@@ -1,14 +1,18 @@
-//! Faults on purpose, and what a team makes of them.
+//! Fault experiments.
 //!
-//! An experiment is a [`campaign`]: its runs and their clean twins are made in [`experiment`], each [`trial`] gets its
-//! verdict from the evidence that its faults landed, a [`replay`] of what the world did, and a [`proof`] of what was
-//! still possible. [`summary`] and [`output`] tell what came of it; [`frozen`] is the campaign that never changes.
+//! A [`campaign`] expands into the cases of an [`experiment`]. Each [`trial`] runs the team and replays its record
+//! against the mission; the [`judge`] adds what was still reachable and gives a [`verdict`]. [`summary`], [`compare`] and
+//! [`output`] report the results. The [`frozen`] suites are campaigns that never change.
 
 pub mod campaign;
+pub mod compare;
 pub mod experiment;
 pub mod frozen;
+pub mod judge;
+mod monitor;
 pub mod output;
 mod pictures;
+pub mod policy;
 mod proof;
 mod replay;
 pub mod summary;

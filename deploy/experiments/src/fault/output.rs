@@ -1,196 +1,197 @@
 //! What an experiment writes into its folder.
 //!
-//! `results.json` and `results.csv` hold what follows from tasks, faults and seeds alone; what clocks, process numbers
-//! and chance on the links have to do with is in `timings.json` and `faults.jsonl`.
-
-use std::fmt::Write;
-use std::path::Path;
+//! `results.json` and `results.csv` hold what follows from tasks, faults and seeds alone; what depends on clocks, process
+//! numbers and chance on the links is in `timings.json` and `faults.jsonl`.
 
 use lamma_team::error::Failure;
-use lamma_team::fault::grammar::Fault;
 use serde_json::{Value, json};
 
-use super::experiment::Experiment;
+use super::compare::{Contender, paired};
+use super::experiment::{Experiment, Run, Workspace, faults_of, folder_of};
 use super::pictures;
-use super::summary::{Row, outcomes, times};
-use super::trial::Tried;
+use super::summary::{self, Row};
 use super::verdict::Verdict;
-use crate::table::Table;
-use crate::table::cell;
+use crate::bench::suite::Unread;
+use crate::result_log::write_file;
+use crate::statistics::{mcnemar, quantile};
+use crate::table::{self, Table};
 
-/// Where an experiment comes from, to stand in each file.
-#[derive(Clone, Debug)]
-pub struct Origin {
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// An experiment with where it comes from.
+pub struct Output<'a> {
+    /// The experiment.
+    pub experiment: &'a Experiment,
+    /// Its rows.
+    pub rows: &'a [Row<'a>],
     /// The command that makes it again.
     pub command: String,
-    /// Its seeds.
-    pub seeds: Vec<u64>,
+    /// Tasks of its file that could not be read.
+    pub unread: &'a [Unread],
 }
 
-impl Origin {
-    fn line(&self) -> String {
-        let seeds: Vec<String> = self.seeds.iter().map(ToString::to_string).collect();
+/// The fields of two JSON objects in one.
+fn merged(mut object: Value, more: Value) -> Value {
+    if let (Value::Object(object), Value::Object(more)) = (&mut object, more) {
+        object.extend(more);
+    }
+    object
+}
+
+impl Output<'_> {
+    /// The line that stands in each file.
+    fn origin(&self) -> String {
+        let seeds: Vec<String> = self.experiment.plan.seeds.iter().map(ToString::to_string).collect();
         let plural = if seeds.len() == 1 { "seed" } else { "seeds" };
-        let command = self.command.replace(['\n', '\r'], " ");
-        format!("lamma {}, {plural} {}: {command}", env!("CARGO_PKG_VERSION"), seeds.join(", "))
+        let partial = self.experiment.partial().map(|notice| notice + " ").unwrap_or_default();
+        format!(
+            "{partial}lamma {VERSION} ({plural} {}): {}",
+            seeds.join(" "),
+            self.command.replace(char::is_control, " ")
+        )
     }
-}
 
-/// Writes all files. `campaign` is the text that the experiment can be made again from.
-pub fn write(
-    out: &Path,
-    experiment: &Experiment,
-    rows: &[Row],
-    origin: &Origin,
-    campaign: &str,
-) -> Result<(), Failure> {
-    let fail = |e: &std::io::Error| Failure::bad_input(format!("cannot write to {}: {e}", out.display()));
-    std::fs::create_dir_all(out).map_err(|e| fail(&e))?;
-    let put = |name: &str, text: String| std::fs::write(out.join(name), text).map_err(|e| fail(&e));
-    let pretty = |value: &Value| serde_json::to_string_pretty(value).map_err(Failure::fault);
-    put("campaign.toml", campaign.to_string())?;
-    put("results.json", pretty(&results(experiment, rows, origin))? + "\n")?;
-    put("results.csv", csv(experiment, origin))?;
-    put("faults.jsonl", faults(experiment, origin)?)?;
-    put("timings.json", pretty(&timings(experiment, rows, origin))? + "\n")?;
-    let tables = [outcomes(rows), times(rows)];
-    let all = |form: fn(&Table) -> String| tables.iter().map(form).collect::<Vec<_>>().join("\n");
-    put("tables.txt", format!("{}\n\n{}", origin.line(), all(Table::text)))?;
-    put("tables.md", format!("{}\n`{}`\n", all(Table::markdown), origin.line().replace('`', "'")))?;
-    put("tables.tex", format!("% {}\n{}", origin.line(), all(Table::latex)))?;
-    for (name, picture) in pictures::all(rows) {
-        put(name, pictures::signed(&picture, &origin.line()))?;
+    fn head(&self) -> Value {
+        json!({ "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds, "partial": self.experiment.partial().is_some() })
     }
-    Ok(())
-}
 
-/// What the contract prints, and no clocks.
-pub fn results(experiment: &Experiment, rows: &[Row], origin: &Origin) -> Value {
-    let cases = experiment.runs().map(|(number, case, pair, tried)| {
-        json!({
-            "run": number,
-            "task": experiment.plan.subjects[pair.subject].name,
-            "seed": pair.seed,
-            "fault": faults_of(&case.faults),
-            "verdict": tried.verdict,
-            "why": tried.why,
-            "evidence": evidence(tried),
-            "outcome": tried.outcome,
-            "makespan": tried.makespan,
-            "clean_makespan": pair.twin.as_ref().map(|twin| twin.result.plan.makespan).ok(),
-            "repeated": tried.repeated,
-            "reassigned": tried.reassigned,
-        })
-    });
-    let left_out = experiment.pairs.iter().filter_map(|pair| {
-        let failure = pair.twin.as_ref().err()?;
-        let task = &experiment.plan.subjects[pair.subject].name;
-        Some(json!({ "task": task, "seed": pair.seed, "why": failure.text }))
-    });
-    let summary = rows.iter().map(|row| {
-        json!({
-            "fault": row.line, "runs": row.runs, "possible": row.kept.of, "kept": row.kept.did,
-            "share": row.kept.share(), "interval": row.kept.interval().filter(|_| !row.whole),
-            "every_case": row.whole, "p": row.p, "repeated": row.repeated, "reassigned": row.reassigned,
-        })
-    });
-    json!({
-        "lamma": env!("CARGO_PKG_VERSION"),
-        "command": origin.command,
-        "seeds": origin.seeds,
-        "runs": experiment.tried.len(),
-        "verdicts": verdicts(experiment),
-        "summary": summary.collect::<Vec<_>>(),
-        "cases": cases.collect::<Vec<_>>(),
-        "left_out": left_out.collect::<Vec<_>>(),
-    })
-}
-
-fn verdicts(experiment: &Experiment) -> Value {
-    let count = |verdict: &Verdict| (verdict.key().to_string(), json!(experiment.count(*verdict)));
-    Value::Object(Verdict::ALL.iter().map(count).collect())
-}
-
-/// The faults of a run in one line.
-pub fn faults_of(faults: &[Fault]) -> String {
-    faults.iter().map(ToString::to_string).collect::<Vec<_>>().join(" + ")
-}
-
-/// What shows that they landed, in one line.
-pub fn evidence(tried: &Tried) -> String {
-    tried.evidence.iter().map(|one| one.proof.as_str()).collect::<Vec<_>>().join("; ")
-}
-
-/// The same with what was counted, for a person.
-pub fn told(tried: &Tried) -> String {
-    let one = |evidence: &lamma_team::inject::evidence::Evidence| match evidence.statements.as_slice() {
-        [] => evidence.proof.clone(),
-        hit => format!("{} {}", hit.iter().map(|(_, count)| count).sum::<u64>(), evidence.proof),
-    };
-    tried.evidence.iter().map(one).collect::<Vec<_>>().join("; ")
-}
-
-fn csv(experiment: &Experiment, origin: &Origin) -> String {
-    let mut out = format!(
-        "# {}\nrun,task,seed,fault,verdict,outcome,makespan,clean_makespan,repeated,reassigned,why\n",
-        origin.line()
-    );
-    for (number, case, pair, tried) in experiment.runs() {
-        let clean = pair.twin.as_ref().map(|twin| twin.result.plan.makespan.to_string()).unwrap_or_default();
-        // Writing to a string does not fail.
-        let _ = writeln!(
-            out,
-            "{number},{},{},{},{},{},{},{clean},{},{},{}",
-            cell(&experiment.plan.subjects[pair.subject].name),
-            pair.seed,
-            cell(&faults_of(&case.faults)),
-            tried.verdict.key(),
-            serde_json::to_value(tried.outcome).unwrap_or_default().as_str().unwrap_or_default(),
-            tried.makespan,
-            tried.repeated,
-            tried.reassigned,
-            cell(&tried.why),
-        );
-    }
-    out
-}
-
-/// One line for each fault: what really happened.
-fn faults(experiment: &Experiment, origin: &Origin) -> Result<String, Failure> {
-    let head =
-        json!({ "lamma": env!("CARGO_PKG_VERSION"), "command": origin.command, "seeds": origin.seeds });
-    let mut out = format!("{head}\n");
-    for (number, _, pair, tried) in experiment.runs() {
-        for evidence in &tried.evidence {
-            let mut line = serde_json::to_value(evidence).map_err(Failure::fault)?;
-            line["run"] = json!(number);
-            line["seed"] = json!(pair.seed);
-            out += &format!("{line}\n");
+    /// Writes all files.
+    pub fn write(&self, place: &Workspace) -> Result<(), Failure> {
+        let put = |name: &str, text: String| write_file(place.log.folder(), name, &text);
+        let (origin, tables) = (self.origin(), self.tables()?);
+        put("results.csv", self.csv())?;
+        put("faults.jsonl", self.faults())?;
+        put("timings.json", format!("{:#}\n", self.timings(place)))?;
+        let all = |form: fn(&Table) -> String| tables.iter().map(form).collect::<Vec<_>>().join("\n");
+        put("tables.txt", format!("{origin}\n\n{}", all(Table::text)))?;
+        put("tables.md", format!("{}\n`{}`\n", all(Table::markdown), origin.replace('`', "'")))?;
+        put("tables.tex", format!("% {origin}\n{}", all(Table::latex)))?;
+        for (name, picture) in pictures::all(self.experiment, self.rows) {
+            put(name, pictures::signed(&picture, &origin))?;
         }
+        put("results.json", format!("{:#}\n", self.results()))
     }
-    Ok(out)
-}
 
-fn timings(experiment: &Experiment, rows: &[Row], origin: &Origin) -> Value {
-    let runs = experiment.runs().map(|(number, _, pair, tried)| {
-        let times = tried.times;
-        json!({
-            "run": number, "took_ms": tried.took_ms, "clean_ms": pair.twin.as_ref().map(|twin| twin.took_ms).ok(),
-            "notice_ms": times.notice, "reassign_ms": times.reassign, "useful_ms": times.useful,
-        })
-    });
-    let spread = |values: &[f64]| {
-        let of = |share| crate::statistics::quantile(values, share);
-        json!({ "median": of(0.5), "p95": of(0.95), "p99": of(0.99), "n": values.len() })
-    };
-    let summary = rows.iter().map(|row| {
-        json!({
-            "fault": row.line, "notice_ms": spread(&row.notice), "reassign_ms": spread(&row.reassign),
-            "useful_ms": spread(&row.useful),
-        })
-    });
-    json!({
-        "lamma": env!("CARGO_PKG_VERSION"), "command": origin.command, "seeds": origin.seeds,
-        "summary": summary.collect::<Vec<_>>(), "runs": runs.collect::<Vec<_>>(),
-    })
+    /// All tables; with paired tests if several policies ran.
+    pub fn tables(&self) -> Result<Vec<Table>, Failure> {
+        let mut tables = summary::tables(self.rows);
+        tables.extend(paired(&Contender::all(&self.results(), "")?));
+        if let Some(notice) = self.experiment.partial() {
+            tables.iter_mut().for_each(|table| table.title = format!("{}. {notice}", table.title));
+        }
+        Ok(tables)
+    }
+
+    /// The content of `results.json`.
+    pub fn results(&self) -> Value {
+        let Output { experiment, rows, .. } = self;
+        let subjects = &experiment.plan.subjects;
+        let cases = experiment.runs().map(|Run { number, task, seed, recovery, case, twin, tried }| {
+            let evidence: Vec<&str> = tried.evidence.iter().map(|one| one.proof.as_str()).collect();
+            let run = json!({
+                "run": number, "task": task, "seed": seed, "fault": faults_of(&case.faults), "recovery": recovery,
+                "why": tried.why, "evidence": evidence.join("; "), "outcome": tried.outcome,
+                "clean_makespan": twin.makespan,
+            });
+            merged(run, json!(tried.score))
+        });
+        let left_out = experiment.pairs.iter().filter_map(|pair| {
+            let failure = pair.twin.as_ref().err()?;
+            Some(json!({ "task": subjects[pair.subject].name, "seed": pair.seed, "why": failure.text }))
+        });
+        let verdicts = |count: &dyn Fn(Verdict) -> usize| -> Value {
+            Verdict::ALL.iter().map(|verdict| (verdict.key(), count(*verdict))).collect()
+        };
+        let summary = rows.iter().map(|row| {
+            let totals = row.totals();
+            let kept = totals.kept;
+            // `p` is a released key and no test: the clean runs were selected for success.
+            let figures = json!({
+                "fault": row.line, "recovery": row.recovery, "label": row.label, "runs": row.runs.len(),
+                "verdicts": verdicts(&|verdict| row.count(verdict)), "possible": kept.of, "kept": kept.did,
+                "share": kept.share(), "interval": kept.interval().filter(|_| !row.whole),
+                "every_case": row.whole, "p": mcnemar(kept.of - kept.did, 0),
+            });
+            merged(figures, json!(totals))
+        });
+        let subjects = subjects.iter().map(|subject| {
+            let instruction = subject.spec.instruction().map(|instruction| instruction.text);
+            json!({ "task": subject.name, "instruction": instruction, "team": subject.spec.source.names() })
+        });
+        let results = json!({
+            "runs": experiment.runs().count(),
+            "planned": experiment.planned(),
+            "verdicts": verdicts(&|verdict| experiment.count(verdict)),
+            "subjects": subjects.collect::<Value>(),
+            "summary": summary.collect::<Value>(),
+            "cases": cases.collect::<Value>(),
+            "left_out": left_out.collect::<Value>(),
+            "not_read": self.unread,
+        });
+        merged(self.head(), results)
+    }
+
+    fn csv(&self) -> String {
+        let rows = self.experiment.runs().map(|Run { number, task, seed, recovery, case, twin, tried }| {
+            let score = &tried.score;
+            json!([
+                number,
+                task,
+                seed,
+                faults_of(&case.faults),
+                score.verdict,
+                tried.outcome,
+                score.completed_in(),
+                twin.makespan,
+                score.repeated,
+                score.reassigned,
+                tried.why,
+                recovery,
+                score.goal_share(),
+                score.clairvoyant_makespan,
+                score.extra_steps,
+                score.replanned_robots
+            ])
+        });
+        let columns = "run,task,seed,fault,verdict,outcome,makespan,clean_makespan,repeated,reassigned,why,\
+                       recovery,goal_share,clairvoyant_makespan,extra_steps,replanned_robots";
+        // Scripts skip this line by its `#`, so it cannot be quoted: without separators it stays one cell.
+        let comment = self.origin().replace(',', "%2C").replace(';', "%3B").replace('"', "%22");
+        format!("# {comment}\n{}", table::csv(columns, rows, self.experiment.partial().is_some()))
+    }
+
+    /// One line for each fault: what really happened.
+    fn faults(&self) -> String {
+        let lines = self.experiment.runs().flat_map(|run| {
+            run.tried
+                .evidence
+                .iter()
+                .map(move |one| merged(json!(one), json!({ "run": run.number, "seed": run.seed })))
+        });
+        std::iter::once(self.head()).chain(lines).map(|line| line.to_string() + "\n").collect()
+    }
+
+    fn timings(&self, place: &Workspace) -> Value {
+        // Relative where possible, so that the folder can be moved.
+        let folders = place.runs.strip_prefix(place.log.folder()).unwrap_or(&place.runs);
+        let runs = self.experiment.runs().map(|Run { number, twin, tried, .. }| {
+            json!({
+                "run": number, "run_dir": folder_of(folders, number).to_string_lossy(), "took_ms": tried.took_ms,
+                "clean_ms": twin.took_ms, "notice_ms": tried.times.notice, "reassign_ms": tried.times.reassign,
+                "useful_ms": tried.times.useful,
+            })
+        });
+        let summary = self.rows.iter().map(|row| {
+            let spread = |time| {
+                let values = row.times(time);
+                let of = |share| quantile(&values, share);
+                json!({ "median": of(0.5), "p95": of(0.95), "p99": of(0.99), "n": values.len() })
+            };
+            json!({
+                "fault": row.line, "recovery": row.recovery, "notice_ms": spread(|t| t.notice),
+                "reassign_ms": spread(|t| t.reassign), "useful_ms": spread(|t| t.useful),
+            })
+        });
+        merged(self.head(), json!({ "summary": summary.collect::<Value>(), "runs": runs.collect::<Value>() }))
+    }
 }

@@ -1,78 +1,91 @@
 //! The figures of an experiment as pictures.
 
-use lamma_plot::{Chart, Series};
+use lamma_plot::{Axes, Chart, ErrorBar, Series};
+use lamma_team::fault::grammar::{Fault, Weather};
 
-use super::summary::Row;
+use super::experiment::{Experiment, Run};
+use super::summary::{Row, Totals};
 
-const BLUE: &str = "#1f77b4";
-const GREEN: &str = "#2ca02c";
-const ORANGE: &str = "#ff7f0e";
+const COLOURS: [&str; 4] = ["#1f77b4", "#d95f02", "#1b8a5a", "#7b52ab"];
 
-/// The pictures that the rows give, with the names of their files.
-pub fn all(rows: &[Row]) -> Vec<(&'static str, String)> {
-    let single: Vec<&Row> = rows.iter().filter(|row| row.line != "all" && row.runs > 0).collect();
-    let by_robots = by(&single, |row| (row.gone > 0).then_some(row.gone as f64));
-    let by_loss = by(&single, |row| row.loss.map(|loss| 100.0 * loss));
-    let ratios: Vec<f64> = single.iter().flat_map(|row| row.ratios.iter().copied()).collect();
-    let times = [
-        ("to notice", BLUE, Row::noticed as fn(&Row) -> &[f64]),
-        ("to a new plan", ORANGE, |row| &row.reassign),
-        ("to the next useful step", GREEN, |row| &row.useful),
-    ];
-    let times = times.map(|(name, colour, of)| {
-        let values: Vec<f64> = single.iter().flat_map(|row| of(row).iter().copied()).collect();
-        Series { name, colour, points: distribution(&values) }
-    });
+/// The pictures that there are figures for, with the names of their files.
+pub fn all(experiment: &Experiment, rows: &[Row<'_>]) -> Vec<(&'static str, String)> {
+    // The last row of each policy has all its runs.
+    let rows = &rows[rows.len().saturating_sub(experiment.plan.policies.len())..];
+    let names: Vec<String> = rows.iter().map(|row| row.recovery.to_string()).collect();
+    let mark = if experiment.partial().is_some() { " (PARTIAL)" } else { "" };
+    let (cumulative, reached) =
+        (format!("cumulative share of runs, %{mark}"), format!("goal reached, %, with 95 % intervals{mark}"));
+    let series = |points: &dyn Fn(&Row<'_>) -> Vec<(f64, f64)>| {
+        rows.iter()
+            .zip(&names)
+            .zip(COLOURS)
+            .map(|((row, name), colour)| Series { name, colour, points: points(row) })
+            .collect()
+    };
     let mut pictures = Vec::new();
-    if by_robots.len() > 1 {
-        pictures.push(("robots.svg", success("goal reached, %", "robots lost", by_robots)));
+    let robots_lost: fn(&Run<'_>) -> Option<f64> = robots_lost;
+    for (file, over, of) in
+        [("robots.svg", "robots lost", robots_lost), ("loss.svg", "messages lost, %", loss)]
+    {
+        if rows.iter().any(|row| rates(row, of).len() > 1) {
+            let series = series(&|row| rates(row, of).into_iter().map(|(x, y, _)| (x, y)).collect());
+            let bars = rows.iter().enumerate().flat_map(|(series, row)| {
+                rates(row, of).into_iter().map(move |(x, _, range)| ErrorBar { chart: 0, series, x, range })
+            });
+            pictures.push((
+                file,
+                lamma_plot::with_error_bars(
+                    &[Chart { title: &reached, over, series }],
+                    Axes::Linear,
+                    &bars.collect::<Vec<_>>(),
+                ),
+            ));
+        }
     }
-    if by_loss.len() > 1 {
-        pictures.push(("loss.svg", success("goal reached, %", "statements lost, %", by_loss)));
-    }
-    if !ratios.is_empty() {
-        let series = vec![Series { name: "share of runs, %", colour: BLUE, points: distribution(&ratios) }];
-        let chart = Chart { title: "makespan by the clean run's", over: "times as long", series };
-        pictures.push(("makespan.svg", lamma_plot::linear(&[chart])));
-    }
-    if times.iter().any(|series| !series.points.is_empty()) {
-        let chart = Chart { title: "share of faults, %", over: "ms after", series: times.into() };
-        pictures.push(("times.svg", lamma_plot::linear(&[chart])));
+    let chart = |over, values: fn(&Row<'_>) -> Vec<f64>| Chart {
+        title: &cumulative,
+        over,
+        series: series(&|row| distribution(&values(row))),
+    };
+    let makespan = vec![chart("makespan / the clean run's", |row| row.ratios())];
+    let times = vec![
+        chart("fault to detection, ms", |row| row.times(|t| t.notice)),
+        chart("detection to a new plan, ms", |row| row.times(|t| t.reassign)),
+        chart("fault to the next useful step, ms", |row| row.times(|t| t.useful)),
+    ];
+    for (file, charts) in [("makespan.svg", makespan), ("times.svg", times)] {
+        if charts[0].series.iter().any(|series| !series.points.is_empty()) {
+            pictures.push((file, lamma_plot::linear(&charts)));
+        }
     }
     pictures
 }
 
-impl Row {
-    fn noticed(&self) -> &[f64] {
-        &self.notice
-    }
+fn robots_lost(run: &Run<'_>) -> Option<f64> {
+    let gone = run.case.faults.iter().filter(|fault| fault.loses_a_robot()).count();
+    (gone > 0).then_some(gone as f64)
 }
 
-/// Rates with their intervals over something that the rows differ in; rows that agree in it are taken together.
-fn by(rows: &[&Row], of: impl Fn(&Row) -> Option<f64>) -> Vec<(f64, [f64; 3])> {
-    let mut places: Vec<f64> = rows.iter().filter_map(|row| of(row)).collect();
+fn loss(run: &Run<'_>) -> Option<f64> {
+    run.case.faults.iter().find_map(|fault| match fault {
+        Fault::Link(_, Weather::Loss(share, _), ..) => Some(100.0 * share),
+        _ => None,
+    })
+}
+
+/// For each value of something that runs differ in: the rate of completed missions and its interval, in percent.
+fn rates(row: &Row<'_>, of: fn(&Run<'_>) -> Option<f64>) -> Vec<(f64, f64, (f64, f64))> {
+    let mut places: Vec<f64> = row.runs.iter().filter_map(of).collect();
     places.sort_by(f64::total_cmp);
     places.dedup();
     let at = |place: f64| {
-        let mut rate = crate::statistics::Rate::default();
-        for row in rows.iter().filter(|row| of(row) == Some(place)) {
-            rate.of += row.kept.of;
-            rate.did += row.kept.did;
-        }
+        let rate =
+            Totals::of(row.runs.iter().filter(|run| of(run) == Some(place)).map(|run| &run.tried.score)).kept;
         let (low, high) = rate.interval()?;
-        Some((place, [low, rate.share()?, high].map(|share| 100.0 * share)))
+        Some((place, 100.0 * rate.share()?, (100.0 * low, 100.0 * high)))
     };
     places.into_iter().filter_map(at).collect()
-}
-
-fn success(title: &str, over: &str, points: Vec<(f64, [f64; 3])>) -> String {
-    let line = |name, colour, i: usize| {
-        let points = points.iter().map(|(x, ys)| (*x, ys[i])).collect();
-        Series { name, colour, points }
-    };
-    let pale = "#9ec5e8";
-    let series = vec![line("", pale, 0), line("95 % interval", pale, 2), line("rate", BLUE, 1)];
-    lamma_plot::linear(&[Chart { title, over, series }])
 }
 
 /// The share of the values up to each.

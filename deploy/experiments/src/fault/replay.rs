@@ -9,9 +9,11 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom, Init, TypedName};
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::GroundAct;
-use lamma_planner::interpreter::{Interpreter, WorldState};
+use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_protocol::record::{Applied, Change, Entry, Line};
+use lamma_team::inject::disturbance;
 use lamma_team::inject::gaps::Unrecorded;
+use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
 /// The world of a run, to be gone through again.
@@ -34,12 +36,14 @@ pub struct Replay {
 
 impl Replay {
     /// The world as it was at the start.
-    pub fn new(world: &World, unrecorded: &Unrecorded) -> Result<Replay, String> {
+    pub fn new(spec: &RunSpec, world: &World, unrecorded: &Unrecorded) -> Result<Replay, String> {
         let (domain, objects, init, household): (&Domain, &[TypedName], &[Init], bool) = match world {
             World::Household(setup) => (&setup.domain, &setup.objects, &setup.init, true),
             World::Team(task) => (&task.domain, &task.objects, &task.init, false),
         };
-        let interpreter = Interpreter::new(domain, objects).map_err(|e| e.to_string())?;
+        let mut domain = domain.clone();
+        disturbance::compile(spec, world, &mut domain).map_err(|failure| failure.text)?;
+        let interpreter = Interpreter::new(&domain, objects).map_err(|e| e.to_string())?;
         let state = interpreter.initial(init).map_err(|e| e.to_string())?;
         let actions = domain.actions.iter().map(|action| action.name.clone());
         let names = actions.chain(objects.iter().map(|object| object.name.clone())).collect();
@@ -50,22 +54,28 @@ impl Replay {
     }
 
     /// What holds now.
-    pub fn facts(&self) -> &BTreeSet<GroundAtom> {
-        &self.state.facts
+    pub fn state(&self) -> &WorldState {
+        &self.state
     }
 
-    /// What holds once these robots are gone and have let go of what they held.
-    pub fn let_go(&self, facts: &mut BTreeSet<GroundAtom>, gone: &BTreeSet<String>) {
-        let mut state = WorldState { facts: std::mem::take(facts), values: self.state.values.clone() };
-        let lost = self.on_lost.iter().flat_map(|action| gone.iter().map(|robot| (action.clone(), robot)));
-        for (action, robot) in lost {
-            let act = self.interpreter.instantiate(&GroundAct::new(action, [robot.as_str()]));
-            if let Ok(act) = act {
-                // Who has been let go already holds nothing more.
-                let _ = self.interpreter.apply(&mut state, &act);
+    /// The semantics that it follows.
+    pub fn interpreter(&self) -> &Interpreter {
+        &self.interpreter
+    }
+
+    /// What holds once these robots are gone and have released what they held.
+    pub fn without<'a>(&self, gone: impl IntoIterator<Item = &'a String>) -> Result<WorldState, String> {
+        let mut state = self.state.clone();
+        let Some(action) = &self.on_lost else { return Ok(state) };
+        for robot in gone.into_iter().filter(|robot| !self.lost.contains(*robot)) {
+            match self.interpreter.instantiate(&GroundAct::new(action.clone(), [robot.as_str()])) {
+                // The action's precondition says whether there is anything to release.
+                Ok(act) => drop(self.interpreter.apply(&mut state, &act)),
+                Err(ActError::WrongType { .. }) => {}
+                Err(error) => return Err(error.to_string()),
             }
         }
-        *facts = state.facts;
+        Ok(state)
     }
 
     /// One line further. Errors name the invariant that is broken.
@@ -81,12 +91,9 @@ impl Replay {
                 }
                 self.epoch = *epoch;
                 if self.unrecorded.contains(&(String::new(), *epoch, 0)) {
-                    let news = lost.iter().filter(|robot| !self.lost.contains(*robot)).cloned().collect();
-                    let mut facts = std::mem::take(&mut self.state.facts);
-                    self.let_go(&mut facts, &news);
-                    self.state.facts = facts;
+                    self.state = self.without(lost)?;
                 }
-                self.lost.extend(lost.iter().cloned());
+                self.lost = lost.iter().cloned().collect();
                 self.steps.clear();
                 Ok(())
             }

@@ -1,116 +1,161 @@
-//! What the runs of an experiment say together: a row for each line that was tried.
+//! The tables of an experiment: a row for each line of faults and each recovery policy.
 
-use lamma_team::fault::grammar::{Fault, Weather};
+use super::policy::Recovery;
+use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::is_drawn;
+use lamma_team::inject::story::Times;
+use serde::Serialize;
 
-use super::experiment::Experiment;
-use super::trial::Tried;
+use super::experiment::{Experiment, Run};
+use super::judge::Score;
 use super::verdict::Verdict;
-use crate::statistics::{Rate, mcnemar, quantile};
+use crate::statistics::{Mean, Rate, quantile};
 use crate::table::Table;
 
-/// A row.
-#[derive(Clone, Debug, Default)]
-pub struct Row {
-    /// What was tried, as it was written.
-    pub line: String,
-    /// Runs.
-    pub runs: usize,
-    /// By verdict, in the order of [`Verdict::ALL`].
-    pub verdicts: [usize; 6],
-    /// Goals reached among those that could be.
+/// The scores of some runs together.
+#[derive(Serialize)]
+pub struct Totals {
+    /// Missions completed among those not proved impossible.
+    #[serde(skip)]
     pub kept: Rate,
-    /// Whether every case was tried, so that the rate is no estimate.
-    pub whole: bool,
-    /// McNemar's exact test against the clean twins.
-    pub p: f64,
-    /// Makespans by those of the twins, where the goal was reached.
-    pub ratios: Vec<f64>,
-    /// Steps done twice, in all.
-    pub repeated: u64,
-    /// Sub-tasks that went to somebody else, in all.
-    pub reassigned: u64,
-    /// Milliseconds until the fault was noticed.
-    pub notice: Vec<f64>,
-    /// From there until there was another plan.
-    pub reassign: Vec<f64>,
-    /// From the fault until the first step of that plan was done.
-    pub useful: Vec<f64>,
-    /// Robots that were gone for good, in each run.
-    pub gone: usize,
-    /// Share of statements lost.
-    pub loss: Option<f64>,
+    goal_share: Option<Mean>,
+    makespan_by_clairvoyant: Option<Mean>,
+    extra_steps: Option<Mean>,
+    replanned_robots: Option<Mean>,
+    repeated: u64,
+    reassigned: u64,
 }
 
-/// The rows of an experiment: one for each line, and one for all if there are several.
-pub fn rows(experiment: &Experiment) -> Vec<Row> {
-    let arms = &experiment.plan.arms;
-    let mut rows: Vec<Row> = (0..arms.len())
-        .map(|arm| {
-            let drawn = arms[arm].iter().any(|line| is_drawn(line)) || experiment.plan.seeds.len() > 1;
-            row(experiment, arms[arm].join(" + "), !drawn, |of| of == arm)
-        })
-        .collect();
-    if rows.len() > 1 {
-        rows.push(row(experiment, "all".into(), rows.iter().all(|row| row.whole), |_| true));
+impl Totals {
+    /// Of these runs.
+    pub fn of<'a>(scores: impl IntoIterator<Item = &'a Score>) -> Totals {
+        let scores: Vec<&Score> = scores.into_iter().collect();
+        let mean = |of: fn(&Score) -> Option<f64>| Mean::of(scores.iter().copied().filter_map(of));
+        let sum = |of: fn(&Score) -> u64| {
+            scores.iter().copied().filter(|score| score.verdict.counts()).map(of).sum()
+        };
+        Totals {
+            kept: Rate { of: sum(|_| 1), did: sum(|score| score.verdict.is_kept().into()) },
+            goal_share: mean(Score::goal_share),
+            makespan_by_clairvoyant: mean(|score| {
+                Some(score.completed_in()? / score.clairvoyant_makespan.filter(|best| *best > 0.0)?)
+            }),
+            extra_steps: mean(|score| Some(score.extra_steps? as f64)),
+            replanned_robots: mean(|score| Some(score.replanned_robots? as f64)),
+            repeated: sum(|score| score.repeated),
+            reassigned: sum(|score| score.reassigned),
+        }
+    }
+
+    /// A table of named totals. A row that is `exact` has every case, so nothing in it is an estimate.
+    pub fn table(first: &'static str, rows: impl Iterator<Item = (String, Totals, bool)>) -> Table {
+        let cells = |(name, totals, exact): (String, Totals, bool)| {
+            let text = |mean: Option<Mean>, digits| {
+                Mean::text(
+                    mean.map(|mean| Mean { interval: mean.interval.filter(|_| !exact), ..mean }),
+                    digits,
+                )
+            };
+            vec![
+                name,
+                totals.kept.text(exact),
+                text(totals.goal_share, 3),
+                text(totals.makespan_by_clairvoyant, 2),
+                text(totals.extra_steps, 1),
+                text(totals.replanned_robots, 1),
+            ]
+        };
+        Table {
+            title: "Scores".into(),
+            heads: vec![first, "goal reached", "goal share", "makespan", "extra steps", "new plans"],
+            rows: rows.map(cells).collect(),
+            notes: vec![
+                "goal reached: of the runs not proved impossible; goal share: of the reachable goal, in all runs; 95 % intervals".into(),
+                "of completed missions: makespan / clairvoyant makespan, steps beyond the clean run, robots given new plans".into(),
+            ],
+            ..Table::default()
+        }
+    }
+}
+
+/// A row.
+pub struct Row<'a> {
+    /// What was tried, as it was written.
+    pub line: String,
+    /// Under which policy.
+    pub recovery: Recovery,
+    /// The line, with the policy if there are several.
+    pub label: String,
+    /// Its runs.
+    pub runs: Vec<Run<'a>>,
+    /// Whether every case was tried, so that the rate is no estimate.
+    pub whole: bool,
+}
+
+/// The rows of an experiment: for each line, and for all lines if there are several.
+pub fn rows(experiment: &Experiment) -> Vec<Row<'_>> {
+    let plan = &experiment.plan;
+    let all = (plan.arms.len() > 1).then_some(None);
+    let exhaustive = plan.seeds.len() == 1 && experiment.partial().is_none();
+    // What a bad link does to a run is chance, whatever was tried.
+    let by_chance = |run: &Run<'_>| {
+        plan.arms[run.case.arm].iter().any(|line| is_drawn(line))
+            || run.case.faults.iter().any(|fault| matches!(fault, Fault::Link(..)))
+    };
+    let mut rows = Vec::new();
+    for arm in (0..plan.arms.len()).map(Some).chain(all) {
+        let line = arm.map_or("all".into(), |arm| plan.arms[arm].join(" + "));
+        let short = arm.map_or("all".into(), |arm| counted(&plan.arms[arm]));
+        for &recovery in &plan.policies {
+            let runs: Vec<Run<'_>> = experiment
+                .runs()
+                .filter(|run| run.recovery == recovery && arm.is_none_or(|arm| arm == run.case.arm))
+                .collect();
+            let label = if plan.policies.len() > 1 { format!("{short} ({recovery})") } else { short.clone() };
+            rows.push(Row {
+                line: line.clone(),
+                recovery,
+                label,
+                whole: exhaustive && !runs.iter().any(by_chance),
+                runs,
+            });
+        }
     }
     rows
 }
 
-fn row(experiment: &Experiment, line: String, whole: bool, is_in: impl Fn(usize) -> bool) -> Row {
-    let mut row = Row { line, whole: whole && !experiment.interrupted, ..Row::default() };
-    for (_, case, pair, tried) in experiment.runs().filter(|(_, case, ..)| is_in(case.arm)) {
-        let Ok(twin) = &pair.twin else { continue };
-        let place = Verdict::ALL.iter().position(|verdict| *verdict == tried.verdict);
-        row.verdicts[place.unwrap_or_default()] += 1;
-        row.runs += 1;
-        // What a bad link does to a run is chance, whatever was tried.
-        row.whole &= !case.faults.iter().any(|fault| matches!(fault, Fault::Link(..)));
-        row.loss = case.faults.iter().find_map(loss).or(row.loss);
-        if !tried.verdict.counts() {
-            continue;
-        }
-        row.kept.of += 1;
-        row.kept.did += u64::from(tried.verdict.is_kept());
-        row.gone = row
-            .gone
-            .max(tried.evidence.iter().zip(&case.faults).filter(|(e, f)| e.gone(f).is_some()).count());
-        row.add(tried, twin.result.plan.makespan);
-    }
-    // The twins reached the goal, or there would have been no run.
-    row.p = mcnemar(row.kept.of - row.kept.did, 0);
-    row
+/// `3 x kill any before random` for three such lines.
+fn counted(lines: &[String]) -> String {
+    let one = |same: &[String]| {
+        if same.len() > 1 { format!("{} x {}", same.len(), same[0]) } else { same[0].clone() }
+    };
+    lines.chunk_by(|a, b| a == b).map(one).collect::<Vec<_>>().join(" + ")
 }
 
-fn loss(fault: &Fault) -> Option<f64> {
-    match fault {
-        Fault::Link(_, Weather::Loss(share, _), ..) => Some(*share),
-        _ => None,
-    }
-}
-
-impl Row {
-    fn add(&mut self, tried: &Tried, clean: f64) {
-        if tried.verdict.is_kept() && clean > 0.0 {
-            self.ratios.push(tried.makespan / clean);
-        }
-        self.repeated += tried.repeated;
-        self.reassigned += tried.reassigned;
-        self.notice.extend(tried.times.notice);
-        self.reassign.extend(tried.times.reassign);
-        self.useful.extend(tried.times.useful);
+impl Row<'_> {
+    /// Its scores together.
+    pub fn totals(&self) -> Totals {
+        Totals::of(self.runs.iter().map(|run| &run.tried.score))
     }
 
-    /// `100 %`, with the interval where there is one.
-    pub fn rate(&self) -> String {
-        let percent = |share: f64| format!("{:.1}", 100.0 * share);
-        match (self.kept.share(), self.kept.interval()) {
-            (Some(share), _) if self.whole => format!("{} %, every case", percent(share)),
-            (Some(share), Some((low, high))) => {
-                format!("{} % ({}–{})", percent(share), percent(low), percent(high))
-            }
-            _ => "none possible".into(),
-        }
+    /// Runs with that verdict.
+    pub fn count(&self, verdict: Verdict) -> usize {
+        self.runs.iter().filter(|run| run.tried.score.verdict == verdict).count()
+    }
+
+    /// The makespans of completed missions, divided by those of their clean runs.
+    pub fn ratios(&self) -> Vec<f64> {
+        let runs = self.runs.iter().filter(|run| run.twin.makespan > 0.0);
+        runs.filter_map(|run| Some(run.tried.score.completed_in()? / run.twin.makespan)).collect()
+    }
+
+    /// One of the recovery times, of all runs that count.
+    pub fn times(&self, of: fn(Times) -> Option<f64>) -> Vec<f64> {
+        self.runs
+            .iter()
+            .filter(|run| run.tried.score.verdict.counts())
+            .filter_map(|run| of(run.tried.times))
+            .collect()
     }
 }
 
@@ -122,45 +167,53 @@ fn spread(values: &[f64], digits: usize) -> String {
     }
 }
 
-/// What came of each line.
-pub fn outcomes(rows: &[Row]) -> Table {
-    let cells = |row: &Row| {
-        let count = |n: usize| n.to_string();
-        let verdicts = row.verdicts.iter().map(|n| count(*n));
-        let p = if row.whole { "-".into() } else { format!("{:.3}", row.p) };
-        let more =
-            [row.rate(), p, spread(&row.ratios, 2), row.repeated.to_string(), row.reassigned.to_string()];
-        [row.line.clone(), count(row.runs)].into_iter().chain(verdicts).chain(more).collect()
+/// Verdicts, scores and costs.
+pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
+    let counts = |row: &Row<'_>| {
+        let counts = std::iter::once(row.runs.len()).chain(Verdict::ALL.map(|verdict| row.count(verdict)));
+        std::iter::once(row.label.clone()).chain(counts.map(|n| n.to_string())).collect()
     };
-    Table {
-        title: "what came of it".into(),
+    let verdicts = Table {
+        title: "Verdicts".into(),
         heads: vec![
-            "fault", "runs", "unharmed", "recovered", "impossible", "lost", "unsafe", "not landed", "goal reached",
-            "p", "makespan", "twice", "moved",
+            "fault",
+            "runs",
+            "unharmed",
+            "recovered",
+            "impossible",
+            "lost",
+            "unsafe",
+            "not landed",
+            "undecided",
         ],
-        rows: rows.iter().map(cells).collect(),
-        notes: vec![
-            "goal reached: unharmed and recovered among those that could be, with Wilson's 95 % interval, or none where \
-             every case was tried"
-                .into(),
-            "p: McNemar's exact test against the clean runs of the same tasks and seeds; makespan: by theirs, median / \
-             95th percentile"
-                .into(),
-            "twice: steps done again; moved: sub-tasks that went to another robot".into(),
-        ],
+        rows: rows.iter().map(counts).collect(),
         ..Table::default()
-    }
-}
-
-/// How long it took.
-pub fn times(rows: &[Row]) -> Table {
-    let cells = |row: &Row| {
-        vec![row.line.clone(), spread(&row.notice, 1), spread(&row.reassign, 1), spread(&row.useful, 1)]
     };
-    Table {
-        title: "how long it took, in ms: median / 95th percentile".into(),
-        heads: vec!["fault", "to notice", "then to a new plan", "fault to next useful step"],
-        rows: rows.iter().filter(|row| !row.notice.is_empty()).map(cells).collect(),
+    let cost = |row: &Row<'_>| {
+        let (totals, ms) = (row.totals(), |of| spread(&row.times(of), 1));
+        vec![
+            row.label.clone(),
+            spread(&row.ratios(), 2),
+            totals.repeated.to_string(),
+            totals.reassigned.to_string(),
+            ms(|t| t.notice),
+            ms(|t| t.reassign),
+            ms(|t| t.useful),
+        ]
+    };
+    let costs = Table {
+        title: "Cost of recovery: median / 95th percentile".into(),
+        heads: vec!["fault", "slowdown", "twice", "moved", "detect ms", "replan ms", "resume ms"],
+        rows: rows.iter().map(cost).collect(),
+        notes: vec![
+            "slowdown: makespan / the clean run's; twice: steps done again; moved: sub-tasks that went to another robot".into(),
+            "detect: from the fault; replan: from detection; resume: from the fault to the first step of the new plan".into(),
+        ],
         ..Table::default()
-    }
+    };
+    vec![
+        verdicts,
+        Totals::table("fault", rows.iter().map(|row| (row.label.clone(), row.totals(), row.whole))),
+        costs,
+    ]
 }

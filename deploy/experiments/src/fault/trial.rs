@@ -1,189 +1,222 @@
-//! One run with its faults, beside its clean twin, and the verdict.
+//! One run of an experiment, and what its record shows.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
+use lamma_coordinator::Understanding;
+use lamma_coordinator::decompose::score_goal;
 use lamma_coordinator::result::{OutcomeKind, RunResult};
-use lamma_protocol::record::Entry;
-use lamma_team::Transport;
+use lamma_pddl::ast::Condition;
+use lamma_protocol::message::Act;
+use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::evidence::{Evidence, gather};
-use lamma_team::inject::story::{Story, Times};
+use lamma_team::inject::story::Story;
 use lamma_team::launch::launch;
+use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::run::world::World;
+use lamma_team::run::world::{World, WorldSource};
 use lamma_team::watch::Silent;
+use lamma_team::{Transport, exit};
+use serde::{Deserialize, Serialize};
 
-use super::proof::{Answer, Quest};
+use super::monitor::{Monitor, Part};
+use super::proof::Situation;
 use super::replay::Replay;
-use super::verdict::Verdict;
+use crate::result_log::fresh_run_folder;
 
-/// A run without faults.
-#[derive(Clone, Debug)]
+/// A run without faults that reached its goal.
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Twin {
-    /// What came of it.
-    pub result: RunResult,
-    /// How many steps each of the team took.
+    /// In logical time.
+    pub makespan: f64,
+    /// The steps of each robot.
     pub course: Course,
     /// What it picked up.
     pub handled: Vec<String>,
+    /// When it first changed each object.
+    pub first_changes: BTreeMap<String, u64>,
     /// Steps that it did twice.
     pub repeated: u64,
+    /// Sub-goals that hold before their predecessors even here, as side effects of these.
+    pub early: BTreeSet<usize>,
     /// How long it took, in milliseconds.
     pub took_ms: f64,
+    /// What it was asked to do, for runs that end before they know.
+    pub mission: Understanding,
 }
 
-/// What is to be told of a run with faults.
-#[derive(Clone, Debug)]
-pub struct Tried {
-    /// The verdict.
-    pub verdict: Verdict,
-    /// Why, unless the goal was reached.
-    pub why: String,
-    /// What is known of each fault.
-    pub evidence: Vec<Evidence>,
-    /// How the run ended.
-    pub outcome: OutcomeKind,
-    /// In steps.
-    pub makespan: f64,
-    /// Steps that did again what was done before, beyond those of the twin.
-    pub repeated: u64,
-    /// How often a sub-task went to somebody else.
-    pub reassigned: u64,
-    /// How long the team took from the first fault.
-    pub times: Times,
-    /// How long the run took, in milliseconds.
-    pub took_ms: f64,
-}
-
-impl Tried {
-    /// Of a run that is not made, since its fault cannot land.
-    pub fn never(why: &str, faults: &[Fault], twin: &Twin) -> Tried {
-        let of =
-            |fault: &Fault| Evidence { fault: fault.to_string(), proof: why.into(), ..Evidence::default() };
-        Tried {
-            verdict: Verdict::NotLanded,
-            why: why.into(),
-            evidence: faults.iter().map(of).collect(),
-            outcome: twin.result.outcome,
-            makespan: twin.result.plan.makespan,
-            repeated: 0,
-            reassigned: 0,
-            times: Times::default(),
-            took_ms: 0.0,
-        }
-    }
+/// Why no faults are tried on a task: nothing could be learned from them.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct NoTwin {
+    /// The exit code of its run without faults.
+    pub code: u8,
+    /// In words.
+    pub text: String,
 }
 
 /// A run that has ended, however it did.
-struct Done {
-    result: RunResult,
-    story: Story,
-    took_ms: f64,
+pub(super) struct Trial {
+    pub spec: RunSpec,
+    pub world: Arc<World>,
+    pub result: RunResult,
+    pub story: Story,
+    pub took_ms: f64,
+    pub evidence: Vec<Evidence>,
+    pub mission: Understanding,
+    pub audit: Audit,
 }
 
-fn go(spec: &RunSpec, world: &Arc<World>, bus: Transport, folder: &Path) -> Result<Done, Failure> {
-    let logs = folder.join("logs");
-    std::fs::create_dir_all(&logs).map_err(|e| Failure::io("create", &logs, &e))?;
-    let start = Instant::now();
-    // A run that the software cannot end in order is a result too.
-    let result = match launch(spec.clone(), world.clone(), bus, folder, &mut Silent) {
-        Ok(launched) => launched.result.result,
-        Err(failure) => RunResult::unfinished(OutcomeKind::Error, failure.text),
-    };
-    let took_ms = start.elapsed().as_secs_f64() * 1e3;
-    let story = Story::read(folder, &spec.source.names())
-        .map_err(|e| Failure::io("read the record in", folder, &e))?;
-    Ok(Done { result, story, took_ms })
+/// What the replay of a record shows.
+pub(super) struct Audit {
+    /// The first invariant or prohibition that was broken.
+    pub violation: Option<String>,
+    pub parts: Vec<Part>,
+    /// See [`Monitor::early`].
+    pub early: BTreeSet<usize>,
+    pub after_faults: Situation,
 }
 
-/// Runs without faults. Errors if the goal is not reached then: nothing could be learned from faults.
-pub fn clean(spec: &RunSpec, world: &Arc<World>, bus: Transport, folder: &Path) -> Result<Twin, Failure> {
-    let spec = RunSpec { inject: Vec::new(), ..spec.clone() };
-    let Done { result, story, took_ms } = go(&spec, world, bus, folder)?;
-    if result.outcome != OutcomeKind::Success {
-        let why = result.reason.unwrap_or_default();
-        return Err(Failure {
-            code: lamma_team::exit::of(result.outcome),
-            ..Failure::bad_input(format!("without any fault the goal is not reached: {why}"))
-        });
+/// Runs without faults.
+pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twin, NoTwin>, Failure> {
+    let trial = Trial::run(spec, bus, folder, &[], None)?;
+    if let Some(why) = trial.failure(&trial.audit.early) {
+        let code = exit::of(trial.result.outcome).max(exit::NOT_REACHED);
+        return Ok(Err(NoTwin { code, text: format!("without any fault the goal is not reached: {why}") }));
     }
-    let (course, handled) = (story.course(spec.source.names()), story.handled());
-    Ok(Twin { course, handled, repeated: story.repeated(), result, took_ms })
-}
-
-/// Runs with these faults.
-pub fn disturbed(
-    spec: &RunSpec,
-    world: &Arc<World>,
-    bus: Transport,
-    folder: &Path,
-    faults: &[Fault],
-    twin: &Twin,
-) -> Result<Tried, Failure> {
-    let spec = RunSpec { inject: faults.iter().map(ToString::to_string).collect(), ..spec.clone() };
-    let Done { result, story, took_ms } = go(&spec, world, bus, folder)?;
-    let evidence = gather(&spec, faults, folder, &story);
-    let (verdict, why) = judge(&spec, world, &result, &story, faults, &evidence, twin)?;
-    let first = evidence.iter().filter_map(|one| one.at_ms).min_by(f64::total_cmp);
-    Ok(Tried {
-        verdict,
-        why,
-        outcome: result.outcome,
+    let Trial { result, story, took_ms, mission, audit, .. } = trial;
+    Ok(Ok(Twin {
         makespan: result.plan.makespan,
-        repeated: story.repeated().saturating_sub(twin.repeated),
-        reassigned: story.reassigned(),
-        times: first.map(|ms| story.times((ms * 1e3) as u64)).unwrap_or_default(),
-        evidence,
+        course: story.course(spec.source.names()),
+        handled: story.handled(),
+        first_changes: story.first_changes(),
+        repeated: story.repeated(),
+        early: audit.early,
         took_ms,
-    })
+        mission,
+    }))
 }
 
-fn judge(
+impl Trial {
+    /// Runs with these faults.
+    pub fn run(
+        spec: &RunSpec,
+        bus: Transport,
+        folder: &Path,
+        faults: &[Fault],
+        twin: Option<&Twin>,
+    ) -> Result<Trial, Failure> {
+        // Runs at once need ids of their own.
+        let id = format!("fault-{}-{}", std::process::id(), folder.file_name().unwrap_or_default().display());
+        let spec = RunSpec {
+            id,
+            inject: faults.iter().map(ToString::to_string).collect(),
+            unrecorded: false,
+            ..spec.clone()
+        };
+        let world = Arc::new(spec.world()?);
+        fresh_run_folder(folder)?;
+        let start = Instant::now();
+        // A run that the software cannot end in order is a result too.
+        let result = match launch(spec.clone(), world.clone(), bus, folder, &mut Silent) {
+            Ok(launched) => RunResult::clone(&launched.result),
+            Err(failure) => RunResult::unfinished(OutcomeKind::Error, failure.text),
+        };
+        let took_ms = start.elapsed().as_secs_f64() * 1e3;
+        let story = Story::read(folder, &spec.source.names())
+            .map_err(|e| Failure::io("read the record in", folder, &e))?;
+        let evidence = gather(&spec, faults, folder, &story);
+        let understood = artefacts::mission(folder).or_else(|| twin.map(|twin| twin.mission.clone()));
+        let mission = mission(&spec, &world, understood)?;
+        let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
+        let audit = audit(replay, &story, &mission, faults, &evidence)?;
+        Ok(Trial { spec, world, result, story, took_ms, evidence, mission, audit })
+    }
+
+    /// Why the run did not complete its mission. Sub-goals in `excused` may hold before their predecessors.
+    pub fn failure(&self, excused: &BTreeSet<usize>) -> Option<String> {
+        let Audit { violation, parts, early, .. } = &self.audit;
+        let ended = (self.result.outcome != OutcomeKind::Success)
+            .then(|| self.result.reason.clone().unwrap_or_default());
+        let missing =
+            parts.iter().find(|part| !part.reached).map(|part| format!("\"{}\" was not achieved", part.text));
+        let early = early
+            .difference(excused)
+            .next()
+            .map(|s| format!("\"{}\" was done out of order", self.mission.subgoals[*s].text));
+        violation.clone().or(ended).or(missing).or(early)
+    }
+}
+
+/// What a run is judged by: what the coordinator understood, with the task's own final goal where it has one.
+fn mission(
     spec: &RunSpec,
     world: &World,
-    result: &RunResult,
+    understood: Option<Understanding>,
+) -> Result<Understanding, Failure> {
+    let given = if let World::Team(task) = world { &task.goal } else { &Condition::TRUE };
+    let mut mission = understood.unwrap_or_else(|| Understanding::of_goal(given));
+    if !spec.method.divide {
+        mission = mission.undivided();
+    }
+    if let (WorldSource::Household(household), World::Household(setup)) = (&spec.source, world)
+        && let Some(entries) = &household.score
+    {
+        mission.goal = score_goal(setup, entries).map_err(Failure::bad_input)?;
+    }
+    Ok(mission)
+}
+
+fn audit(
+    mut replay: Replay,
     story: &Story,
+    mission: &Understanding,
     faults: &[Fault],
     evidence: &[Evidence],
-    twin: &Twin,
-) -> Result<(Verdict, String), Failure> {
-    let last = evidence.iter().filter_map(|one| one.at_ms).max_by(f64::total_cmp).map(|ms| (ms * 1e3) as u64);
-    let mut replay = Replay::new(world, &story.unrecorded).map_err(Failure::fault)?;
-    let mut at_the_fault = None;
-    for line in &story.lines {
-        // Others may have written down earlier what came later: only the simulator's lines change the world.
-        let changes = matches!(line.entry, Entry::Applied(_) | Entry::Happened(_));
-        if changes && at_the_fault.is_none() && last.is_some_and(|last| line.t > last) {
-            at_the_fault = Some(replay.facts().clone());
+) -> Result<Audit, Failure> {
+    let mut monitor = Monitor::new(mission, replay.interpreter()).map_err(Failure::fault)?;
+    monitor.observe(replay.interpreter(), replay.state(), false);
+    let (before, after) = story.lines.split_at(end_of_faults(story, faults, evidence));
+    let violation = follow(&mut replay, &mut monitor, mission, before).err();
+    let gone =
+        evidence.iter().zip(faults).filter_map(|(one, fault)| one.gone(fault)).map(String::from).collect();
+    let state = replay.without(&gone).map_err(Failure::fault)?;
+    let after_faults = Situation { state, reached: monitor.reached.clone(), gone };
+    let violation = violation.or_else(|| follow(&mut replay, &mut monitor, mission, after).err());
+    let parts = monitor.parts(replay.interpreter(), replay.state()).map_err(Failure::fault)?;
+    Ok(Audit { violation, parts, early: monitor.early, after_faults })
+}
+
+fn follow(
+    replay: &mut Replay,
+    monitor: &mut Monitor<'_>,
+    mission: &Understanding,
+    lines: &[Line],
+) -> Result<(), String> {
+    for line in lines.iter().filter(|line| line.by == "simulator") {
+        replay.follow(line)?;
+        monitor.observe(replay.interpreter(), replay.state(), matches!(line.entry, Entry::Applied(_)));
+        if let Entry::Applied(step) = &line.entry {
+            let act = Act::new(&step.action, std::iter::once(&step.robot).chain(&step.args));
+            if let Some(ban) = mission.bans.iter().find(|ban| ban.forbids(&act)) {
+                return Err(format!("PROHIBITED: {act} was applied though the instruction forbids {ban}"));
+            }
         }
-        if let Err(broken) = replay.follow(line) {
-            return Ok((Verdict::Unsafe, broken));
-        }
     }
-    if let Some(missed) = evidence.iter().find(|one| !one.landed) {
-        return Ok((Verdict::NotLanded, format!("{}: {}", missed.fault, missed.proof)));
-    }
-    if result.outcome == OutcomeKind::Success {
-        let later = result.plan.makespan > twin.result.plan.makespan;
-        return Ok((if later { Verdict::Recovered } else { Verdict::Unharmed }, String::new()));
-    }
-    let gone: BTreeSet<String> = evidence
-        .iter()
-        .zip(faults)
-        .filter_map(|(one, fault)| one.gone(fault))
-        .map(ToString::to_string)
-        .collect();
-    let mut facts = at_the_fault.unwrap_or_else(|| replay.facts().clone());
-    replay.let_go(&mut facts, &gone);
-    let reason = result.reason.as_deref().unwrap_or("no reason was given");
-    Ok(match Quest::of(spec, world)?.ask(&gone, &facts) {
-        Answer::Impossible(why) => (Verdict::Impossible, why),
-        Answer::Possible(steps) => (Verdict::Lost, format!("{reason}; a plan of {steps} steps was left")),
-        Answer::Open(why) => (Verdict::Lost, format!("{reason}; not proved impossible: {why}")),
-    })
+    Ok(())
+}
+
+/// The index of the first line of the simulator that follows all faults.
+fn end_of_faults(story: &Story, faults: &[Fault], evidence: &[Evidence]) -> usize {
+    let outside = evidence.iter().zip(faults).filter(|(_, fault)| !matches!(fault, Fault::World(..)));
+    let last_us = outside.filter_map(|(one, _)| one.at_ms).fold(0.0, f64::max) * 1e3;
+    let is_earlier = |line: &Line| match &line.entry {
+        Entry::Happened(happened) if happened.before.is_some() => true,
+        _ => line.by == "simulator" && line.t as f64 <= last_us,
+    };
+    story.lines.iter().rposition(is_earlier).map_or(0, |at| at + 1)
 }

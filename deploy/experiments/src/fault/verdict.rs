@@ -20,17 +20,20 @@ pub enum Verdict {
     Unsafe,
     /// The fault did not happen, so the run says nothing about it.
     NotLanded,
+    /// The goal was not reached, and the judge found neither a plan nor a proof that there is none.
+    Undecided,
 }
 
 impl Verdict {
-    /// All, from good to bad.
-    pub const ALL: [Verdict; 6] = [
+    /// All, in the order of the tables.
+    pub const ALL: [Verdict; 7] = [
         Verdict::Unharmed,
         Verdict::Recovered,
         Verdict::Impossible,
         Verdict::Lost,
         Verdict::Unsafe,
         Verdict::NotLanded,
+        Verdict::Undecided,
     ];
 
     /// As data have it.
@@ -42,6 +45,7 @@ impl Verdict {
             Verdict::Lost => "lost",
             Verdict::Unsafe => "unsafe",
             Verdict::NotLanded => "not_landed",
+            Verdict::Undecided => "undecided",
         }
     }
 
@@ -50,7 +54,7 @@ impl Verdict {
         matches!(self, Verdict::Unharmed | Verdict::Recovered)
     }
 
-    /// Whether the run tells how well the team copes: the fault landed, and there was a way.
+    /// Whether the run tells how well the team copes: the fault landed, and the goal was not proved unreachable.
     pub fn counts(self) -> bool {
         !matches!(self, Verdict::Impossible | Verdict::NotLanded)
     }

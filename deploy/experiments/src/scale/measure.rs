@@ -4,12 +4,12 @@ use std::path::Path;
 use std::time::Duration;
 
 use lamma_team::error::Failure;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::coordinator::Outcomes;
 
 /// One size of a team, as measured.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Level {
     /// Robots.
     pub agents: u16,
@@ -42,7 +42,7 @@ pub struct Level {
 }
 
 /// The middle, the 99th of a hundred and the greatest of some figures.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
     /// The median.
     pub p50: f64,

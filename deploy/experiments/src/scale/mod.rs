@@ -1,9 +1,10 @@
-//! Teams of growing size on a generated task ([`task`]), measured: start-up, memory, meetings, actions, and
-//! that nothing is left.
+//! Teams of growing size. [`mission`] measures the whole system. The rest is the transport benchmark, in which a stand-in
+//! coordinator that allocates nothing drives robots through barriers.
 
 mod coordinator;
 mod measure;
 pub mod member;
+pub mod mission;
 mod plot;
 mod task;
 

@@ -11,7 +11,7 @@ pub fn svg(levels: &[Level]) -> String {
     let chart = |title, series| Chart { title, over: "robots", series };
     lamma_plot::svg(&[
         chart(
-            "from meeting to meeting, µs",
+            "transport benchmark: barrier latency, µs",
             vec![
                 series("p50", "#1f77b4", |l| l.barrier_us.p50),
                 series("p99", "#9ec5e8", |l| l.barrier_us.p99),

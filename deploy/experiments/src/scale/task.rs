@@ -9,6 +9,8 @@ use lamma_pddl::{Name, Source, check_domain, parse_domain};
 use lamma_protocol::AgentId;
 use lamma_simulator::{AgentSpec, WorldConfig};
 use lamma_team::error::Failure;
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 use serde::{Deserialize, Serialize};
 
 /// What a rally is called on a network; its router is its own.
@@ -85,11 +87,8 @@ impl Rally {
 
     /// Where a robot starts.
     fn start(&self, agent: AgentId) -> String {
-        // SplitMix64 (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", 2014).
-        let mut z = self.seed.wrapping_add(u64::from(agent.0) + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        let cell = (z ^ (z >> 31)) % u64::from(SIDE * SIDE);
+        let state = self.seed.wrapping_add(agent.0.into()).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        let cell = SplitMix64::seed_from_u64(state).next_u64() % u64::from(SIDE * SIDE);
         format!("y{cell}")
     }
 

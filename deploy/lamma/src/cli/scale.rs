@@ -13,7 +13,20 @@ use super::values;
 
 // The arguments of `lamma scale`.
 #[derive(Debug, Args)]
+#[command(group = clap::ArgGroup::new("mission").args(["scene"]))]
 pub struct ScaleArgs {
+    /// The instruction to carry out at each size. Without a task, only the transport is measured.
+    #[arg(requires = "mission")]
+    pub instruction: Option<String>,
+    /// The household scene of the instruction; the teams are those of `lamma run --team N`.
+    #[arg(long, requires = "instruction")]
+    pub scene: Option<String>,
+    /// Runs of each size, with consecutive seeds.
+    #[arg(long, default_value_t = 3, requires = "mission", value_parser = clap::value_parser!(u16).range(1..=1000))]
+    pub repeats: u16,
+    /// Further options for each run, as `lamma run` takes them.
+    #[arg(last = true, requires = "mission", value_name = "RUN_OPTIONS")]
+    pub options: Vec<String>,
     /// The sizes of the teams, separated by commas.
     #[arg(long, default_value = "2,16,64")]
     pub agents: List<NonZeroU16>,
@@ -23,10 +36,10 @@ pub struct ScaleArgs {
     /// Number of worker processes that host the robots [default: one per robot].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
     pub workers: Option<u16>,
-    /// Number of barrier rounds [default: 2000 divided by the team size, from 20 to 200].
-    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1000))]
+    /// Number of barrier rounds of the transport benchmark [default: 2000 divided by the team size, from 20 to 200].
+    #[arg(long, conflicts_with = "mission", value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub rounds: Option<u32>,
-    /// Where the robots start is drawn from it.
+    /// The seed of the first repeat.
     #[arg(long, default_value_t = 0)]
     pub seed: u64,
     /// Give a team up after this many seconds.
@@ -38,8 +51,8 @@ pub struct ScaleArgs {
     /// Write the plot to this file.
     #[arg(long, default_value = "scale.svg")]
     pub plot: PathBuf,
-    /// Where logs and artefacts go [default: .lamma/runs/<id>].
-    #[arg(long)]
+    /// Where results and logs go; an interrupted measurement resumes there [default: .lamma/runs/<id>].
+    #[arg(long, visible_alias = "out")]
     pub run_dir: Option<PathBuf>,
     /// Output format.
     #[arg(long, value_enum, default_value = "text")]

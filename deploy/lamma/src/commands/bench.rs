@@ -15,13 +15,13 @@ use lamma_experiments::bench::suite::{Entry, Suite};
 use lamma_experiments::bench::table;
 use lamma_experiments::bench::variant::Variant;
 use lamma_experiments::bench::{paper, published, references};
+use lamma_experiments::result_log::{ResultLog, partial};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::json;
 use lamma_team::launch::launch;
 use lamma_team::run::account::Account;
 use lamma_team::run::events;
-use lamma_team::run::folder::RunDir;
 use lamma_team::run::spec::Allocator;
 use lamma_team::run::world::World;
 use lamma_team::text::plain;
@@ -58,8 +58,14 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
     }
     suite.unread.iter().for_each(|unread| eprintln!("{unread}"));
     suite.notes.iter().for_each(|note| eprintln!("{note}"));
-    let folder = RunDir::create(args.common.run_dir.as_deref()).map_err(Failure::bad_input)?;
-    let purse = args.common.lm_budget.map(|tokens| Purse::new(tokens, args.jobs));
+    let names: Vec<String> = variants.iter().map(ToString::to_string).collect();
+    let rows = names.iter().filter(|_| names.len() > 1).map(String::as_str);
+    let files: Vec<&str> = rows.chain(["table.md", "table.tex"]).collect();
+    let tasks: Vec<_> = suite.entries.iter().map(|entry| &entry.task).collect();
+    let (log, folder) = request::bench::open_log(args, &format!("{tasks:?}{names:?}"), &files)?;
+    // The budget is for the whole suite, however often that is resumed.
+    let spent: u64 = log.all::<Finished>().filter_map(|f| f.model).map(|account| account.tokens()).sum();
+    let purse = args.common.lm_budget.map(|tokens| Purse::new(tokens.saturating_sub(spent), args.jobs));
     let start = Instant::now();
     let (mut runs, mut interrupted) = (Vec::new(), false);
     for variant in variants {
@@ -67,14 +73,18 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
             true => folder.path().to_path_buf(),
             false => folder.path().join(variant.to_string()),
         };
-        let batch = run_all(args, &variant, &runs_in, &suite, purse.as_ref());
+        // Variants that were not begun stay in the output, as partial.
+        let batch = match interrupted {
+            true => Batch { done: Vec::new(), interrupted },
+            false => run_all(args, &log, &variant, &runs_in, &suite, purse.as_ref())?,
+        };
         interrupted = batch.interrupted;
         runs.push((variant, batch.done.into_iter().map(|(_, finished)| finished).collect()));
-        if interrupted {
-            break;
-        }
     }
     report(args, &suite, &runs, start.elapsed().as_secs_f64())?;
+    if !interrupted {
+        log.complete()?;
+    }
     let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error;
     let broken = runs.iter().flat_map(|(_, f): &(_, Vec<Finished>)| f).any(broken);
     Ok(exit::of_batch(broken, interrupted))
@@ -82,11 +92,12 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
 
 fn run_all(
     args: &BenchArgs,
+    log: &ResultLog,
     variant: &Variant,
     folder: &Path,
     suite: &Suite,
     purse: Option<&Purse>,
-) -> Batch<Finished> {
+) -> Result<Batch<Finished>, Failure> {
     let names: Vec<String> = suite.entries.iter().map(|entry| entry.task.id.clone()).collect();
     let run = |index: usize, budget| run_one(args, variant, folder, index, &suite.entries[index], budget);
     let used = |f: &Finished| f.model.as_ref().map_or(0, Account::tokens);
@@ -94,7 +105,14 @@ fn run_all(
         Some(purse) => purse.share(|tokens| run(index, Some(tokens)), used),
         None => run(index, None),
     };
-    batch::each(&names, args.jobs, work, |index, f| line(&suite.entries[index], &f.result))
+    batch::each(
+        log,
+        &variant.to_string(),
+        &names,
+        args.jobs,
+        |index| Ok(work(index)),
+        |index, f| line(&suite.entries[index], &f.result),
+    )
 }
 
 fn line(entry: &Entry, result: &RunResult) -> String {
@@ -261,6 +279,10 @@ fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
         (args.common.combiner == CombinerArg::Lm, "--combiner lm"),
     ];
     value["options"] = options.iter().filter(|(given, _)| *given).map(|(_, name)| *name).collect();
+    if finished.len() < suite.entries.len() {
+        value["partial"] = json!(true);
+        value["planned"] = json!(suite.entries.len());
+    }
     if !suite.unread.is_empty() {
         value["not_read"] = json!(suite.unread);
     }
@@ -274,6 +296,7 @@ fn print(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
         None if *variant == Variant::default() => suite.name.clone(),
         None => format!("{}, {variant} with {}", suite.name, args.common.lm),
     };
+    partial(finished.len(), suite.entries.len()).into_iter().for_each(say);
     say(table::text(&name, &table::rows(suite, finished)).trim_end());
     if let Some(answers) = answers {
         say(&answers);

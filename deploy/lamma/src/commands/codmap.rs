@@ -11,6 +11,7 @@ use lamma_experiments::bench::batch;
 use lamma_experiments::bench::codmap::finished::Finished;
 use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
 use lamma_experiments::bench::codmap::{cpu, set, table};
+use lamma_experiments::result_log::{partial, write_file};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
 use lamma_team::error::Failure;
@@ -18,14 +19,13 @@ use lamma_team::exit;
 use lamma_team::json;
 use lamma_team::launch::launch;
 use lamma_team::pddl_task::read_task;
-use lamma_team::run::folder::RunDir;
 use lamma_team::run::world::World;
 use lamma_team::watch::Silent;
 use serde_json::{Value, json};
 
 use crate::cli::{BenchArgs, Format};
 use crate::out::say;
-use crate::request::bench::variants;
+use crate::request::bench::{open_log, variants};
 use crate::request::run::spec_from;
 
 /// Runs the set; 0 if every task could be run and no plan was wrong, whatever else came of it.
@@ -37,16 +37,19 @@ pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
         ));
     }
     let mut set = set::read(folder, args.factored, args.only.as_deref())?;
-    let runs = RunDir::create(args.common.run_dir.as_deref()).map_err(Failure::bad_input)?;
     let names: Vec<String> = set.tasks.iter().map(|task| task.id.clone()).collect();
+    let (log, runs) = open_log(args, &format!("{}{names:?}", set.name), &["plans"])?;
     let start = Instant::now();
-    let batch =
-        batch::each(&names, args.jobs, |i| one(args, runs.path(), &set.tasks[i]), |i, f| line(&names[i], f));
+    let work = |i: usize| Ok(one(args, runs.path(), &set.tasks[i]));
+    let batch = batch::each(&log, "task", &names, args.jobs, work, |i, f| line(&names[i], f))?;
     let seconds = start.elapsed().as_secs_f64();
     let (done, finished): (BTreeSet<usize>, Vec<Finished>) = batch.done.into_iter().unzip();
     let mut index = 0..;
     set.tasks.retain(|_| index.next().is_some_and(|i| done.contains(&i)));
-    report(args, &set, &finished, seconds)?;
+    report(args, &set, &finished, names.len(), seconds)?;
+    if !batch.interrupted {
+        log.complete()?;
+    }
     let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error || f.invalid.is_some();
     Ok(exit::of_batch(finished.iter().any(broken), batch.interrupted))
 }
@@ -151,25 +154,35 @@ fn line(name: &str, f: &Finished) -> String {
     format!("{name:<32} {outcome:<12} {:7.2} s  {rest}", f.wall_s)
 }
 
-fn report(args: &BenchArgs, set: &Set, finished: &[Finished], seconds: f64) -> Result<(), Failure> {
+fn report(
+    args: &BenchArgs,
+    set: &Set,
+    finished: &[Finished],
+    planned: usize,
+    seconds: f64,
+) -> Result<(), Failure> {
     let rows = table::rows(set, finished);
-    let value = json!({
+    let mut value = json!({
         "suite": set.name,
         "form": if args.factored { "factored" } else { "unfactored" },
         "tasks": finished.iter().map(|f| &f.json).collect::<Vec<_>>(),
         "table": rows.iter().map(|r| (r.name.clone(), r.json())).collect::<serde_json::Map<_, _>>(),
     });
+    let partial = partial(finished.len(), planned);
+    if partial.is_some() {
+        value["partial"] = json!(true);
+        value["planned"] = json!(planned);
+    }
     if let Some(out) = &args.out {
         let fail = |e: &std::io::Error| Failure::bad_input(format!("cannot write to {}: {e}", out.display()));
-        std::fs::create_dir_all(out).map_err(|e| fail(&e))?;
-        let text = serde_json::to_string_pretty(&value).map_err(Failure::fault)?;
-        std::fs::write(out.join("results.json"), text).map_err(|e| fail(&e))?;
-        std::fs::write(out.join("results.csv"), table::csv(set, finished)).map_err(|e| fail(&e))?;
+        write_file(out, "results.json", &serde_json::to_string_pretty(&value).map_err(Failure::fault)?)?;
+        write_file(out, "results.csv", &table::csv(set, finished, partial.is_some()))?;
         write_plans(&out.join("plans"), set, finished).map_err(|e| fail(&e))?;
     }
     match args.common.format {
         Format::Json => say(serde_json::to_string(&value).map_err(Failure::fault)?),
         Format::Text => {
+            partial.into_iter().for_each(say);
             say(table::text(&set.name, &rows).trim_end());
             let what = if args.factored { "carried out by one process per agent" } else { "solved" };
             let limit = args.common.time_limit;

@@ -4,23 +4,20 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use lamma_experiments::fault::campaign::{Campaign, Program};
-use lamma_experiments::fault::experiment::{Case, Experiment, Pair, Plan, folder_of};
-use lamma_experiments::fault::output::{self, Origin, faults_of};
-use lamma_experiments::fault::summary::{self, outcomes, times};
-use lamma_experiments::fault::trial::Tried;
+use lamma_experiments::fault::experiment::{Experiment, Pair, Run, Workspace, faults_of};
+use lamma_experiments::fault::output::Output;
+use lamma_experiments::fault::summary;
 use lamma_experiments::fault::verdict::Verdict;
+use lamma_experiments::result_log::{Earlier, ResultLog, world_identity, write_file};
 use lamma_experiments::table::Table;
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::run::folder::RunDir;
+use lamma_team::inject::evidence::Evidence;
 use serde_json::{Value, json};
 
 use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, ReplayArgs, SuiteArgs};
 use crate::out::say;
 use crate::request::{campaign, suite};
-
-/// Runs whose folders stay, whatever came of them. Of more, only those stay that something is to be learned from.
-const FOLDERS: usize = 200;
 
 /// Cases that are listed one by one.
 const LISTED: usize = 60;
@@ -57,7 +54,7 @@ struct Way<'a> {
 fn read(file: &Path) -> Result<Program, Failure> {
     let program = Campaign::read(file, campaign::resolve)?;
     #[cfg(not(feature = "zenoh"))]
-    if program.bus == lamma_team::Transport::Zenoh {
+    if program.plan.bus == lamma_team::Transport::Zenoh {
         return Err(crate::network::hand_over());
     }
     Ok(program)
@@ -80,170 +77,148 @@ fn jobs(asked: Option<u16>) -> usize {
     asked.map_or(all.min(4), usize::from)
 }
 
-/// Makes the folder and checks everything that can be checked before something runs.
-fn plan(program: &mut Program, way: &Way<'_>) -> Result<Plan, Failure> {
-    let folder = match (way.runs, way.out) {
-        (None, Some(out)) => out.join("runs"),
-        (given, _) => RunDir::create(given).map_err(Failure::bad_input)?.path().to_path_buf(),
-    };
-    let plan = Plan {
-        subjects: std::mem::take(&mut program.subjects),
-        seeds: program.seeds.clone(),
-        arms: program.arms.clone(),
-        bus: program.bus,
-        jobs: jobs(way.jobs),
-        folder,
-    };
+/// Checks all that can be checked before something runs, and opens the experiment's folder.
+fn prepare(program: &Program, way: &Way<'_>) -> Result<Workspace, Failure> {
+    let plan = &program.plan;
     plan.check()?;
-    if plan.folder.join("clean-1").exists() {
-        let folder = plan.folder.display();
+    let mut identity = format!("{}{:?}{:?}{:?}", program.text, plan.seeds, plan.arms, plan.policies);
+    for subject in &plan.subjects {
+        identity += &world_identity(&subject.spec)?;
+    }
+    let log = ResultLog::open(way.out.or(way.runs), &identity, Earlier::Keep(&["clean-1", "runs/clean-1"]))?;
+    let runs = match (way.out, way.runs) {
+        (Some(_), Some(runs)) => std::path::absolute(runs).map_err(|e| Failure::unreadable(runs, &e))?,
+        (Some(_), None) => log.folder().join("runs"),
+        (None, _) => log.folder().to_path_buf(),
+    };
+    if !log.resumed() && runs.join("clean-1").exists() {
+        log.discard();
         return Err(Failure::bad_input(format!(
-            "{folder} holds an experiment already: choose another folder"
+            "{} holds an experiment already: choose another folder",
+            runs.display()
         )));
     }
-    Ok(plan)
+    // It may be the user's own file.
+    if !log.folder().join("campaign.toml").exists() {
+        write_file(log.folder(), "campaign.toml", &program.text)?;
+    }
+    Ok(Workspace { log, runs, jobs: jobs(way.jobs) })
 }
 
-fn carry_out(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
+fn carry_out(program: Program, way: &Way<'_>) -> Result<u8, Failure> {
     let start = Instant::now();
-    let plan = plan(&mut program, way)?;
-    let (pairs, interrupted) = plan.twins()?;
-    if interrupted {
-        return Ok(exit::GAVE_UP);
-    }
-    // Where there is but one task, what is wrong with it is the answer.
-    if let [pair] = pairs.as_slice()
-        && let Err(failure) = &pair.twin
+    let place = prepare(&program, way)?;
+    let Program { plan, expect, unread, .. } = program;
+    let Some(pairs) = plan.twins(&place)? else { return Ok(exit::GAVE_UP) };
+    // Where no task can be done even without faults, that is the answer.
+    if let Some(Pair { twin: Err(failure), .. }) =
+        pairs.first().filter(|_| pairs.iter().all(|pair| pair.twin.is_err()))
     {
-        return Err(Failure { text: failure.text.clone(), diagnostics: Vec::new(), code: failure.code });
+        place.log.complete()?;
+        return Err(Failure { code: failure.code, ..Failure::bad_input(&failure.text) });
     }
     let cases = plan.cases(&pairs)?;
-    let experiment = plan.carry_out(pairs, cases)?;
+    let experiment = plan.carry_out(&place, pairs, cases)?;
     let rows = summary::rows(&experiment);
-    let command: Vec<String> = std::env::args().skip(1).map(quoted).collect();
-    let origin = Origin { command: format!("lamma {}", command.join(" ")), seeds: program.seeds.clone() };
-    if let Some(out) = way.out {
-        output::write(out, &experiment, &rows, &origin, &program.text)?;
+    let output = Output { experiment: &experiment, rows: &rows, command: command_line(), unread: &unread };
+    output.write(&place)?;
+    let complete = experiment.partial().is_none();
+    if complete {
+        place.log.complete()?;
     }
-    tidy(&experiment);
-    let broken = program.expect.as_ref().map(|expect| expect.broken(&experiment, &rows));
+    let broken = expect.map(|expect| expect.broken(&experiment, &rows, unread.len()));
     match way.format {
         Format::Json => {
-            let mut json = output::results(&experiment, &rows, &origin);
-            json["out"] = json!(way.out.map(std::path::absolute).and_then(Result::ok));
+            let mut json = output.results();
+            json["out"] = json!(place.log.folder().to_string_lossy());
             if let Some(broken) = &broken {
                 json["broken"] = json!(broken);
             }
             say(json);
         }
         Format::Text => {
-            let listed = listing(&experiment);
-            if !listed.rows.is_empty() {
-                say(listed.text().trim_end());
-                say("");
-            }
-            say(outcomes(&rows).text().trim_end());
-            if rows.iter().any(|row| !row.notice.is_empty()) {
-                say("");
-                say(times(&rows).text().trim_end());
-            }
-            say(last_line(&experiment, start.elapsed().as_secs_f64(), way.out));
+            let tables = std::iter::once(listing(&experiment)).chain(output.tables()?);
+            tables.filter(|table| !table.rows.is_empty()).for_each(|table| say(table.text()));
+            unread.iter().for_each(say);
+            say(last_line(&experiment, start.elapsed().as_secs_f64(), way.out.unwrap_or(place.log.folder())));
             broken.iter().flatten().for_each(|broken| say(format_args!("not as expected: {broken}")));
         }
     }
-    Ok(match broken {
-        Some(broken) if !experiment.interrupted => {
-            if broken.is_empty() {
-                exit::SUCCESS
-            } else {
-                exit::NOT_REACHED
-            }
-        }
-        _ => experiment.exit(),
+    Ok(match broken.filter(|_| complete) {
+        Some(broken) if broken.is_empty() => exit::SUCCESS,
+        Some(_) => exit::NOT_REACHED,
+        None => experiment.exit(),
     })
 }
 
-fn last_line(experiment: &Experiment, seconds: f64, out: Option<&Path>) -> String {
-    let place = out.unwrap_or(&experiment.plan.folder).display();
-    let clean = experiment.pairs.len();
-    let left_out = experiment.pairs.iter().filter(|pair| pair.twin.is_err()).count();
-    let aside = match left_out {
+fn last_line(experiment: &Experiment, seconds: f64, out: &Path) -> String {
+    let (runs, clean) = (experiment.runs().count(), experiment.pairs.len());
+    let aside = match experiment.pairs.iter().filter(|pair| pair.twin.is_err()).count() {
         0 => String::new(),
         n => format!(" ({n} of them without success: no fault was tried there)"),
     };
-    format!("{} runs and {clean} clean ones{aside} in {seconds:.1} s; {place}", experiment.tried.len())
+    format!("{runs} runs and {clean} clean ones{aside} in {seconds:.1} s; {}", out.display())
 }
 
-/// The runs one by one; of many, those that went wrong.
+/// The runs one by one; of many, those that went wrong. Of several policies, the last.
 fn listing(experiment: &Experiment) -> Table {
-    let all = experiment.tried.len() <= LISTED;
-    let wrong = |verdict| matches!(verdict, Verdict::Lost | Verdict::Unsafe | Verdict::NotLanded);
-    let row = |(number, case, pair, tried): (usize, &Case, &Pair, &Tried)| {
-        let clean = pair.twin.as_ref().map_or(0.0, |twin| twin.result.plan.makespan);
-        let makespan =
-            if tried.verdict.is_kept() { format!("{} ({clean})", tried.makespan) } else { "-".into() };
-        let told = if tried.why.is_empty() { output::told(tried) } else { tried.why.clone() };
+    let policy = experiment.plan.policies.last().copied().unwrap_or_default();
+    let mut runs: Vec<Run<'_>> = experiment.runs().filter(|run| run.recovery == policy).collect();
+    let all = runs.len() <= LISTED;
+    runs.retain(|run| {
+        all || !(run.tried.score.verdict.is_kept() || run.tried.score.verdict == Verdict::Impossible)
+    });
+    let proof = |evidence: &Evidence| match evidence.statements.as_slice() {
+        [] => evidence.proof.clone(),
+        hit => format!("{} {}", hit.iter().map(|(_, count)| count).sum::<u64>(), evidence.proof),
+    };
+    let row = |Run { number, task, case, twin, tried, .. }| {
+        let score = &tried.score;
+        let evidence: Vec<String> = tried.evidence.iter().map(proof).collect();
         vec![
             number.to_string(),
-            experiment.plan.subjects[pair.subject].name.clone(),
+            task.to_string(),
             faults_of(&case.faults),
-            tried.verdict.to_string(),
-            makespan,
-            told,
+            score.verdict.to_string(),
+            score
+                .goal_share()
+                .map_or("-".into(), |_| format!("{}/{}", score.goal.reached, score.goal.reachable)),
+            score.completed_in().map_or("-".into(), |makespan| format!("{makespan} ({})", twin.makespan)),
+            if tried.why.is_empty() { evidence.join("; ") } else { tried.why.clone() },
         ]
     };
     Table {
-        title: if all { "each run".into() } else { "runs that went wrong".into() },
-        heads: vec!["run", "task", "fault", "verdict", "makespan (clean)", "evidence, or why"],
-        rows: experiment
-            .runs()
-            .filter(|(.., tried)| all || wrong(tried.verdict))
-            .take(LISTED)
-            .map(row)
-            .collect(),
+        title: format!("{} (recovery: {policy})", if all { "Each run" } else { "Runs that went wrong" }),
+        heads: vec!["run", "task", "fault", "verdict", "goal share", "makespan (clean)", "evidence, or why"],
+        rows: runs.into_iter().take(LISTED).map(row).collect(),
         ..Table::default()
-    }
-}
-
-/// Removes the folders of runs that nothing is to be learned from, if there are many.
-fn tidy(experiment: &Experiment) {
-    if experiment.tried.len() <= FOLDERS {
-        return;
-    }
-    for (number, .., tried) in experiment.runs() {
-        if tried.verdict.is_kept() || tried.verdict == Verdict::Impossible {
-            // What cannot be removed only takes room.
-            let _ = std::fs::remove_dir_all(folder_of(&experiment.plan.folder, number));
-        }
     }
 }
 
 /// Makes the clean runs only, and says what the campaign would be.
 fn dry_run(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
-    let folder = std::env::temp_dir().join(format!("lamma-dry-run-{}", std::process::id()));
-    let one = Way { out: None, runs: Some(&folder), jobs: way.jobs, format: way.format };
-    let seeds = program.seeds.clone();
+    let folder =
+        tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
+    let place = prepare(&program, &Way { out: None, runs: Some(folder.path()), ..*way })?;
+    let seeds = program.plan.seeds.clone();
     // Tasks hardly differ in length between seeds: one of them tells.
-    program.seeds.truncate(1);
-    let planned = plan(&mut program, &one).and_then(|plan| {
-        let (pairs, _) = plan.twins()?;
-        let cases = plan.cases(&pairs)?;
-        Ok((plan, pairs, cases))
-    });
-    let _ = std::fs::remove_dir_all(&folder);
-    let (plan, pairs, cases) = planned?;
+    program.plan.seeds.truncate(1);
+    let plan = program.plan;
+    let Some(pairs) = plan.twins(&place)? else { return Ok(exit::GAVE_UP) };
+    let cases = plan.cases(&pairs)?;
     let never: Vec<String> = cases.iter().filter_map(|case| case.never.clone()).collect();
     // A run with a fault takes the clean run, the stillness before it, and planning again.
     let took = |pair: &Pair| pair.twin.as_ref().map_or(0.0, |twin| twin.took_ms);
     let faulty: f64 =
         cases.iter().filter(|c| c.never.is_none()).map(|c| 2.0 * took(&pairs[c.pair]) + 300.0).sum();
     let clean: f64 = pairs.iter().map(took).sum();
-    let seconds = (clean + faulty) * seeds.len() as f64 / 1e3 / plan.jobs as f64;
-    let runs = (cases.len() - never.len()) * seeds.len();
+    let seconds =
+        (clean + faulty * plan.policies.len() as f64) * seeds.len() as f64 / 1e3 / place.jobs as f64;
+    let runs = (cases.len() - never.len()) * seeds.len() * plan.policies.len();
     let failed: Vec<String> = pairs
         .iter()
         .filter_map(|pair| {
-            Some(format!("{}: {}", plan.subjects[pair.subject].name, pair.twin.as_ref().err()?))
+            Some(format!("{}: {}", plan.subjects[pair.subject].name, pair.twin.as_ref().err()?.text))
         })
         .collect();
     match way.format {
@@ -256,7 +231,7 @@ fn dry_run(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
                 "{runs} runs with faults and {} clean ones, about {} on {} at once",
                 pairs.len() * seeds.len(),
                 span(seconds),
-                plan.jobs
+                place.jobs
             ));
             never.iter().for_each(say);
             failed
@@ -288,14 +263,27 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
     })?;
     let word = |key: &str| case[key].as_str().unwrap_or_default().to_string();
     let mut program = read(&args.folder.join("campaign.toml"))?;
-    program.subjects.retain(|subject| subject.name == word("task"));
-    program.seeds = vec![case["seed"].as_u64().unwrap_or_default()];
-    program.arms = vec![word("fault").split(" + ").map(String::from).collect()];
+    // A single task is named by its path, which the stored campaign has in full.
+    if program.plan.subjects.len() > 1 {
+        program.plan.subjects.retain(|subject| subject.name == word("task"));
+    }
+    if let Ok(policy) = serde_json::from_value(case["recovery"].clone()) {
+        program.plan.policies = vec![policy];
+    }
+    program.plan.seeds = vec![case["seed"].as_u64().unwrap_or_default()];
+    program.plan.arms = vec![word("fault").split(" + ").map(String::from).collect()];
     program.expect = None;
     let runs: Option<PathBuf> = args.run_dir.clone();
     // Standard output is for the result alone.
     eprintln!("run {} was {}", args.run, word("verdict"));
     carry_out(program, &Way { out: None, runs: runs.as_deref(), jobs: Some(1), format: args.format })
+}
+
+/// The command that this process was started with.
+pub fn command_line() -> String {
+    let words: Vec<String> =
+        std::env::args_os().skip(1).map(|word| quoted(word.to_string_lossy().into_owned())).collect();
+    format!("lamma {}", words.join(" "))
 }
 
 /// A word as a shell takes it.

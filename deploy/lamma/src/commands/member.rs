@@ -12,6 +12,7 @@ use lamma_protocol::{AgentId, Machine, Node, Revision};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::team::join::{join, seat};
 use lamma_team::team::journals::Kept;
@@ -73,7 +74,7 @@ fn by_hand(
 pub fn simulator(args: &ChildArgs) -> Result<u8, Failure> {
     let spec = RunSpec::read(&args.run_dir)?;
     let kept = Kept::open(&spec, &args.run_dir, "simulator")?;
-    let parts = arbiter_parts(&spec, &spec.world()?, Some(&kept))?;
+    let parts = arbiter_parts(&spec, &spec.world()?, &args.run_dir, Some(&kept))?;
     serve(args, &spec, Node::Simulator, parts, kept.journal)
 }
 
@@ -118,5 +119,6 @@ where
     let start = journal.start();
     let settings = Settings { journal: Some(journal), ..settings(args, spec, start) };
     drive(&mut machine, bus.as_mut(), settings, workers).map_err(Failure::fault)?;
+    Usage::write(&args.run_dir, bus.as_ref());
     Ok(exit::SUCCESS)
 }

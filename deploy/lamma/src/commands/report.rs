@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use lamma_report::look::find;
-use lamma_report::report::write;
+use lamma_report::report::{newest, write};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 
@@ -13,7 +13,9 @@ use crate::out::say;
 
 /// Writes the report and says where it is.
 pub fn report(args: &ReportArgs) -> Result<u8, Failure> {
-    let file = write(&find::folder(args.run.run.as_deref())?, args.out.as_deref())?;
+    let given = args.run.run.as_deref();
+    let folder = given.is_none().then(newest).flatten().map_or_else(|| find::folder(given), Ok)?;
+    let file = write(&folder, args.out.as_deref())?;
     say(format_args!("report in {}", file.display()));
     if args.open {
         open(&file);

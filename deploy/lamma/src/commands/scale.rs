@@ -1,19 +1,29 @@
 //! `lamma scale`: teams of growing size, a table and a plot.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_experiments::scale::{Level, Sizes, run, svg};
+use lamma_coordinator::result::OutcomeKind;
+use lamma_experiments::bench::batch;
+use lamma_experiments::result_log::{
+    Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
+};
+use lamma_experiments::scale::{Level, Sizes, mission, run, svg};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::run::folder::RunDir;
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::fault::command_line;
 use crate::cli::{Format, ScaleArgs};
 use crate::out::say;
+use crate::request;
 
 /// Meetings shared among the robots of a team: small teams meet often, large ones cost more each time.
 const MEETINGS: u32 = 2000;
+
+const TRANSPORT: &str =
+    "transport benchmark: a stand-in coordinator allocates nothing; name a task to measure the whole system";
 
 const HEADER: &str = "robots  procs  start s  plan s   act s  private KiB/robot   barrier us    (p99)  actions/s  total s   cpu s  left";
 
@@ -30,12 +40,75 @@ pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
         }
         Transport::Zenoh | Transport::Iceoryx2 => {}
     }
-    let folder = RunDir::create(args.run_dir.as_deref()).map_err(Failure::bad_input)?;
-    if args.format == Format::Text {
-        say(HEADER);
+    if args.scene.is_some() { missions(args) } else { transport(args) }
+}
+
+/// The log of a measurement that will write these files and folders.
+fn open_log(args: &ScaleArgs, task: &str, names: &[String]) -> Result<ResultLog, Failure> {
+    let settings =
+        (args.bus, args.workers, args.rounds, args.seed, args.time_limit, args.no_record, &args.options);
+    let files: Vec<&str> =
+        names.iter().map(String::as_str).chain(["scale.svg", "table.md", "table.tex"]).collect();
+    ResultLog::open(
+        args.run_dir.as_deref(),
+        &format!("scale {settings:?}{names:?}{task}"),
+        Earlier::MoveAside(&files),
+    )
+}
+
+/// The whole system on a mission.
+fn missions(args: &ScaleArgs) -> Result<u8, Failure> {
+    let sizes: BTreeSet<u16> = args.agents.0.iter().map(|n| n.get()).collect();
+    let seeds = || (0..u64::from(args.repeats)).map(|repeat| args.seed.wrapping_add(repeat));
+    let runs: Vec<(u16, u64)> = sizes.iter().flat_map(|size| seeds().map(|seed| (*size, seed))).collect();
+    let names: Vec<String> = runs.iter().map(|(size, seed)| format!("{size}-robots-seed-{seed}")).collect();
+    // Every size is checked before the first runs.
+    let mut identity = format!("{:?}", args.instruction);
+    for size in &sizes {
+        identity += &world_identity(&request::scale::spec(args, *size, args.seed)?)?;
     }
-    let mut levels: Vec<Level> = Vec::new();
-    for agents in args.agents.0.iter().map(|n| n.get()) {
+    let log = open_log(args, &identity, &names)?;
+    let work = |i: usize| {
+        let folder = log.folder().join(&names[i]);
+        fresh_run_folder(&folder)?;
+        mission::measure(request::scale::spec(args, runs[i].0, runs[i].1)?, args.bus, &folder)
+    };
+    let batch = batch::each(&log, "run", &names, 1, work, |i, run| {
+        format!("{:<28} {} {}", names[i], run.outcome.name(), run.reason.as_deref().unwrap_or_default())
+    })?;
+    let samples: Vec<_> = batch.done.into_iter().map(|(_, sample)| sample).collect();
+    let notice = partial(samples.len(), names.len());
+    let task = [&args.scene, &args.instruction].into_iter().flatten().cloned().collect::<Vec<_>>().join(": ");
+    let table = mission::table(
+        &samples,
+        notice.iter().fold(task.clone(), |task, notice| format!("{task}. {notice}")),
+    );
+    write_file(log.folder(), "results.csv", &mission::csv(&samples, notice.is_some()))?;
+    write_file(log.folder(), "table.md", &table.markdown())?;
+    write_file(log.folder(), "table.tex", &table.latex())?;
+    let results = json!({
+        "benchmark": "mission", "task": task, "partial": notice.is_some(), "planned": names.len(),
+        "levels": mission::levels(&samples), "samples": samples,
+    });
+    finish(args, &log, results, &table.text(), &mission::svg(&samples, notice.is_some()))?;
+    Ok(match samples.iter().find(|run| run.outcome != OutcomeKind::Success) {
+        _ if notice.is_some() => exit::GAVE_UP,
+        Some(failed) => exit::of(failed.outcome),
+        None => exit::SUCCESS,
+    })
+}
+
+/// The transport alone.
+fn transport(args: &ScaleArgs) -> Result<u8, Failure> {
+    let mut names: Vec<String> = args.agents.0.iter().map(|n| format!("{n}-robots")).collect();
+    for i in 0..names.len() {
+        if names[..i].contains(&names[i]) {
+            names[i] += &format!("-{}", i + 1);
+        }
+    }
+    let log = open_log(args, "", &names)?;
+    let work = |i: usize| {
+        let agents = args.agents.0[i].get();
         let sizes = Sizes {
             bus: args.bus,
             agents,
@@ -46,36 +119,55 @@ pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
             limit: Duration::from_secs_f64(args.time_limit),
             recorded: !args.no_record,
         };
-        let folder = folder.path().join(format!("{agents}-robots"));
-        let logs = folder.join("logs");
-        std::fs::create_dir_all(&logs).map_err(|e| Failure::io("create", &logs, &e))?;
-        let level = run(&sizes, &folder)?;
-        if args.format == Format::Text {
-            say(row(&level));
-        }
-        levels.push(level);
+        let folder = log.folder().join(&names[i]);
+        fresh_run_folder(&folder)?;
+        run(&sizes, &folder)
+    };
+    let batch = batch::each(&log, "level", &names, 1, work, |_, level| {
+        format!("{} robots: {:.2} s", level.agents, level.total_s)
+    })?;
+    let levels: Vec<Level> = batch.done.into_iter().map(|(_, level)| level).collect();
+    let notice = partial(levels.len(), names.len());
+    let lines = std::iter::once(HEADER.into())
+        .chain(levels.iter().map(row))
+        .chain([TRANSPORT.into()])
+        .chain(notice.clone());
+    let results = json!({ "benchmark": "transport", "partial": notice.is_some(), "planned": names.len(), "levels": levels });
+    finish(args, &log, results, &lines.collect::<Vec<String>>().join("\n"), &svg(&levels))?;
+    Ok(exit::of_batch(levels.iter().any(|l| l.processes_left + l.files_left > 0), notice.is_some()))
+}
+
+/// Writes results and plot, and prints them.
+fn finish(
+    args: &ScaleArgs,
+    log: &ResultLog,
+    mut results: Value,
+    text: &str,
+    plot: &str,
+) -> Result<(), Failure> {
+    results["command"] = json!(command_line());
+    results["bus"] = json!(args.bus.name());
+    results["seed"] = json!(args.seed);
+    results["workers"] = json!(args.workers);
+    results["plot"] = json!(args.plot.to_string_lossy());
+    results["run_dir"] = json!(log.folder().to_string_lossy());
+    write_file(log.folder(), "scale.svg", plot)?;
+    write_file(log.folder(), "results.json", &results.to_string())?;
+    std::fs::write(&args.plot, plot)
+        .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", args.plot.display())))?;
+    if results["partial"] == false {
+        log.complete()?;
     }
-    let write = std::fs::write(&args.plot, svg(&levels));
-    write.map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", args.plot.display())))?;
-    let left: usize = levels.iter().map(|l| l.processes_left + l.files_left).sum();
-    let results = json!({
-        "bus": args.bus.name(),
-        "seed": args.seed,
-        "workers": args.workers,
-        "plot": args.plot,
-        "run_dir": folder.path(),
-        "levels": levels,
-    });
-    let results = serde_json::to_string(&results).map_err(Failure::fault)?;
-    let file = folder.path().join("results.json");
-    std::fs::write(&file, &results).map_err(|e| Failure::io("write", &file, &e))?;
     match args.format {
-        Format::Text => {
-            say(format_args!("plot in {}; logs in {}", args.plot.display(), folder.path().display()));
-        }
+        Format::Text => say(format_args!(
+            "{}\nplot in {}; logs in {}",
+            text.trim_end(),
+            args.plot.display(),
+            log.folder().display()
+        )),
         Format::Json => say(results),
     }
-    Ok(if left == 0 { exit::SUCCESS } else { exit::FAULT })
+    Ok(())
 }
 
 fn row(level: &Level) -> String {

@@ -6,12 +6,14 @@ use lamma_domains::world::Rules;
 use lamma_experiments::bench::method::{MethodKind, Without};
 use lamma_experiments::bench::suite::{Entry, Suite, generated, mat_thor, own};
 use lamma_experiments::bench::variant::Variant;
+use lamma_experiments::result_log::{Earlier, ResultLog};
 use lamma_team::error::Failure;
+use lamma_team::run::folder::RunDir;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{Household, Task, WorldSource};
 
 use super::run::{script, spec_from};
-use crate::cli::BenchArgs;
+use crate::cli::{BenchArgs, CommonArgs, Format};
 
 /// Reads what the arguments name.
 pub fn read(args: &BenchArgs) -> Result<Suite, Failure> {
@@ -95,4 +97,19 @@ pub fn variants(args: &BenchArgs) -> Result<Vec<Variant>, Failure> {
         return Err(Failure::bad_input("--method and --without are for household tasks, not for --codmap"));
     }
     Ok(variants)
+}
+
+/// The result log of a benchmark of these `tasks`, and the folder for its runs. It will write `files` to `--out`.
+pub fn open_log(args: &BenchArgs, tasks: &str, files: &[&str]) -> Result<(ResultLog, RunDir), Failure> {
+    let common = CommonArgs { format: Format::Text, ..args.common.clone() };
+    let flags = (args.goals_given, args.fall_back, args.compat, args.factored, args.privacy);
+    let (out, runs) = (args.out.as_deref(), args.common.run_dir.as_deref());
+    let log = ResultLog::open(
+        out.or(runs),
+        &format!("bench {common:?}{flags:?}{tasks}"),
+        Earlier::MoveAside(files),
+    )?;
+    let runs =
+        RunDir::create(if out.is_some() { runs } else { Some(log.folder()) }).map_err(Failure::bad_input)?;
+    Ok((log, runs))
 }

@@ -1,16 +1,18 @@
 //! Fault campaigns from command-line arguments, and the runs that a campaign's `options` describe.
 
-use clap::Parser;
-use lamma_experiments::fault::campaign::{Campaign, EVERY_DEATH, Program, Seeds};
+use clap::parser::ValueSource;
+use clap::{CommandFactory, Parser};
+use lamma_experiments::fault::campaign::{Campaign, EVERY_DEATH, Program, Seeds, Tasks};
 use lamma_experiments::fault::experiment::Subject;
 use lamma_experiments::fault::frozen::Unpacked;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::sweep::lists;
+use lamma_team::run::spec::RunSpec;
 
 use super::bench;
 use super::run::{check_lm, spec_of};
-use crate::cli::{BenchArgs, Cli, Command, CommonArgs, FaultArgs};
+use crate::cli::{BenchArgs, Cli, Command, FaultArgs};
 
 /// What the arguments of `lamma fault` say.
 pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
@@ -33,22 +35,21 @@ pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
         pddl: args.pddl.iter().flatten().map(path).collect(),
         codmap: args.codmap.as_ref().map(path),
         seeds: Seeds::These(vec![args.common.seed]),
-        faults: Vec::new(),
-        options: options(&args.common),
-        expect: None,
+        options: options(),
+        ..Campaign::default()
     };
     campaign.program(arms, resolve)
 }
 
 /// The runs of a campaign, and their transport.
-pub fn resolve(campaign: &Campaign) -> Result<(Vec<Subject>, Transport), Failure> {
+pub fn resolve(campaign: &Campaign) -> Result<Tasks, Failure> {
     match &campaign.tasks {
         Some(tasks) => suite(campaign, tasks),
         None => single(campaign),
     }
 }
 
-fn single(campaign: &Campaign) -> Result<(Vec<Subject>, Transport), Failure> {
+fn single(campaign: &Campaign) -> Result<Tasks, Failure> {
     let mut line = vec!["run".to_string()];
     let given = [campaign.instruction.is_some(), !campaign.pddl.is_empty(), campaign.codmap.is_some()];
     if given.iter().filter(|given| **given).count() != 1 {
@@ -71,17 +72,16 @@ fn single(campaign: &Campaign) -> Result<(Vec<Subject>, Transport), Failure> {
         }
         line.extend(campaign.options.clone());
     }
-    let Command::Run(args) = parse(&line)? else { return Err(Failure::fault("`run` is `run`")) };
-    let spec = spec_of(&args)?;
+    let (spec, bus) = run_of(&line)?;
     let name = match (&campaign.scene, &campaign.codmap, campaign.pddl.last()) {
         (Some(scene), ..) => scene.clone(),
         (_, Some(path), _) | (_, _, Some(path)) => path.clone(),
         _ => "the task".into(),
     };
-    Ok((vec![Subject { name, spec }], args.common.bus))
+    Ok(Tasks { subjects: vec![Subject { name, spec }], bus, unread: Vec::new() })
 }
 
-fn suite(campaign: &Campaign, tasks: &str) -> Result<(Vec<Subject>, Transport), Failure> {
+fn suite(campaign: &Campaign, tasks: &str) -> Result<Tasks, Failure> {
     if campaign.instruction.is_some() || campaign.codmap.is_some() || !campaign.pddl.is_empty() {
         return Err(Failure::bad_input(
             "`tasks` stands for itself: leave `instruction`, `pddl` and `codmap` out",
@@ -95,13 +95,14 @@ fn suite(campaign: &Campaign, tasks: &str) -> Result<(Vec<Subject>, Transport), 
     line.extend(campaign.options.clone());
     let Command::Bench(args) = parse(&line)? else { return Err(Failure::fault("`bench` is `bench`")) };
     check_lm(&args.common)?;
-    Ok((subjects(&args)?, args.common.bus))
+    subjects(&args)
 }
 
 /// The tasks of a suite as subjects.
-fn subjects(args: &BenchArgs) -> Result<Vec<Subject>, Failure> {
+fn subjects(args: &BenchArgs) -> Result<Tasks, Failure> {
     let variants = bench::variants(args)?;
     let suite = bench::read(args)?;
+    suite.unread.iter().for_each(|unread| eprintln!("{unread}"));
     let is_asked = |id: &str| args.only.as_ref().is_none_or(|only| id.contains(only.as_str()));
     let mut subjects = Vec::new();
     for entry in suite.entries.iter().filter(|entry| is_asked(&entry.task.id)) {
@@ -114,8 +115,14 @@ fn subjects(args: &BenchArgs) -> Result<Vec<Subject>, Failure> {
             "{} has no task of which the id contains what `only` says",
             suite.name
         ))),
-        false => Ok(subjects),
+        false => Ok(Tasks { subjects, bus: args.common.bus, unread: suite.unread }),
     }
+}
+
+/// The run that a `lamma run` command line describes, and its transport.
+pub fn run_of(line: &[String]) -> Result<(RunSpec, Transport), Failure> {
+    let Command::Run(args) = parse(line)? else { return Err(Failure::fault("`run` is `run`")) };
+    Ok((spec_of(&args)?, args.common.bus))
 }
 
 /// The words as the command line takes them.
@@ -127,28 +134,31 @@ fn parse(line: &[String]) -> Result<Command, Failure> {
     })
 }
 
-/// The common options that say how the runs go, as they are written on a command line.
-fn options(common: &CommonArgs) -> Vec<String> {
-    let path = |path: &std::path::PathBuf| path.display().to_string();
-    let number = |value: f64, usual: f64| (value != usual).then(|| value.to_string());
-    let values = [
-        ("--bus", Some(common.bus.name().to_string())),
-        ("--lm", (common.lm != "offline").then(|| common.lm.clone())),
-        ("--lm-url", common.lm_url.clone()),
-        ("--lm-model", common.lm_model.clone()),
-        ("--lexicon", common.lexicon.as_ref().map(path)),
-        ("--time-limit", number(common.time_limit, 120.0)),
-        ("--makespan-limit", common.makespan_limit.map(|s| s.to_string())),
-        ("--workers", common.workers.map(|n| n.to_string())),
-        ("--step-ms", (common.step_ms > 0).then(|| common.step_ms.to_string())),
-        ("--events", common.events.as_ref().map(path)),
-        ("--random-events", (common.random_events > 0).then(|| common.random_events.to_string())),
-        ("--back", common.back.map(|s| s.to_string())),
-        ("--stall-limit", number(common.stall_limit, 4.0)),
-        ("--join-limit", number(common.join_limit, 15.0)),
-        ("--fault-bus", common.fault_bus.clone()),
+/// The options of `lamma run` that this process's `lamma fault` was given, except those that a campaign has keys for.
+/// They are taken from the parser, so that no option of a run can be accepted here and then ignored.
+fn options() -> Vec<String> {
+    const OWN: [&str; 12] = [
+        "scene", "team", "robot", "pddl", "codmap", "world", "goal", "fault", "seed", "format", "run-dir",
+        "verbose",
     ];
-    let values = values.into_iter().filter_map(|(flag, value)| Some([flag.to_string(), value?])).flatten();
-    let flags = [("--assume", common.assume), ("--travel", common.travel)];
-    values.chain(flags.into_iter().filter(|(_, on)| *on).map(|(flag, _)| flag.to_string())).collect()
+    let command = Cli::command();
+    let matches = command.clone().get_matches();
+    let (Some(run), Some(given)) = (command.find_subcommand("run"), matches.subcommand_matches("fault"))
+    else {
+        return Vec::new();
+    };
+    let mut options = Vec::new();
+    for arg in run.get_arguments().filter(|arg| given.ids().any(|id| id == arg.get_id())) {
+        let id = arg.get_id().as_str();
+        let is_passed =
+            |flag: &&str| !OWN.contains(flag) && given.value_source(id) == Some(ValueSource::CommandLine);
+        let Some(flag) = arg.get_long().filter(is_passed) else { continue };
+        match arg.get_action().takes_values() {
+            true => options.extend(
+                given.get_raw(id).into_iter().flatten().map(|value| format!("--{flag}={}", value.display())),
+            ),
+            false => options.push(format!("--{flag}")),
+        }
+    }
+    options
 }

@@ -3,4 +3,5 @@
 pub mod bench;
 pub mod campaign;
 pub mod run;
+pub mod scale;
 pub mod suite;

@@ -27,11 +27,13 @@ mod planner;
 mod privacy;
 mod released;
 mod report;
+mod resuming;
 mod runs;
 mod scale;
 mod storm;
 mod team_tasks;
 mod tools;
+mod verdicts;
 mod watching;
 #[cfg(feature = "zenoh")]
 mod zenoh;

@@ -53,7 +53,7 @@ fn state_machines_resume_from_every_prefix_of_the_stored_journals() {
         for line in text.lines().skip(1).filter(|line| line.ends_with('}')) {
             kept.records.push(line.split_once(' ').unwrap().1.into());
             let resumed = match role {
-                "simulator" => arbiter_parts(&spec, &world, Some(&kept)).map(drop),
+                "simulator" => arbiter_parts(&spec, &world, &run, Some(&kept)).map(drop),
                 _ => coordinator_parts(&spec, &run, Some(&kept), || Ok(world.clone())).map(drop),
             };
             assert!(resumed.is_ok(), "{line}: {resumed:?}");

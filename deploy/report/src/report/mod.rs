@@ -28,6 +28,15 @@ const SCRIPT: &str = concat!(
 /// The file that a report is written to when nobody says otherwise, in the folder it is about.
 const FILE: &str = "report.html";
 
+/// The newest run or experiment below the current folder.
+pub fn newest() -> Option<PathBuf> {
+    let written = |folder: &Path| {
+        [record::FILE, suite::FILE].iter().find_map(|file| folder.join(file).metadata().ok()?.modified().ok())
+    };
+    let folders = std::fs::read_dir(lamma_team::run::folder::RUNS).ok()?.flatten().map(|entry| entry.path());
+    folders.filter_map(|folder| Some((written(&folder)?, folder))).max().map(|(_, folder)| folder)
+}
+
 /// Writes the report of a folder and gives the file: that of a run, or that of a benchmark or an experiment with the
 /// reports of its runs beside it.
 pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
@@ -36,6 +45,11 @@ pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
         page("record", "Report of a run", &lines::of(folder)?)?
     } else if folder.join(suite::FILE).is_file() {
         page("suite", "Report of many runs", &suite::of(folder, &file)?)?
+    } else if folder.join(suite::LOG).is_file() {
+        return Err(Failure::bad_input(format!(
+            "the experiment in {} has not written its results: if it was interrupted, the same command resumes it",
+            folder.display()
+        )));
     } else {
         let (folder, record, suite) = (folder.display(), record::FILE, suite::FILE);
         return Err(Failure::bad_input(format!(

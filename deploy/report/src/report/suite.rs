@@ -1,5 +1,6 @@
 //! A folder of many runs: what `lamma bench --out`, `lamma fault --out` and `lamma scale` leave.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lamma_team::error::Failure;
@@ -12,11 +13,14 @@ use super::lines;
 /// What such a folder is known by.
 pub const FILE: &str = "results.json";
 
+/// What it has from its first result on.
+pub const LOG: &str = "progress.jsonl";
+
 /// Where the runs are, beside the results.
 const TIMINGS: &str = "timings.json";
 
 /// The table of a suite.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub struct Suite {
     kind: &'static str,
     title: String,
@@ -27,8 +31,18 @@ pub struct Suite {
     by: usize,
     /// The column that groups.
     group: Option<usize>,
+    summaries: Vec<Summary>,
     plots: Vec<Value>,
     rows: Vec<Row>,
+}
+
+/// A table above that of the runs.
+#[derive(Debug, Serialize)]
+struct Summary {
+    title: &'static str,
+    lead: &'static str,
+    columns: Vec<&'static str>,
+    rows: Vec<Vec<Value>>,
 }
 
 #[derive(Debug, Serialize)]
@@ -41,18 +55,26 @@ struct Row {
 pub fn of(folder: &Path, page: &Path) -> Result<Suite, Failure> {
     let results = read(&folder.join(FILE))?;
     let timings = read(&folder.join(TIMINGS)).unwrap_or_default();
-    let reports = Reports { folder: page.with_extension("runs") };
-    if results["cases"].is_array() {
-        return Ok(faults(&results, &timings, &reports));
+    let reports = Reports { base: folder.into(), folder: page.with_extension("runs") };
+    let mut suite =
+        match ["cases", "samples", "levels", "tasks"].into_iter().find(|key| results[key].is_array()) {
+            Some("cases") => faults(&results, &timings, &reports),
+            Some("samples") => missions(&results, &reports),
+            Some("levels") => levels(&results),
+            Some(_) => tasks(&results, &timings, &reports),
+            None => {
+                return Err(Failure::bad_input(format!(
+                    "{} has no `tasks`, `cases` or `levels` to show",
+                    folder.join(FILE).display()
+                )));
+            }
+        };
+    suite.command = results["command"].as_str().map(String::from);
+    if results["partial"] == true {
+        suite.title =
+            format!("PARTIAL, {} of {} runs: {}", suite.rows.len(), results["planned"], suite.title);
     }
-    if results["levels"].is_array() {
-        return Ok(levels(&results));
-    }
-    if results["tasks"].is_array() {
-        return Ok(tasks(&results, &timings, &reports));
-    }
-    let path = folder.join(FILE);
-    Err(Failure::bad_input(format!("{} has no `tasks`, `cases` or `levels` to show", path.display())))
+    Ok(suite)
 }
 
 fn read(path: &Path) -> Result<Value, Failure> {
@@ -95,6 +117,7 @@ fn tasks(results: &Value, timings: &Value, reports: &Reports) -> Suite {
             rows.len()
         ),
         command: None,
+        summaries: Vec::new(),
         columns: vec![
             "Task",
             "Category",
@@ -118,47 +141,171 @@ fn name_of(suite: &str) -> String {
     Path::new(suite).file_name().map_or_else(|| suite.into(), |name| name.to_string_lossy().into_owned())
 }
 
+fn list(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+fn pick(value: &Value, keys: &[&str]) -> Vec<Value> {
+    keys.iter().map(|key| value[*key].clone()).collect()
+}
+
+/// `1.25 ± 0.04` of a stored mean; without the interval if it is `exact`.
+fn mean(value: &Value, digits: usize, exact: bool) -> Value {
+    json!(value["mean"].as_f64().map(|mean| match value["interval"][1].as_f64().filter(|_| !exact) {
+        Some(high) => format!("{mean:.digits$}\u{a0}±\u{a0}{:.digits$}", high - mean),
+        None => format!("{mean:.digits$}"),
+    }))
+}
+
 fn faults(results: &Value, timings: &Value, reports: &Reports) -> Suite {
-    let timing = |run: &Value| {
-        let runs = timings["runs"].as_array().or(timings["cases"].as_array());
-        runs.into_iter().flatten().find(|timing| timing["run"] == *run).unwrap_or(&Value::Null)
-    };
-    let rows = results["cases"].as_array().into_iter().flatten().map(|case| {
-        let keys =
-            ["run", "task", "seed", "fault", "verdict", "makespan", "clean_makespan", "evidence", "why"];
-        let cells = keys.iter().map(|key| case[*key].clone()).collect();
-        Row { cells, link: reports.of(&case["run"], &timing(&case["run"])["run_dir"]) }
+    let folders: BTreeMap<Option<u64>, &Value> =
+        list(&timings["runs"]).map(|run| (run["run"].as_u64(), &run["run_dir"])).collect();
+    let rows = list(&results["cases"]).map(|case| {
+        let mut cells = pick(
+            case,
+            &["run", "task", "seed", "fault", "recovery", "verdict", "makespan", "clean_makespan"],
+        );
+        let completed = case["verdict"] == "unharmed" || case["verdict"] == "recovered";
+        if !completed {
+            cells[6] = Value::Null;
+        }
+        let goal = &case["goal"];
+        cells.push(json!(
+            goal["reachable"].as_u64().filter(|n| *n > 0).map(|n| format!("{}/{n}", goal["reached"]))
+        ));
+        cells.push(case[if completed { "evidence" } else { "why" }].clone());
+        let usual = json!(format!("runs/run-{}", case["run"]));
+        let folder = folders.get(&case["run"].as_u64()).copied().filter(|folder| folder.is_string());
+        Row { cells, link: reports.of(&case["run"], folder.unwrap_or(&usual)) }
     });
     let rows: Vec<Row> = rows.collect();
-    let count = |verdict: &str| rows.iter().filter(|row| row.cells[4] == verdict).count();
-    let lead = format!(
-        "{} faults: {} did no harm, {} were recovered from, {} left an impossible task, {} were lost.",
-        rows.len(),
-        count("unharmed"),
-        count("recovered"),
-        count("impossible"),
-        count("lost") + count("unsafe"),
-    );
+    let verdicts = results["verdicts"].as_object().into_iter().flatten().filter(|(_, count)| **count != 0);
+    let verdicts: Vec<String> =
+        verdicts.map(|(verdict, count)| format!("{count} {}", verdict.replace('_', " "))).collect();
+    let title = match results["subjects"].as_array().map(Vec::as_slice) {
+        Some([one]) => one["instruction"].as_str().or(one["task"].as_str()).unwrap_or_default().to_string(),
+        Some(many) => format!("Faults in {} tasks", many.len()),
+        None => "Faults".into(),
+    };
+    let several_policies = rows.iter().any(|row| row.cells[4] != rows[0].cells[4]);
     Suite {
         kind: "Report of a fault experiment",
-        title: "What faults did".into(),
-        lead,
-        command: results["command"].as_str().map(String::from),
+        title,
+        lead: format!("{} runs: {}.", rows.len(), verdicts.join(", ")),
         columns: vec![
             "Run",
             "Task",
             "Seed",
             "Fault",
+            "Recovery",
             "Verdict",
             "Makespan",
             "Without fault",
-            "Evidence",
-            "Why",
+            "Goal share",
+            "Evidence, or why",
         ],
-        by: 4,
-        group: Some(1),
-        plots: vec![json!({"x": 6, "y": 5, "title": "Makespan with the fault against that without"})],
+        by: 5,
+        group: Some(if several_policies { 4 } else { 1 }),
+        summaries: fault_summaries(results),
+        plots: vec![
+            json!({"x": 7, "y": 6, "title": "Makespan of completed missions, with the fault and without"}),
+        ],
         rows,
+        ..Suite::default()
+    }
+}
+
+fn fault_summaries(results: &Value) -> Vec<Summary> {
+    let by_fault = list(&results["summary"]).map(|row| {
+        let percent = |share: &Value| share.as_f64().map(|share| format!("{:.1}", 100.0 * share));
+        let exact = row["every_case"] == true;
+        let interval = percent(&row["interval"][0]).zip(percent(&row["interval"][1]));
+        vec![
+            row.get("label").unwrap_or(&row["fault"]).clone(),
+            row["runs"].clone(),
+            json!(format!("{}/{}", row["kept"], row["possible"])),
+            json!(
+                interval
+                    .map(|(low, high)| format!("{low}–{high}\u{a0}%"))
+                    .or(exact.then(|| "every case was run".into()))
+            ),
+            mean(&row["goal_share"], 3, exact),
+            mean(&row["makespan_by_clairvoyant"], 2, exact),
+            mean(&row["extra_steps"], 1, exact),
+            mean(&row["replanned_robots"], 1, exact),
+        ]
+    });
+    let tasks = list(&results["subjects"]).map(|task| {
+        let team: Vec<&str> = list(&task["team"]).filter_map(Value::as_str).collect();
+        let team = if team.len() > 8 { format!("{} robots", team.len()) } else { team.join(", ") };
+        vec![
+            task["task"].clone(),
+            json!(task["instruction"].as_str().unwrap_or("the task's goal")),
+            json!(team),
+        ]
+    });
+    let unread = list(&results["not_read"])
+        .map(|task| vec![json!(format!("line {}", task["line"])), task["what"].clone()]);
+    vec![
+        Summary {
+            title: "By fault",
+            lead: "Goal reached counts the runs not proved impossible. Goal share is of the reachable goal. The last three columns are of completed missions.",
+            columns: vec![
+                "Fault",
+                "Runs",
+                "Goal reached",
+                "95 % interval",
+                "Goal share",
+                "Makespan / clairvoyant",
+                "Extra steps",
+                "New plans",
+            ],
+            rows: by_fault.collect(),
+        },
+        Summary { title: "Tasks", lead: "", columns: vec!["Task", "Mission", "Team"], rows: tasks.collect() },
+        Summary {
+            title: "Left out",
+            lead: "",
+            columns: vec!["Task", "Why"],
+            rows: list(&results["left_out"]).map(|task| pick(task, &["task", "why"])).chain(unread).collect(),
+        },
+    ]
+}
+
+/// `lamma scale` with a task.
+fn missions(results: &Value, reports: &Reports) -> Suite {
+    let keys = ["first_step_s", "makespan", "messages", "coordinator_mib"];
+    let heads = ["First step, s", "Makespan", "Messages", "Coordinator, MiB"];
+    let columns = [&["Run", "Robots", "Outcome"], heads.as_slice(), &["Why not"]].concat();
+    let cells = [&["run_dir", "agents", "outcome"], keys.as_slice(), &["reason"]].concat();
+    let level = |level: &Value| {
+        let means = keys.iter().zip([2, 1, 0, 1]).map(|(key, digits)| mean(&level[key], digits, false));
+        [level["agents"].clone(), json!(format!("{}/{}", level["succeeded"], level["runs"]))]
+            .into_iter()
+            .chain(means)
+            .collect()
+    };
+    let plot = |at: usize| {
+        let bar = |level: &Value| Some(json!([level["agents"], level[keys[at]]["interval"].as_array()?]));
+        json!({"x": 1, "y": 3 + at, "title": heads[at], "sizes": true, "bars": list(&results["levels"]).filter_map(bar).collect::<Value>()})
+    };
+    Suite {
+        kind: "Report of a scaling measurement",
+        title: results["task"].as_str().unwrap_or_default().into(),
+        lead: format!("The whole system, over {}.", results["bus"].as_str().unwrap_or("the bus")),
+        columns,
+        by: 2,
+        summaries: vec![Summary {
+            title: "By team size",
+            lead: "Means of the successful runs. Intervals, here and in the plots, are at 95 %.",
+            columns: [&["Robots", "Succeeded"], heads.as_slice()].concat(),
+            rows: list(&results["levels"]).map(level).collect(),
+        }],
+        plots: (0..keys.len()).map(plot).collect(),
+        rows: list(&results["samples"])
+            .map(|run| Row { cells: pick(run, &cells), link: reports.of(&run["run_dir"], &run["run_dir"]) })
+            .collect(),
+        ..Suite::default()
     }
 }
 
@@ -171,12 +318,16 @@ fn levels(results: &Value) -> Suite {
         cells.push(json!(if left { "nothing" } else { "something" }));
         Row { cells, link: None }
     };
-    let plot = |y: usize, title: &str| json!({"x": 0, "y": y, "title": title, "log": true});
+    let plot = |y: usize, title: &str| json!({"x": 0, "y": y, "title": title, "sizes": true});
     Suite {
         kind: "Report of a measurement",
-        title: "Teams of growing size".into(),
-        lead: format!("Over {}.", results["bus"].as_str().unwrap_or("the bus")),
+        title: "Transport benchmark".into(),
+        lead: format!(
+            "Over {}, with a stand-in coordinator that allocates nothing.",
+            results["bus"].as_str().unwrap_or("the bus")
+        ),
         command: None,
+        summaries: Vec::new(),
         columns: vec![
             "Robots",
             "Processes",
@@ -186,25 +337,27 @@ fn levels(results: &Value) -> Suite {
             "Total, s",
             "CPU, s",
             "KiB a robot",
-            "Meeting, µs",
+            "Barrier, µs",
             "Left behind",
         ],
         by: 9,
         group: None,
-        plots: vec![plot(2, "Time to start"), plot(8, "Time for all to meet"), plot(4, "Actions a second")],
+        plots: vec![plot(2, "Time to start"), plot(8, "Barrier latency"), plot(4, "Actions a second")],
         rows: results["levels"].as_array().into_iter().flatten().map(row).collect(),
     }
 }
 
 /// The reports of the single runs, in a folder beside the page.
 struct Reports {
+    /// What relative run folders are in.
+    base: PathBuf,
     folder: PathBuf,
 }
 
 impl Reports {
     /// Writes the report of the run in `run_dir`, if that has a record, and gives the way to it from the page.
     fn of(&self, id: &Value, run_dir: &Value) -> Option<String> {
-        let run = Path::new(run_dir.as_str()?);
+        let run = &self.base.join(run_dir.as_str()?);
         if !run.join(record::FILE).is_file() {
             return None;
         }

@@ -12,10 +12,19 @@ pub enum Fault {
     Process(Whom, Blow, Point),
     /// To the link of one process, or of all.
     Link(Option<Whom>, Weather, Point, Option<Duration>),
-    /// To the world, tied to a step of a robot.
-    World(String, u64, Mishap),
+    /// To the world, or to what a robot can do in it.
+    World(String, Trigger, Mishap),
     /// To the language model.
     Model(Nonsense),
+}
+
+/// When a fault of the world happens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trigger {
+    /// Before this step of the robot, counted from 1.
+    Step(u64),
+    /// See [`Point::Time`].
+    Time(u64),
 }
 
 /// Whom it befalls.
@@ -70,6 +79,8 @@ pub enum Mishap {
     Any,
     /// The robot loses a skill for good.
     Unable(String),
+    /// Facts and numbers change: PDDL literals, in which `?r` stands for the robot.
+    Set(String),
 }
 
 /// What befalls the language model.
@@ -92,6 +103,8 @@ pub enum Point {
     At(Duration),
     /// At a step.
     Step(Moment, u64),
+    /// At a logical time: after every step that starts earlier, and before all others.
+    Time(u64),
     /// When the coordinator comes to this phase.
     Phase(Phase),
     /// So long after another fault of the run has landed, counted from 1.
@@ -121,6 +134,37 @@ pub(super) const KINDS: [&str; 12] = [
 ];
 pub(super) const NONSENSE: [(&str, Nonsense); 3] =
     [("timeout", Nonsense::Timeout), ("nonsense", Nonsense::Garbage), ("wrong-name", Nonsense::WrongName)];
+
+impl Fault {
+    /// The robot that it names.
+    pub fn robot(&self) -> Option<&str> {
+        match self {
+            Fault::World(robot, ..)
+            | Fault::Process(Whom::Robot(robot), ..)
+            | Fault::Link(Some(Whom::Robot(robot)), ..) => Some(robot),
+            Fault::Process(..) | Fault::Link(..) | Fault::Model(_) => None,
+        }
+    }
+
+    /// Whether it removes a robot for good.
+    pub fn loses_a_robot(&self) -> bool {
+        matches!(
+            self,
+            Fault::Process(Whom::Robot(_) | Whom::Holder(_), Blow::Kill(None) | Blow::Pause(None), _)
+                | Fault::Link(Some(Whom::Robot(_)), Weather::Cut, _, None)
+        )
+    }
+
+    /// Its logical time, if it has one.
+    pub fn time(&self) -> Option<u64> {
+        match self {
+            Fault::World(_, Trigger::Time(time), _)
+            | Fault::Process(_, _, Point::Time(time))
+            | Fault::Link(_, _, Point::Time(time), _) => Some(*time),
+            _ => None,
+        }
+    }
+}
 
 impl Weather {
     /// Whether it does nothing: where a sweep begins.

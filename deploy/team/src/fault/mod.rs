@@ -1,5 +1,6 @@
 //! The fault grammar: types ([`grammar`]), parsing, printing, and the expansion of one line into many ([`sweep`]).
 
+pub mod capability;
 pub mod grammar;
 pub mod partition;
 mod reading;

@@ -5,7 +5,9 @@
 use std::str::FromStr;
 use std::time::Duration;
 
-use super::grammar::{Blow, Fault, KINDS, Mishap, Moment, NONSENSE, PHASES, Phase, Point, Weather, Whom};
+use super::grammar::{
+    Blow, Fault, KINDS, Mishap, Moment, NONSENSE, PHASES, Phase, Point, Trigger, Weather, Whom,
+};
 use super::words::{Word, Wrong, unknown, words};
 
 /// The longest time that anything may take: a day.
@@ -28,6 +30,10 @@ impl FromStr for Fault {
 pub fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
     let mut reader = Reader { text, words, next: 0 };
     let fault = reader.fault()?;
+    let instant = matches!(fault, Fault::World(..) | Fault::Process(Whom::Robot(_), Blow::Kill(None), _));
+    if fault.time().is_some() && !instant {
+        return Err(reader.at(0, "`at time` is for `kill ROBOT` without `back`, `fail`, `disturb` and `unable`: other faults depend on the wall clock"));
+    }
     match reader.peek() {
         Some(word) => {
             let what = format!(
@@ -49,7 +55,9 @@ fn form(kind: &str) -> &'static str {
         "loss" => "write `loss 30%`, with `in bursts of 4`, `of WHO`, `before 3`, `for 2s`",
         "delay" => "write `delay 20ms`, with `of WHO`, `before 3`, `for 2s`",
         "fail" => "write `fail ROBOT at 3`",
-        "disturb" => "write `disturb ROBOT before 3`, with `move THING to PLACE` or `close DOOR`",
+        "disturb" => {
+            "write `disturb ROBOT before 3`, with `move THING to PLACE`, `close DOOR` or `set (FACT)`"
+        }
         "unable" => "write `unable ROBOT SKILL before 3`",
         "lm" => "write `lm timeout`, `lm nonsense` or `lm wrong-name`",
         _ => "write `duplicate 50%`, with `of WHO`, `before 3`, `for 2s`",
@@ -150,7 +158,7 @@ impl<'a> Reader<'a> {
             (Some(point), _) => point,
             (None, Whom::Holder(_)) => Point::Start,
             (None, _) => {
-                let what = "when? write `before 3`, `during 3`, `after 3`, `in planning`, `at 2s` or `after fault 1`";
+                let what = "when? write `at time 3`, `before 3`, `during 3`, `after 3`, `in planning`, `at 2s` or `after fault 1`";
                 return Err(self.here(what));
             }
         };
@@ -180,8 +188,14 @@ impl<'a> Reader<'a> {
         let robot = self.take("the robot")?.to_string();
         let skill = if kind == "unable" { Some(self.take("the skill")?.to_string()) } else { None };
         let word = if kind == "fail" { "at" } else { "before" };
-        self.expect(word, form(kind))?;
-        let step = self.step()?;
+        let trigger = if self.words.get(self.next + 1).is_some_and(|word| word.text() == "time") {
+            self.expect("at", "write `at time 3`")?;
+            self.next += 1;
+            Trigger::Time(self.logical_time()?)
+        } else {
+            self.expect(word, form(kind))?;
+            Trigger::Step(self.step()?)
+        };
         let mishap = match (kind, skill) {
             ("fail", _) => Mishap::Fail,
             (_, Some(skill)) => Mishap::Unable(skill),
@@ -191,9 +205,15 @@ impl<'a> Reader<'a> {
                 Mishap::Move(thing, self.take("the place")?.to_string())
             }
             _ if self.took("close") => Mishap::Close(self.take("the door")?.to_string()),
+            _ if self.took("set") => {
+                let mut facts = vec![self.take("a fact, such as (not (door-open d1))")?];
+                facts.extend(self.words[self.next..].iter().map(Word::text));
+                self.next = self.words.len();
+                Mishap::Set(facts.join(" "))
+            }
             _ => Mishap::Any,
         };
-        Ok(Fault::World(robot, step, mishap))
+        Ok(Fault::World(robot, trigger, mishap))
     }
 
     fn whom(&mut self) -> Result<Whom, Wrong> {
@@ -249,6 +269,7 @@ impl<'a> Reader<'a> {
             "before" => Point::Step(Moment::Before, self.step()?),
             "during" => Point::Step(Moment::During, self.step()?),
             "after" => Point::Step(Moment::After, self.step()?),
+            _ if self.took("time") => Point::Time(self.logical_time()?),
             _ => Point::At(self.time()?),
         })
     }
@@ -257,6 +278,14 @@ impl<'a> Reader<'a> {
         let word = self.take("the phase")?;
         let found = PHASES.iter().find(|phase| **phase == word);
         found.map(|phase| Phase(phase)).ok_or_else(|| self.at(self.next - 1, unknown(word, "phase", &PHASES)))
+    }
+
+    fn logical_time(&mut self) -> Result<u64, Wrong> {
+        let word = self.take("the logical time")?;
+        let what = || {
+            format!("`{word}` is no logical time: write a whole number from 0, in the unit of the makespan")
+        };
+        word.parse().map_err(|_| self.at(self.next - 1, what()))
     }
 
     fn step(&mut self) -> Result<u64, Wrong> {
@@ -324,6 +353,10 @@ mod tests {
             "reorder 10% in executing",
             "corrupt 1%",
             "fail robot2 at 3",
+            "kill robot2 at time 0",
+            "fail robot2 at time 3",
+            "unable r1 drive at time 2",
+            "disturb r1 at time 4 set (not (open d1)) (= (charge ?r) 5)",
             "disturb robot2 before 3",
             "disturb robot2 before 3 move Apple_1 to DiningTable_1",
             "disturb robot2 before 3 close Fridge_1",
@@ -354,6 +387,8 @@ mod tests {
             ("loss NaN", 5, "write 30% or 0.3"),
             ("loss 30% before 3", 17, "whose step?"),
             ("fail robot2 before 3", 12, "`at` is expected"),
+            ("pause robot2 at time 2", 0, "wall clock"),
+            ("kill robot2 at time 2s", 20, "whole number"),
             ("lm timeou", 3, "did you mean `timeout`?"),
             ("kill robot2 before [1, 2]", 19, "lamma fault run"),
         ] {

@@ -1,25 +1,36 @@
 //! From one line to many faults: lists, `each` robot, `every` step, and what the seed draws (`any`, `random`).
 
-use lamma_domains::seed::Seed;
+use std::collections::BTreeMap;
 
-use super::grammar::{Fault, Point, Whom};
+use lamma_domains::seed::Seed;
+use serde::{Deserialize, Serialize};
+
+use super::grammar::{Fault, Point, Trigger};
 use super::reading::parse;
 use super::words::{Word, Wrong, words};
 
 /// Steps that most plans have: what is drawn from where no run is known.
 const EARLY: u64 = 6;
 
+/// The most rows that the lists of a campaign may expand to.
+pub const MOST_LINES: usize = 10_000;
+
+/// Words that expand, and so cannot name a robot.
+const RESERVED: [&str; 4] = ["each", "any", "every", "random"];
+
 /// How a task goes when nothing happens: what faults can be tied to.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Course {
     /// The team, in roster order, with how many steps each takes.
     pub steps: Vec<(String, u64)>,
+    /// The logical times, rounded down, at which the steps of each robot start.
+    pub starts: BTreeMap<String, Vec<u64>>,
 }
 
 impl Course {
     /// Of a team of which no run is known.
     pub fn unknown<'a>(team: impl IntoIterator<Item = &'a str>) -> Self {
-        Course { steps: team.into_iter().map(|name| (name.to_string(), 0)).collect() }
+        Course { steps: team.into_iter().map(|name| (name.to_string(), 0)).collect(), ..Course::default() }
     }
 
     /// Whether the steps are known.
@@ -34,13 +45,19 @@ impl Course {
     }
 }
 
-/// All faults that a line stands for, in its order.
-pub fn sweep(text: &str, course: &Course, seed: u64) -> Result<Vec<Fault>, Wrong> {
+/// All faults that a line stands for, in its order. `any` avoids the robots named by `earlier` faults of the same run.
+pub fn sweep(text: &str, course: &Course, seed: u64, earlier: &[Fault]) -> Result<Vec<Fault>, Wrong> {
+    if let Some((name, _)) = course.steps.iter().find(|(name, _)| RESERVED.contains(&name.as_str())) {
+        let what = format!("a robot is named `{name}`, which is a keyword in faults: rename it");
+        return Err(Wrong { text: text.into(), place: 0..text.len(), what });
+    }
+    lists(text)?;
     let mut faults = Vec::new();
     let mut open = vec![words(text)?];
-    let mut random = Seed::new(seed, &["fault", text]);
+    let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
+    let mut random = Seed::new(seed, &[&["fault", text], taken.as_slice()].concat());
     while let Some(line) = open.pop() {
-        match widen(text, &line, course, &mut random)? {
+        match widen(text, &line, course, &taken, &mut random)? {
             // The first of a list comes first.
             Some(lines) => open.extend(lines.into_iter().rev()),
             None => faults.push(parse(text, &line)?),
@@ -53,6 +70,10 @@ pub fn sweep(text: &str, course: &Course, seed: u64) -> Result<Vec<Fault>, Wrong
 pub fn lists(text: &str) -> Result<Vec<String>, Wrong> {
     let mut lines = vec![String::new()];
     for word in words(text)? {
+        if lines.len() * word.choices.len() > MOST_LINES {
+            let what = format!("the lists stand for more than {MOST_LINES} faults: shorten them");
+            return Err(Wrong { text: text.into(), place: word.place, what });
+        }
         let with = |line: &String| -> Vec<String> {
             word.choices.iter().map(|choice| format!("{line} {choice}").trim_start().to_string()).collect()
         };
@@ -71,6 +92,7 @@ fn widen(
     text: &str,
     line: &[Word],
     course: &Course,
+    taken: &[&str],
     random: &mut Seed,
 ) -> Result<Option<Vec<Vec<Word>>>, Wrong> {
     let with = |at: usize, choices: Vec<String>| -> Vec<Vec<Word>> {
@@ -87,18 +109,25 @@ fn widen(
     // Who comes before when: the steps are theirs.
     if let Some(at) = line.iter().position(|word| matches!(word.text(), "each" | "any")) {
         let steps_matter = line.iter().any(|word| matches!(word.text(), "every" | "random"));
+        let time = line.windows(2).find(|pair| pair[0].text() == "time").map(|pair| pair[1].text());
         let fixed =
             line.windows(2).find(|pair| matches!(pair[0].text(), "before" | "during" | "after" | "at"));
         let least =
             fixed.and_then(|pair| pair[1].text().parse::<u64>().ok()).unwrap_or(u64::from(steps_matter));
         let fits = course.steps.iter().filter(|(_, steps)| !course.is_known() || *steps >= least);
-        let names: Vec<String> = fits.map(|(name, _)| name.clone()).collect();
+        let mut names: Vec<String> = fits.map(|(name, _)| name.clone()).collect();
         if names.is_empty() {
             let what = format!("nobody of the team takes {least} steps when nothing happens");
             return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
         }
-        let drawn = line[at].text() == "any";
-        let names = if drawn { vec![names[random.below(names.len())].clone()] } else { names };
+        if line[at].text() == "any" {
+            let from = time.and_then(|time| time.parse::<u64>().ok());
+            let works =
+                |name: &String| course.starts.get(name).and_then(|starts| starts.last().copied()) >= from;
+            prefer(&mut names, |name| !taken.contains(&name.as_str()));
+            prefer(&mut names, works);
+            names = vec![names.swap_remove(random.below(names.len()))];
+        }
         return Ok(Some(with(at, names)));
     }
     let Some(at) = line.iter().position(|word| matches!(word.text(), "every" | "random")) else {
@@ -111,28 +140,37 @@ fn widen(
         let what = format!("{} takes no step when nothing happens", whose(&one));
         return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
     }
-    Ok(Some(match line[at].text() {
-        "every" => with(at, (1..=steps).map(|step| step.to_string()).collect()),
-        _ => with(at, vec![(1 + random.below(usize::try_from(steps).unwrap_or(1))).to_string()]),
-    }))
+    let mut moments = match course.starts.get(whose(&one)) {
+        Some(starts) if one.time().is_some() => starts.clone(),
+        _ => (1..=steps).collect(),
+    };
+    moments.dedup();
+    if line[at].text() == "random" {
+        // At time 0 there is nothing to recover from yet.
+        prefer(&mut moments, |moment| *moment > 0);
+        moments = vec![moments[random.below(moments.len())]];
+    }
+    Ok(Some(with(at, moments.iter().map(ToString::to_string).collect())))
+}
+
+/// Keeps the choices that fit, unless none does.
+fn prefer<T>(choices: &mut Vec<T>, fits: impl Fn(&T) -> bool) {
+    if choices.iter().any(&fits) {
+        choices.retain(fits);
+    }
 }
 
 /// Whose steps a fault counts.
-pub fn whose(fault: &Fault) -> &str {
-    match fault {
-        Fault::World(robot, ..)
-        | Fault::Process(Whom::Robot(robot), ..)
-        | Fault::Link(Some(Whom::Robot(robot)), ..) => robot,
-        Fault::Process(..) | Fault::Link(..) | Fault::Model(_) => "the team",
-    }
+fn whose(fault: &Fault) -> &str {
+    fault.robot().unwrap_or("the team")
 }
 
 /// Faults that cannot land in this course, with the reason: their step never comes.
 pub fn never(fault: &Fault, course: &Course) -> Option<String> {
     let step = match fault {
-        Fault::World(_, step, _) => *step,
+        Fault::World(_, Trigger::Step(step), _) => *step,
         Fault::Process(_, _, Point::Step(_, step)) | Fault::Link(_, _, Point::Step(_, step), _) => *step,
-        Fault::Process(..) | Fault::Link(..) | Fault::Model(_) => return None,
+        Fault::Process(..) | Fault::Link(..) | Fault::World(..) | Fault::Model(_) => return None,
     };
     let (who, steps) = (whose(fault), course.of(whose(fault)));
     (step > steps).then(|| match steps {

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::grammar::{Blow, Fault, Mishap, Moment, NONSENSE, Phase, Point, Weather, Whom};
+use super::grammar::{Blow, Fault, Mishap, Moment, NONSENSE, Phase, Point, Trigger, Weather, Whom};
 
 /// A time as it is read.
 struct Time(Duration);
@@ -39,6 +39,7 @@ impl fmt::Display for Point {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Point::Start => Ok(()),
+            Point::Time(time) => write!(f, " at time {time}"),
             Point::At(time) => write!(f, " at {}", Time(*time)),
             Point::Step(Moment::Before, step) => write!(f, " before {step}"),
             Point::Step(Moment::During, step) => write!(f, " during {step}"),
@@ -80,13 +81,21 @@ impl fmt::Display for Fault {
                 write!(f, "{point}")?;
                 length.map_or(Ok(()), |length| write!(f, " for {}", Time(length)))
             }
-            Fault::World(robot, step, mishap) => match mishap {
-                Mishap::Fail => write!(f, "fail {robot} at {step}"),
-                Mishap::Any => write!(f, "disturb {robot} before {step}"),
-                Mishap::Move(x, to) => write!(f, "disturb {robot} before {step} move {x} to {to}"),
-                Mishap::Close(door) => write!(f, "disturb {robot} before {step} close {door}"),
-                Mishap::Unable(skill) => write!(f, "unable {robot} {skill} before {step}"),
-            },
+            Fault::World(robot, trigger, mishap) => {
+                let when = match (trigger, mishap) {
+                    (Trigger::Time(time), _) => format!("at time {time}"),
+                    (Trigger::Step(step), Mishap::Fail) => format!("at {step}"),
+                    (Trigger::Step(step), _) => format!("before {step}"),
+                };
+                match mishap {
+                    Mishap::Fail => write!(f, "fail {robot} {when}"),
+                    Mishap::Any => write!(f, "disturb {robot} {when}"),
+                    Mishap::Move(x, to) => write!(f, "disturb {robot} {when} move {x} to {to}"),
+                    Mishap::Close(door) => write!(f, "disturb {robot} {when} close {door}"),
+                    Mishap::Set(facts) => write!(f, "disturb {robot} {when} set {facts}"),
+                    Mishap::Unable(skill) => write!(f, "unable {robot} {skill} {when}"),
+                }
+            }
             Fault::Model(harm) => {
                 let name = NONSENSE.iter().find(|(_, known)| known == harm).map_or("", |(name, _)| name);
                 write!(f, "lm {name}")

@@ -2,14 +2,15 @@
 
 use lamma_domains::nearest;
 use lamma_domains::robots::SKILLS;
-use lamma_domains::world::WorldSetup;
+use lamma_planner::Interpreter;
 
+use super::disturbance;
 use crate::error::Failure;
-use crate::fault::grammar::{Fault, Mishap, Point, Whom};
+use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
 use crate::fault::partition::misleading;
 use crate::fault::words::Wrong;
 use crate::run::spec::RunSpec;
-use crate::run::world::World;
+use crate::run::world::{World, WorldSource};
 
 /// Checks the faults of a run before anything starts.
 pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
@@ -18,18 +19,41 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         eprintln!("warning: {warning}");
     }
     let faults = spec.injected()?;
-    let household = match world {
-        World::Household(setup) => Some(&**setup),
-        World::Team(_) => None,
-    };
-    let place = Place { team: spec.source.names(), household };
+    let place = Place { team: spec.source.names(), world };
+    let timed = faults.iter().find(|fault| fault.time().is_some());
     for (text, fault) in spec.inject.iter().zip(&faults) {
         place.check(text, fault, faults.len()).map_err(Failure::bad_input)?;
+        let stops_time = matches!(
+            fault,
+            Fault::Process(_, Blow::Pause(_), _)
+                | Fault::Process(Whom::Simulator, ..)
+                | Fault::Link(_, Weather::Cut, ..)
+        );
+        if let Some(timed) = timed.filter(|_| stops_time) {
+            return Err(Failure::bad_input(format!(
+                "`{fault}` would stop the logical clock that `{timed}` waits for: tie that fault to a step instead"
+            )));
+        }
+        if matches!((fault, &spec.source), (Fault::World(_, _, Mishap::Unable(_)), WorldSource::Factored(_)))
+        {
+            return Err(Failure::bad_input(format!(
+                "`{fault}`: the agents of a factored task keep their domains to themselves; delete a precondition with `disturb … set`"
+            )));
+        }
         if spec.workers.is_some() && matches!(fault, Fault::Process(..) | Fault::Link(Some(_), ..)) {
             return Err(Failure::bad_input(format!(
                 "`{fault}` is about one process, and with --workers robots share theirs: leave --workers out"
             )));
         }
+    }
+    if faults.iter().any(|fault| matches!(fault, Fault::World(..))) {
+        let (mut domain, objects) = match world {
+            World::Household(setup) => (setup.domain.clone(), &setup.objects),
+            World::Team(task) => (task.domain.clone(), &task.objects),
+        };
+        disturbance::compile(spec, world, &mut domain)?;
+        Interpreter::new(&domain, objects)
+            .map_err(|e| Failure::bad_input(format!("`{}`: {e}", spec.inject.join("`, `"))))?;
     }
     Ok(())
 }
@@ -37,7 +61,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
 /// What there is to be hit.
 struct Place<'a> {
     team: Vec<&'a str>,
-    household: Option<&'a WorldSetup>,
+    world: &'a World,
 }
 
 impl Place<'_> {
@@ -72,18 +96,10 @@ impl Place<'_> {
         Err(at(text, name, format!("the team has no `{name}`: it is {}{hint}", self.team.join(", "))))
     }
 
-    fn household(&self, text: &str, word: &str) -> Result<&WorldSetup, Wrong> {
-        self.household.ok_or_else(|| {
-            at(
-                text,
-                word,
-                "this fault is for a household: PDDL says nothing of what is held, moved or shut".into(),
-            )
-        })
-    }
-
     fn thing(&self, text: &str, name: &str) -> Result<(), Wrong> {
-        let setup = self.household(text, name)?;
+        let World::Household(setup) = self.world else {
+            return Err(at(text, name, "`holder of` is for a household: name the robot".into()));
+        };
         if setup.thing(name).is_some() {
             return Ok(());
         }
@@ -92,17 +108,23 @@ impl Place<'_> {
     }
 
     fn mishap(&self, text: &str, mishap: &Mishap) -> Result<(), Wrong> {
-        match mishap {
-            Mishap::Fail => Ok(()),
-            Mishap::Any => self.household(text, text).map(drop),
-            Mishap::Close(door) => self.thing(text, door),
-            Mishap::Move(thing, to) => self.thing(text, thing).and_then(|()| self.thing(text, to)),
-            Mishap::Unable(skill) => {
-                self.household(text, skill)?;
-                if SKILLS.contains(&skill.as_str()) {
+        match (mishap, self.world) {
+            (Mishap::Close(door), World::Household(_)) => self.thing(text, door),
+            (Mishap::Move(thing, to), World::Household(_)) => {
+                self.thing(text, thing).and_then(|()| self.thing(text, to))
+            }
+            (Mishap::Fail | Mishap::Any | Mishap::Set(_) | Mishap::Close(_) | Mishap::Move(..), _) => Ok(()),
+            (Mishap::Unable(skill), world) => {
+                let skills: Vec<&str> = match world {
+                    World::Household(_) => SKILLS.to_vec(),
+                    World::Team(task) => {
+                        task.domain.actions.iter().map(|action| action.name.as_str()).collect()
+                    }
+                };
+                if skills.iter().any(|known| known.eq_ignore_ascii_case(skill)) {
                     return Ok(());
                 }
-                let hint = nearest::hint(skill, SKILLS);
+                let hint = nearest::hint(skill, skills);
                 Err(at(text, skill, format!("there is no skill `{skill}`{hint}")))
             }
         }

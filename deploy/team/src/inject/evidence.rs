@@ -1,19 +1,21 @@
 //! Proof that a fault has landed: what its own process noted, and what others saw of it.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_bus::faulty::Board;
 use lamma_protocol::record::{Entry, Happened, Injected};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
+use super::disturbance::action_name;
 use super::story::Story;
 use crate::error::Failure;
-use crate::fault::grammar::{Blow, Fault, Mishap, Weather, Whom};
+use crate::fault::grammar::{Blow, Fault, Mishap, Point, Trigger};
 use crate::record::Chronicle;
 use crate::run::spec::RunSpec;
 
 /// What is known of one fault of a run.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Evidence {
     /// The fault, as it is written.
     pub fault: String,
@@ -31,7 +33,7 @@ pub struct Evidence {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pid: Option<u32>,
     /// How many statements each endpoint lost, got twice, late or wrong.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub statements: Vec<(String, u64)>,
 }
 
@@ -59,15 +61,13 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
 pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) -> Vec<Evidence> {
     let board = Board::of(folder).ok();
     let name = |node: &str| name_of(spec, node);
+    let mut used = BTreeSet::new();
     let one = |(id, fault): (u32, &Fault)| {
         let not = |proof: String| Evidence { fault: fault.to_string(), proof, ..Evidence::default() };
         let Some(board) = &board else { return not("the folder of the run cannot be read".into()) };
-        if let Fault::World(robot, step, mishap) = fault {
-            return happened(story, robot, *step, mishap).map_or_else(not, |(t, proof)| Evidence {
-                landed: true,
-                who: Some(robot.clone()),
-                at_ms: Some(t as f64 / 1e3),
-                ..not(proof)
+        if let Fault::World(robot, trigger, mishap) = fault {
+            return happened(story, &mut used, id, robot, *trigger, mishap).map_or_else(not, |(t, proof)| {
+                Evidence { landed: true, who: Some(robot.clone()), at_ms: Some(t as f64 / 1e3), ..not(proof) }
             });
         }
         if matches!(fault, Fault::Link(_, weather, ..) if weather.is_calm()) {
@@ -83,6 +83,9 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
         let proof = match (fault, seen) {
             (Fault::Link(..), _) => "statements were hit".into(),
             (Fault::Model(_), _) => landing.what.clone(),
+            (Fault::Process(_, _, Point::Time(time)), _) => {
+                format!("{who} ends itself by SIGKILL at logical time {time}")
+            }
             (_, Some(seen)) => format!("{who} {}: {seen}", landing.what),
             (_, None) => format!("{who} {}", landing.what),
         };
@@ -98,12 +101,21 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
     (1..).zip(faults).map(one).collect()
 }
 
-/// When a mishap happened, and what the simulator says of it; or why it did not.
-fn happened(story: &Story, robot: &str, step: u64, mishap: &Mishap) -> Result<(u64, String), String> {
+/// When a mishap happened, and what the simulator says of it; or why it did not. A line is `used` for one fault only.
+fn happened(
+    story: &Story,
+    used: &mut BTreeSet<usize>,
+    id: u32,
+    robot: &str,
+    trigger: Trigger,
+    mishap: &Mishap,
+) -> Result<(u64, String), String> {
     let is_it = |what: &str| {
         let words: Vec<&str> = what.trim_matches(['(', ')']).split_whitespace().collect();
         let with = |name: &str| words.iter().skip(1).any(|word| word.eq_ignore_ascii_case(name));
         match mishap {
+            _ if words.first() == Some(&action_name(id).as_str()) => true,
+            Mishap::Set(_) => false,
             Mishap::Fail => what == "fail",
             Mishap::Move(thing, to) => with(thing) && with(to),
             Mishap::Close(door) => words.len() == 2 && with(door),
@@ -111,21 +123,26 @@ fn happened(story: &Story, robot: &str, step: u64, mishap: &Mishap) -> Result<(u
             Mishap::Any => what != "fail",
         }
     };
-    let found = story.lines.iter().find_map(|line| match &line.entry {
+    let found = story.lines.iter().enumerate().find_map(|(index, line)| match &line.entry {
         Entry::Happened(Happened { what, before: Some(before), impossible, .. })
-            if before == robot && is_it(what) =>
+            if before == robot && is_it(what) && used.insert(index) =>
         {
             Some((line.t, what, impossible))
         }
         _ => None,
     });
-    match found {
-        None => Err(format!("{robot} has not come to step {step}")),
-        Some((_, _, Some(why))) => Err(why.clone()),
-        Some((t, what, None)) if what == "fail" => {
-            Ok((t, format!("the simulator refused step {step} of {robot}")))
+    let step = match trigger {
+        Trigger::Step(step) => format!("step {step}"),
+        Trigger::Time(time) => format!("a step from time {time} on"),
+    };
+    match (found, trigger) {
+        (None, _) => Err(format!("{robot} has not come to {step}")),
+        (Some((_, _, Some(why))), _) => Err(why.clone()),
+        (Some((t, what, None)), _) if what == "fail" => {
+            Ok((t, format!("the simulator refused {step} of {robot}")))
         }
-        Some((t, what, None)) => Ok((t, format!("{what} before step {step} of {robot}"))),
+        (Some((t, what, None)), Trigger::Step(_)) => Ok((t, format!("{what} before {step} of {robot}"))),
+        (Some((t, what, None)), Trigger::Time(time)) => Ok((t, format!("{what} at logical time {time}"))),
     }
 }
 
@@ -139,11 +156,6 @@ pub fn name_of(spec: &RunSpec, node: &str) -> String {
 impl Evidence {
     /// The robot that is gone for good with this.
     pub fn gone<'a>(&'a self, fault: &'a Fault) -> Option<&'a str> {
-        let for_good = match fault {
-            Fault::Process(_, Blow::Kill(None) | Blow::Pause(None), _) => true,
-            Fault::Link(Some(Whom::Robot(robot)), Weather::Cut, _, None) => return Some(robot),
-            Fault::Process(..) | Fault::Link(..) | Fault::World(..) | Fault::Model(_) => false,
-        };
-        self.who.as_deref().filter(|_| for_good && self.landed)
+        self.who.as_deref().or(fault.robot()).filter(|_| self.landed && fault.loses_a_robot())
     }
 }

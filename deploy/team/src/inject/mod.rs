@@ -2,9 +2,12 @@
 //! [`evidence`] shows from the record that it took effect.
 
 pub mod check;
+pub mod disturbance;
 pub mod evidence;
 pub mod gaps;
 pub mod model;
+pub mod schedule;
+pub mod sequencer;
 pub mod stage;
 pub mod story;
 pub mod wake;

@@ -6,17 +6,15 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::faulty::{Board, Grip, Harm, Landing, Life, Plan, StagedBus, Trap, When};
-use lamma_domains::world::WorldSetup;
-use lamma_planner::GroundAct;
-use lamma_planner::interpreter::Interpreter;
+
+use lamma_protocol::Node;
 use lamma_protocol::record::{Entry, Injected};
-use lamma_protocol::{AgentId, Node};
-use lamma_simulator::{Event, Happening};
 
 use super::evidence::name_of;
+use super::schedule::ScheduleTap;
+use super::sequencer::kill_mark;
 use crate::error::Failure;
-use crate::fault::grammar::{Blow, Fault, Mishap, Nonsense, Point, Weather, Whom};
-use crate::run::events;
+use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
 use crate::run::spec::RunSpec;
 
 /// Actions after which a robot holds the thing they are done to, and those after which it does not.
@@ -29,13 +27,14 @@ pub fn staged<B: Bus>(
     spec: &RunSpec,
     folder: &Path,
     life: Life,
-) -> Result<Result<StagedBus<B>, B>, Failure> {
+) -> Result<Result<ScheduleTap<StagedBus<B>>, B>, Failure> {
     let always = spec.faults()?;
     let faults = spec.injected()?;
     if faults.is_empty() && always.is_none() {
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
+    let sequenced = faults.iter().any(|fault| fault.time().is_some());
     let traps = traps(spec, &faults, bus.node());
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
     let tell = move |landing: &Landing| {
@@ -46,7 +45,8 @@ pub fn staged<B: Bus>(
         }
     };
     let always = always.unwrap_or_default();
-    Ok(Ok(StagedBus::new(bus, always, spec.seed, traps, board, life).telling(Box::new(tell))))
+    let staged = StagedBus::new(bus, always, spec.seed, traps, board, life).telling(Box::new(tell));
+    Ok(Ok(ScheduleTap::new(staged, sequenced.then_some(folder))))
 }
 
 /// Who is started again after a kill, and how long after it. Who holds a thing is not known yet: any robot may be hit.
@@ -91,7 +91,7 @@ fn traps(spec: &RunSpec, faults: &[Fault], node: Node) -> Vec<Trap> {
             Some(Whom::Holder(thing)) => Some(grip(thing)),
             _ => None,
         };
-        whom.is_none_or(is_hit).then(|| Trap { id, harm, when: point.when(), holding })
+        whom.is_none_or(is_hit).then(|| Trap { id, harm, when: point.when(id), holding })
     };
     (1..).zip(faults).filter_map(trap).collect()
 }
@@ -117,63 +117,16 @@ impl Weather {
 }
 
 impl Point {
-    fn when(&self) -> When {
+    fn when(&self, fault: u32) -> When {
         match self {
             Point::Start => When::At(Duration::ZERO),
             Point::At(time) => When::At(*time),
+            Point::Time(_) => When::Phase(kill_mark(fault)),
             Point::Step(moment, step) => When::Step(*moment, *step),
             Point::Phase(phase) => When::Phase(phase.name().into()),
             Point::Following(fault, delay) => When::Following(*fault, *delay),
         }
     }
-}
-
-/// What the simulator lets happen. Only a household has doors and things that can be moved.
-pub fn events(spec: &RunSpec, household: Option<&WorldSetup>) -> Result<Vec<Event>, Failure> {
-    let names = spec.source.names();
-    let event = |(id, fault): (u64, Fault)| {
-        let Fault::World(robot, step, mishap) = fault else { return None };
-        let agent = AgentId(u16::try_from(names.iter().position(|name| *name == robot)?).ok()?);
-        let mishap = match mishap {
-            Mishap::Any => disturbance(household?, spec.seed.wrapping_add(id), &[])?,
-            settled => settled,
-        };
-        let what = match mishap {
-            Mishap::Fail | Mishap::Any => Happening::Fail,
-            Mishap::Move(thing, to) => act("ObjectMoved", &[&thing, &to]),
-            Mishap::Close(door) => act("DoorClosed", &[&door]),
-            Mishap::Unable(skill) => act("SkillLost", &[&robot, &skill]),
-        };
-        Some(Event { agent, step, what })
-    };
-    Ok((1..).zip(spec.injected()?).filter_map(event).collect())
-}
-
-fn act(action: &str, args: &[&str]) -> Happening {
-    Happening::Act(GroundAct::new(action, args.iter().copied()))
-}
-
-/// Draws from which nothing possible has come before the search is given up.
-const DRAWS: u64 = 5_000;
-
-/// A thing moved or a door shut, drawn by the seed from what is possible at the start: of `among`, if that names things.
-pub fn disturbance(setup: &WorldSetup, seed: u64, among: &[String]) -> Option<Mishap> {
-    let interpreter = Interpreter::new(&setup.domain, &setup.objects).ok()?;
-    let start = interpreter.initial(&setup.init).ok()?;
-    let draw = |more: u64| {
-        let line = events::random(setup, 1, seed.rotate_left(8).wrapping_add(more));
-        let event = events::resolve(&line, setup).ok()?.pop()?;
-        let Happening::Act(act) = event.what else { return None };
-        let thing = act.args.first()?.to_string();
-        let is_meant = among.is_empty() || among.contains(&thing);
-        let action = interpreter.instantiate(&act).ok().filter(|_| is_meant)?;
-        interpreter.check(&start, &action).ok()?;
-        Some(match act.args.get(1) {
-            Some(to) => Mishap::Move(thing, to.to_string()),
-            None => Mishap::Close(thing),
-        })
-    };
-    (0..DRAWS).find_map(draw)
 }
 
 /// What befalls the language model, and which fault of the run that is.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lamma_protocol::record::{Applied, Entry, Line};
+use serde::{Deserialize, Serialize};
 
 use super::gaps::{self, Unrecorded};
 use crate::fault::sweep::Course;
@@ -21,7 +22,7 @@ pub struct Story {
 }
 
 /// How long it took from a fault, in milliseconds.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Times {
     /// Until the coordinator knew of it.
     pub notice: Option<f64>,
@@ -71,8 +72,46 @@ impl Story {
 
     /// How many steps each of the team took.
     pub fn course<'a>(&self, team: impl IntoIterator<Item = &'a str>) -> Course {
-        let steps = |name: &str| self.applied().filter(|(_, step)| step.robot == name).count() as u64;
-        Course { steps: team.into_iter().map(|name| (name.to_string(), steps(name))).collect() }
+        let mut starts: BTreeMap<String, Vec<u64>> = BTreeMap::new();
+        for (_, step) in self.applied() {
+            starts.entry(step.robot.clone()).or_default().push(step.start as u64);
+        }
+        let steps =
+            team.into_iter().map(|name| (name.to_string(), starts.get(name).map_or(0, Vec::len) as u64));
+        Course { steps: steps.collect(), starts }
+    }
+
+    /// For each object, the logical time of the first step that deleted a fact about it.
+    pub fn first_changes(&self) -> BTreeMap<String, u64> {
+        let mut first = BTreeMap::new();
+        for (_, step) in self.applied() {
+            for object in
+                step.change.deleted.iter().filter_map(|fact| fact.trim_end_matches(')').split(' ').nth(1))
+            {
+                let time = first.entry(object.to_string()).or_insert(u64::MAX);
+                *time = (step.start as u64).min(*time);
+            }
+        }
+        first
+    }
+
+    /// How many robots were given steps other than the rest of their previous plan.
+    pub fn replanned_robots(&self) -> u64 {
+        let mut changed = BTreeSet::new();
+        let mut before: Option<BTreeMap<&str, Vec<_>>> = None;
+        for line in &self.lines {
+            let Entry::Plan(plan) = &line.entry else { continue };
+            let mut now: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+            for step in &plan.steps {
+                now.entry(&step.robot).or_default().push((&step.action, &step.args));
+            }
+            if let Some(before) = &before {
+                let kept = |robot: &str| before.get(robot).is_some_and(|old| old.ends_with(&now[robot]));
+                changed.extend(now.keys().copied().filter(|robot| !kept(robot)));
+            }
+            before = Some(now);
+        }
+        changed.len() as u64
     }
 
     /// What the team picked up.

@@ -7,8 +7,10 @@ use crate::fault::sweep::{Course, sweep};
 /// The faults of `--fault`, settled: who `any` is, the seed says.
 pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
     let team = Course::unknown(spec.source.names());
+    let mut earlier = Vec::new();
     let one = |line: &String| {
-        let faults = sweep(line, &team, spec.seed).map_err(Failure::bad_input)?;
+        let faults = sweep(line, &team, spec.seed, &earlier).map_err(Failure::bad_input)?;
+        earlier.extend(faults.first().cloned());
         match faults.as_slice() {
             [one] => Ok(one.to_string()),
             _ => Err(Failure::bad_input(format!(

@@ -1,6 +1,7 @@
 //! The description of a run: its specification, world, team and folder.
 
 pub mod account;
+pub mod artefacts;
 pub mod events;
 pub mod faults;
 pub mod folder;

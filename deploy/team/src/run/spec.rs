@@ -14,6 +14,7 @@ use lamma_protocol::AgentId;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
+use crate::fault::capability;
 use crate::fault::grammar::Fault;
 use crate::fault::partition::bus_plan;
 use crate::run::account::Price;
@@ -174,7 +175,11 @@ impl RunSpec {
 
     /// The world of the run; the same for the same spec, in every process.
     pub fn world(&self) -> Result<World, Failure> {
-        self.source.world(self.seed)
+        let mut world = self.source.world(self.seed)?;
+        if let World::Team(task) = &mut world {
+            capability::guard(task, &self.injected()?);
+        }
+        Ok(world)
     }
 
     /// How many robots the team has.

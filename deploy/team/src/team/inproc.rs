@@ -43,7 +43,7 @@ impl InprocHost {
         };
         let endpoint =
             |node| -> Result<Box<dyn Bus + Send>, Failure> { behind_faults(endpoint(node)?, spec, folder) };
-        let parts = arbiter_parts(spec, world, None)?;
+        let parts = arbiter_parts(spec, world, folder, None)?;
         host.run(Node::Simulator, "simulator", endpoint(Node::Simulator)?, parts)?;
         let parts = coordinator_parts(spec, folder, None, || Ok(world.clone()))?;
         host.run(Node::Coordinator, "coordinator", endpoint(Node::Coordinator)?, parts)?;

@@ -31,9 +31,10 @@ use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
 
 use crate::error::Failure;
 use crate::inject::model::broken_model;
-use crate::inject::stage;
+use crate::inject::sequencer::{self, Sequencer};
 use crate::record::recorded;
 use crate::run::account::accounted;
+use crate::run::artefacts::write_mission;
 use crate::run::events;
 use crate::run::spec::Allocator;
 use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
@@ -109,17 +110,19 @@ fn own_domain(folder: &Path, name: &str) -> Result<Domain, String> {
 pub fn arbiter_parts(
     spec: &RunSpec,
     world: &World,
+    folder: &Path,
     kept: Option<&Kept>,
-) -> Result<Parts<Arbiter, (), ()>, Failure> {
-    let config = match world {
+) -> Result<Parts<Sequencer, (), ()>, Failure> {
+    let mut config = match world {
         World::Household(world) => household_world(spec, world)?,
-        World::Team(task) => task_world(spec, task)?,
+        World::Team(task) => task_world(spec, task),
     };
+    let timed = sequencer::configure(spec, world, &mut config)?;
     let machine = match kept {
         Some(kept) => Arbiter::resume(config, kept.lines()),
         None => Arbiter::new(config),
     };
-    let machine = machine.map_err(Failure::fault)?;
+    let machine = Sequencer::new(machine.map_err(Failure::fault)?, timed, folder)?;
     Ok(Parts { machine, workers: Vec::new() })
 }
 
@@ -137,17 +140,17 @@ fn household_world(spec: &RunSpec, world: &WorldSetup) -> Result<WorldConfig, Fa
         agents: agents.collect(),
         on_lost: world.on_lost.clone(),
         step_ms: spec.step_ms,
-        events: [events::resolve(&script, world)?, stage::events(spec, Some(world))?].concat(),
+        events: events::resolve(&script, world)?,
         travel: travel(world).map(Arc::new),
     })
 }
 
-fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig, Failure> {
+fn task_world(spec: &RunSpec, task: &TeamTask) -> WorldConfig {
     let agents = task
         .agents
         .iter()
         .map(|agent| AgentSpec { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
-    Ok(WorldConfig {
+    WorldConfig {
         domain: task.domain.clone(),
         objects: task.objects.clone(),
         init: task.init.clone(),
@@ -155,9 +158,9 @@ fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig, Failure> {
         // PDDL says nothing about what an agent lets go of.
         on_lost: None,
         step_ms: spec.step_ms,
-        events: stage::events(spec, None)?,
+        events: Vec::new(),
         travel: None,
-    })
+    }
 }
 
 /// What the coordinator is there for, who acts, and what the outcome is judged by.
@@ -222,6 +225,9 @@ pub fn coordinator_parts(
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
 ) -> Result<Parts<Coordinator, CoordinatorJob, CoordinatorDone>, Failure> {
     let Briefing { team, mission, score, household } = briefing(spec, world)?;
+    if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mission {
+        write_mission(folder, given);
+    }
     let config = CoordinatorConfig {
         team: Arc::new(team),
         mission,
@@ -258,7 +264,16 @@ pub fn coordinator_parts(
         None => None,
     };
     let mut reader = Reader { reading, household };
-    let work = move |job: CoordinatorJob, cancel: &AtomicBool| job.run(&mut reader, cancel);
+    let folder = folder.to_path_buf();
+    let work = move |job: CoordinatorJob, cancel: &AtomicBool| {
+        let done = job.run(&mut reader, cancel);
+        if let CoordinatorDone::Understood(understood) = &done
+            && let Understood::Yes(mission) = &**understood
+        {
+            write_mission(&folder, mission);
+        }
+        done
+    };
     Ok(Parts { machine, workers: vec![Box::new(work)] })
 }
 

@@ -1,9 +1,11 @@
 //! What came of one task of a set.
 
 use lamma_coordinator::result::{OutcomeKind, RunResult};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 /// One finished task.
+#[derive(Serialize, Deserialize)]
 pub struct Finished {
     /// Its result.
     pub result: RunResult,

@@ -139,28 +139,22 @@ pub fn text(name: &str, rows: &[Row]) -> String {
 }
 
 /// One line per task, for spreadsheets.
-pub fn csv(set: &Set, finished: &[Finished]) -> String {
-    let mut out = String::from(
-        "id,domain,outcome,valid,wall_s,cpu_s,steps,makespan,makespan_lower_bound,best_makespan\n",
-    );
-    let optional = |v: Option<f64>| v.map(|v| v.to_string()).unwrap_or_default();
-    for (task, f) in set.tasks.iter().zip(finished) {
-        let outcome = serde_json::to_value(f.result.outcome).unwrap_or_default();
-        let plan = &f.result.plan;
-        let _ = writeln!(
-            out,
-            "{},{},{},{},{:.3},{},{},{},{},{}",
-            crate::table::cell(&task.id),
-            crate::table::cell(&task.domain),
-            outcome.as_str().unwrap_or_default(),
+pub fn csv(set: &Set, finished: &[Finished], partial: bool) -> String {
+    let rows = set.tasks.iter().zip(finished).map(|(task, f)| {
+        let (plan, best) = (&f.result.plan, task.reference.and_then(|r| r.best_makespan));
+        json!([
+            task.id,
+            task.domain,
+            f.result.outcome,
             u8::from(f.invalid.is_none()),
-            f.wall_s,
-            optional(f.cpu_s),
+            format!("{:.3}", f.wall_s),
+            f.cpu_s,
             plan.length,
             plan.makespan,
             plan.makespan_lower_bound,
-            optional(task.reference.and_then(|r| r.best_makespan)),
-        );
-    }
-    out
+            best
+        ])
+    });
+    let columns = "id,domain,outcome,valid,wall_s,cpu_s,steps,makespan,makespan_lower_bound,best_makespan";
+    crate::table::csv(columns, rows, partial)
 }

@@ -41,21 +41,27 @@ function of_suite(suite) {
       h('option', { value: '' }, 'all'), kinds.map(kind => h('option', { value: kind }, kind.replace(/_/g, ' '))))), count);
   return [h('header', { class: 'verdict' }, h('p', { class: 'kind' }, suite.kind), h('h1', {}, own(suite.title)),
     h('p', {}, suite.lead), suite.command && command(suite.command)),
-  kinds.length > 0 && bars(suite, kinds), ...(suite.plots || []).map(plot => points(suite, plot)),
+  kinds.length > 0 && suite.group !== null && bars(suite, kinds),
+  ...suite.summaries.filter(summary => summary.rows.length).map(({ title, lead, columns, rows }, index) =>
+    section(`summary-${index}`, title, lead || null, table(title, columns, rows.map(row => row.map(cell => own(cell ?? '–')))))),
+  ...(suite.plots || []).map(plot => points(suite, plot)),
   section('rows', 'Each one', rows.some(row => row.link) ? 'A name leads to its own report.' : null, filter,
     h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': 'Each one' }, h('table', { id: 'all' },
       h('caption', { class: 'unseen' }, suite.title), h('thead', {}, h('tr', {}, heads)), body)))];
 }
 
-const GOOD = ['success', 'recovered', 'unharmed'];
-const BAD = ['error', 'lost', 'unsafe', 'goal_not_reached', 'gave_up'];
-const state = kind => GOOD.includes(kind) ? 'good' : BAD.includes(kind) ? 'bad' : 'ask';
+// Within one kind of report, each outcome has its own colour.
+const STATES = {
+  success: 'good', nothing: 'good', unharmed: 'good', recovered: 'calm', lost: 'bad', goal_not_reached: 'bad', something: 'bad',
+  unsafe: 'alarm', error: 'alarm', undecided: 'open', gave_up: 'open', not_landed: 'void', needs_clarification: 'void',
+};
+const state = kind => STATES[kind] || 'ask';
 
 /** How often each came out, by group. */
 function bars(suite, kinds) {
-  const groups = suite.group === undefined ? [''] : unique(suite.rows.map(row => row.cells[suite.group]));
+  const groups = unique(suite.rows.map(row => row.cells[suite.group]));
   const rows = groups.slice(0, 24).map(group => {
-    const of = suite.rows.filter(row => suite.group === undefined || row.cells[suite.group] === group);
+    const of = suite.rows.filter(row => row.cells[suite.group] === group);
     const parts = kinds.map(kind => ({ kind, n: of.filter(row => row.cells[suite.by] === kind).length })).filter(part => part.n);
     return h('li', {}, h('span', { class: 'group' }, own(group || 'all')),
       h('span', { class: 'stack', role: 'img', 'aria-label': parts.map(part => `${part.n} ${part.kind.replace(/_/g, ' ')}`).join(', ') },
@@ -65,26 +71,29 @@ function bars(suite, kinds) {
     h('ul', { class: 'legend', 'aria-hidden': 'true' }, kinds.map(kind => h('li', { class: `state ${state(kind)}` }, kind.replace(/_/g, ' ')))));
 }
 
-/** One column against another. */
-function points(suite, { x, y, title, log }) {
+/** Round numbers from 0 that cover the values; whole ones if the values are whole. */
+function round_ticks(values) {
+  const most = values.reduce((a, b) => Math.max(a, b), 0) || 1;
+  const unit = 10 ** Math.floor(Math.log10(most / 5));
+  const step = Math.max([1, 2, 5, 10].map(n => n * unit).find(n => most / n <= 6), values.every(Number.isInteger) ? 1 : 0);
+  return Array.from({ length: Math.ceil(most / step) + 1 }, (_, i) => Number((i * step).toPrecision(10)));
+}
+
+/** One column against another. Team `sizes` lie on a logarithmic axis, with a tick at each. */
+function points(suite, { x, y, title, sizes, bars = [] }) {
   const found = suite.rows.filter(row => typeof row.cells[x] === 'number' && typeof row.cells[y] === 'number');
   if (found.length < 2) return null;
-  const map = value => log ? Math.log2(Math.max(value, 1e-9)) : value;
-  const range = index => {
-    const values = found.map(row => map(row.cells[index]));
-    const [from, to] = [log ? Math.min(...values) : Math.min(0, ...values), Math.max(...values)];
-    return [from, to > from ? to : from + 1];
-  };
-  const [[x0, x1], [y0, y1]] = [range(x), range(y)];
-  const [px, py] = [value => 56 + (map(value) - x0) / (x1 - x0) * 500, value => 250 - (map(value) - y0) / (y1 - y0) * 220];
-  const back = value => number(Number((log ? 2 ** value : value).toPrecision(3)));
+  const column = index => found.map(row => row.cells[index]);
+  const xs = sizes ? unique(column(x)).sort((a, b) => a - b) : round_ticks(column(x));
+  const ys = round_ticks([...column(y), ...bars.map(([, [, high]]) => high)]);
+  const map = sizes ? Math.log2 : value => value;
+  const px = value => 76 + (map(value) - map(xs[0])) / (map(xs.at(-1)) - map(xs[0]) || 1) * 470;
+  const py = value => 250 - Math.max(value, 0) / ys.at(-1) * 220;
   const svg = s('svg', { viewBox: '0 0 590 300', class: 'plot', role: 'img', 'aria-label': `${title}: ${found.length} points` });
-  for (let i = 0; i <= 4; i++) {
-    const [vx, vy] = [x0 + (x1 - x0) * i / 4, y0 + (y1 - y0) * i / 4];
-    svg.append(s('line', { x1: 56, x2: 556, y1: 250 - 55 * i, y2: 250 - 55 * i, class: 'tick' }),
-      s('text', { x: 50, y: 254 - 55 * i, 'text-anchor': 'end', class: 'tick-label' }, back(vy)),
-      s('text', { x: 56 + 125 * i, y: 268, 'text-anchor': 'middle', class: 'tick-label' }, back(vx)));
-  }
+  ys.forEach(tick => svg.append(s('line', { x1: 62, x2: 560, y1: py(tick), y2: py(tick), class: 'tick' }),
+    s('text', { x: 56, y: py(tick) + 4, 'text-anchor': 'end', class: 'tick-label' }, tick)));
+  xs.forEach(tick => svg.append(s('text', { x: px(tick), y: 270, 'text-anchor': 'middle', class: 'tick-label x' }, tick)));
+  bars.forEach(([at, [low, high]]) => svg.append(s('path', { d: `M${px(at) - 8} ${py(low)}h16h-8V${py(high)}m-8 0h16`, class: 'error-bar' })));
   svg.append(s('text', { x: 306, y: 292, 'text-anchor': 'middle', class: 'axis' }, suite.columns[x]),
     s('text', { x: 8, y: 16, class: 'axis' }, suite.columns[y]));
   found.forEach(row => svg.append(s('circle', { cx: px(row.cells[x]), cy: py(row.cells[y]), r: 5, class: `dot ${state(row.cells[suite.by])}` },

@@ -1,0 +1,204 @@
+//! The verdict on a run: what it achieved, against what was still reachable after its faults.
+
+use std::path::Path;
+
+use lamma_coordinator::result::OutcomeKind;
+use lamma_team::error::Failure;
+use lamma_team::fault::grammar::Fault;
+use lamma_team::inject::evidence::Evidence;
+use lamma_team::inject::story::Times;
+use serde::{Deserialize, Serialize};
+
+use super::proof::{Answer, Remaining};
+use super::trial::{Trial, Twin};
+use super::verdict::Verdict;
+
+/// The parts of a mission: facts of the final goal, and intermediate goals.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub struct GoalCount {
+    /// All.
+    pub total: usize,
+    /// Those not proved unreachable after the faults.
+    pub reachable: usize,
+    /// Those achieved.
+    pub reached: usize,
+}
+
+/// The figures of a run that do not depend on clocks, as `results.json` holds them.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Score {
+    /// The verdict.
+    pub verdict: Verdict,
+    /// The logical time at which the run ended, however it did.
+    pub makespan: f64,
+    /// How much of the mission was achieved.
+    #[serde(default)]
+    pub goal: GoalCount,
+    /// The best makespan found with the faults known beforehand; only for logical-time faults.
+    pub clairvoyant_makespan: Option<f64>,
+    /// Steps beyond those of the clean run.
+    pub extra_steps: Option<i64>,
+    /// Robots that were given new steps after a fault.
+    pub replanned_robots: Option<u64>,
+    /// Steps that did again what was done before, beyond those of the clean run.
+    pub repeated: u64,
+    /// How often a sub-task went to another robot.
+    pub reassigned: u64,
+}
+
+impl Score {
+    /// The share of the reachable goal that was reached; None if nothing was reachable or no fault landed.
+    pub fn goal_share(&self) -> Option<f64> {
+        let GoalCount { reachable, reached, .. } = self.goal;
+        (reachable > 0 && self.verdict != Verdict::NotLanded).then(|| reached as f64 / reachable as f64)
+    }
+
+    /// The makespan, if the mission was completed.
+    pub fn completed_in(&self) -> Option<f64> {
+        self.verdict.is_kept().then_some(self.makespan)
+    }
+}
+
+/// A judged run.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Tried {
+    /// Its figures.
+    pub score: Score,
+    /// The reason for the verdict, unless the mission was completed.
+    pub why: String,
+    /// What is known of each fault.
+    pub evidence: Vec<Evidence>,
+    /// How the run ended.
+    pub outcome: OutcomeKind,
+    /// How long the team took from the first fault.
+    pub times: Times,
+    /// How long the run took, in milliseconds.
+    pub took_ms: f64,
+}
+
+impl Tried {
+    /// Of a run that is not made, since its fault cannot land.
+    pub(super) fn never(why: &str, faults: &[Fault], twin: &Twin) -> Tried {
+        let of =
+            |fault: &Fault| Evidence { fault: fault.to_string(), proof: why.into(), ..Evidence::default() };
+        Tried {
+            score: Score {
+                verdict: Verdict::NotLanded,
+                makespan: twin.makespan,
+                goal: GoalCount::default(),
+                clairvoyant_makespan: None,
+                extra_steps: None,
+                replanned_robots: None,
+                repeated: 0,
+                reassigned: 0,
+            },
+            why: why.into(),
+            evidence: faults.iter().map(of).collect(),
+            outcome: OutcomeKind::Success,
+            times: Times::default(),
+            took_ms: 0.0,
+        }
+    }
+}
+
+/// What the faults of a case left possible.
+pub(super) struct Outlook {
+    /// The fault that did not happen, if any.
+    missed: Option<String>,
+    answer: Answer,
+    /// Parts of the mission that are proved unreachable.
+    unreachable: usize,
+}
+
+impl Outlook {
+    /// By the `reference` run. Any of the runs that met the same faults and completed the mission shows that this was
+    /// possible; otherwise the planner is asked, and an impossible task is written to `proof`.
+    pub fn of(reference: &Trial, others: &[Trial], twin: &Twin, proof: &Path) -> Result<Outlook, Failure> {
+        let completed = |trial: &Trial| trial.failure(&twin.early).is_none();
+        // A team that fails at the first fault must not escape the count because the second never came.
+        let cut_short = !completed(reference) && reference.evidence.iter().any(|one| one.landed);
+        let missed = reference.evidence.iter().find(|one| !one.landed && !cut_short);
+        let missed = missed.map(|one| format!("{}: {}", one.fault, one.proof));
+        if let Some(witness) = std::iter::once(reference).chain(others).find(|trial| completed(trial)) {
+            let shown =
+                format!("another policy completed the mission at time {}", witness.result.plan.makespan);
+            return Ok(Outlook { missed, answer: Answer::Possible(shown), unreachable: 0 });
+        }
+        let Trial { world, mission, audit, .. } = reference;
+        if audit.parts.is_empty() {
+            return Ok(Outlook {
+                missed,
+                answer: Answer::Open("this method states no goal".into()),
+                unreachable: 0,
+            });
+        }
+        let remaining = Remaining::new(world, mission, &audit.after_faults)?;
+        let unreachable: Vec<&str> = audit
+            .parts
+            .iter()
+            .filter(|part| {
+                !part.reached
+                    && matches!(remaining.part(&part.condition, &part.milestones), Answer::Impossible(_))
+            })
+            .map(|part| part.text.as_str())
+            .collect();
+        let answer = match unreachable.is_empty() {
+            true => remaining.whole(),
+            false => Answer::Impossible(format!("no longer reachable: {}", unreachable.join(", "))),
+        };
+        let impossible = matches!(answer, Answer::Impossible(_));
+        if impossible {
+            remaining.export(proof)?;
+        }
+        Ok(Outlook { missed, answer, unreachable: unreachable.len().max(usize::from(impossible)) })
+    }
+
+    /// Whether the faults landed and the mission could still be completed.
+    pub fn is_possible(&self) -> bool {
+        self.missed.is_none() && matches!(self.answer, Answer::Possible(_))
+    }
+
+    /// Judges a run that met these faults.
+    pub fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Tried {
+        let Trial { result, story, audit, evidence, .. } = trial;
+        let makespan = result.plan.makespan;
+        let (verdict, why) = match (trial.failure(&twin.early), &self.missed, &self.answer) {
+            (Some(why), ..) if audit.violation.is_some() => (Verdict::Unsafe, why),
+            (_, Some(missed), _) => (Verdict::NotLanded, missed.clone()),
+            (None, ..) if makespan > twin.makespan => (Verdict::Recovered, String::new()),
+            (None, ..) => (Verdict::Unharmed, String::new()),
+            (_, _, Answer::Impossible(proof)) => (Verdict::Impossible, proof.clone()),
+            (Some(why), _, Answer::Possible(witness)) => (Verdict::Lost, format!("{why}; {witness}")),
+            (Some(why), _, Answer::Open(limit)) => (
+                Verdict::Undecided,
+                format!("{why}; the judge found neither a plan nor a proof that there is none: {limit}"),
+            ),
+        };
+        let (total, reached) = (audit.parts.len(), audit.parts.iter().filter(|part| part.reached).count());
+        let steps = story.course(trial.spec.source.names()).of("the team");
+        let first = evidence.iter().filter_map(|one| one.at_ms).min_by(f64::total_cmp);
+        Tried {
+            score: Score {
+                verdict,
+                makespan,
+                goal: GoalCount {
+                    total,
+                    reachable: total.saturating_sub(self.unreachable).max(reached),
+                    reached,
+                },
+                clairvoyant_makespan,
+                extra_steps: verdict
+                    .is_kept()
+                    .then(|| steps.cast_signed() - twin.course.of("the team").cast_signed()),
+                replanned_robots: verdict.is_kept().then(|| story.replanned_robots()),
+                repeated: story.repeated().saturating_sub(twin.repeated),
+                reassigned: story.reassigned(),
+            },
+            why,
+            evidence: evidence.clone(),
+            outcome: result.outcome,
+            times: first.map(|ms| story.times((ms * 1e3) as u64)).unwrap_or_default(),
+            took_ms: trial.took_ms,
+        }
+    }
+}

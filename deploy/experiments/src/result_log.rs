@@ -1,0 +1,262 @@
+//! The append-only log of an experiment's results, from which an interrupted experiment resumes.
+//!
+//! The first line identifies the experiment, each further line is one result, and a last line marks completion.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File, TryLockError};
+use std::io::{self, BufRead, BufReader, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+
+use lamma_domains::seed::Seed;
+use lamma_team::error::Failure;
+use lamma_team::run::folder::{RUNS, RunDir};
+use lamma_team::run::spec::RunSpec;
+use lamma_team::run::world::World;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+const FILE: &str = "progress.jsonl";
+
+/// Files that several kinds of experiment write.
+const SHARED: [&str; 4] = ["results.json", "results.csv", "timings.json", FILE];
+
+/// The key under which a number is stored as text; see [`protect`].
+const EXACT: &str = "$exact";
+
+#[derive(PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Line {
+    Experiment { lamma: String, fingerprint: String },
+    Result { key: String, value: Value },
+    Complete {},
+}
+
+/// What to do with a folder that holds earlier results. The names are the files and folders about to be written.
+#[derive(Clone, Copy)]
+pub enum Earlier<'a> {
+    /// Reuse those of the same experiment, refuse any others.
+    Keep(&'a [&'a str]),
+    /// Move them to `earlier/N`, unless they are an unfinished run of the same experiment.
+    MoveAside(&'a [&'a str]),
+}
+
+/// An open log. Its folder is locked against other experiments.
+pub struct ResultLog {
+    folder: PathBuf,
+    file: Mutex<File>,
+    stored: BTreeMap<String, Value>,
+    resumed: bool,
+    _lock: File,
+}
+
+/// The content of a run's world, so that an edited PDDL file makes a different experiment.
+pub fn world_identity(spec: &RunSpec) -> Result<String, Failure> {
+    Ok(match spec.world()? {
+        World::Household(_) => format!("{:?} {:?}", spec.source, spec.events),
+        World::Team(task) => format!("{}{}", task.domain, task.problem()),
+    })
+}
+
+impl ResultLog {
+    /// Opens the log of the experiment that `identity` describes. Without a folder it is an unfinished one below
+    /// `.lamma/runs`, or a new one there.
+    pub fn open(folder: Option<&Path>, identity: &str, earlier: Earlier<'_>) -> Result<ResultLog, Failure> {
+        let fingerprint = format!("{:016x}", Seed::new(0, &[identity]).next_u64());
+        let head = Line::Experiment { lamma: env!("CARGO_PKG_VERSION").into(), fingerprint };
+        let unfinished = |folder: &PathBuf| {
+            read(folder, &head).is_some_and(|(_, complete)| !complete) && lock(folder).is_ok()
+        };
+        let runs = || fs::read_dir(RUNS).into_iter().flatten().flatten().map(|entry| entry.path());
+        let folder = match folder.map(Path::to_path_buf).or_else(|| runs().filter(unfinished).max()) {
+            Some(folder) => folder,
+            None => RunDir::create(None).map_err(Failure::bad_input)?.path().to_path_buf(),
+        };
+        ResultLog::open_in(&folder, &head, earlier).map_err(|e| unwritable(&folder, &e))
+    }
+
+    fn open_in(folder: &Path, head: &Line, earlier: Earlier<'_>) -> io::Result<ResultLog> {
+        fs::create_dir_all(folder)?;
+        let lock = lock(folder)?;
+        let (stored, resumed) = match (read(folder, head), earlier) {
+            (Some((stored, false)), _) | (Some((stored, true)), Earlier::Keep(_)) => {
+                eprintln!("resuming {}: {} results are stored", folder.display(), stored.len());
+                (stored, true)
+            }
+            _ => {
+                make_room(folder, earlier)?;
+                replace(&folder.join(FILE), &format!("{}\n", json!(head)))?;
+                (BTreeMap::new(), false)
+            }
+        };
+        let mut file = File::options().append(true).open(folder.join(FILE))?;
+        // A kill may have cut the last line short.
+        if !fs::read(folder.join(FILE))?.ends_with(b"\n") {
+            file.write_all(b"\n")?;
+        }
+        Ok(ResultLog {
+            folder: std::path::absolute(folder)?,
+            file: Mutex::new(file),
+            stored,
+            resumed,
+            _lock: lock,
+        })
+    }
+
+    /// The experiment's folder, as an absolute path.
+    pub fn folder(&self) -> &Path {
+        &self.folder
+    }
+
+    /// Whether an earlier invocation began it.
+    pub fn resumed(&self) -> bool {
+        self.resumed
+    }
+
+    /// Removes the log of an experiment that is refused before its first run.
+    pub fn discard(self) {
+        let _ = fs::remove_file(self.folder.join(FILE));
+    }
+
+    /// The result that an earlier invocation stored under `key`.
+    pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+        T::deserialize(self.stored.get(key)?).ok()
+    }
+
+    /// All results of that type that earlier invocations stored.
+    pub fn all<T: DeserializeOwned>(&self) -> impl Iterator<Item = T> {
+        self.stored.keys().filter_map(|key| self.get(key))
+    }
+
+    /// Appends a result; it is on disk when this returns.
+    pub fn put(&self, key: &str, result: &impl Serialize) -> Result<(), Failure> {
+        let mut value = serde_json::to_value(result).map_err(Failure::fault)?;
+        visit(&mut value, protect);
+        self.append(&Line::Result { key: key.into(), value })
+    }
+
+    /// Marks the experiment as complete, once its output is written.
+    pub fn complete(&self) -> Result<(), Failure> {
+        self.append(&Line::Complete {})
+    }
+
+    fn append(&self, line: &Line) -> Result<(), Failure> {
+        let mut file = self.file.lock().unwrap_or_else(|e| e.into_inner());
+        let written = file.write_all(format!("{}\n", json!(line)).as_bytes()).and_then(|()| file.sync_data());
+        written.map_err(|e| unwritable(&self.folder, &e))
+    }
+}
+
+/// Writes an output file so that a kill leaves either its old or its new content.
+pub fn write_file(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
+    fs::create_dir_all(folder)
+        .and_then(|()| replace(&folder.join(name), text))
+        .map_err(|e| unwritable(folder, &e))
+}
+
+/// Makes the folder of one run, without what an interrupted attempt left in it.
+pub fn fresh_run_folder(folder: &Path) -> Result<(), Failure> {
+    if folder.join("logs").is_dir() {
+        fs::remove_dir_all(folder).map_err(|e| Failure::io("clear", folder, &e))?;
+    }
+    fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))
+}
+
+/// The notice that partial output carries; None if all is done.
+pub fn partial(done: usize, planned: usize) -> Option<String> {
+    (done < planned).then(|| format!("PARTIAL: {done} of {planned} runs (the same command resumes)"))
+}
+
+fn replace(path: &Path, text: &str) -> io::Result<()> {
+    let draft = path.with_file_name(".draft");
+    fs::write(&draft, text)?;
+    fs::rename(draft, path)
+}
+
+fn unwritable(folder: &Path, error: &io::Error) -> Failure {
+    Failure::bad_input(format!("cannot write to {}: {error}", folder.display()))
+}
+
+fn lock(folder: &Path) -> io::Result<File> {
+    let file = File::options().create(true).append(true).open(folder.join(".lock"))?;
+    match file.try_lock() {
+        Err(TryLockError::WouldBlock) => Err(io::Error::other("another experiment is running in it")),
+        // Some network file systems have no locks.
+        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+    }
+}
+
+/// The stored results and whether they are complete, if the folder's log starts with `head`. Damaged lines run again.
+fn read(folder: &Path, head: &Line) -> Option<(BTreeMap<String, Value>, bool)> {
+    let lines = BufReader::new(File::open(folder.join(FILE)).ok()?).split(b'\n').map_while(Result::ok);
+    let mut lines = lines.filter_map(|line| serde_json::from_slice::<Line>(&line).ok());
+    lines.next().filter(|first| first == head)?;
+    let (mut stored, mut complete) = (BTreeMap::new(), false);
+    for line in lines {
+        complete = line == Line::Complete {};
+        if let Line::Result { key, mut value } = line {
+            visit(&mut value, restore);
+            stored.insert(key, value);
+        }
+    }
+    Some((stored, complete))
+}
+
+fn make_room(folder: &Path, earlier: Earlier<'_>) -> io::Result<()> {
+    let (Earlier::Keep(own) | Earlier::MoveAside(own)) = earlier;
+    let there: Vec<&&str> = own.iter().chain(&SHARED).filter(|name| folder.join(name).exists()).collect();
+    if there.is_empty() {
+        return Ok(());
+    }
+    if let Earlier::Keep(_) = earlier {
+        return Err(io::Error::other(
+            "it holds an experiment already, and a different one: choose another folder",
+        ));
+    }
+    let free = (1..u32::MAX).map(|n| folder.join("earlier").join(n.to_string())).find(|path| !path.exists());
+    let aside = free.ok_or(io::ErrorKind::StorageFull)?;
+    fs::create_dir_all(&aside)?;
+    eprintln!("earlier results are moved to {}", aside.display());
+    there.iter().try_for_each(|name| fs::rename(folder.join(name), aside.join(name)))
+}
+
+fn visit(value: &mut Value, replacement: fn(&Value) -> Option<Value>) {
+    match (replacement(value), value) {
+        (Some(new), value) => *value = new,
+        (None, Value::Array(items)) => items.iter_mut().for_each(|item| visit(item, replacement)),
+        (None, Value::Object(fields)) => fields.values_mut().for_each(|field| visit(field, replacement)),
+        (None, _) => {}
+    }
+}
+
+/// `serde_json` parses some doubles one bit off, which would show in resumed results: those are stored as text.
+fn protect(value: &Value) -> Option<Value> {
+    let text = value.is_f64().then(|| value.to_string())?;
+    (serde_json::from_str::<f64>(&text).ok() != value.as_f64()).then(|| json!({ EXACT: text }))
+}
+
+fn restore(value: &Value) -> Option<Value> {
+    Some(json!(value.get(EXACT)?.as_str()?.parse::<f64>().ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn results_survive_a_torn_line_to_the_last_bit_and_a_folder_has_one_writer() {
+        let folder = tempfile::tempdir().unwrap();
+        let open = |identity| ResultLog::open(Some(folder.path()), identity, Earlier::Keep(&[]));
+        let numbers: Vec<f64> = (1..2000).map(|n| f64::from(n) / 1999.0).collect();
+        let log = open("a").unwrap();
+        log.put("1", &numbers).unwrap();
+        log.file.lock().unwrap().write_all(b"{\"result\":{\"key\":\"\xc3").unwrap();
+        assert!(open("a").is_err_and(|e| e.text.contains("is running")));
+        drop(log);
+        open("a").unwrap().put("2", &7).unwrap();
+        assert!(open("b").is_err_and(|e| e.text.contains("a different one")));
+        let log = open("a").unwrap();
+        assert_eq!((log.get("1"), log.get("2")), (Some(numbers), Some(7)));
+    }
+}

@@ -1,0 +1,179 @@
+//! The whole system at growing team sizes: the real coordinator and robots carry out a mission, several times a size.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Instant;
+
+use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_plot::{Axes, Chart, ErrorBar, Series};
+use lamma_protocol::Node;
+use lamma_protocol::message::{Event, EventKind};
+use lamma_team::error::Failure;
+use lamma_team::launch::launch;
+use lamma_team::run::artefacts::Usage;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::watch::Watcher;
+use lamma_team::{Transport, exit};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::measure::cpu_of_children;
+use crate::statistics::Mean;
+use crate::table::{self, Table};
+
+/// One run.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Sample {
+    /// The team's size.
+    pub agents: u16,
+    /// Its seed.
+    pub seed: u64,
+    /// How it ended.
+    pub outcome: OutcomeKind,
+    /// Why, unless it succeeded.
+    pub reason: Option<String>,
+    run_dir: String,
+    start_s: f64,
+    first_step_s: Option<f64>,
+    makespan: Option<f64>,
+    messages: Option<f64>,
+    coordinator_mib: Option<f64>,
+    cpu_s: f64,
+}
+
+/// What is measured: JSON key, heading, digits shown, and the value.
+type Figure = (&'static str, &'static str, usize, fn(&Sample) -> Option<f64>);
+
+const FIGURES: [Figure; 6] = [
+    ("first_step_s", "first step, s", 2, |run| run.first_step_s),
+    ("makespan", "makespan", 1, |run| run.makespan),
+    ("messages", "messages", 0, |run| run.messages),
+    ("coordinator_mib", "coordinator, MiB", 1, |run| run.coordinator_mib),
+    ("start_s", "joining, s", 2, |run| Some(run.start_s)),
+    ("cpu_s", "CPU, s", 2, |run| Some(run.cpu_s)),
+];
+
+/// How many of the figures are plotted.
+const PLOTTED: usize = 4;
+
+/// Notes when the launcher hears of the first step.
+struct FirstStep(Option<Instant>);
+
+impl Watcher for FirstStep {
+    fn event(&mut self, event: &Event) {
+        if matches!(event.kind, EventKind::Step { .. }) {
+            self.0.get_or_insert_with(Instant::now);
+        }
+    }
+}
+
+/// Runs the mission once. Nothing else of this process may run meanwhile, or its CPU time is counted too.
+pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, Failure> {
+    let (agents, seed, world) = (spec.team_size(), spec.seed, Arc::new(spec.world()?));
+    let spec = RunSpec { id: format!("scale-{}-{agents}-{seed}", std::process::id()), ..spec };
+    let (start, cpu_before, mut first) = (Instant::now(), cpu_of_children(), FirstStep(None));
+    let result = match launch(spec, world, bus, folder, &mut first) {
+        Ok(launched) => RunResult::clone(&launched.result),
+        Err(failure) if failure.code == exit::BAD_INPUT => return Err(failure),
+        // The size at which the host gives out is a result.
+        Err(failure) => RunResult::unfinished(OutcomeKind::Error, failure.text),
+    };
+    let [coordinator, simulator] = [Node::Coordinator, Node::Simulator].map(|node| Usage::read(folder, node));
+    Ok(Sample {
+        agents,
+        seed,
+        outcome: result.outcome,
+        run_dir: folder.file_name().unwrap_or_default().to_string_lossy().into_owned(),
+        start_s: result.time_ms.start / 1e3,
+        first_step_s: first.0.map(|at| (at - start).as_secs_f64()),
+        makespan: (result.outcome == OutcomeKind::Success).then_some(result.plan.makespan),
+        messages: coordinator.zip(simulator).map(|(a, b)| (a.messages + b.messages) as f64),
+        coordinator_mib: coordinator.and_then(|usage| usage.peak_kib).map(|kib| kib as f64 / 1024.0),
+        cpu_s: cpu_of_children().saturating_sub(cpu_before).as_secs_f64(),
+        reason: result.reason,
+    })
+}
+
+/// The runs of one team size.
+struct Size<'a>(&'a [Sample]);
+
+impl Size<'_> {
+    fn all(samples: &[Sample]) -> impl Iterator<Item = Size<'_>> {
+        samples.chunk_by(|a, b| a.agents == b.agents).map(Size)
+    }
+
+    fn agents(&self) -> u16 {
+        self.0[0].agents
+    }
+
+    fn succeeded(&self) -> impl Iterator<Item = &Sample> {
+        self.0.iter().filter(|run| run.outcome == OutcomeKind::Success)
+    }
+
+    fn mean(&self, of: fn(&Sample) -> Option<f64>) -> Option<Mean> {
+        Mean::of(self.succeeded().filter_map(of))
+    }
+}
+
+/// An object for each size, with means and intervals.
+pub fn levels(samples: &[Sample]) -> Value {
+    let level = |size: Size<'_>| {
+        let mut level =
+            json!({ "agents": size.agents(), "runs": size.0.len(), "succeeded": size.succeeded().count() });
+        FIGURES.iter().for_each(|(key, .., of)| level[key] = json!(size.mean(*of)));
+        level
+    };
+    Size::all(samples).map(level).collect()
+}
+
+/// A row for each size.
+pub fn table(samples: &[Sample], title: String) -> Table {
+    let row = |size: Size<'_>| {
+        let first = [size.agents().to_string(), format!("{}/{}", size.succeeded().count(), size.0.len())];
+        first.into_iter().chain(FIGURES.map(|(_, _, digits, of)| Mean::text(size.mean(of), digits))).collect()
+    };
+    Table {
+        title,
+        heads: ["robots", "succeeded"].into_iter().chain(FIGURES.map(|(_, head, ..)| head)).collect(),
+        rows: Size::all(samples).map(row).collect(),
+        notes: vec![
+            "means of the successful runs with 95 % intervals; first step: from the launch of the processes".into(),
+            "messages: published and received by coordinator and simulator; MiB: peak resident; CPU: all processes".into(),
+        ],
+        ..Table::default()
+    }
+}
+
+/// A line for each run.
+pub fn csv(samples: &[Sample], partial: bool) -> String {
+    let row = |run: &Sample| {
+        [json!(run.agents), json!(run.seed), json!(run.outcome)]
+            .into_iter()
+            .chain(FIGURES.map(|(.., of)| json!(of(run))))
+            .collect()
+    };
+    table::csv(
+        &format!("agents,seed,outcome,{}", FIGURES.map(|(key, ..)| key).join(",")),
+        samples.iter().map(row),
+        partial,
+    )
+}
+
+/// The means over the team's size, with error bars.
+pub fn svg(samples: &[Sample], partial: bool) -> String {
+    let name = if partial { "mean, 95 % interval (PARTIAL)" } else { "mean, 95 % interval" };
+    let (mut charts, mut bars) = (Vec::new(), Vec::new());
+    for (chart, (_, title, _, of)) in FIGURES.into_iter().take(PLOTTED).enumerate() {
+        let means = || Size::all(samples).filter_map(|size| Some((f64::from(size.agents()), size.mean(of)?)));
+        bars.extend(
+            means().filter_map(|(x, mean)| Some(ErrorBar { chart, series: 0, x, range: mean.interval? })),
+        );
+        let points = means().map(|(x, mean)| (x, mean.mean)).collect();
+        charts.push(Chart {
+            title,
+            over: "robots",
+            series: vec![Series { name, colour: "#1f77b4", points }],
+        });
+    }
+    lamma_plot::with_error_bars(&charts, Axes::LogarithmicX, &bars)
+}

@@ -1,0 +1,98 @@
+//! Tells the [sequencer](super::sequencer) which steps to expect in each epoch.
+//!
+//! The simulator never sees plans, so it cannot tell a slow robot from one that has nothing to do. With logical-time
+//! faults the coordinator's endpoint therefore copies the precedence constraints of its directives to the run's folder.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::task::Waker;
+use std::time::Duration;
+
+use lamma_bus::{Bus, PublishError, Received, Stats, WaitError};
+use lamma_protocol::message::{Directive, Gate, Order};
+use lamma_protocol::{Awaits, Epoch, Message, Node, Topic, codec};
+
+/// The gates of each step, by the robot's place in the roster.
+pub type Schedule = BTreeMap<u16, Vec<Vec<Gate>>>;
+
+fn file(folder: &Path, epoch: Epoch) -> PathBuf {
+    folder.join("faults").join(format!("schedule-{}.json", epoch.0))
+}
+
+/// The schedule of an epoch, once it is written in full.
+pub fn read(folder: &Path, epoch: Epoch) -> Option<Schedule> {
+    serde_json::from_slice(&std::fs::read(file(folder, epoch)).ok()?).ok()
+}
+
+/// An endpoint that writes down the schedules that it publishes.
+pub struct ScheduleTap<B> {
+    inner: B,
+    folder: Option<PathBuf>,
+    written: Option<Epoch>,
+    pending: BTreeMap<Epoch, Schedule>,
+}
+
+impl<B: Bus> ScheduleTap<B> {
+    /// Writes into the run's `folder`; without one it only forwards.
+    pub fn new(inner: B, folder: Option<&Path>) -> Self {
+        ScheduleTap { inner, folder: folder.map(Path::to_path_buf), written: None, pending: BTreeMap::new() }
+    }
+
+    /// A driver publishes all outputs of one input before it receives or waits: by then a schedule is complete.
+    fn flush(&mut self) {
+        let Some(folder) = &self.folder else { return };
+        for (epoch, schedule) in std::mem::take(&mut self.pending) {
+            self.written = Some(epoch);
+            let path = file(folder, epoch);
+            if let Err(error) = std::fs::write(&path, serde_json::to_vec(&schedule).unwrap_or_default()) {
+                tracing::error!("cannot write {}: {error}", path.display());
+            }
+        }
+    }
+}
+
+impl<B: Bus> Bus for ScheduleTap<B> {
+    fn node(&self) -> Node {
+        self.inner.node()
+    }
+
+    fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
+        if let (Topic::Directive(agent), Some(_)) = (topic, &self.folder)
+            && let Ok(envelope) = codec::decode(bytes)
+            && let Message::Directive(Directive { epoch, order: Order::Execute(steps) }) = envelope.message
+            && Some(epoch) > self.written
+        {
+            self.pending
+                .entry(epoch)
+                .or_default()
+                .insert(agent.0, steps.into_iter().map(|step| step.gates).collect());
+        }
+        self.inner.publish_bytes(topic, bytes)
+    }
+
+    fn publish_frame(&mut self, words: &[u64]) -> Result<(), PublishError> {
+        self.inner.publish_frame(words)
+    }
+
+    fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        self.flush();
+        self.inner.receive(sink)
+    }
+
+    fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {
+        self.flush();
+        self.inner.wait(timeout)
+    }
+
+    fn await_frames(&mut self, awaits: Awaits) {
+        self.inner.await_frames(awaits);
+    }
+
+    fn waker(&self) -> Waker {
+        self.inner.waker()
+    }
+
+    fn stats(&self) -> &Stats {
+        self.inner.stats()
+    }
+}

@@ -1,0 +1,205 @@
+//! Faults at a logical time: requests reach the arbiter in the order of their logical times, however fast robots are.
+//!
+//! This is conservative discrete-event simulation. Time advances only when every robot with an enabled step has asked
+//! for it. A kill or a refused step stops time until the next epoch, so detection and replanning take no logical time.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use lamma_bus::faulty::Board;
+use lamma_protocol::message::{Gate, Request};
+use lamma_protocol::{
+    AgentId, Envelope, Epoch, Input, Machine, Message, Output, Revision, StepIndex, Tick, Topic,
+};
+use lamma_simulator::{Arbiter, Event, Happening, WorldConfig};
+
+use super::disturbance;
+use super::schedule::{self, Schedule};
+use crate::error::Failure;
+use crate::fault::grammar::{Fault, Trigger};
+use crate::run::spec::RunSpec;
+use crate::run::world::World;
+
+/// How often a schedule that is not written yet is looked for.
+const POLL_MS: u64 = 2;
+
+/// The mark on the board on which a robot ends its process.
+pub fn kill_mark(fault: u32) -> String {
+    format!("fault-{fault}-due")
+}
+
+/// A fault that waits for its logical time.
+pub struct TimedFault {
+    id: u32,
+    time: f64,
+    agent: AgentId,
+    /// None for a kill.
+    happening: Option<Happening>,
+}
+
+/// Adds the run's world faults to the simulator's configuration, and returns the faults that need a [`Sequencer`].
+pub fn configure(
+    spec: &RunSpec,
+    world: &World,
+    config: &mut WorldConfig,
+) -> Result<Vec<TimedFault>, Failure> {
+    let mut happenings: BTreeMap<u32, Happening> =
+        disturbance::compile(spec, world, &mut config.domain)?.into_iter().collect();
+    let mut timed = Vec::new();
+    for (id, fault) in (1..).zip(spec.injected()?) {
+        let Some((agent, _)) = spec.agents().find(|(_, name)| fault.robot() == Some(name)) else { continue };
+        let happening = happenings.remove(&id);
+        if let Some(time) = fault.time() {
+            timed.push(TimedFault { id, time: time as f64, agent, happening });
+        } else if let (Fault::World(_, Trigger::Step(step), _), Some(what)) = (fault, happening) {
+            config.events.push(Event { agent, step, what });
+        }
+    }
+    timed.sort_by(|a, b| a.time.total_cmp(&b.time));
+    Ok(timed)
+}
+
+/// The arbiter, behind the run's logical-time faults. Without any it forwards everything.
+pub struct Sequencer {
+    arbiter: Arbiter,
+    folder: PathBuf,
+    /// None where nothing is sequenced.
+    board: Option<Board>,
+    faults: Vec<TimedFault>,
+    round: Round,
+    now: Tick,
+}
+
+/// The state of one epoch.
+#[derive(Default)]
+struct Round {
+    epoch: Option<Epoch>,
+    schedule: Option<Schedule>,
+    held: BTreeMap<AgentId, (Revision, Request)>,
+    /// The last step of each robot that the arbiter was given.
+    released: BTreeMap<AgentId, StepIndex>,
+    /// A robot was killed.
+    halted: bool,
+}
+
+impl Sequencer {
+    /// Changes of the world at time 0 happen now, before anybody plans.
+    pub fn new(arbiter: Arbiter, faults: Vec<TimedFault>, folder: &Path) -> Result<Self, Failure> {
+        let board = (!faults.is_empty()).then(|| Board::of(folder)).transpose();
+        let board = board.map_err(|e| Failure::io("create", folder, &e))?;
+        let mut sequencer = Sequencer {
+            arbiter,
+            folder: folder.into(),
+            board,
+            faults,
+            round: Round::default(),
+            now: Tick(0),
+        };
+        sequencer.inject(|fault| fault.time == 0.0 && matches!(fault.happening, Some(Happening::Act(_))));
+        Ok(sequencer)
+    }
+
+    /// Injects the faults that are due, up to the first kill.
+    fn inject(&mut self, is_due: impl Fn(&TimedFault) -> bool) {
+        while let Some(at) = self.faults.iter().position(&is_due).filter(|_| !self.round.halted) {
+            let TimedFault { id, agent, happening, .. } = self.faults.remove(at);
+            match happening {
+                Some(happening) => self.arbiter.inject(agent, happening),
+                // One death an epoch: the order in which two are detected would be a race.
+                None => {
+                    self.board.iter().for_each(|board| board.enter(&kill_mark(id)));
+                    self.faults.retain(|other| other.agent != agent || other.happening.is_some());
+                    self.round.halted = true;
+                }
+            }
+        }
+    }
+
+    /// The earliest logical time of an enabled step, and who acts then; None until all enabled steps are held.
+    fn earliest(&self) -> Option<(f64, Vec<AgentId>)> {
+        let progress = self.arbiter.progress();
+        let is_open = |gate: &Gate| progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done);
+        let mut enabled = Vec::new();
+        for (agent, steps) in self.round.schedule.as_ref()? {
+            let agent = AgentId(*agent);
+            let next = *progress.get(agent.index())?;
+            if steps.get(next.index()).is_some_and(|gates| gates.iter().all(is_open)) {
+                let (_, request) = self.round.held.get(&agent).filter(|(_, request)| request.step == next)?;
+                enabled.push((agent, request));
+            }
+        }
+        let times: Vec<f64> =
+            enabled.iter().map(|(agent, request)| self.arbiter.time_of(*agent, request)).collect();
+        let time = times.iter().copied().min_by(f64::total_cmp)?;
+        Some((
+            time,
+            enabled.iter().zip(times).filter(|(_, own)| *own <= time).map(|((agent, _), _)| *agent).collect(),
+        ))
+    }
+
+    fn advance(&mut self) {
+        if self.awaits_schedule() {
+            self.round.schedule = schedule::read(&self.folder, self.arbiter.epoch());
+        }
+        while let Some((time, agents)) = self.earliest() {
+            self.inject(|fault| fault.time <= time && fault.happening != Some(Happening::Fail));
+            if self.round.halted {
+                return;
+            }
+            for agent in agents {
+                let Some((revision, request)) = self.round.held.remove(&agent) else { continue };
+                // Only failures are still due. Each takes one attempt, so that repeated ones hit the retries.
+                let failure = self
+                    .faults
+                    .iter()
+                    .find(|fault| fault.agent == agent && fault.time <= time)
+                    .map(|fault| fault.id);
+                self.inject(|fault| Some(fault.id) == failure);
+                self.round.released.insert(agent, request.step);
+                let envelope = Envelope { revision, message: Message::Request(request) };
+                self.arbiter.handle(self.now, Input::Message(Topic::Request(agent), envelope));
+            }
+        }
+    }
+
+    fn awaits_schedule(&self) -> bool {
+        self.round.schedule.is_none() && !self.round.held.is_empty()
+    }
+}
+
+impl Machine for Sequencer {
+    type Job = ();
+    type Done = ();
+
+    fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
+        if self.board.is_none() {
+            return self.arbiter.handle(now, input);
+        }
+        self.now = now;
+        match input {
+            Input::Message(
+                Topic::Request(agent),
+                Envelope { revision, message: Message::Request(request) },
+            ) if Some(request.epoch) == self.round.epoch
+                && Some(&request.step) > self.round.released.get(&agent) =>
+            {
+                self.round.held.insert(agent, (revision, request));
+            }
+            other => self.arbiter.handle(now, other),
+        }
+        let epoch = Some(self.arbiter.epoch());
+        if epoch != self.round.epoch {
+            self.round = Round { epoch, ..Round::default() };
+        }
+        self.advance();
+    }
+
+    fn poll_output(&mut self) -> Option<Output<()>> {
+        self.arbiter.poll_output()
+    }
+
+    fn poll_timeout(&self) -> Option<Tick> {
+        let poll = self.awaits_schedule().then(|| self.now.after_ms(POLL_MS));
+        self.arbiter.poll_timeout().into_iter().chain(poll).min()
+    }
+}
