@@ -4,6 +4,8 @@ use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anstyle::{AnsiColor, Style};
+use lamma_protocol::record::Entry;
+use lamma_report::look::event::describe;
 use lamma_report::look::find;
 use lamma_report::look::reader::Reader;
 use lamma_report::look::team::{Member, State, Team};
@@ -24,11 +26,13 @@ pub fn top(args: &TopArgs) -> Result<u8, Failure> {
     let folder = find::going_on(args.run.run.as_deref())?;
     let mut reader = Reader::open(&folder)?;
     let mut team = Team::new(&reader.begin.run);
-    let mut lines = reader.more();
-    let mut started = lines.clone();
+    let mut started = Vec::new();
     let (mut before, mut height): (Option<Instant>, usize) = (None, 0);
     loop {
-        team.learn(&lines);
+        let events = reader.events();
+        team.learn(&events);
+        let lines = events.into_iter().map(|event| event.line);
+        started.extend(lines.filter(|line| matches!(line.entry, Entry::Started { .. } | Entry::End { .. })));
         let over = !find::goes_on(&reader.begin, &started);
         if !over {
             team.elapsed_ms = since(reader.begin.clock.unix_us);
@@ -40,8 +44,6 @@ pub fn top(args: &TopArgs) -> Result<u8, Failure> {
             return Ok(exit::SUCCESS);
         }
         std::thread::sleep(Duration::from_secs_f64(args.every));
-        lines = reader.more();
-        started.extend_from_slice(&lines);
     }
 }
 
@@ -111,6 +113,7 @@ fn table(team: &Team, width: usize) -> Vec<String> {
         };
         lines.push(format!("{style}{text}{style:#}"));
     }
+    lines.extend(team.missions.iter().map(|mission| cut(&describe(mission), width)));
     lines
 }
 

@@ -177,6 +177,21 @@ fn the_task_goes_on_as_multi_agent_pddl() {
     assert!(["robot1", "robot17", "robot24"].iter().all(|robot| robots.contains(robot)), "{robots:?}");
 }
 
+#[test]
+fn multi_agent_pddl_keeps_intermediate_goals_and_prohibitions() {
+    let solved_again = |instruction: &str| {
+        let folder = Folder::new("mapddl-meaning");
+        output(&folder, &run_args(instruction, "robot1", &["--bus", "inproc"]));
+        assert!(output(&folder, &["export", "--to", "mapddl", "--out", "."]).status.success());
+        json(&output(&folder, &["solve", "--pddl", "domain.pddl", "problem.pddl", "--format", "json"]))
+    };
+    let (code, result) = solved_again("Open the fridge, then switch off the light, then close the fridge");
+    let plan = result["plan"]["actions"].to_string();
+    assert!(code == 0 && plan.contains("OpenObject") && plan.contains("CloseObject"), "{result:#}");
+    let (code, result) = solved_again("Put the egg on the counter without opening the fridge");
+    assert_eq!(code, 10, "the egg is in the closed fridge: {result:#}");
+}
+
 #[cfg(feature = "mcap")]
 #[test]
 fn mcap_reads_every_line_with_its_schema() {

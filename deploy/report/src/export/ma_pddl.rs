@@ -1,11 +1,18 @@
 //! The task of a run as multi-agent PDDL: one domain, one problem, `:agent` marks who acts.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_pddl::ast::{Condition, Domain, Init, Problem, TypedName};
+use lamma_coordinator::bans::{Ban, restrict};
+use lamma_coordinator::{Subgoal, Understanding};
+use lamma_pddl::ast::{
+    Action, Atom, Condition, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
+};
+use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Source, parse_problem};
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
+use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
@@ -13,22 +20,95 @@ use lamma_team::run::world::World;
 /// which the processes of the run made it.
 pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> {
     let spec = RunSpec::read(folder)?;
-    let (domain, objects, init, goal, metric) = match spec.world()? {
+    let mut mission = artefacts::mission(folder);
+    let (mut domain, objects, init, mut goal, metric) = match spec.world()? {
         World::Household(world) => {
             let domain = world.team_domain();
-            let goal = goal(lines, &domain.name)?;
-            (domain, world.objects, world.init, goal, None)
+            mission = Some(mission.map_or_else(|| recorded_mission(lines, &domain.name), Ok)?);
+            (domain, world.objects, world.init, Condition::TRUE, None)
         }
-        World::Team(task) => (task.domain, task.objects, task.init, task.goal, task.metric),
+        World::Team(mut task) => {
+            restrict_to_skills(&mut task);
+            (task.domain, task.objects, task.init, task.goal, task.metric)
+        }
     };
+    if let Some(mission) = mission {
+        domain = restrict(&domain, &mission.bans);
+        let milestones = milestones(&mut domain, &mission.subgoals);
+        if !mission.bans.is_empty() || !milestones.is_empty() {
+            require(&mut domain, ":adl");
+        }
+        goal = Condition::And(std::iter::once(mission.goal.joint()).chain(milestones).collect());
+    }
+    let objects = declare_constants(&mut domain, objects);
     let name = Name::new(format!("run-{}", spec.id));
     let problem = Problem { name, domain: domain.name.clone(), objects, init: facts(init), goal, metric };
     Ok((marked(domain).to_string(), problem.to_string()))
 }
 
+fn require(domain: &mut Domain, requirement: &str) {
+    if !domain.requirements.iter().any(|known| *known == requirement) {
+        domain.requirements.push(Name::new(requirement));
+    }
+}
+
+/// In one shared domain only a static precondition can say which agents have an action.
+fn restrict_to_skills(task: &mut TeamTask) {
+    for action in &mut task.domain.actions {
+        let able: Vec<_> = task.agents.iter().filter(|agent| agent.actions.contains(&action.name)).collect();
+        let Some(actor) = action.params.first().filter(|_| able.len() < task.agents.len()) else { continue };
+        let name = Name::new(format!("has-action-{}", action.name));
+        task.init
+            .extend(able.iter().map(|agent| Init::Fact(GroundAtom::new(name.clone(), [agent.name.clone()]))));
+        let has = Atom { predicate: name.clone(), args: vec![Term::Variable(actor.name.clone())] };
+        action.precondition = Condition::And(vec![Condition::Atom(has), action.precondition.clone()]);
+        task.domain.predicates.push(Signature { name, params: vec![actor.clone()], private_to: None });
+    }
+}
+
+/// Intermediate goals cannot be part of a final goal. Adds an action per sub-goal that confirms it, after its
+/// predecessors, and returns the confirmations.
+fn milestones(domain: &mut Domain, subgoals: &[Subgoal]) -> Vec<Condition> {
+    let actor = domain.actions.iter().find_map(|action| action.params.first().cloned());
+    let Some(actor) = actor.filter(|_| subgoals.iter().any(|subgoal| !subgoal.lasting)) else {
+        return Vec::new();
+    };
+    let confirmed =
+        |index: usize| Atom { predicate: Name::new(format!("confirmed-s{}", index + 1)), args: Vec::new() };
+    for (index, subgoal) in subgoals.iter().enumerate() {
+        let earlier = subgoal.after.iter().map(|before| Condition::Atom(confirmed(*before)));
+        domain.predicates.push(Signature {
+            name: confirmed(index).predicate,
+            params: Vec::new(),
+            private_to: None,
+        });
+        domain.actions.push(Action {
+            name: Name::new(format!("confirm-s{}", index + 1)),
+            agent: None,
+            params: vec![actor.clone()],
+            precondition: Condition::And(earlier.chain([subgoal.goal.clone()]).collect()),
+            effect: Effect::Add(confirmed(index)),
+            duration: None,
+        });
+    }
+    (0..subgoals.len()).map(confirmed).map(Condition::Atom).collect()
+}
+
+/// Objects that the domain names must be its constants. Returns the others.
+fn declare_constants(domain: &mut Domain, objects: Vec<TypedName>) -> Vec<TypedName> {
+    let text = domain.to_string();
+    let words: BTreeSet<Name> = text.split([' ', '\n', '(', ')']).map(Name::new).collect();
+    let undeclared =
+        objects.into_iter().filter(|object| domain.constants.iter().all(|c| c.name != object.name));
+    let (named, others): (Vec<_>, _) = undeclared.partition(|object| words.contains(&object.name));
+    domain.constants.extend(named);
+    others
+}
+
 /// The domain with its first parameters marked as who acts.
 fn marked(mut domain: Domain) -> Domain {
-    domain.requirements.push(Name::new(":multi-agent"));
+    require(&mut domain, ":multi-agent");
+    require(&mut domain, ":unfactored-privacy");
     for action in &mut domain.actions {
         action.agent = action.params.first().map(|agent| TypedName { private_to: None, ..agent.clone() });
     }
@@ -37,24 +117,27 @@ fn marked(mut domain: Domain) -> Domain {
 
 /// No fact twice: some readers mind.
 fn facts(init: Vec<Init>) -> Vec<Init> {
-    let mut seen = std::collections::BTreeSet::new();
+    let mut seen = BTreeSet::new();
     init.into_iter().filter(|item| seen.insert(format!("{item:?}"))).collect()
 }
 
-/// What the team was to bring about, as it was understood. That one thing was to come after another is no part of it.
-fn goal(lines: &[Line], domain: &Name) -> Result<Condition, Failure> {
+/// The mission of a run without `mission.json`. The record does not tell intermediate goals from final ones.
+fn recorded_mission(lines: &[Line], domain: &Name) -> Result<Understanding, Failure> {
     let meaning = lines.iter().rev().find_map(|line| match &line.entry {
         Entry::Understood(meaning) if !meaning.subtasks.is_empty() => Some(meaning),
         _ => None,
     });
     let meaning = meaning.ok_or_else(|| {
-        Failure::bad_input(
-            "this run ended before it was understood what is wanted: it has no goal to hand on",
-        )
+        Failure::bad_input("this run ended before its instruction was understood: it has no goal to export")
     })?;
     let parts: Vec<&str> = meaning.subtasks.iter().map(|part| part.goal.as_str()).collect();
     let text = format!("(define (problem p) (:domain {domain}) (:init) (:goal (and {})))", parts.join(" "));
     let parsed =
         parse_problem(&Source::new("the goals of the record", text.as_str())).map_err(Failure::fault)?;
-    Ok(parsed.value.goal)
+    let ban = |text: &String| {
+        let mut words = text.split(' ').map(String::from);
+        Some(Ban { skill: words.next()?, object: words.next_back()?, item: words.next() })
+    };
+    let bans = meaning.bans.iter().filter_map(ban).collect();
+    Ok(Understanding { bans, ..Understanding::of_goal(&parsed.value.goal) })
 }

@@ -12,7 +12,6 @@ mod protobuf;
 
 use std::path::Path;
 
-use lamma_protocol::record::{Begin, Line};
 use lamma_team::error::Failure;
 
 use crate::look::reader::read;
@@ -54,14 +53,14 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
         let course = Course::of(&lines);
         match course.steps.is_empty() {
             true => Err(Failure::bad_input(
-                "this run has neither done nor planned a step: there is nothing to hand on",
+                "this run has neither done nor planned a step: there is nothing to export",
             )),
             false => Ok(course),
         }
     };
     Ok(match to {
         ExportTo::Perfetto => one("trace.pftrace", perfetto::trace(&begin, &lines)),
-        ExportTo::Mcap => one("run.mcap", recording(&begin, &lines)?),
+        ExportTo::Mcap => one("run.mcap", recording(folder)?),
         ExportTo::Dot => one("plan.dot", dot::graph(&course()?)),
         ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course()?)),
         ExportTo::Bt => one("plan.xml", behaviour_tree::tree(&course()?)),
@@ -76,12 +75,14 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
 }
 
 #[cfg(feature = "mcap")]
-fn recording(begin: &Begin, lines: &[Line]) -> Result<Vec<u8>, Failure> {
-    mcap::recording(begin, lines).map_err(Failure::fault)
+fn recording(folder: &Path) -> Result<Vec<u8>, Failure> {
+    let mut reader = crate::look::reader::Reader::open(folder)?;
+    let events = reader.events();
+    mcap::recording(&reader.begin, &events).map_err(Failure::fault)
 }
 
 #[cfg(not(feature = "mcap"))]
-fn recording(_begin: &Begin, _lines: &[Line]) -> Result<Vec<u8>, Failure> {
+fn recording(_folder: &Path) -> Result<Vec<u8>, Failure> {
     Err(Failure::bad_input(
         "this lamma was built without MCAP; build one with it: cargo build --release -p lamma --features mcap",
     ))

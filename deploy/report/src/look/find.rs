@@ -51,16 +51,22 @@ pub fn all() -> Vec<Run> {
 fn look(run: String, folder: PathBuf) -> Result<Run, Failure> {
     let mut reader = Reader::open(&folder)?;
     let lines = reader.more();
-    let ended = lines.iter().rev().find_map(|line| match &line.entry {
-        Entry::End { outcome, .. } => Some(outcome.replace('_', " ")),
-        _ => None,
-    });
+    let ended = end(&lines).map(|outcome| outcome.replace('_', " "));
     let task = lines.iter().find_map(|line| match &line.entry {
         Entry::Task(task) => Some(super::words::task(task)),
         _ => None,
     });
     let outcome = ended.or_else(|| (!goes_on(&reader.begin, &lines)).then(|| "broken off".to_string()));
     Ok(Run { run, outcome, task: task.unwrap_or_default(), folder })
+}
+
+/// The outcome, unless the team was resumed afterwards.
+fn end(lines: &[Line]) -> Option<&str> {
+    let mut since_start = lines.iter().rev().take_while(|line| !matches!(line.entry, Entry::Started { .. }));
+    since_start.find_map(|line| match &line.entry {
+        Entry::End { outcome, .. } => Some(outcome.as_str()),
+        _ => None,
+    })
 }
 
 /// Whether somebody of the run is alive: before the first has started, its launcher, whose number is in the run's id.
@@ -73,7 +79,7 @@ pub fn goes_on(begin: &Begin, lines: &[Line]) -> bool {
     if pids.is_empty() {
         pids.extend(begin.run.split('-').nth(2).and_then(|pid| pid.parse::<u32>().ok()));
     }
-    let ended = lines.iter().any(|line| matches!(line.entry, Entry::End { .. }));
+    let ended = end(lines).is_some();
     !ended && pids.into_iter().any(|pid| Process::of(pid).is_some())
 }
 

@@ -11,8 +11,7 @@ use serde_json::{Value, json};
 
 use super::find::goes_on;
 use super::reader::{Reader, grown};
-use super::words::{about, sentence};
-use crate::look::words::Level;
+use super::words::Level;
 
 /// Who writes the record, as logs name it.
 const PEN: &str = "::record::pen: {";
@@ -78,21 +77,26 @@ impl Journal {
     /// What was said since the last time, in the order of time.
     pub fn more(&mut self) -> Vec<Said> {
         let mut said = Vec::new();
-        for line in self.reader.more() {
+        for event in self.reader.events() {
+            let line = &event.line;
             match &line.entry {
                 Entry::Task(task) => self.names.extend(task.team.iter().map(|robot| robot.name.clone())),
-                Entry::Started { .. } => self.started.push(line.clone()),
+                Entry::Started { .. } => {
+                    self.over = false;
+                    self.started.push(line.clone());
+                }
                 Entry::End { .. } => self.over = true,
                 _ => {}
             }
-            if let Some((level, text)) = sentence(&line) {
+            if let Some((level, text)) = event.sentence() {
                 said.push(Said {
                     t: line.t,
                     level,
                     text,
-                    json: serde_json::to_value(&line).unwrap_or_default(),
-                    about: about(&line.entry).into_iter().map(String::from).collect(),
-                    by: line.by,
+
+                    about: event.about(),
+                    by: event.line.by,
+                    json: event.json,
                 });
             }
         }

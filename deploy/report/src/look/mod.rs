@@ -1,5 +1,6 @@
 //! Looking at a run from its record, while it goes on or afterwards. Nothing here is known to the run.
 
+pub mod event;
 pub mod find;
 pub mod journal;
 pub mod reader;

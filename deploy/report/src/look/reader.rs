@@ -2,7 +2,8 @@
 
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Seek};
-use std::path::Path;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
 
 use lamma_protocol::record::{Begin, Entry, Line, VERSION};
 use lamma_team::error::Failure;
@@ -10,8 +11,11 @@ use lamma_team::record::FILE;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::event::Event;
+
 /// A record from its first line to the last that is there.
 pub struct Reader {
+    path: PathBuf,
     file: BufReader<File>,
     /// What the record says of itself.
     pub begin: Begin,
@@ -29,7 +33,12 @@ impl Reader {
                 "{at} has no record of a run ({FILE}: {e}); `lamma list runs` names those that have"
             ))
         })?;
-        let mut reader = Reader { file: BufReader::new(file), begin: Begin::default(), part: Vec::new() };
+        let mut reader = Reader {
+            path: path.clone(),
+            file: BufReader::new(file),
+            begin: Begin::default(),
+            part: Vec::new(),
+        };
         // All that is sure of a later version's first line is what it says of its version.
         let first: Value = reader.next().unwrap_or_default();
         let theirs = first["record"].as_u64().filter(|_| first["kind"] == "begin").unwrap_or(0);
@@ -56,6 +65,21 @@ impl Reader {
         let mut lines: Vec<Line> = std::iter::from_fn(|| self.next()).collect();
         lines.sort_by_key(|line| line.t);
         lines
+    }
+
+    /// Like [`Reader::more`], with every kind of line, and across the rotations of a standing team's record.
+    pub fn events(&mut self) -> Vec<Event> {
+        let inode = |file: &File| file.metadata().map(|data| data.ino()).ok();
+        let rotated = File::open(&self.path).ok().filter(|file| inode(file) != inode(self.file.get_ref()));
+        let mut events: Vec<Event> = std::iter::from_fn(|| self.next()).collect();
+        if let Some(file) = rotated {
+            (self.file, self.part) = (BufReader::new(file), Vec::new());
+            // The new file opens with a summary of the old one, which ends with the world state.
+            let is_summary = |event: &Event| event.json["kind"] != "world";
+            events.extend(std::iter::from_fn(|| self.next()).skip_while(is_summary).skip(1));
+        }
+        events.sort_by_key(|event| event.line.t);
+        events
     }
 
     fn next<L: DeserializeOwned>(&mut self) -> Option<L> {
@@ -139,6 +163,18 @@ mod tests {
         writeln!(file, "xt\":\"b\"}}\nnonsense\n{{\"t\":4,\"by\":\"a\",\"kind\":\"sang\"}}").unwrap();
         let times: Vec<u64> = reader.more().iter().map(|line| line.t).collect();
         assert_eq!(times, [4, 9], "in the order of time");
+        std::fs::remove_dir_all(folder).unwrap();
+    }
+
+    #[test]
+    fn a_rotated_record_is_followed_without_repeats() {
+        let note = |t| format!(r#"{{"t":{t},"by":"a","kind":"note","text":""}}"#);
+        let folder = folder("rotated", &format!("{BEGIN}\n{}\n", note(1)));
+        let mut reader = Reader::open(&folder).unwrap();
+        let world = r#"{"t":1,"by":"simulator","kind":"world","facts":[]}"#;
+        std::fs::write(folder.join("new"), format!("{BEGIN}\n{}\n{world}\n{}\n", note(1), note(2))).unwrap();
+        std::fs::rename(folder.join("new"), folder.join(FILE)).unwrap();
+        assert_eq!(reader.events().iter().map(|event| event.line.t).collect::<Vec<_>>(), [1, 2]);
         std::fs::remove_dir_all(folder).unwrap();
     }
 

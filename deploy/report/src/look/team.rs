@@ -3,11 +3,16 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use lamma_coordinator::standing::MissionStatus;
 use lamma_protocol::record::{Entry, Line, Ordered, PlannedStep};
 use serde::Serialize;
 
+use super::event::Event;
 use super::usage::Process;
 use super::words;
+
+/// How many finished missions stay in view.
+const FINISHED_MISSIONS: usize = 5;
 
 /// A run at one moment.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -24,6 +29,9 @@ pub struct Team {
     pub elapsed_ms: f64,
     /// The robots, then the coordinator and the simulator.
     pub members: Vec<Member>,
+    /// A standing team's open missions and its last finished ones.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub missions: Vec<MissionStatus>,
     #[serde(skip)]
     plan: BTreeMap<(String, u32), PlannedStep>,
 }
@@ -108,8 +116,9 @@ impl Team {
     }
 
     /// Takes in what has happened.
-    pub fn learn(&mut self, lines: &[Line]) {
-        for line in lines {
+    pub fn learn(&mut self, events: &[Event]) {
+        events.iter().filter_map(Event::mission).for_each(|mission| self.update(mission));
+        for Event { line, .. } in events {
             self.elapsed_ms = self.elapsed_ms.max(line.t as f64 / 1e3);
             self.hear(line);
         }
@@ -117,6 +126,14 @@ impl Team {
         let done: BTreeMap<String, u32> = self.members.iter().map(|m| (m.name.clone(), m.step)).collect();
         self.members.iter_mut().for_each(|member| member.place(&plan, &done));
         self.plan = plan;
+    }
+
+    fn update(&mut self, mission: MissionStatus) {
+        self.missions.retain(|known| known.submission.id != mission.submission.id);
+        self.missions.insert(0, mission);
+        self.missions.sort_by_key(|mission| mission.state.is_final());
+        let open = self.missions.partition_point(|mission| !mission.state.is_final());
+        self.missions.truncate(open + FINISHED_MISSIONS);
     }
 
     fn member(&mut self, name: &str) -> &mut Member {
@@ -139,6 +156,7 @@ impl Team {
                 }
             }
             Entry::Started { role, name, pid, restarts } if role != "bridge" => {
+                self.outcome = None;
                 let serves = role != "robot";
                 let member = self.member(name);
                 (member.pid, member.restarts, member.used) = (Some(*pid), *restarts, Duration::ZERO);
@@ -259,7 +277,7 @@ fn some(all: &[String]) -> String {
 mod tests {
     use super::*;
 
-    fn lines(text: &str) -> Vec<Line> {
+    fn lines(text: &str) -> Vec<Event> {
         text.lines().map(|line| serde_json::from_str(line).expect(line)).collect()
     }
 

@@ -43,7 +43,7 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
         Entry::Died { name, how } => (Level::Warn, format!("{name} {how}")),
         Entry::Injected(Injected { fault, landed, evidence, .. }) => {
             let landed = if *landed { "took effect" } else { "did not land" };
-            (Level::Warn, format!("fault on purpose: {fault}: {landed}: {evidence}"))
+            (Level::Warn, format!("injected fault: {fault}: {landed}: {evidence}"))
         }
         Entry::World { facts, .. } => (Level::Debug, format!("{} facts hold at the start", facts.len())),
         Entry::WorldEnd(change) => {
@@ -80,16 +80,16 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
         }
         Entry::Happened(event) => {
             let how = event.impossible.as_ref().map(|why| format!(", which was not possible: {why}"));
-            (Level::Warn, format!("without the team: {}{}", event.what, how.unwrap_or_default()))
+            (Level::Warn, format!("exogenous event: {}{}", event.what, how.unwrap_or_default()))
         }
         Entry::Phase { phase } => (Level::Info, phase.clone()),
         Entry::Heard { robot, planned, done, .. } => {
-            (Level::Debug, format!("hears of {robot}: {planned} parts planned, {done} steps done"))
+            (Level::Debug, format!("report from {robot}: {planned} parts planned, {done} steps done"))
         }
         Entry::Note { text } => (Level::Info, text.clone()),
-        Entry::Lost { robot, why } => (Level::Warn, format!("counts {robot} as gone: {why}")),
+        Entry::Lost { robot, why } => (Level::Warn, format!("marks {robot} as lost: {why}")),
         Entry::Fault { text } => (Level::Warn, text.clone()),
-        Entry::Replanned { why } => (Level::Warn, format!("plans anew: {why}")),
+        Entry::Replanned { why } => (Level::Warn, format!("replans: {why}")),
         Entry::Understood(meaning) => {
             let parts: Vec<&str> = meaning.subtasks.iter().map(|part| part.text.as_str()).collect();
             (Level::Debug, format!("understood: {}", parts.join("; ")))

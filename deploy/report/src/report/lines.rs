@@ -1,5 +1,6 @@
 //! The lines of a record that a report needs.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_team::error::Failure;
@@ -25,13 +26,32 @@ pub fn of(folder: &Path) -> Result<Vec<Value>, Failure> {
             facts.retain(|fact| fact.as_str().is_some_and(|fact| WHERE.iter().any(|w| fact.starts_with(w))));
         }
     }
+    // Only a mission's last state is shown.
+    let mut seen = BTreeSet::new();
+    lines.reverse();
+    lines.retain(|line| line["kind"] != "mission" || seen.insert(line["id"].to_string()));
+    lines.reverse();
     Ok(fit(lines))
 }
 
 /// Leaves out what a very large run has done late, and says so.
 fn fit(lines: Vec<Value>) -> Vec<Value> {
     let size = |line: &Value| line.to_string().len() + 1;
-    let many = ["applied", "plan", "awarded", "refused", "started", "begun", "numbers"];
+    let many = [
+        "applied",
+        "plan",
+        "awarded",
+        "refused",
+        "started",
+        "begun",
+        "numbers",
+        "mission",
+        "understood",
+        "phase",
+        "epoch",
+        "replanned",
+        "observed",
+    ];
     let is_one_of_many = |line: &Value| many.iter().any(|kind| line["kind"] == *kind);
     let mut left = MOST.saturating_sub(lines.iter().filter(|l| !is_one_of_many(l)).map(size).sum());
     let mut left_out = 0;

@@ -18,6 +18,7 @@ const SCRIPT: &str = concat!(
     include_str!("page/verdict.js"),
     include_str!("page/gantt.js"),
     include_str!("page/numbers.js"),
+    include_str!("page/missions.js"),
     include_str!("page/words.js"),
     include_str!("page/room.js"),
     include_str!("page/figures.js"),

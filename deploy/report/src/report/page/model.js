@@ -18,6 +18,7 @@ function understand(lines) {
   };
   run.household = Boolean(task.scene);
   run.literals = (last('timed_literals') || {}).literals || [];
+  run.missions = of('mission');
   run.aborted = of('aborted');
   run.timed = run.literals.length > 0 || applied.some(step => step.end - step.start !== 1)
     || plans.some(plan => plan.steps.some(step => step.duration !== 1));

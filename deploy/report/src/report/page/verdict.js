@@ -9,7 +9,8 @@ function verdict(run) {
   const although = victims.length ? `, although ${list(victims)} ${victims.length > 1 ? 'were' : 'was'} lost on the way`
     : run.refused.length ? `, although ${plural(run.refused.length, 'step')} failed on the way`
       : run.of('injected').some(l => l.landed) ? ', although faults were injected' : '';
-  const said = {
+  const done = run.missions.filter(mission => mission.state === 'done').length;
+  const said = run.missions.length ? [`${done} of ${plural(run.missions.length, 'mission')} done.`, done === run.missions.length ? 'good' : 'ask'] : {
     success: [run.applied.length || !run.plans.length ? `Done${steps}${although}.` : 'There is a plan.', 'good'],
     goal_not_reached: ['The team has finished, and the goal is not reached.', 'bad'],
     infeasible: ['This team cannot do it.', 'bad'],

@@ -1,0 +1,85 @@
+//! A line of the record, including the kinds that [`Entry`] does not cover.
+
+use lamma_coordinator::standing::{MissionEntry, MissionStatus, State};
+use lamma_protocol::record::{Entry, Line, StepEntry};
+use lamma_team::text::plain;
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::words::{self, Level, act};
+
+/// A parsed line together with its JSON.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(try_from = "Value")]
+pub struct Event {
+    /// Time, writer and entry.
+    pub line: Line,
+    /// The line as it was written.
+    pub json: Value,
+}
+
+impl TryFrom<Value> for Event {
+    type Error = serde_json::Error;
+
+    fn try_from(json: Value) -> Result<Event, Self::Error> {
+        Ok(Event { line: Line::deserialize(&json)?, json })
+    }
+}
+
+impl Event {
+    fn extension<'e, T: Deserialize<'e>>(&'e self) -> Option<T> {
+        matches!(self.line.entry, Entry::Unknown).then(|| T::deserialize(&self.json).ok())?
+    }
+
+    /// The mission whose state this reports.
+    pub fn mission(&self) -> Option<MissionStatus> {
+        self.extension().map(|MissionEntry::Mission(status)| status)
+    }
+
+    /// Its severity and a line of text, if it is of interest to people.
+    pub fn sentence(&self) -> Option<(Level, String)> {
+        if let Some(mission) = self.mission() {
+            let stuck = matches!(mission.state, State::Blocked | State::Failed | State::NeedsClarification);
+            return Some((if stuck { Level::Warn } else { Level::Info }, describe(&mission)));
+        }
+        let (level, text) = match self.extension() {
+            Some(StepEntry::Begun { step, .. }) => {
+                (Level::Info, format!("{} begins {}", step.robot, act(&step.action, &step.args)))
+            }
+            Some(StepEntry::Aborted { step, reason }) => {
+                (Level::Warn, format!("{} aborted {}: {reason}", step.robot, act(&step.action, &step.args)))
+            }
+            Some(StepEntry::InDoubt { robot, attempt, reason }) => {
+                (Level::Warn, format!("attempt {attempt} of {robot} is in doubt: {reason}"))
+            }
+            Some(StepEntry::Progress { attempt, text }) => {
+                (Level::Info, format!("attempt {attempt}: {text}"))
+            }
+            Some(StepEntry::Observed { source, change }) => {
+                let deleted = change.deleted.iter().map(|fact| format!("(not {fact})"));
+                let literals: Vec<String> = change.added.into_iter().chain(deleted).collect();
+                (Level::Info, format!("observation by {source} {}", literals.join(" ")))
+            }
+            Some(StepEntry::Numbers { time, values }) => {
+                let values: Vec<String> =
+                    values.iter().map(|(name, value)| format!("{name} = {value}")).collect();
+                (Level::Debug, format!("at {time}: {}", values.join(", ")))
+            }
+            _ => return words::sentence(&self.line),
+        };
+        Some((level, plain(&text)))
+    }
+
+    /// The robots that it concerns, besides its writer.
+    pub fn about(&self) -> Vec<String> {
+        let named = words::about(&self.line.entry).into_iter().chain(self.json["robot"].as_str());
+        named.map(String::from).chain(self.mission().into_iter().flat_map(|mission| mission.robots)).collect()
+    }
+}
+
+/// A mission's id, state, objective and reason on one line.
+pub fn describe(mission: &MissionStatus) -> String {
+    let reason = mission.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
+    let submission = &mission.submission;
+    plain(&format!("mission {} {}: {}{reason}", submission.id, mission.state, submission.objective.text()))
+}
