@@ -66,6 +66,7 @@ impl Browser {
         let target = browser.call("Target.createTarget", &json!({"url": "about:blank"}))["targetId"].clone();
         let attached = browser.call("Target.attachToTarget", &json!({"targetId": target, "flatten": true}));
         browser.session = attached["sessionId"].as_str().map(String::from);
+        browser.call("Runtime.enable", &json!({}));
         Some(browser)
     }
 
@@ -78,6 +79,7 @@ impl Browser {
         self.to.write_all(format!("{message}\0").as_bytes()).unwrap();
         loop {
             let answer = self.from.recv_timeout(PATIENCE).unwrap_or_else(|e| panic!("{method}: {e}"));
+            assert!(answer["method"] != "Runtime.exceptionThrown", "the page's script fails: {answer:#}");
             if answer["id"] == self.calls {
                 assert!(answer.get("error").is_none(), "{method}: {answer}");
                 return answer["result"].clone();

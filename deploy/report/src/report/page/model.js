@@ -69,7 +69,7 @@ function told(step, past) {
 const atom = fact => fact.replace(/^\(|\)$/g, '').split(/\s+/);
 
 /** What the household's facts about one thing mean, when they begin to hold and when they cease to. */
-const STATES = {
+const PROPERTIES = {
   open: ['is open', 'is closed'], toggled: ['is on', 'is off'], sliced: ['is sliced'], broken: ['is broken'],
   cooked: ['is cooked'], dirty: ['is dirty', 'is clean'], filled: ['is full', 'is empty'], hot: ['is hot', 'is not hot any more'],
   cold: ['is cold', 'is not cold any more'], 'used-up': ['is used up'], moved: ['was moved'],
@@ -81,10 +81,10 @@ function changes(run, change) {
   if (!run.household) return [...added, ...deleted.map(fact => `no longer ${fact}`)];
   const begins = added.map(atom).map(([name, thing, other]) => name === 'in' ? `${thing} is in or on ${other}`
     : name === 'holding' ? `${thing} holds ${other}` : name === 'filled-with' ? `${thing} is full of ${other}`
-      : STATES[name] && `${thing} ${STATES[name][0]}`);
+      : PROPERTIES[name] && `${thing} ${PROPERTIES[name][0]}`);
   const opposite = { hot: 'cold', cold: 'hot' };
-  const ceases = deleted.map(atom).map(([name, thing]) => STATES[name] && STATES[name][1]
-    && !added.includes(`(${opposite[name]} ${thing})`) && `${thing} ${STATES[name][1]}`);
+  const ceases = deleted.map(atom).map(([name, thing]) => PROPERTIES[name] && PROPERTIES[name][1]
+    && !added.includes(`(${opposite[name]} ${thing})`) && `${thing} ${PROPERTIES[name][1]}`);
   return [...begins, ...ceases].filter(Boolean);
 }
 
