@@ -4,7 +4,7 @@ use std::path::Path;
 
 use lamma_pddl::ast::{Domain, Problem};
 use lamma_pddl::{
-    Report, Source, TimedDomain, check_domain, check_problem, parse_problem, parse_timed_domain,
+    Report, Source, Timing, check_domain, check_timed_problem, parse_timed_domain, parse_timed_problem,
 };
 use serde_json::Value;
 
@@ -12,8 +12,9 @@ use crate::error::{Failure, diagnostics};
 
 /// A planning task as the user gave it.
 pub struct PddlTask {
-    /// The domain, with the times of its durative actions.
-    pub timed: TimedDomain,
+    domain: Domain,
+    /// The durative actions and timed literals.
+    pub timing: Timing,
     /// The problem.
     pub problem: Problem,
     /// What is odd about them, as data.
@@ -23,12 +24,12 @@ pub struct PddlTask {
 impl PddlTask {
     /// The domain, with every action as one step.
     pub fn domain(&self) -> &Domain {
-        &self.timed.domain
+        &self.domain
     }
 
-    /// Whether some action is durative.
+    /// Whether the task has durative actions or timed literals.
     pub fn is_timed(&self) -> bool {
-        !self.timed.durative.is_empty()
+        !self.timing.is_empty()
     }
 }
 
@@ -45,12 +46,13 @@ pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
         parse_timed_domain(&domain_source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
     note(&timed.warnings, &mut warnings)?;
     let timed = timed.value;
-    let problem =
-        parse_problem(&problem_source).map_err(|report| Failure::diagnosed(&report, warnings.clone()))?;
+    let problem = parse_timed_problem(&problem_source)
+        .map_err(|report| Failure::diagnosed(&report, warnings.clone()))?;
     note(&problem.warnings, &mut warnings)?;
     note(&check_domain(&timed.domain, &domain_source), &mut warnings)?;
-    note(&check_problem(&timed.domain, &problem.value, &problem_source), &mut warnings)?;
-    Ok(PddlTask { timed, problem: problem.value, warnings })
+    note(&check_timed_problem(&timed.domain, &problem.value, &problem_source), &mut warnings)?;
+    let timing = Timing::new(timed.durative, problem.value.literals);
+    Ok(PddlTask { domain: timed.domain, timing, problem: problem.value.problem, warnings })
 }
 
 /// Takes down what a report says; its errors are the failure.

@@ -45,15 +45,15 @@ codes! {
     MISSING_SECTION = "pddl::missing-section":
         "A section that is needed is not there: a problem without a goal says nothing to plan for."
     UNSUPPORTED = "pddl::unsupported":
-        "This is PDDL, of a part that is not supported: preferences and trajectory constraints (PDDL 3), timed initial \
-        literals, continuous effects, object fluents, probabilistic effects, and hierarchical tasks. Everything of \
-        PDDL 2.1 but continuous change, axioms and MA-PDDL is."
+        "This is PDDL, of a part that is not supported: preferences and trajectory constraints (PDDL 3), non-linear \
+        continuous effects, object fluents, probabilistic effects, and hierarchical tasks. Everything of \
+        PDDL 2.2 with linear continuous change, and MA-PDDL, is."
     BAD_NUMBER = "pddl::bad-number":
         "A number was expected, such as `3`, `0.5` or `-2`, and it must be finite."
     NEGATIVE_INIT = "pddl::negative-init":
         "What `:init` does not name is false, so `(not ...)` there says nothing. It was ignored."
     DURATION_RANGE = "pddl::duration-range":
-        "The duration is a range and plans need a number. They take the lower bound, or the upper one if there is no other."
+        "The duration is a range. The planner chooses a duration within it; a plan that gives none takes the shortest."
     DIGIT_NAME = "pddl::digit-name":
         "PDDL names start with a letter. A name that starts with a digit is understood here, but not everywhere."
     UNKNOWN_REQUIREMENT = "pddl::unknown-requirement":

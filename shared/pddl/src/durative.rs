@@ -1,8 +1,7 @@
 //! Durative actions (PDDL 2.1; Fox & Long 2003): what they ask for and do at their start and at their end, and the same
 //! flattened to one step that has a duration.
 //!
-//! Who plans for a team, and who carries a plan out, works with the flat steps of [`crate::ast::Domain`]; who works with
-//! times, with these.
+//! The flat step in [`crate::ast::Domain`] is an approximation: plans are validated against the actions here.
 
 use std::collections::BTreeSet;
 
@@ -14,6 +13,9 @@ use crate::rewrite::Rewrite;
 
 /// The function that `?duration` is read as. No function of a text can be called so.
 pub const DURATION: &str = "?duration";
+
+/// The function that `#t` is read as. A continuous effect is stored as its total, `at end`, with this factor.
+pub const ELAPSED: &str = "#t";
 
 /// A domain as it was written: its durative actions stand in `domain` as flat steps, and here with their times.
 #[derive(Clone, Debug, PartialEq)]
@@ -85,6 +87,14 @@ pub enum Around {
     When(Moment, Condition),
 }
 
+impl TimedEffect {
+    /// Of a continuous effect, the number that changes and its change in the time [`ELAPSED`].
+    pub fn continuous(&self) -> Option<(&FunctionTerm, &NumericExpr)> {
+        let Effect::Assign(_, target, value) = &self.effect else { return None };
+        value.functions().iter().any(|term| term.function == ELAPSED).then_some((target, value))
+    }
+}
+
 impl Around {
     /// The effect inside of this.
     pub fn wrap(&self, effect: Effect) -> Effect {
@@ -107,8 +117,12 @@ impl DurativeAction {
 
     /// The same with its planned duration wherever it says `?duration`.
     pub fn with_planned_duration(&self) -> DurativeAction {
-        let duration = self.planned_duration();
-        let known = Known(&duration);
+        self.with_duration(&self.planned_duration())
+    }
+
+    /// The same with `duration` in place of `?duration` and `#t`.
+    pub fn with_duration(&self, duration: &NumericExpr) -> DurativeAction {
+        let known = Known(duration);
         let around = |around: &Around| match around {
             Around::Forall(params) => Around::Forall(params.clone()),
             Around::When(at, condition) => Around::When(*at, known.condition(condition)),
@@ -127,7 +141,7 @@ impl DurativeAction {
         }
     }
 
-    /// One step that has a duration. Sound for steps one after the other: what the action achieves at its start counts
+    /// One step that has a duration. What the action achieves at its start counts
     /// for its later conditions, and where it takes back at its end what it achieved at its start, the end decides.
     pub fn flat(&self) -> Action {
         let duration = self.planned_duration();
@@ -161,7 +175,11 @@ struct Known<'a>(&'a NumericExpr);
 impl Rewrite for Known<'_> {
     fn number(&self, expression: &NumericExpr) -> NumericExpr {
         match expression {
-            NumericExpr::Function(FunctionTerm { function, .. }) if function == DURATION => self.0.clone(),
+            NumericExpr::Function(FunctionTerm { function, .. })
+                if function == DURATION || function == ELAPSED =>
+            {
+                self.0.clone()
+            }
             NumericExpr::Operation(op, operands) => {
                 NumericExpr::Operation(*op, operands.iter().map(|operand| self.number(operand)).collect())
             }

@@ -1,4 +1,13 @@
 //! PDDL text to a spanned abstract syntax tree, with diagnostics a person or a language model can act on.
+//!
+//! ```
+//! use lamma_pddl::{Source, check_domain, parse_domain};
+//!
+//! let text = "(define (domain lamp) (:predicates (lit)) (:action press :effect (litt)))";
+//! let source = Source::new("lamp.pddl", text);
+//! let domain = parse_domain(&source).expect("the syntax is right").value;
+//! assert!(check_domain(&domain, &source).render().contains("did you mean `lit`?"));
+//! ```
 
 pub mod ast;
 pub mod check;
@@ -8,6 +17,7 @@ pub mod durative;
 mod layout;
 pub mod multi_agent;
 pub mod name;
+mod pack;
 pub mod parse;
 mod print;
 mod render;
@@ -15,11 +25,16 @@ mod rewrite;
 mod sexpr;
 pub mod source;
 pub mod suggest;
+pub mod timing;
+mod walk;
 
-pub use check::{check_domain, check_problem};
+pub use check::{check_domain, check_problem, check_timed_problem};
 pub use codes::explain;
 pub use diagnostic::{Diagnostic, Parsed, Report, Severity};
 pub use durative::{DurativeAction, TimedDomain};
 pub use name::{Name, Span};
-pub use parse::{parse_condition, parse_domain, parse_ground_atom, parse_problem, parse_timed_domain};
+pub use parse::{
+    parse_condition, parse_domain, parse_ground_atom, parse_problem, parse_timed_domain, parse_timed_problem,
+};
 pub use source::Source;
+pub use timing::{TimedLiteral, TimedProblem, Timing};

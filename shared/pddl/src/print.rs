@@ -5,9 +5,10 @@
 use std::fmt::{self, Display, Formatter};
 
 use crate::ast::*;
-use crate::durative::DURATION;
+use crate::durative::{Around, DURATION, DurativeAction, ELAPSED, Moment, TimedEffect};
 use crate::layout::Doc;
 use crate::name::Name;
+use crate::timing::{TimedLiteral, Timing};
 
 fn call<T: Display>(head: impl Display, args: &[T]) -> String {
     args.iter().fold(format!("({head}"), |text, arg| format!("{text} {arg}")) + ")"
@@ -29,8 +30,7 @@ macro_rules! display_laid_out {
     ($($type:ty),*) => {
         $(impl Display for $type {
             fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-                self.doc().write_laid_out(f, 0)?;
-                f.write_str("\n")
+                LaidOut(self.doc()).fmt(f)
             }
         })*
     };
@@ -243,7 +243,7 @@ impl Metric {
 }
 
 impl Action {
-    fn doc(&self) -> Doc {
+    fn parameter_fields(&self) -> Vec<Doc> {
         let mut fields = Vec::new();
         let mut own_params = self.params.as_slice();
         if let Some(agent) = &self.agent {
@@ -254,6 +254,11 @@ impl Action {
             own_params = own_params.strip_prefix(std::slice::from_ref(agent)).unwrap_or(own_params);
         }
         fields.push(Doc::field(":parameters", params(own_params)));
+        fields
+    }
+
+    fn doc(&self) -> Doc {
+        let mut fields = self.parameter_fields();
         let Some(duration) = &self.duration else {
             fields.push(Doc::field(":precondition", self.precondition.doc()));
             fields.push(Doc::field(":effect", self.effect.doc()));
@@ -278,6 +283,10 @@ fn section(keyword: &str, items: Vec<Doc>) -> Option<Doc> {
 
 impl Domain {
     fn doc(&self) -> Doc {
+        self.timed_doc(&[])
+    }
+
+    fn timed_doc(&self, durative: &[DurativeAction]) -> Doc {
         let requirements = docs(&self.requirements, |name: &Name| Doc::text(name));
         let mut sections = Vec::new();
         sections.extend((!requirements.is_empty()).then(|| Doc::list(":requirements", requirements)));
@@ -286,18 +295,90 @@ impl Domain {
         sections.extend(section(":predicates", signatures(&self.predicates, "")));
         sections.extend(section(":functions", signatures(&self.functions, " - number")));
         sections.extend(self.axioms.iter().map(Axiom::doc));
-        sections.extend(self.actions.iter().map(Action::doc));
+        sections.extend(self.actions.iter().map(|flat| {
+            let timed = durative.iter().find(|action| action.name == flat.name);
+            timed.map_or_else(|| flat.doc(), DurativeAction::doc)
+        }));
         Doc::list(format!("define (domain {})", self.name), sections).broken()
     }
 }
 
 impl Problem {
     fn doc(&self) -> Doc {
+        self.timed_doc(&[])
+    }
+
+    fn timed_doc(&self, literals: &[TimedLiteral]) -> Doc {
         let mut sections = vec![Doc::text(format!("(:domain {})", self.domain))];
         sections.extend(section(":objects", objects(&self.objects)));
-        sections.push(Doc::list(":init", docs(&self.init, Init::doc)).broken());
+        let init = self.init.iter().map(Init::doc).chain(literals.iter().map(Doc::text));
+        sections.push(Doc::list(":init", init.collect()).broken());
         sections.push(Doc::list(":goal", vec![self.goal.doc()]));
         sections.extend(self.metric.as_ref().map(Metric::doc));
         Doc::list(format!("define (problem {})", self.name), sections).broken()
+    }
+}
+
+impl Display for TimedLiteral {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let TimedLiteral { time, atom, holds } = self;
+        if *holds { write!(f, "(at {time} {atom})") } else { write!(f, "(at {time} (not {atom}))") }
+    }
+}
+
+fn at(moment: Moment, doc: Doc) -> Doc {
+    Doc::list(if moment == Moment::Start { "at start" } else { "at end" }, vec![doc])
+}
+
+impl TimedEffect {
+    fn doc(&self) -> Doc {
+        let effect = match self.continuous() {
+            // Only here may `#t` stand without parentheses.
+            Some(_) => Doc::text(self.effect.to_string().replace(&format!("({ELAPSED})"), ELAPSED)),
+            None => at(self.at, self.effect.doc()),
+        };
+        self.around.iter().rev().fold(effect, |inner, around| match around {
+            Around::Forall(names) => Doc::list("forall", vec![params(names), inner]),
+            Around::When(moment, condition) => Doc::list("when", vec![at(*moment, condition.doc()), inner]),
+        })
+    }
+}
+
+impl DurativeAction {
+    fn doc(&self) -> Doc {
+        let bounds = docs(&self.durations, |bound| {
+            let doc = Doc::list(format!("{} {DURATION}", bound.is), vec![bound.value.doc()]);
+            if bound.at == Moment::End { at(Moment::End, doc) } else { doc }
+        });
+        let times = [("at start", &self.at_start), ("over all", &self.over_all), ("at end", &self.at_end)];
+        let conditions = times.into_iter().flat_map(|(time, condition)| {
+            docs(condition.conjuncts(), |part: &Condition| Doc::list(time, vec![part.doc()]))
+        });
+        let mut fields = self.flat().parameter_fields();
+        fields.push(Doc::field(":duration", crate::durative::join(bounds, |all| Doc::list("and", all))));
+        fields.push(Doc::field(":condition", Doc::list("and", conditions.collect())));
+        fields.push(Doc::field(":effect", Doc::list("and", docs(&self.effects, TimedEffect::doc))));
+        Doc::list(format!(":durative-action {}", self.name), fields).broken()
+    }
+}
+
+struct LaidOut(Doc);
+
+impl Display for LaidOut {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        self.0.write_laid_out(f, 0)?;
+        f.write_str("\n")
+    }
+}
+
+impl Timing {
+    /// The text of a domain with its durative actions in full.
+    pub fn domain_text(&self, domain: &Domain) -> String {
+        LaidOut(domain.timed_doc(&self.durative)).to_string()
+    }
+
+    /// The text of a problem with its timed initial literals.
+    pub fn problem_text(&self, problem: &Problem) -> String {
+        LaidOut(problem.timed_doc(&self.literals)).to_string()
     }
 }

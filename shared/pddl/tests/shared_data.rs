@@ -41,14 +41,11 @@ fn read(path: &Path) -> Result<Report, Report> {
 }
 
 #[test]
+#[ignore = "needs third-party files: set LAMMA_SHARED and pass --ignored"]
 fn every_file_of_the_data_folder_is_read_or_its_fault_is_named() {
     let extra = std::env::var_os("LAMMA_PDDL_FOLDER").map(PathBuf::from);
     let folders: Vec<PathBuf> =
         std::iter::once(data_folder()).chain(extra).filter(|path| path.is_dir()).collect();
-    if folders.is_empty() {
-        println!("skipped: no data folder at {}", data_folder().display());
-        return;
-    }
     let (mut files, mut warned) = (0, 0);
     let mut refused = Vec::new();
     for path in folders.iter().flat_map(|folder| pddl_files(folder)) {
@@ -61,10 +58,12 @@ fn every_file_of_the_data_folder_is_read_or_its_fault_is_named() {
             }
             Err(report) => {
                 assert!(report.errors().all(|error| !error.message.is_empty()), "{}", path.display());
+                assert!(!path.starts_with(data_folder().join("codmap")), "{report}");
                 refused.push(report);
             }
         }
     }
+    assert!(files > 0, "no PDDL files in {}", data_folder().display());
     refused.iter().for_each(|report| println!("{report}"));
     println!(
         "{files} files: {} read, {warned} of them with warnings, {} are not PDDL",

@@ -24,6 +24,7 @@ use lamma_pddl::ast::{Action, Condition, Domain, Init, NumericExpr, TypedName};
 pub(crate) use condition::operate;
 pub use condition::{GroundCondition, GroundExpr, Unmet};
 pub use error::{ActError, InterpretError, Violation};
+pub(crate) use ground::MAX_PARTS;
 pub use ground::{GroundAction, GroundEffect, Outcome};
 pub use state::{Change, WorldState};
 
@@ -117,6 +118,16 @@ impl Interpreter {
 
     /// The ground action that `act` names.
     pub fn instantiate(&self, act: &GroundAct) -> Result<GroundAction, ActError> {
+        self.ground_action(act, None)
+    }
+
+    /// The ground action for use in `state` only: quantified effects that do not fire there are not expanded, so
+    /// that an effect over pairs of robots stays small in a large team.
+    pub fn instantiate_in(&self, state: &WorldState, act: &GroundAct) -> Result<GroundAction, ActError> {
+        self.ground_action(act, Some(&self.view(state)))
+    }
+
+    fn ground_action(&self, act: &GroundAct, view: Option<&View<'_>>) -> Result<GroundAction, ActError> {
         let action = self.actions.get(&act.action).ok_or_else(|| self.unknown_action(act))?;
         if action.params.len() != act.args.len() {
             return Err(ActError::WrongArity {
@@ -130,7 +141,7 @@ impl Interpreter {
         }
         let bindings = action.params.iter().map(|p| p.name.clone()).zip(act.args.iter().cloned()).collect();
         Grounder::new(self, bindings)
-            .action(action, act)
+            .action(action, act, view)
             .ok_or_else(|| ActError::TooLarge { act: act.clone() })
     }
 

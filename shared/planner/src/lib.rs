@@ -1,4 +1,18 @@
 //! Grounding, heuristics, search, validation and partial-order plans for PDDL tasks.
+//!
+//! [`plan()`] solves classical and numeric tasks, [`timed::TemporalPlanner`] temporal ones.
+//!
+//! ```
+//! use lamma_pddl::{Source, parse_domain, parse_problem};
+//! use lamma_planner::{Limits, Outcome, plan};
+//!
+//! let domain = "(define (domain lamp) (:predicates (on)) (:action press :effect (on)))";
+//! let problem = "(define (problem dark) (:domain lamp) (:init) (:goal (on)))";
+//! let domain = parse_domain(&Source::new("domain", domain)).expect("valid PDDL").value;
+//! let problem = parse_problem(&Source::new("problem", problem)).expect("valid PDDL").value;
+//! let outcome = plan(&domain, &problem, &Limits::default(), &false.into());
+//! assert!(matches!(outcome, Ok(Outcome::Found(plan)) if plan.acts[0].action == "press"));
+//! ```
 
 mod csr;
 mod explain;
@@ -13,8 +27,10 @@ pub mod makespan;
 mod numeric;
 pub mod partial_order;
 pub mod plan;
+mod random;
 mod sas;
 pub mod search;
+mod session;
 mod successor;
 pub mod task;
 pub mod timed;

@@ -339,6 +339,12 @@ impl Task {
         }
     }
 
+    /// The numbers of an operator's arguments.
+    pub(crate) fn arguments(&self, operator: OperatorId) -> &[u32] {
+        let operator = &self.operators[operator.index()];
+        &self.names.args[operator.args as usize..][..self.names.schemas[operator.schema as usize].1]
+    }
+
     /// The plan that applies `operators` in order.
     pub fn plan(&self, operators: &[OperatorId]) -> Plan {
         Plan {

@@ -93,6 +93,8 @@ pub fn validate(domain: &Domain, problem: &Problem, acts: &[GroundAct]) -> Resul
     let mut total_time = 0.0;
     for (step, act) in acts.iter().enumerate() {
         match execute(&interpreter, &mut state, act) {
+            // A limit of the interpreter says nothing about the plan.
+            Err(Refusal::NoSuchAction(ActError::TooLarge { .. })) => return Err(InterpretError::TooLarge),
             Ok(duration) => total_time += duration,
             Err(reason) => return Ok(Verdict::Impossible { step, act: act.clone(), reason }),
         }
@@ -110,7 +112,11 @@ pub fn validate(domain: &Domain, problem: &Problem, acts: &[GroundAct]) -> Resul
 
 /// The duration of the act, which is done.
 fn execute(interpreter: &Interpreter, state: &mut WorldState, act: &GroundAct) -> Result<f64, Refusal> {
-    let action = interpreter.instantiate(act).map_err(Refusal::NoSuchAction)?;
+    let action = match interpreter.instantiate(act) {
+        Err(ActError::TooLarge { .. }) => interpreter.instantiate_in(state, act),
+        action => action,
+    };
+    let action = action.map_err(Refusal::NoSuchAction)?;
     let duration = interpreter.duration(state, &action).map_err(Refusal::Violation)?;
     interpreter.apply(state, &action).map_err(Refusal::Violation)?;
     Ok(duration)

@@ -1,5 +1,4 @@
-//! Competition tasks from the shared data folder: each is grounded, solved and validated. Skipped, saying so,
-//! where the folder is absent.
+//! Competition tasks from the shared data folder: each is grounded, solved and validated.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
@@ -7,18 +6,15 @@ use std::sync::atomic::AtomicBool;
 use lamma_pddl::{Source, parse_domain, parse_problem};
 use lamma_planner::{Limits, Outcome, Verdict, plan, validate};
 
-fn folder(name: &str) -> Option<PathBuf> {
-    let root = std::env::var_os("LAMMA_SHARED_DATA").map(PathBuf::from);
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
-    root.into_iter().chain([beside]).map(|dir| dir.join(name)).find(|dir| dir.is_dir())
+fn folder(name: &str) -> PathBuf {
+    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+    std::env::var_os("LAMMA_SHARED").map_or(beside, PathBuf::from).join("data").join(name)
 }
 
 #[test]
+#[ignore = "needs third-party files: set LAMMA_SHARED and pass --ignored"]
 fn one_competition_task_of_each_domain_is_solved() {
-    let Some(root) = folder("codmap/classical") else {
-        println!("skipped: no shared data folder (set LAMMA_SHARED_DATA)");
-        return;
-    };
+    let root = folder("codmap/classical");
     let easy = [
         "blocksworld/probBLOCKS-9-1.pddl",
         "depot/pfile1.pddl",
@@ -33,10 +29,6 @@ fn one_competition_task_of_each_domain_is_solved() {
     for name in easy {
         let file = root.join(name);
         let read = |path: &Path| Source::read(path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
-        if !file.exists() {
-            println!("skipped: {name}");
-            continue;
-        }
         let domain = parse_domain(&read(&file.with_file_name("domain.pddl")))
             .unwrap_or_else(|r| panic!("{}", r.render()));
         let problem = parse_problem(&read(&file)).unwrap_or_else(|r| panic!("{}", r.render()));
@@ -52,11 +44,9 @@ fn one_competition_task_of_each_domain_is_solved() {
 }
 
 #[test]
+#[ignore = "needs third-party files: set LAMMA_SHARED and pass --ignored"]
 fn the_domain_of_all_actions_counts_its_fridge_doors() {
-    let Some(root) = folder("mat-thor/domains") else {
-        println!("skipped: no shared data folder (set LAMMA_SHARED_DATA)");
-        return;
-    };
+    let root = folder("mat-thor/domains");
     let path = root.join("allactionrobot.pddl");
     let source = Source::read(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
     let domain = parse_domain(&source).unwrap_or_else(|r| panic!("{}", r.render())).value;

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use lamma_planner::timed::SEPARATION;
 
 use super::choice::{Format, seconds};
 
@@ -43,7 +44,16 @@ pub struct ValidateArgs {
     pub problem: PathBuf,
     /// The plan file.
     pub plan: PathBuf,
+    /// Time tolerance of a timed plan: happenings closer than this are simultaneous, and a duration may be off by
+    /// this much.
+    #[arg(long, default_value_t = SEPARATION, value_parser = tolerance)]
+    pub tolerance: f64,
     /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
+}
+
+fn tolerance(text: &str) -> Result<f64, &'static str> {
+    let number = text.trim().parse().ok().filter(|value: &f64| value.is_finite() && *value >= 0.0);
+    number.ok_or("expected a number of 0 or more, such as 0.0001")
 }

@@ -6,15 +6,15 @@ mod guard;
 
 use std::mem::ManuallyDrop;
 use std::path::Path;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use lamma_pddl::parse_ground_atom;
+use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{
-    Engine, GaveUp, GroundError, GroundLimits, Limits, Outcome, Overlap, Plan, SearchOptions, Task,
-    Unsolvable, explain_unreachable, ground, never_together, plan_overlapping, solve, solve_anytime,
-    write_sas,
+    Engine, GaveUp, GroundError, GroundLimits, Limits, Outcome, Plan, SearchOptions, Task, Unsolvable,
+    explain_unreachable, ground, never_together, solve, solve_anytime, write_sas,
 };
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -107,14 +107,18 @@ impl<'a> Work<'a> {
         // The process ends with this call: giving back what these hold piece by piece would be time lost.
         let task = ManuallyDrop::new(read_task(&self.args.domain, &self.args.problem)?);
         self.told().read(&task);
+        if task.is_timed() && !self.args.sas {
+            return self.temporal(search, &task);
+        }
+        if !task.timing.literals.is_empty() {
+            return Err(Failure::bad_input(
+                "the format of --sas has no timed literals, and this task has some",
+            ));
+        }
         let grounding = GroundLimits { cancel: Some(self.guard.signalled()), ..GroundLimits::default() };
         let grounded = match ground(task.domain(), &task.problem, &grounding) {
             Ok(grounded) => ManuallyDrop::new(grounded),
-            Err(error @ (GroundError::Malformed(_) | GroundError::Unsupported(_))) => {
-                return Err(Failure::bad_input(error));
-            }
-            Err(GroundError::GaveUp(GaveUp::Cancelled)) => return Ok(self.interrupted()),
-            Err(error) => return Ok(self.told().gave_up(&error.to_string())),
+            Err(error) => return self.not_grounded(error),
         };
         if grounded.operators.len() > FEW_OPERATORS {
             self.guard.watch()?;
@@ -124,18 +128,8 @@ impl<'a> Work<'a> {
             return print_sas(&grounded);
         }
         let (outcome, optimal) = self.search(search, &task, &grounded)?;
-        let no_sequence = match outcome {
-            Outcome::Found(_) => !self.told().has_plan(),
-            Outcome::Unsolvable(_) => task.is_timed(),
-            Outcome::GaveUp(_) => false,
-        };
-        if no_sequence {
-            return self.overlapping(&task);
-        }
         Ok(match outcome {
-            Outcome::Found(_) => {
-                self.told().done(optimal && grounded.warnings.is_empty() && !task.is_timed())
-            }
+            Outcome::Found(_) => self.told().done(optimal && grounded.warnings.is_empty()),
             Outcome::Unsolvable(reason) => {
                 self.guard.watch()?;
                 let cause = because(&task, &grounded, &reason);
@@ -146,30 +140,41 @@ impl<'a> Work<'a> {
         })
     }
 
-    /// Plans with actions that run during others, since none of actions one after the other was found.
-    fn overlapping(&mut self, task: &PddlTask) -> Result<u8, Failure> {
+    fn not_grounded(&self, error: GroundError) -> Result<u8, Failure> {
+        match error {
+            GroundError::Malformed(_) | GroundError::Unsupported(_) => Err(Failure::bad_input(error)),
+            GroundError::GaveUp(GaveUp::Cancelled) => Ok(self.interrupted()),
+            _ => Ok(self.told().gave_up(&error.to_string())),
+        }
+    }
+
+    fn temporal(&mut self, search: Search, task: &PddlTask) -> Result<u8, Failure> {
         self.guard.watch()?;
-        let found = plan_overlapping(&task.timed, &task.problem, &self.limits, self.guard.signalled());
-        let reason = match found {
-            Ok(Overlap::Found(steps)) => {
-                let plan = Found::timed(task, steps)?
-                    .ok_or_else(|| Failure::fault("the planner found a plan that is not valid"))?;
-                self.told().found(plan)?;
-                return Ok(self.told().done(false));
-            }
-            Ok(Overlap::Unreachable(parts)) => {
-                let reason = Unsolvable::Unreachable(parts).to_string();
-                return Ok(self.told().unsolvable(&reason));
-            }
-            Ok(Overlap::GaveUp(GaveUp::Cancelled)) => return Ok(self.interrupted()),
-            Ok(Overlap::GaveUp(limit)) => limit.to_string(),
-            Ok(Overlap::NotFound(why)) => why.to_owned(),
-            Err(error) => error.to_string(),
+        let planner = TemporalPlanner::new(task.domain(), &task.problem, &task.timing);
+        let planner = match search {
+            Search::Engine(engine) => planner.engine(engine),
+            Search::Anytime => planner.anytime(),
         };
-        Ok(self.told().gave_up(&format!(
-            "no plan was found, neither with actions one after the other nor with some that run during others: \
-             {reason}; that is no proof that there is none"
-        )))
+        // The guard answers signals. The search is cancelled only when a plan cannot be written.
+        let (cancel, mut written) = (AtomicBool::new(false), Ok(()));
+        let grounded = |warnings: &[String]| self.told().grounded(warnings);
+        let outcome = planner.on_grounded(&grounded).plan_reporting(&self.limits, &cancel, &mut |plan| {
+            if let Err(failure) = self.told().found(Found::timed(plan)) {
+                written = Err(failure);
+                cancel.store(true, Ordering::Relaxed);
+            }
+        });
+        written?;
+        Ok(match outcome {
+            Ok(TemporalOutcome::Found(_)) => self.told().done(false),
+            Ok(TemporalOutcome::Unsolvable(reason)) => self.told().unsolvable(&reason.to_string()),
+            Ok(TemporalOutcome::NotFound) => self.told().gave_up(
+                "no plan was found: no order of actions that was tried meets the conditions, durations and \
+                 deadlines; that is no proof that there is none",
+            ),
+            Ok(TemporalOutcome::GaveUp(limit)) => self.told().gave_up(&limit.to_string()),
+            Err(error) => return self.not_grounded(error),
+        })
     }
 
     /// How the search ended, and whether no plan is cheaper than the last one found. Each plan is checked and told.
@@ -177,10 +182,7 @@ impl<'a> Work<'a> {
         let mut told = Ok(());
         let mut found = |plan: &Plan| {
             let before = std::mem::replace(&mut told, Ok(()));
-            told = before.and_then(|()| match Found::new(task, plan)? {
-                Some(plan) => self.told().found(plan),
-                None => Ok(()),
-            });
+            told = before.and_then(|()| self.told().found(Found::new(task, plan)?));
         };
         let end = match search {
             Search::Engine(engine) => {

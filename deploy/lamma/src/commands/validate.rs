@@ -1,7 +1,8 @@
 //! `lamma validate`: the validator alone.
 
 use lamma_pddl::{Report, Source};
-use lamma_planner::{TimedVerdict, Verdict, read_plan, read_timed_plan, validate_timed};
+use lamma_planner::timed::TimedInterpreter;
+use lamma_planner::{TimedVerdict, Verdict, read_plan, read_timed_plan};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::pddl_task::{PddlTask, read_source, read_task};
@@ -13,7 +14,7 @@ use crate::out::say;
 /// Checks the plan; 0 if it is valid, 1 with the reason if not.
 pub fn validate(args: &ValidateArgs) -> Result<u8, Failure> {
     let task = read_task(&args.domain, &args.problem)?;
-    let (valid, mut answer) = judge(&task, &read_source(&args.plan)?)?;
+    let (valid, mut answer) = judge(&task, &read_source(&args.plan)?, args.tolerance)?;
     match args.format {
         Format::Text => say(answer["reason"].as_str().unwrap_or_default()),
         Format::Json => {
@@ -28,18 +29,25 @@ pub fn validate(args: &ValidateArgs) -> Result<u8, Failure> {
 
 /// Whether the plan is valid, and what there is to say about it. With times its actions happen at those, else one after
 /// the other.
-fn judge(task: &PddlTask, source: &Source) -> Result<(bool, Value), Failure> {
+fn judge(task: &PddlTask, source: &Source, tolerance: f64) -> Result<(bool, Value), Failure> {
     let unreadable = |report: Report| Failure::diagnosed(&report, task.warnings.clone());
-    if let Some(steps) = read_timed_plan(source).map_err(unreadable)? {
-        let verdict = validate_timed(&task.timed, &task.problem, &steps).map_err(Failure::bad_input)?;
-        let (cost, makespan, step) = match &verdict {
+    let steps = read_timed_plan(source).map_err(unreadable)?;
+    if steps.is_some() || task.is_timed() {
+        let timed = TimedInterpreter::new(task.domain(), &task.problem.objects, &task.timing)
+            .map_err(Failure::bad_input)?;
+        let validation = match steps {
+            Some(steps) => timed.validate(&task.problem, &steps, tolerance),
+            None => timed.validate_sequence(&task.problem, &read_plan(source).map_err(unreadable)?),
+        };
+        let validation = validation.map_err(Failure::bad_input)?;
+        let (cost, makespan, step) = match &validation.verdict {
             TimedVerdict::Valid { cost, makespan, .. } => (Some(*cost), Some(*makespan), None),
             TimedVerdict::Impossible { step, .. } => (None, None, Some(step + 1)),
             TimedVerdict::GoalNotReached { .. } => (None, None, None),
         };
         let answer =
-            json!({ "reason": verdict.to_string(), "cost": cost, "step": step, "makespan": makespan });
-        return Ok((verdict.is_valid(), answer));
+            json!({ "reason": validation.to_string(), "cost": cost, "step": step, "makespan": makespan });
+        return Ok((validation.verdict.is_valid(), answer));
     }
     let acts = read_plan(source).map_err(unreadable)?;
     let verdict = lamma_planner::validate(task.domain(), &task.problem, &acts).map_err(Failure::bad_input)?;

@@ -32,6 +32,7 @@ mod runs;
 mod scale;
 mod storm;
 mod team_tasks;
+mod temporal;
 mod tools;
 mod verdicts;
 mod watching;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ast::TypedName;
 use crate::name::Name;
+use crate::walk::universal_types;
 
 /// Which types are kinds of which.
 pub(super) struct Hierarchy<'d> {
@@ -11,6 +12,7 @@ pub(super) struct Hierarchy<'d> {
     /// Of each type a bit set of its kinds, itself included.
     kinds: Vec<Vec<u64>>,
     cyclic: Vec<&'d Name>,
+    universal: BTreeSet<Name>,
 }
 
 /// Whether the objects of some types are among those of others.
@@ -47,7 +49,7 @@ impl<'d> Hierarchy<'d> {
                 cyclic.push(*name);
             }
         }
-        Hierarchy { index, kinds, cyclic }
+        Hierarchy { index, kinds, cyclic, universal: universal_types(types) }
     }
 
     /// Types that are kinds of themselves.
@@ -81,8 +83,8 @@ impl<'d> Hierarchy<'d> {
     /// No type means `object`. Types that are not declared fit: they were reported already.
     pub fn fit(&self, found: &[&Name], allowed: &[Name], is_object: bool) -> Fit {
         let unknown = |name: &Name| !self.is_declared(name);
-        let anything =
-            allowed.is_empty() || allowed.iter().any(|wanted| wanted == "object" || unknown(wanted));
+        let anything = allowed.is_empty()
+            || allowed.iter().any(|wanted| self.universal.contains(wanted) || unknown(wanted));
         if anything || found.iter().any(|name| unknown(name)) {
             return Fit::All;
         }
@@ -90,7 +92,7 @@ impl<'d> Hierarchy<'d> {
         if is_object {
             return if found.iter().any(|name| fits(name)) { Fit::All } else { Fit::None };
         }
-        if found.is_empty() {
+        if found.iter().all(|name| self.universal.contains(*name)) {
             return Fit::Some;
         }
         if found.iter().all(|name| fits(name)) {

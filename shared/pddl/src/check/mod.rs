@@ -17,6 +17,7 @@ use crate::diagnostic::{Diagnostic, Report};
 use crate::name::{Name, Span};
 use crate::source::Source;
 use crate::suggest::did_you_mean;
+use crate::timing::TimedProblem;
 
 use formula::{Scope, Use};
 use hierarchy::{Fit, Hierarchy};
@@ -56,6 +57,25 @@ pub fn check_problem(domain: &Domain, problem: &Problem, source: &Source) -> Rep
     checker.used.remove(&Requirement::Typing);
     checker.requirements_used();
     checker.report
+}
+
+/// [`check_problem`], including the timed initial literals.
+pub fn check_timed_problem(domain: &Domain, timed: &TimedProblem, source: &Source) -> Report {
+    if timed.literals.is_empty() {
+        return check_problem(domain, &timed.problem, source);
+    }
+    let mut problem = timed.problem.clone();
+    problem.init.extend(timed.literals.iter().map(|literal| Init::Fact(literal.atom.clone())));
+    let mut report = check_problem(domain, &problem, source);
+    let mut seen = BTreeMap::new();
+    for literal in &timed.literals {
+        if seen.insert((&literal.atom, literal.time.to_bits()), literal.holds) == Some(!literal.holds) {
+            let message = format!("{} becomes both true and false at {}", literal.atom, literal.time);
+            let found = Diagnostic::error(codes::DUPLICATE, literal.atom.predicate.span(), message);
+            report.push(found.help("remove one of the two timed literals"));
+        }
+    }
+    report
 }
 
 /// What the names of a domain (and of a problem's objects) mean, and what was found.

@@ -79,7 +79,9 @@ impl TeamTask {
             let declared = self.domain.constants.iter().chain(&self.objects).any(|o| o.name == name);
             known(name, declared)
         };
-        let name = Name::new(action);
+        let mut own = self.agents.iter().filter(|a| a.name == agent).flat_map(|a| &a.actions);
+        let own = own.find(|own| own_name(own.as_str(), agent.as_str()).eq_ignore_ascii_case(action));
+        let name = own.cloned().unwrap_or_else(|| Name::new(action));
         let declared = self.domain.actions.iter().any(|a| a.name == name);
         let args = std::iter::once(agent.clone()).chain(args.iter().map(object)).collect();
         (known(name, declared), args)
@@ -102,8 +104,19 @@ fn owned(name: &Name, agent: &Name) -> Name {
     Name::new(format!("{name}{OF}{agent}"))
 }
 
+/// What stands between an action's name and the robot or type whose domain defines it in its own way.
+const VARIANT: &str = "--of--";
+
+/// The name for the whole team of an action that the domain of `owner` defines differently than another domain.
+pub fn variant_name(action: &Name, owner: &Name) -> Name {
+    Name::new(format!("{action}{VARIANT}{owner}"))
+}
+
 /// What `agent` itself calls it.
 pub fn own_name<'t>(text: &'t str, agent: &str) -> &'t str {
+    if let Some((action, _)) = text.split_once(VARIANT) {
+        return action;
+    }
     let owner = |head: &'t str| head.strip_suffix(OF);
     let at = text.len().checked_sub(agent.len()).filter(|at| text.is_char_boundary(*at));
     at.map(|at| text.split_at(at))

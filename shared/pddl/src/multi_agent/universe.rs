@@ -4,11 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ast::TypedName;
 use crate::name::Name;
+use crate::walk::universal_types;
 
 /// Objects with all types they are of, supertypes included.
 #[derive(Debug)]
 pub(super) struct Universe<'t> {
     objects: Vec<(&'t Name, BTreeSet<&'t Name>)>,
+    universal: BTreeSet<Name>,
 }
 
 impl<'t> Universe<'t> {
@@ -27,12 +29,12 @@ impl<'t> Universe<'t> {
             }
             (&object.name, all)
         };
-        Universe { objects: objects.into_iter().map(closure).collect() }
+        Universe { objects: objects.into_iter().map(closure).collect(), universal: universal_types(types) }
     }
 
     /// The objects of any of these types; no type means all.
     pub fn of<'a>(&'a self, types: &'a [Name]) -> impl Iterator<Item = &'t Name> + 'a {
-        let all = types.is_empty() || types.iter().any(|name| *name == "object");
+        let all = types.is_empty() || types.iter().any(|name| self.universal.contains(name));
         let fits = move |of: &BTreeSet<&Name>| all || types.iter().any(|name| of.contains(name));
         self.objects.iter().filter(move |(_, of)| fits(of)).map(|(name, _)| *name)
     }

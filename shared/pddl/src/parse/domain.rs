@@ -64,6 +64,7 @@ impl Parser {
         }
         self.cost_declared(&mut domain);
         self.few_types(&domain);
+        self.linear_change(&domain);
         Some(domain)
     }
 

@@ -2,9 +2,7 @@
 
 use super::Parser;
 use super::numeric::{assign_op, comparison};
-use crate::ast::{Comparison, Condition};
-use crate::codes;
-use crate::diagnostic::Diagnostic;
+use crate::ast::Condition;
 use crate::durative::{Around, DurationBound, DurativeAction, Moment, TimedEffect, join};
 use crate::sexpr::{List, Sexpr};
 
@@ -81,10 +79,6 @@ impl Parser {
             self.expected(list.place(), "a duration", DURATION_HELP);
             return None;
         };
-        if is != Comparison::Equal && into.is_empty() {
-            let found = Diagnostic::warning(codes::DURATION_RANGE, list.place(), "the duration is a range");
-            self.report.push(found.label("plans use this bound").help(DURATION_HELP));
-        }
         into.push(DurationBound { at, is, value: self.numeric(value)? });
         Some(())
     }
@@ -180,8 +174,7 @@ impl Parser {
             return read.is_some();
         }
         if list.head().is_some_and(|head| assign_op(head).is_some()) {
-            self.unsupported(list.place(), "a continuous effect", "say `(at end (increase ...))`");
-            return false;
+            return self.continuous_effect(list, around).map(|effect| into.push(effect)).is_some();
         }
         let effect = self.timed(list).and_then(|(time, body)| {
             let at = self.moment(time, list)?;

@@ -5,6 +5,7 @@
 
 mod action;
 mod condition;
+mod continuous;
 mod domain;
 mod durative;
 mod effect;
@@ -22,6 +23,7 @@ use crate::durative::{DurativeAction, TimedDomain};
 use crate::name::{Name, Span};
 use crate::sexpr::{self, List, Sexpr, Word};
 use crate::source::Source;
+use crate::timing::{TimedLiteral, TimedProblem};
 
 /// Reads a domain. Its durative actions become steps that have a duration.
 pub fn parse_domain(source: &Source) -> Result<Parsed<Domain>, Report> {
@@ -36,7 +38,16 @@ pub fn parse_timed_domain(source: &Source) -> Result<Parsed<TimedDomain>, Report
     })
 }
 
-/// Reads a problem.
+/// Reads a problem that may have timed initial literals.
+pub fn parse_timed_problem(source: &Source) -> Result<Parsed<TimedProblem>, Report> {
+    parse(source, |parser, top| {
+        parser.literals = Some(Vec::new());
+        let problem = parser.problem_file(top)?;
+        Some(TimedProblem { problem, literals: parser.literals.take()? })
+    })
+}
+
+/// Reads a problem without timed initial literals.
 pub fn parse_problem(source: &Source) -> Result<Parsed<Problem>, Report> {
     parse(source, |parser, top| parser.problem_file(top))
 }
@@ -67,8 +78,15 @@ fn parse<T>(
 ) -> Result<Parsed<T>, Report> {
     let mut report = Report::new(source);
     let top = sexpr::read(source, &mut report);
-    let mut parser =
-        Parser { report, names: HashSet::new(), typings: 0, durative: Vec::new(), in_durative_effect: false };
+    let mut parser = Parser {
+        report,
+        names: HashSet::new(),
+        typings: 0,
+        durative: Vec::new(),
+        in_durative_effect: false,
+        in_continuous_effect: false,
+        literals: None,
+    };
     let value = top.and_then(|top| read(&mut parser, &top));
     match value {
         Some(value) if !parser.report.has_errors() => Ok(Parsed { value, warnings: parser.report }),
@@ -87,6 +105,10 @@ struct Parser {
     durative: Vec<DurativeAction>,
     /// Whether `?duration` is a number here.
     in_durative_effect: bool,
+    /// Whether `#t` is a number here.
+    in_continuous_effect: bool,
+    /// The timed initial literals so far; `None` where the caller cannot take any.
+    literals: Option<Vec<TimedLiteral>>,
 }
 
 impl Parser {

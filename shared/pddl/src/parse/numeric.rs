@@ -4,7 +4,7 @@ use super::Parser;
 use crate::ast::{ArithmeticOp, AssignOp, Comparison, Decimal, FunctionTerm, NumericExpr};
 use crate::codes;
 use crate::diagnostic::Diagnostic;
-use crate::durative::DURATION;
+use crate::durative::{DURATION, ELAPSED};
 use crate::sexpr::{Sexpr, Word};
 
 pub(super) fn comparison(word: Word<'_>) -> Option<Comparison> {
@@ -58,7 +58,11 @@ impl Parser {
                 let function = self.intern(DURATION, word.span);
                 Some(NumericExpr::Function(FunctionTerm { function, args: Vec::new() }))
             }
-            Sexpr::Word(word) if word.is_variable() || word.text == "#t" => {
+            Sexpr::Word(word) if self.in_continuous_effect && word.is(ELAPSED) => {
+                let function = self.intern(ELAPSED, word.span);
+                Some(NumericExpr::Function(FunctionTerm { function, args: Vec::new() }))
+            }
+            Sexpr::Word(word) if word.is_variable() || word.is(ELAPSED) => {
                 let what = format!("`{}` as a number", word.text);
                 self.unsupported(word.span, &what, "use a number or a function, such as `(fuel ?truck)`");
                 None

@@ -9,6 +9,7 @@ use crate::codes;
 use crate::diagnostic::Diagnostic;
 use crate::name::{Name, Span};
 use crate::sexpr::{List, Sexpr};
+use crate::timing::TimedLiteral;
 
 const SECTIONS: &[&str] = &[":domain", ":objects", ":init", ":goal", ":metric", ":requirements", ":length"];
 
@@ -94,6 +95,11 @@ impl Parser {
         let is_timed = list.head_is("at")
             && list.items.get(1).and_then(Sexpr::as_word).is_some_and(|word| word.is_number())
             && list.items.get(2).is_some_and(|item| item.as_list().is_some());
+        if is_timed && self.literals.is_some() {
+            let literal = self.timed_literal(list)?;
+            self.literals.as_mut()?.push(literal);
+            return None;
+        }
         if is_timed {
             let help = "only actions change the world; leave the fact out or make it initial";
             self.unsupported(list.place(), "a timed initial literal", help);
@@ -108,6 +114,28 @@ impl Parser {
             return None;
         }
         self.ground_atom(sexpr).map(Init::Fact)
+    }
+
+    fn timed_literal(&mut self, list: &List<'_>) -> Option<TimedLiteral> {
+        let help = "`(at 10 (open door1))` or `(at 15 (not (open door1)))`";
+        let [when, literal] = self.operands(list, "a time and one fact", help)?;
+        let time = self.decimal(when.as_word()?)?.value();
+        if time < 0.0 {
+            self.expected(when.place(), "a time of 0 or more", help);
+            return None;
+        }
+        let inner = literal.as_list()?;
+        if inner.head_is("=") {
+            self.unsupported(inner.place(), "a timed change of a number", &format!("use a fact: {help}"));
+            return None;
+        }
+        let holds = !inner.head_is("not");
+        let mut fact = literal;
+        if !holds {
+            let [negated] = self.operands(inner, "one fact", help)?;
+            fact = negated;
+        }
+        Some(TimedLiteral { time, atom: self.ground_atom(fact)?, holds })
     }
 
     fn initial_value(&mut self, list: &List<'_>) -> Option<Init> {

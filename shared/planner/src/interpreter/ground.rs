@@ -16,7 +16,7 @@ use super::state::{Effects, View};
 use crate::plan::{GroundAct, Literal};
 
 /// Ground parts one action or condition may have: nested quantifiers grow as a power.
-const MAX_PARTS: usize = 2 << 20;
+pub(crate) const MAX_PARTS: usize = 2 << 20;
 
 /// An action without variables.
 #[derive(Clone, Debug, PartialEq)]
@@ -143,15 +143,23 @@ pub(super) struct Grounder<'i> {
     interpreter: &'i Interpreter,
     bindings: Vec<(Name, Name)>,
     parts_left: usize,
+    /// The only state that the action is wanted for.
+    view: Option<&'i View<'i>>,
 }
 
 /// `None` where there would be more than `MAX_PARTS`.
 impl<'i> Grounder<'i> {
     pub fn new(interpreter: &'i Interpreter, bindings: Vec<(Name, Name)>) -> Self {
-        Grounder { interpreter, bindings, parts_left: MAX_PARTS }
+        Grounder { interpreter, bindings, parts_left: MAX_PARTS, view: None }
     }
 
-    pub fn action(mut self, action: &Action, act: &GroundAct) -> Option<GroundAction> {
+    pub fn action(
+        mut self,
+        action: &Action,
+        act: &GroundAct,
+        view: Option<&'i View<'i>>,
+    ) -> Option<GroundAction> {
+        self.view = view;
         let precondition = self.condition(&action.precondition, true)?;
         let mut effects = Vec::new();
         self.effect(&action.effect, &GroundCondition::TRUE, &mut effects)?;
@@ -260,6 +268,36 @@ impl<'i> Grounder<'i> {
         Some(())
     }
 
+    fn quantified_effect(
+        &mut self,
+        unbound: &[TypedName],
+        body: &Effect,
+        when: &GroundCondition,
+        into: &mut Vec<GroundEffect>,
+    ) -> Option<()> {
+        if self.cannot_fire(unbound, body) {
+            return Some(());
+        }
+        let Some((first, others)) = unbound.split_at_checked(1) else { return self.effect(body, when, into) };
+        self.for_each(first, &mut |grounder| grounder.quantified_effect(others, body, when, into))
+    }
+
+    /// Whether the effect needs a fact that is fully bound already and false in the given state.
+    fn cannot_fire(&self, unbound: &[TypedName], effect: &Effect) -> bool {
+        let Some(view) = self.view else { return false };
+        let is_open =
+            |term: &Term| matches!(term, Term::Variable(name) if unbound.iter().any(|p| p.name == *name));
+        match effect {
+            Effect::And(parts) => parts.iter().all(|part| self.cannot_fire(unbound, part)),
+            Effect::Forall(params, body) => self.cannot_fire(&[unbound, params].concat(), body),
+            Effect::When(condition, _) => condition.conjuncts().into_iter().any(|part| match part {
+                Condition::Atom(atom) => !atom.args.iter().any(is_open) && !view.contains(&self.atom(atom)),
+                _ => false,
+            }),
+            Effect::Add(_) | Effect::Delete(_) | Effect::Assign(..) => false,
+        }
+    }
+
     fn effect(
         &mut self,
         effect: &Effect,
@@ -269,9 +307,7 @@ impl<'i> Grounder<'i> {
         self.parts_left = self.parts_left.checked_sub(1)?;
         let outcome = match effect {
             Effect::And(parts) => return parts.iter().try_for_each(|part| self.effect(part, when, into)),
-            Effect::Forall(params, body) => {
-                return self.for_each(params, &mut |grounder| grounder.effect(body, when, into));
-            }
+            Effect::Forall(params, body) => return self.quantified_effect(params, body, when, into),
             Effect::When(condition, body) => {
                 let mut both = Vec::new();
                 let condition = self.condition(condition, true)?;

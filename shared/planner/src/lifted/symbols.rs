@@ -112,8 +112,7 @@ impl Symbols {
                 id
             }
         };
-        self.type_members[0].insert(id);
-        let mut agenda: Vec<u32> = Vec::new();
+        let mut agenda: Vec<u32> = vec![0];
         for name in &object.types {
             match self.type_ids.get(name) {
                 Some(&known) => agenda.push(known),

@@ -93,7 +93,7 @@ impl std::fmt::Display for Unsolvable {
 /// Watches the limits during a search.
 pub(crate) struct Meter<'a> {
     limits: &'a Limits,
-    cancel: &'a AtomicBool,
+    pub cancel: &'a AtomicBool,
     deadline: Option<Instant>,
     pub expanded: u64,
     /// Bytes held by searches that are paused.
@@ -105,6 +105,16 @@ impl<'a> Meter<'a> {
     pub fn new(limits: &'a Limits, cancel: &'a AtomicBool) -> Self {
         let deadline = limits.time.and_then(|time| Instant::now().checked_add(time));
         Meter { limits, cancel, deadline, expanded: 0, reserved: 0, ticks: 0 }
+    }
+
+    /// Limits for a nested search: at most `expansions`, and at most half of those that are left.
+    pub fn part(&self, expansions: u64) -> Limits {
+        let left = self.limits.expansions.map_or(u64::MAX, |limit| limit.saturating_sub(self.expanded));
+        Limits {
+            expansions: Some(expansions.min(left.div_ceil(2))),
+            time: self.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now())),
+            memory_bytes: self.limits.memory_bytes,
+        }
     }
 
     /// The limit of memory, if there is one.

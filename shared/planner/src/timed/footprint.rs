@@ -1,89 +1,192 @@
-//! What a happening reads and changes, and which happenings may share a moment ("no moving targets": Fox & Long 2003,
-//! section 6; as the validator VAL checks it).
+//! What a happening reads and writes, and which happenings may share a moment ("no moving targets": Fox & Long 2003,
+//! section 6).
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::TimedLiteral;
 use lamma_pddl::ast::{AssignOp, GroundAtom};
+use lamma_pddl::durative::{DURATION, ELAPSED, Moment};
 
-use crate::interpreter::{GroundAction, GroundCondition, GroundExpr, Interpreter, Outcome, WorldState};
+use super::action::{TimedAction, TimedInterpreter};
+use super::clock::Ticks;
+use crate::interpreter::{GroundCondition, GroundExpr, Outcome, WorldState};
 use crate::plan::Literal;
 
 /// What is done with a fact or a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Use {
+pub enum Use {
+    /// Reads it at this moment.
     Reads,
+    /// Reads it throughout the action.
+    Holds,
+    /// Makes a fact true.
     Adds,
+    /// Makes a fact false.
     Deletes,
-    /// Increases and decreases a number: in any order the result is the same.
+    /// Increases or decreases a number: in any order the result is the same.
     Shifts,
+    /// Changes a number in another way.
     Sets,
 }
 
 impl Use {
-    /// Whether two happenings that use the same thing so depend on each other.
+    const ALL: [Use; 6] = [Use::Reads, Use::Holds, Use::Adds, Use::Deletes, Use::Shifts, Use::Sets];
+
+    /// Whether it changes the target.
+    pub fn writes(self) -> bool {
+        !matches!(self, Use::Reads | Use::Holds)
+    }
+
+    /// Whether the order of two happenings that use the same target like this matters.
     pub fn clashes(self, other: Use) -> bool {
-        self != other || self == Use::Sets
+        (self.writes() || other.writes()) && (self != other || self == Use::Sets)
+    }
+
+    pub(super) fn making(holds: bool) -> Use {
+        if holds { Use::Adds } else { Use::Deletes }
     }
 }
 
-/// A fact, or a number.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Target {
+/// A part of the state.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Target {
+    /// A fact.
     Fact(GroundAtom),
+    /// A numeric fluent.
     Number(GroundAtom),
 }
 
-/// What a happening uses.
-pub(super) type Footprint = BTreeSet<(Target, Use)>;
+impl Target {
+    /// Its name and arguments.
+    pub fn atom(&self) -> &GroundAtom {
+        let (Target::Fact(atom) | Target::Number(atom)) = self;
+        atom
+    }
+}
 
-/// What the action uses if it happens in this state.
-pub(super) fn footprint(interpreter: &Interpreter, state: &WorldState, action: &GroundAction) -> Footprint {
-    let mut uses = Footprint::new();
-    reads(&action.precondition, &mut uses);
-    for effect in &action.effects {
-        reads(&effect.condition, &mut uses);
-        if !interpreter.holds(state, &effect.condition) {
-            continue;
-        }
-        match &effect.outcome {
-            Outcome::Literal(Literal { atom, holds }) => {
-                uses.insert((Target::Fact(atom.clone()), if *holds { Use::Adds } else { Use::Deletes }));
-            }
-            Outcome::Assign(op, function, value) => {
-                let shifts = matches!(op, AssignOp::Increase | AssignOp::Decrease);
-                let change = if shifts { Use::Shifts } else { Use::Sets };
-                uses.insert((Target::Number(function.clone()), change));
-                reads_number(value, &mut uses);
+/// What a happening uses.
+pub type Footprint = BTreeSet<(Target, Use)>;
+
+/// Stands for all derived facts: whoever reads one is ordered with whoever writes a premise of any.
+pub(super) const DERIVED: &str = "derived facts";
+
+/// The earliest time for each further use of one target.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Release([Ticks; 6]);
+
+impl Release {
+    #[inline]
+    pub fn earliest(&self, how: Use) -> Ticks {
+        self.0[how as usize]
+    }
+
+    /// Invariants hold on open intervals, so they need no separation.
+    #[inline]
+    pub fn record(&mut self, how: Use, time: Ticks) {
+        for (earliest, next) in self.0.iter_mut().zip(Use::ALL) {
+            if how.clashes(next) {
+                *earliest = (*earliest).max(time + Ticks::from(how != Use::Holds && next != Use::Holds));
             }
         }
     }
-    uses
 }
 
-/// Adds what a condition reads.
-pub(super) fn reads(condition: &GroundCondition, into: &mut Footprint) {
+impl TimedInterpreter {
+    /// What a start or end uses if it happens in `state`. The invariant and continuous effects count for both.
+    pub fn footprint(&self, state: &WorldState, action: &TimedAction, at: Moment) -> Footprint {
+        self.footprint_in(Some(state), action, at)
+    }
+
+    /// Without a state, every conditional effect counts.
+    pub(super) fn footprint_in(
+        &self,
+        state: Option<&WorldState>,
+        action: &TimedAction,
+        at: Moment,
+    ) -> Footprint {
+        let mut uses = self.discrete_footprint(state.filter(|_| !action.reads_duration), action, at);
+        for (.., value) in action.bounds.iter().filter(|bound| bound.0 == at) {
+            reads_number(value, Use::Reads, &mut uses);
+        }
+        if let Some(during) = &action.during {
+            reads(&during.precondition, Use::Holds, &mut uses);
+            during.effects.iter().for_each(|effect| writes(&effect.outcome, Use::Holds, &mut uses));
+        }
+        self.with_derived(uses)
+    }
+
+    /// The conditions and discrete effects alone, which decide whether happenings may be simultaneous.
+    pub(super) fn discrete_footprint(
+        &self,
+        state: Option<&WorldState>,
+        action: &TimedAction,
+        at: Moment,
+    ) -> Footprint {
+        let mut uses = Footprint::new();
+        let Some(half) = action.half(at) else { return uses };
+        reads(&half.precondition, Use::Reads, &mut uses);
+        for effect in &half.effects {
+            reads(&effect.condition, Use::Reads, &mut uses);
+            if effect.condition.is_true()
+                || state.is_none_or(|state| self.interpreter().holds(state, &effect.condition))
+            {
+                writes(&effect.outcome, Use::Reads, &mut uses);
+            }
+        }
+        uses
+    }
+
+    pub(super) fn literal_footprint(&self, literal: &TimedLiteral) -> Footprint {
+        self.with_derived([(Target::Fact(literal.atom.clone()), Use::making(literal.holds))].into())
+    }
+
+    fn with_derived(&self, mut uses: Footprint) -> Footprint {
+        let indirect = uses.iter().filter_map(|(target, how)| match how.writes() {
+            true => self.premises.contains(&target.atom().predicate).then_some(Use::Shifts),
+            false => self.derived.contains(&target.atom().predicate).then_some(*how),
+        });
+        for how in indirect.collect::<Vec<_>>() {
+            uses.insert((Target::Fact(GroundAtom { predicate: DERIVED.into(), args: Vec::new() }), how));
+        }
+        uses
+    }
+}
+
+fn writes(outcome: &Outcome, operands: Use, into: &mut Footprint) {
+    match outcome {
+        Outcome::Literal(Literal { atom, holds }) => {
+            into.insert((Target::Fact(atom.clone()), Use::making(*holds)));
+        }
+        Outcome::Assign(op, function, value) => {
+            let shifts = matches!(op, AssignOp::Increase | AssignOp::Decrease);
+            into.insert((Target::Number(function.clone()), if shifts { Use::Shifts } else { Use::Sets }));
+            reads_number(value, operands, into);
+        }
+    }
+}
+
+fn reads(condition: &GroundCondition, how: Use, into: &mut Footprint) {
     match condition {
         GroundCondition::And(parts) | GroundCondition::Or(parts) => {
-            parts.iter().for_each(|part| reads(part, into));
+            parts.iter().for_each(|part| reads(part, how, into));
         }
         GroundCondition::Literal(literal) => {
-            into.insert((Target::Fact(literal.atom.clone()), Use::Reads));
+            into.insert((Target::Fact(literal.atom.clone()), how));
         }
         GroundCondition::Compare(_, left, right) => {
-            reads_number(left, into);
-            reads_number(right, into);
+            reads_number(left, how, into);
+            reads_number(right, how, into);
         }
     }
 }
 
-/// Adds what a number is worked out from. How long an action takes is its own affair.
-pub(super) fn reads_number(value: &GroundExpr, into: &mut Footprint) {
+fn reads_number(value: &GroundExpr, how: Use, into: &mut Footprint) {
     match value {
         GroundExpr::Number(_) => {}
-        GroundExpr::Value(function) if function.predicate == lamma_pddl::durative::DURATION => {}
+        GroundExpr::Value(function) if function.predicate == DURATION || function.predicate == ELAPSED => {}
         GroundExpr::Value(function) => {
-            into.insert((Target::Number(function.clone()), Use::Reads));
+            into.insert((Target::Number(function.clone()), how));
         }
-        GroundExpr::Operation(_, operands) => operands.iter().for_each(|o| reads_number(o, into)),
+        GroundExpr::Operation(_, operands) => operands.iter().for_each(|o| reads_number(o, how, into)),
     }
 }

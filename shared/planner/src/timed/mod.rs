@@ -1,23 +1,31 @@
-//! Plans with times (PDDL 2.1 level 3; Fox & Long 2003): whether one is valid, when the actions of an order can happen,
-//! and plans in which one action must run during another.
+//! Temporal tasks: durative actions (PDDL 2.1; Fox & Long 2003), linear continuous effects and timed initial literals.
 //!
-//! Everything here works on a domain whose durative actions are cut in two ([`halves`]), so that the start and the end
-//! of an action are ordinary actions of the plain interpreter and of the search.
+//! [`TimedInterpreter`] is their semantics: it validates, schedules and orders plans on the lifted domain.
+//! [`TemporalPlanner`] searches on approximations, and returns only plans that the interpreter accepts.
 
+mod action;
+mod clock;
+mod continuous;
+mod execution;
 mod footprint;
 mod halves;
-mod order;
+mod happenings;
 mod overlap;
+mod planner;
 mod schedule;
 mod validate;
+mod verdict;
 
+pub use action::{TimedAction, TimedInterpreter};
+pub use clock::SEPARATION;
+pub use execution::Event;
+pub use footprint::{Footprint, Target, Use};
+pub use happenings::Happening;
 pub use overlap::{Overlap, plan_overlapping};
-pub use schedule::schedule;
-pub use validate::{Fault, Phase, TimedVerdict, validate_timed};
-
-/// Seconds between happenings of which one needs the other. What is nearer happens at one moment. Also how far a
-/// duration may be from the one it must be, since plans are written with three decimals.
-pub const SEPARATION: f64 = 0.001;
+pub use planner::{TemporalOutcome, TemporalPlanner, TimedPlan};
+pub use schedule::{Constraints, schedule};
+pub use validate::validate_timed;
+pub use verdict::{Fault, Phase, StepFault, TimedVerdict, Validation};
 
 #[cfg(test)]
 mod tests;

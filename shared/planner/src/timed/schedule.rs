@@ -1,24 +1,63 @@
-//! When the actions of an order can happen: as early as what they need and change allows.
-//!
-//! Starts and ends that use the same thing keep their order and the distance that validators ask for; what is left is
-//! free to happen at once. The times are a shortest solution of these simple temporal constraints (Dechter, Meiri &
-//! Pearl 1991), in thousandths, so that they are written exactly.
+//! Earliest start times for a sequential plan. Happenings that use the same fact or number keep their order; all others
+//! may overlap. One pass over the plan is enough, because each step depends only on those before it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::{Comparison, Problem};
-use lamma_pddl::durative::{Moment, TimedDomain};
+use lamma_pddl::ast::{GroundAtom, Problem};
+use lamma_pddl::durative::Moment;
+use lamma_pddl::{Name, TimedDomain, TimedLiteral, Timing};
 
-use super::footprint::{Target, Use, footprint, reads, reads_number};
-use super::halves::{Halves, Rest, tell_duration};
-use crate::interpreter::{InterpretError, WorldState};
+use super::action::{TimedAction, TimedInterpreter, set_fact};
+use super::clock::{SEPARATION, Ticks, seconds, ticks, ticks_above};
+use super::footprint::{DERIVED, Footprint, Release, Target, Use};
+use super::verdict::{Fault, Phase, StepFault};
+use crate::interpreter::{InterpretError, Violation, WorldState};
 use crate::plan::{GroundAct, TimedStep};
 
-/// Thousandths of the unit of time.
-pub(super) type Millis = i64;
+/// What a team demands of a schedule beyond the domain.
+#[derive(Clone, Copy, Default)]
+pub struct Constraints<'a> {
+    actors: Option<&'a dyn Fn(&GroundAct) -> Vec<Name>>,
+    orderings: &'a [(usize, usize)],
+    instant: f64,
+}
 
-/// No plan lasts longer.
-pub(super) const FOREVER: Millis = i64::MAX / 4;
+impl<'a> Constraints<'a> {
+    /// The robots that an action occupies. Each does one step at a time.
+    pub fn actors(self, actors: &'a dyn Fn(&GroundAct) -> Vec<Name>) -> Self {
+        Constraints { actors: Some(actors), ..self }
+    }
+
+    /// Pairs of indices: the first step ends before the second starts. They must agree with the plan's own order.
+    pub fn orderings(self, orderings: &'a [(usize, usize)]) -> Self {
+        Constraints { orderings, ..self }
+    }
+
+    /// How long an instantaneous action delays the steps that depend on it.
+    pub fn instant(self, instant: f64) -> Self {
+        Constraints { instant, ..self }
+    }
+
+    /// The delay after an instantaneous action, beyond the usual separation.
+    pub(super) fn delay(&self) -> Ticks {
+        (ticks(self.instant) - 1).max(0)
+    }
+
+    /// The robots of an action, as targets that it uses exclusively.
+    pub(super) fn occupied(&self, act: &GroundAct) -> impl Iterator<Item = (Target, Use)> + use<> {
+        let actors = self.actors.map(|actors| actors(act)).unwrap_or_default();
+        actors.into_iter().map(|actor| (Target::Fact(GroundAtom::new("is busy", [actor])), Use::Sets))
+    }
+
+    /// For each step, those that are ordered before it.
+    pub(super) fn predecessors(&self, steps: usize) -> Vec<Vec<usize>> {
+        let mut all = vec![Vec::new(); steps];
+        for &(before, after) in self.orderings.iter().filter(|(a, b)| *a.max(b) < steps) {
+            all[after].push(before);
+        }
+        all
+    }
+}
 
 /// The steps with their times, in the order of their starts, for acts that are possible one after the other. `None` if
 /// they are not, or do not fit their durations.
@@ -27,145 +66,215 @@ pub fn schedule(
     problem: &Problem,
     acts: &[GroundAct],
 ) -> Result<Option<Vec<TimedStep>>, InterpretError> {
-    let order: Vec<(usize, Moment)> =
-        (0..acts.len()).flat_map(|act| [(act, Moment::Start), (act, Moment::End)]).collect();
-    schedule_ends(timed, problem, acts, &order)
+    let timing = Timing::new(timed.durative.clone(), Vec::new());
+    let timed = TimedInterpreter::new(&timed.domain, &problem.objects, &timing)?;
+    let state = timed.interpreter().initial(&problem.init)?;
+    let plan: Vec<_> = acts.iter().map(|act| (act.clone(), None)).collect();
+    let mut steps = timed.schedule(&state, 0.0, &plan, &Constraints::default()).ok();
+    steps.iter_mut().for_each(|steps| steps.sort_by(|a, b| a.start.total_cmp(&b.start)));
+    Ok(steps)
 }
 
-/// The same for an order in which actions may start before others end.
-pub(super) fn schedule_ends(
-    timed: &TimedDomain,
-    problem: &Problem,
-    acts: &[GroundAct],
-    order: &[(usize, Moment)],
-) -> Result<Option<Vec<TimedStep>>, InterpretError> {
-    let halves = Halves::new(timed, problem)?;
-    let mut state = halves.interpreter.initial(&problem.init)?;
-    let Some(net) = Net::of(&halves, &mut state, acts, order) else { return Ok(None) };
-    let Some(times) = net.earliest() else { return Ok(None) };
-    let seconds = |millis: Millis| millis as f64 / 1e3;
-    let mut steps: Vec<TimedStep> = Vec::with_capacity(acts.len());
-    for (act, ends) in acts.iter().zip(&net.ends) {
-        let start = times[ends.0];
-        let duration = ends.1.map(|end| seconds(times[end] - start));
-        steps.push(TimedStep { start: seconds(start), act: act.clone(), duration });
+impl TimedInterpreter {
+    /// Gives each step of a sequential plan its earliest start at or after `now`, waiting for timed literals where a
+    /// condition needs it. A step without a chosen duration takes its default one. The steps keep their indices.
+    pub fn schedule(
+        &self,
+        state: &WorldState,
+        now: f64,
+        plan: &[(GroundAct, Option<f64>)],
+        constraints: &Constraints<'_>,
+    ) -> Result<Vec<TimedStep>, StepFault> {
+        let mut scheduler = Scheduler::new(self, state, now);
+        let predecessors = constraints.predecessors(plan.len());
+        let (mut steps, mut ends) = (Vec::with_capacity(plan.len()), Vec::<Ticks>::with_capacity(plan.len()));
+        for (step, (act, chosen)) in plan.iter().enumerate() {
+            let fault = |fault| StepFault::new(step, fault);
+            let action = self.action(act).map_err(|error| fault(Fault::NoSuchAction(error)))?;
+            let length = scheduler.length(&action, *chosen).map_err(fault)?;
+            let actors: Footprint = constraints.occupied(act).collect();
+            let after = predecessors[step].iter().filter_map(|&before| ends.get(before)).map(|end| end + 1);
+            let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors)), Ticks::max);
+            let (start, [at_start, at_end]) = scheduler.place(&action, earliest, length).map_err(fault)?;
+            let delay = if action.is_durative() { 0 } else { constraints.delay() };
+            scheduler.record(at_start, start + delay);
+            scheduler.record(at_end.into_iter().chain(actors), start + length + delay);
+            ends.push(start + length + delay);
+            let duration = action.is_durative().then(|| seconds(length));
+            steps.push(TimedStep { start: seconds(start), act: act.clone(), duration });
+        }
+        Ok(steps)
     }
-    steps.sort_by(|a, b| a.start.total_cmp(&b.start));
-    Ok(Some(steps))
 }
 
-/// `to` happens at least so long after `from`.
-pub(super) struct After {
-    pub from: usize,
-    pub to: usize,
-    pub least: Millis,
+struct Scheduler<'a> {
+    timed: &'a TimedInterpreter,
+    /// The state after the steps so far, without any timed literal.
+    state: WorldState,
+    releases: BTreeMap<Target, Release>,
+    /// The indices of the timed literals that write each target.
+    literals: BTreeMap<Target, Vec<usize>>,
+    /// When a step last wrote such a target. Earlier literals are overridden.
+    written: BTreeMap<GroundAtom, Ticks>,
 }
 
-/// Happenings and their distances.
-#[derive(Default)]
-pub(super) struct Net {
-    pub size: usize,
-    pub constraints: Vec<After>,
-    /// Of each act its start and its end.
-    ends: Vec<(usize, Option<usize>)>,
-}
+impl<'a> Scheduler<'a> {
+    fn new(timed: &'a TimedInterpreter, state: &WorldState, now: f64) -> Self {
+        let mut literals: BTreeMap<Target, Vec<usize>> = BTreeMap::new();
+        for (index, literal) in timed.literals().iter().enumerate().skip(timed.first_pending(now)) {
+            for (target, _) in timed.literal_footprint(literal) {
+                literals.entry(target).or_default().push(index);
+            }
+        }
+        Scheduler {
+            timed,
+            state: state.clone(),
+            releases: BTreeMap::new(),
+            literals,
+            written: BTreeMap::new(),
+        }
+    }
 
-impl Net {
-    fn of(
-        halves: &Halves,
-        state: &mut WorldState,
-        acts: &[GroundAct],
-        order: &[(usize, Moment)],
-    ) -> Option<Net> {
-        let mut net = Net { ends: vec![(0, None); acts.len()], ..Net::default() };
-        let mut users: BTreeMap<Target, Vec<(usize, Use)>> = BTreeMap::new();
-        let mut durations = vec![0.0; acts.len()];
-        for &(act, at) in order {
-            let action = halves.action(&acts[act]).ok()?;
-            if at == Moment::End && action.rest.is_none() {
-                continue;
+    fn length(&self, action: &TimedAction, chosen: Option<f64>) -> Result<Ticks, Fault> {
+        if !action.is_durative() {
+            return Ok(0);
+        }
+        let duration = chosen.map_or_else(|| self.timed.duration(&self.state, action), Ok);
+        let duration = duration.map_err(unmet(Phase::Start))?;
+        Ok(if action.reads_duration { ticks_above(duration) } else { ticks(duration) }.max(1))
+    }
+
+    fn earliest(&self, uses: &Footprint) -> Ticks {
+        uses.iter()
+            .filter_map(|(target, how)| Some(self.releases.get(target)?.earliest(*how)))
+            .fold(0, Ticks::max)
+    }
+
+    fn record(&mut self, uses: impl IntoIterator<Item = (Target, Use)>, time: Ticks) {
+        for (target, how) in uses {
+            if how.writes() && self.literals.contains_key(&target) {
+                let written = self.written.entry(target.atom().clone()).or_default();
+                *written = time.max(*written);
             }
-            let node = net.size;
-            net.size += 1;
-            if halves.interpreter.has_axioms() && node > 0 {
-                // What follows from what is not looked into: all keeps its order.
-                net.constraints.push(After { from: node - 1, to: node, least: 1 });
-            }
-            if let (Moment::Start, Some(rest)) = (at, &action.rest) {
-                durations[act] = halves.planned_duration(state, rest).ok()?;
-            }
-            tell_duration(state, durations[act]);
-            let mut uses = footprint(&halves.interpreter, state, action.half(at));
-            if let Some(rest) = &action.rest {
-                // What must hold all the time is made before and taken back after.
-                reads(&rest.over_all.precondition, &mut uses);
-                rest.bounds.iter().for_each(|bound| reads_number(bound.value(), &mut uses));
-            }
-            for (target, how) in uses {
-                let before = users.entry(target).or_default();
-                let clashing = before.iter().filter(|(other, theirs)| *other != node && how.clashes(*theirs));
-                net.constraints.extend(clashing.map(|&(from, _)| After { from, to: node, least: 1 }));
-                before.push((node, how));
-            }
-            match at {
-                Moment::Start => net.ends[act].0 = node,
-                Moment::End => {
-                    net.ends[act].1 = Some(node);
-                    let rest = action.rest.as_ref()?;
-                    net.lasts(net.ends[act].0, node, range(halves, state, rest, durations[act])?);
+            self.releases.entry(target).or_default().record(how, time);
+        }
+    }
+
+    /// Applies the action at the first possible time from `start` on. Returns that time and both footprints.
+    fn place(
+        &mut self,
+        action: &TimedAction,
+        mut start: Ticks,
+        length: Ticks,
+    ) -> Result<(Ticks, [Footprint; 2]), Fault> {
+        let halves = [Moment::Start, Moment::End].into_iter().filter(|_| !self.literals.is_empty());
+        let possible: Footprint = halves.flat_map(|at| self.timed.footprint_in(None, action, at)).collect();
+        let relevant: BTreeSet<&usize> =
+            possible.iter().filter_map(|(target, _)| self.literals.get(target)).flatten().collect();
+        let mut literals: Vec<&TimedLiteral> =
+            relevant.into_iter().map(|&at| &self.timed.literals()[at]).collect();
+        literals
+            .retain(|literal| self.written.get(&literal.atom).is_none_or(|&at| at <= ticks(literal.time)));
+        let timed_facts = literals.iter().map(|literal| Target::Fact(literal.atom.clone()));
+        let saved: Vec<_> = possible
+            .into_iter()
+            .map(|(target, _)| target)
+            .chain(timed_facts)
+            .map(|target| (self.value(&target), target))
+            .collect();
+        loop {
+            match self.simulate(action, start, length, &literals) {
+                Ok(uses) => {
+                    let earliest = start.max(self.earliest(&uses[0])).max(self.earliest(&uses[1]) - length);
+                    let coincides = coincides(&uses[0], start, &literals)
+                        || coincides(&uses[1], start + length, &literals);
+                    if literals.is_empty() || (earliest == start && !coincides) {
+                        // A later step of the sequence may run at an earlier time, so the literals are taken back.
+                        let written: BTreeSet<_> =
+                            uses.iter().flatten().filter(|u| u.1.writes()).map(|u| &u.0).collect();
+                        self.restore(saved.iter().filter(|(_, target)| !written.contains(target)));
+                        return Ok((earliest, uses));
+                    }
+                    start = earliest.max(start + 1);
+                }
+                Err(fault) => {
+                    let times = literals.iter().map(|literal| ticks(literal.time));
+                    let changes = times.flat_map(|time| [time, time + 1 - length]);
+                    start = changes.filter(|&time| time > start).min().ok_or(fault)?;
                 }
             }
-            halves.interpreter.apply(state, action.half(at)).ok()?;
-        }
-        Some(net)
-    }
-
-    /// That an action takes so long.
-    pub fn lasts(&mut self, start: usize, end: usize, (least, most): (Millis, Millis)) {
-        self.constraints.push(After { from: start, to: end, least });
-        if most < FOREVER {
-            self.constraints.push(After { from: end, to: start, least: -most });
+            self.restore(saved.iter());
         }
     }
 
-    /// The earliest time of each happening; `None` if the constraints contradict each other.
-    pub fn earliest(&self) -> Option<Vec<Millis>> {
-        let mut times: Vec<Millis> = vec![0; self.size];
-        // In the order of the constraints nearly all is settled at once. Each further pass settles one more of the
-        // happenings on the longest chain.
-        for _ in 0..=self.size {
-            let mut settled = true;
-            for &After { from, to, least } in &self.constraints {
-                if times[to] < times[from] + least {
-                    times[to] = times[from] + least;
-                    settled = false;
-                }
-            }
-            if settled {
-                return Some(times);
+    fn value(&self, target: &Target) -> Option<f64> {
+        match target {
+            Target::Fact(atom) => self.state.facts.contains(atom).then_some(1.0),
+            Target::Number(atom) => self.state.values.get(atom).copied(),
+        }
+    }
+
+    fn restore<'s>(&mut self, saved: impl Iterator<Item = &'s (Option<f64>, Target)>) {
+        for entry in saved {
+            match entry {
+                (value, Target::Fact(atom)) => set_fact(&mut self.state, atom, value.is_some()),
+                (Some(value), Target::Number(atom)) => drop(self.state.values.insert(atom.clone(), *value)),
+                (None, Target::Number(atom)) => drop(self.state.values.remove(atom)),
             }
         }
-        None
+    }
+
+    /// Runs the action alone among the timed literals.
+    fn simulate(
+        &mut self,
+        action: &TimedAction,
+        start: Ticks,
+        length: Ticks,
+        literals: &[&TimedLiteral],
+    ) -> Result<[Footprint; 2], Fault> {
+        let (timed, state, duration) = (self.timed, &mut self.state, seconds(length));
+        let half = |state: &mut WorldState, at: Moment| {
+            timed.check_duration(state, action, at, duration, SEPARATION)?;
+            let uses = timed.footprint(state, action, at);
+            timed.apply(state, action, at, duration).map(|_| uses).map_err(unmet(at.into()))
+        };
+        let interval = |state: &mut WorldState, from: Ticks, until: Ticks| {
+            let holds = match action.is_continuous() {
+                true => timed
+                    .advance(state, &[(action, duration)], seconds(until - from))
+                    .map(drop)
+                    .map_err(|e| e.1),
+                false => timed.invariant(state, action),
+            };
+            holds.map_err(unmet(Phase::During(seconds(from))))
+        };
+        let (before, later) =
+            literals.split_at(literals.partition_point(|literal| ticks(literal.time) <= start));
+        before.iter().for_each(|literal| set_fact(state, &literal.atom, literal.holds));
+        let at_start = half(state, Moment::Start)?;
+        let mut time = start;
+        for literal in later.iter().take_while(|literal| ticks(literal.time) < start + length) {
+            if ticks(literal.time) > time {
+                interval(state, time, ticks(literal.time))?;
+                time = ticks(literal.time);
+            }
+            set_fact(state, &literal.atom, literal.holds);
+        }
+        interval(state, time, start + length)?;
+        Ok([at_start, half(state, Moment::End)?])
     }
 }
 
-/// How long an action may take that is planned to take so long: exactly that, or longer where the domain says only how
-/// long it must at least.
-pub(super) fn range(
-    halves: &Halves,
-    state: &WorldState,
-    rest: &Rest,
-    planned: f64,
-) -> Option<(Millis, Millis)> {
-    let millis = |duration: f64| ((duration * 1e3).round().min(FOREVER as f64) as Millis).max(1);
-    let least = millis(planned);
-    let open = !rest.bounds.is_empty()
-        && rest.bounds.iter().all(|bound| bound.is != Comparison::Equal)
-        && matches!(rest.bounds[0].is, Comparison::GreaterEqual | Comparison::Greater);
-    if !open {
-        return Some((least, least));
-    }
-    let upper = rest.bounds.iter().filter(|b| matches!(b.is, Comparison::LessEqual | Comparison::Less));
-    let most = upper.map(|bound| halves.value(state, bound).ok().map(millis)).collect::<Option<Vec<_>>>()?;
-    Some((least, most.into_iter().min().unwrap_or(FOREVER)))
+fn unmet(phase: Phase) -> impl Fn(Violation) -> Fault {
+    move |violation| Fault::Unmet(phase, violation.unmet)
+}
+
+/// Whether a happening at `time` would interfere with a timed literal.
+fn coincides(uses: &Footprint, time: Ticks, literals: &[&TimedLiteral]) -> bool {
+    let mut near = literals.iter().filter(|literal| (literal.time * 1e3 - time as f64).abs() < 0.9995);
+    near.any(|literal| {
+        uses.iter().any(|(target, how)| {
+            *how != Use::Holds && (*target.atom() == literal.atom || target.atom().predicate == DERIVED)
+        })
+    })
 }

@@ -71,15 +71,13 @@ impl Answer {
         }
     }
 
-    /// Whether there is a plan.
-    pub fn has_plan(&self) -> bool {
-        self.best.is_some()
-    }
-
     /// Another plan. The plan file always holds the best one, whole.
     pub fn found(&mut self, plan: Found) -> Result<(), Failure> {
-        // The search counts durations one after the other, so that its better plan may be no earlier done.
-        if self.cheap_is_good && self.best.as_ref().is_some_and(|best| best.cost() <= plan.cost()) {
+        // The classical search may count something other than the metric; the temporal one ranks its plans itself.
+        if matches!(plan, Found::Sequence(_))
+            && self.cheap_is_good
+            && self.best.as_ref().is_some_and(|best| best.cost() <= plan.cost())
+        {
             return Ok(());
         }
         if self.announce {

@@ -1,11 +1,9 @@
 //! A plan that was found, with its true cost as the plain interpreter sees it: a sequence of actions, or where the domain
 //! has durative ones, actions with their times.
 
+use lamma_planner::timed::TimedPlan;
 use lamma_planner::validate::CostKind;
-use lamma_planner::{
-    GroundAct, Plan, TimedStep, TimedVerdict, Verdict, schedule, validate, validate_timed, write_plan,
-    write_timed_plan,
-};
+use lamma_planner::{GroundAct, Plan, TimedStep, Verdict, validate, write_plan, write_timed_plan};
 use lamma_team::error::Failure;
 use lamma_team::pddl_task::PddlTask;
 use serde_json::{Value, json};
@@ -19,24 +17,17 @@ pub enum Found {
 }
 
 impl Found {
-    /// The plan of a search that takes each action for one step. `None` where a durative action cannot be done so.
-    pub fn new(task: &PddlTask, plan: &Plan) -> Result<Option<Found>, Failure> {
-        if task.is_timed() {
-            let steps = schedule(&task.timed, &task.problem, &plan.acts).map_err(Failure::fault)?;
-            return steps.map_or(Ok(None), |steps| Found::timed(task, steps));
-        }
+    /// The plan of a classical search, validated.
+    pub fn new(task: &PddlTask, plan: &Plan) -> Result<Found, Failure> {
         match validate(task.domain(), &task.problem, &plan.acts).map_err(Failure::fault)? {
-            Verdict::Valid { cost, .. } => Ok(Some(Found::Sequence(Plan { acts: plan.acts.clone(), cost }))),
+            Verdict::Valid { cost, .. } => Ok(Found::Sequence(Plan { acts: plan.acts.clone(), cost })),
             wrong => Err(Failure::fault(format!("the planner found a wrong plan: {wrong}"))),
         }
     }
 
-    /// Steps with times, if they are a plan.
-    pub fn timed(task: &PddlTask, steps: Vec<TimedStep>) -> Result<Option<Found>, Failure> {
-        match validate_timed(&task.timed, &task.problem, &steps).map_err(Failure::fault)? {
-            TimedVerdict::Valid { cost, makespan, .. } => Ok(Some(Found::Timed { steps, cost, makespan })),
-            TimedVerdict::Impossible { .. } | TimedVerdict::GoalNotReached { .. } => Ok(None),
-        }
+    /// A plan of the temporal planner, which has validated it.
+    pub fn timed(plan: &TimedPlan) -> Found {
+        Found::Timed { steps: plan.steps.clone(), cost: plan.cost, makespan: plan.makespan }
     }
 
     pub fn cost(&self) -> f64 {

@@ -1,0 +1,52 @@
+//! The temporal part of a task, kept as a table beside the flat [`Domain`] and [`Problem`].
+
+use crate::ast::{Domain, GroundAtom, Problem};
+use crate::durative::DurativeAction;
+
+/// A timed initial literal (PDDL 2.2): `(at 15 (not (van-here)))`.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TimedLiteral {
+    /// When it takes effect.
+    pub time: f64,
+    /// The fact.
+    pub atom: GroundAtom,
+    /// Whether the fact holds from then on.
+    pub holds: bool,
+}
+
+/// A problem with its timed initial literals.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct TimedProblem {
+    /// Everything but the timed literals.
+    pub problem: Problem,
+    /// The timed literals, in the order of the text.
+    pub literals: Vec<TimedLiteral>,
+}
+
+/// What a flat domain and problem leave out.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Timing {
+    /// The durative actions. Each stands for the flat action of the same name.
+    pub durative: Vec<DurativeAction>,
+    /// The timed initial literals.
+    pub literals: Vec<TimedLiteral>,
+}
+
+impl Timing {
+    /// The table of these actions and literals.
+    pub fn new(durative: Vec<DurativeAction>, literals: Vec<TimedLiteral>) -> Self {
+        Timing { durative, literals }
+    }
+
+    /// Whether the task is not temporal.
+    pub fn is_empty(&self) -> bool {
+        self.durative.is_empty() && self.literals.is_empty()
+    }
+
+    /// The durative actions that `domain` has: a robot's domain may have only some.
+    pub fn actions_of<'a>(&'a self, domain: &'a Domain) -> impl Iterator<Item = &'a DurativeAction> {
+        self.durative.iter().filter(|action| domain.actions.iter().any(|flat| flat.name == action.name))
+    }
+}
