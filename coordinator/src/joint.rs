@@ -21,7 +21,7 @@ use crate::reason::{Obstacles, why_infeasible, with_causes};
 use crate::team::Team;
 
 /// Memory that a search may use: what a small host has left beside the team.
-const MEMORY: usize = 3 << 30;
+pub(crate) const MEMORY: usize = 3 << 30;
 /// Bounds of each search for a reason: without one, "infeasible" is still true.
 const REASON_EXPANSIONS: u64 = 20_000;
 
@@ -153,26 +153,34 @@ fn handed_out(
         // `deorder` has replayed the plan: every step applies.
         let _ = interpreter.apply(&mut state, &step.action);
     }
-    let members: BTreeSet<usize> = order.steps.iter().map(|step| step.agent).collect();
-    let packages = members.iter().map(|&member| PackageSpec {
-        member,
-        goal: input.goal.clone(),
-        subgoals: vec![0],
-        after: Vec::new(),
-        asked_after: Vec::new(),
-        fallback: None,
-    });
-    let packages = packages.collect();
-    let done = |member: usize| order.steps.iter().filter(|step| step.agent == member).count() as u32;
-    let ends = members.iter().map(|&member| PackageEnd {
-        subgoals: vec![0],
-        member,
-        done: StepIndex(done(member)),
-        idle: false,
-    });
-    JointPlan {
-        plan: team_plan(&input.team, order, ends.collect()),
-        allocation: Allocation { packages, lower_bound, ..Allocation::default() },
-        end: state.facts,
+    JointPlan::of(team_plan(&input.team, order, Vec::new()), &input.goal, state.facts, lower_bound)
+}
+
+impl JointPlan {
+    /// Every robot that has steps gets one package, for the whole goal.
+    pub(crate) fn of(
+        mut plan: TeamPlan,
+        goal: &Condition,
+        end: BTreeSet<GroundAtom>,
+        lower_bound: f64,
+    ) -> Self {
+        let mut packages = Vec::new();
+        for (member, steps) in plan.steps.iter().enumerate().filter(|(_, steps)| !steps.is_empty()) {
+            packages.push(PackageSpec {
+                member,
+                goal: goal.clone(),
+                subgoals: vec![0],
+                after: Vec::new(),
+                asked_after: Vec::new(),
+                fallback: None,
+            });
+            plan.ends.push(PackageEnd {
+                subgoals: vec![0],
+                member,
+                done: StepIndex(steps.len() as u32),
+                idle: false,
+            });
+        }
+        JointPlan { plan, allocation: Allocation { packages, lower_bound, ..Allocation::default() }, end }
     }
 }

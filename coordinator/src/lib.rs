@@ -43,6 +43,7 @@ pub mod split;
 pub mod standing;
 pub mod team;
 mod text;
+pub mod timed;
 mod travel_bound;
 pub mod understand;
 mod waiting;

@@ -86,10 +86,10 @@ fn every_seeded_bug_is_found() {
     assert!(missed.is_empty(), "not found: {missed:?}");
 }
 
-/// Replays the seed in `LAMMA_SEED`.
+/// Replays the seed in `LAMMA_SEED`, by default 1.
 #[test]
 fn one_seed() {
-    let Some(seed) = std::env::var("LAMMA_SEED").ok().and_then(|s| s.parse().ok()) else { return };
+    let seed = std::env::var("LAMMA_SEED").map_or(1, |seed| seed.parse().expect("LAMMA_SEED is a number"));
     let scenarios = Scenario::all();
     let run = retell(&scenarios[scenario_of(&scenarios, seed)], seed);
     run.story.iter().for_each(|line| println!("{line}"));

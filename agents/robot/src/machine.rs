@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use lamma_pddl::ast::Domain;
 use lamma_protocol::message::{
-    Directive, Message, Order, Package, PackageReport, PlanResult, Report, Share, Step,
+    Directive, Message, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
 use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::{
@@ -80,6 +80,16 @@ impl Robot {
             repeat: Repeat::default(),
             outputs: VecDeque::new(),
         }
+    }
+
+    pub(crate) fn id(&self) -> AgentId {
+        self.config.id
+    }
+
+    /// The request that waits for its answer.
+    pub(crate) fn pending(&self) -> Option<Request> {
+        let Phase::Executing(execution) = &self.phase else { return None };
+        execution.pending()
     }
 
     fn directive(&mut self, revision: Revision, directive: Directive) {
@@ -249,9 +259,7 @@ impl Robot {
             return;
         }
         self.say_report();
-        if let Phase::Executing(execution) = &self.phase
-            && let Some(request) = execution.pending()
-        {
+        if let Some(request) = self.pending() {
             let topic = Topic::Request(self.config.id);
             self.outputs.push_back(Output::Publish(topic, Message::Request(request)));
         }

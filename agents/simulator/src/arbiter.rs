@@ -3,27 +3,42 @@
 //! It interprets the lifted domain directly (the plain semantics), so a grounding bug of a planner shows
 //! up here as a refusal, not as a wrong world.
 
+mod epochs;
 mod injection;
 mod journal;
+mod outside;
+mod requests;
+mod schedule;
+mod steps;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, Init, TypedName};
-use lamma_planner::interpreter::{Change, Interpreter, WorldState};
-use lamma_planner::{GroundAct, Travel};
+use lamma_planner::GroundAct;
+use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
+use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::control::Control;
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::message::{Ack, Act, Grant, Message, Refusal, RefusalKind, Request, Verdict, Vocabulary};
+use lamma_protocol::message::{Ack, Grant, Message, Vocabulary};
+use lamma_protocol::record::StepEntry;
+use lamma_protocol::status::{Attempt, Session};
+use lamma_protocol::timing::Time;
 use lamma_protocol::{
-    AgentId, Epoch, FrameHeader, Input, Machine, Output, Repeat, Revision, SaidToEach, StepIndex, Tick, Topic,
+    AgentId, Epoch, FrameHeader, Input, Machine, Output, Repeat, Revision, SaidToEach, Status, StepIndex,
+    Tick, Topic,
 };
+use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::clock::LogicalClock;
-use crate::events::{Event, Events, Happening};
+use crate::config::{AgentSpec, WorldConfig, WorldOptions};
+use crate::events::{Events, Happening};
+use crate::numbers::Numbers;
+use crate::observation::Observable;
+use crate::open_step::OpenStep;
 use crate::record;
 use crate::vocabulary::FactTable;
+use requests::Held;
 
 /// How often the arbiter looks whether something is to be said again, in milliseconds.
 const REPEAT_MS: u64 = 100;
@@ -31,35 +46,25 @@ const REPEAT_MS: u64 = 100;
 /// Rest between two vocabularies, in microseconds for each fact in it: several times what it takes to send one.
 const VOCABULARY_PAUSE_US: u64 = 5;
 
-/// A member of the team as the arbiter knows it.
-#[derive(Clone, Debug)]
-pub struct AgentSpec {
-    /// The object that stands for it in the world.
-    pub name: Name,
-    /// The actions it may ask for: its skills.
-    pub skills: BTreeSet<Name>,
-}
-
-/// The world at the start of a run.
-#[derive(Clone, Debug)]
-pub struct WorldConfig {
-    /// The domain of all skills of all agents.
-    pub domain: Domain,
-    /// All objects, agents among them.
-    pub objects: Vec<TypedName>,
-    /// What holds at the start.
-    pub init: Vec<Init>,
-    /// The team, in roster order.
-    pub agents: Vec<AgentSpec>,
-    /// An action of one argument that happens to an agent whose process is gone (it lets go of things).
-    pub on_lost: Option<Name>,
-    /// How long a time step takes, in milliseconds: an action is applied that long after it was asked for.
-    /// 0 applies it at once.
-    pub step_ms: u64,
-    /// What happens without the team.
-    pub events: Vec<Event>,
-    /// How long going takes, where it takes its time.
-    pub travel: Option<Arc<Travel>>,
+/// The journalled state of the schedule and of outside input. See [`Status`] for the fields that frames show.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct StepState {
+    /// The clock of temporal plans.
+    time: Time,
+    next_rank: u32,
+    /// When the step of that rank begins: the clock may run so far.
+    horizon: Option<Time>,
+    /// A step of this epoch was aborted, so the schedule is void.
+    halted: bool,
+    /// How many timed literals have happened.
+    literals: usize,
+    /// The epoch that opens when no step is running.
+    draining: Option<Grant>,
+    failed: Vec<(Attempt, String)>,
+    handled: u64,
+    rejected: Vec<(u64, String)>,
+    observed: Vec<(AgentId, Session, u64)>,
+    disturbances: u64,
 }
 
 /// A world that cannot be.
@@ -70,11 +75,23 @@ pub struct ArbiterError(String);
 /// The arbiter.
 pub struct Arbiter {
     interpreter: Interpreter,
+    timed: TimedInterpreter,
+    /// Whether there are durative actions or timed literals.
+    temporal: bool,
+    observable: Observable,
     state: WorldState,
+    numbers: Numbers,
+    /// Steps that have begun and not ended.
+    open: Vec<OpenStep>,
+    steps: StepState,
     facts: FactTable,
     /// The world at the start, for the record.
     start: record::Start,
     agents: Vec<AgentSpec>,
+    ids: BTreeMap<Name, AgentId>,
+    executors: BTreeSet<AgentId>,
+    /// When each robot with an executor last reported.
+    reported_at: BTreeMap<AgentId, Tick>,
     on_lost: Option<Name>,
     lost: BTreeSet<AgentId>,
     epoch: Epoch,
@@ -88,8 +105,7 @@ pub struct Arbiter {
     applied: u64,
     clock: LogicalClock,
     step_ms: u64,
-    /// Requests that are being carried out, and when they are done.
-    under_way: BTreeMap<AgentId, (Tick, Request)>,
+    held: BTreeMap<AgentId, Held>,
     /// When the last input came.
     now: Tick,
     repeat_at: Tick,
@@ -107,15 +123,31 @@ pub struct Arbiter {
 impl Arbiter {
     /// Sets the world up and makes its first frame ready.
     pub fn new(config: WorldConfig) -> Result<Self, ArbiterError> {
-        let interpreter =
-            Interpreter::new(&config.domain, &config.objects).map_err(|e| ArbiterError(e.to_string()))?;
+        Arbiter::with_options(config, WorldOptions::default())
+    }
+
+    /// As [`Arbiter::new`], for a world with time or executors.
+    pub fn with_options(config: WorldConfig, options: WorldOptions) -> Result<Self, ArbiterError> {
+        let invalid = |error: InterpretError| ArbiterError(error.to_string());
+        let interpreter = Interpreter::new(&config.domain, &config.objects).map_err(invalid)?;
         let interpreter = interpreter.with_travel(config.travel);
-        let state = interpreter.initial(&config.init).map_err(|e| ArbiterError(e.to_string()))?;
+        let timed =
+            TimedInterpreter::new(&config.domain, &config.objects, &options.timing).map_err(invalid)?;
+        let state = interpreter.initial(&config.init).map_err(invalid)?;
         let agents = config.agents.len();
         let mut arbiter = Arbiter {
             interpreter,
             facts: FactTable::of(&state),
-            start: record::Start::new(&config.domain, &state),
+            start: record::Start::new(&config.domain, timed.literals(), &state),
+            timed,
+            temporal: !options.timing.is_empty(),
+            observable: Observable::of(&config.domain),
+            numbers: Numbers::of(&state),
+            open: Vec::new(),
+            steps: StepState::default(),
+            ids: config.agents.iter().map(|spec| spec.name.clone()).zip((0..).map(AgentId)).collect(),
+            executors: options.executors,
+            reported_at: BTreeMap::new(),
             state,
             agents: config.agents,
             on_lost: config.on_lost,
@@ -131,7 +163,7 @@ impl Arbiter {
             applied: 0,
             clock: LogicalClock::new(agents),
             step_ms: config.step_ms,
-            under_way: BTreeMap::new(),
+            held: BTreeMap::new(),
             now: Tick(0),
             repeat_at: Tick(0),
             events: Events::new(config.events, agents),
@@ -143,6 +175,9 @@ impl Arbiter {
             outputs: VecDeque::new(),
         };
         arbiter.write(arbiter.start.tell());
+        for entry in arbiter.start.tell_timing(&arbiter.state, arbiter.timed.literals()) {
+            arbiter.write_step(&entry);
+        }
         arbiter.say_vocabulary();
         arbiter.changed();
         Ok(arbiter)
@@ -163,48 +198,9 @@ impl Arbiter {
         &self.progress
     }
 
-    fn grant(&mut self, revision: Revision, grant: Grant) {
-        if self.granted.is_some_and(|seen| revision <= seen) {
-            return;
-        }
-        self.granted = Some(revision);
-        if grant.epoch > self.epoch {
-            self.open(grant.clone());
-            self.keep_granted(grant);
-        }
-    }
-
-    /// Opens an epoch.
-    fn open(&mut self, grant: Grant) {
-        // The whole view of who is gone: one that is not in it any more is back.
-        let before = std::mem::replace(&mut self.lost, grant.lost.into_iter().collect());
-        for agent in self.lost.difference(&before).copied().collect::<Vec<_>>() {
-            self.let_go(agent);
-        }
-        self.epoch = grant.epoch;
-        self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
-        self.acks.forget();
-        self.under_way.clear();
-        self.clock.new_epoch();
-        let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));
-        self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect()));
-        self.changed();
-    }
-
-    /// Settles the requests whose time has come.
-    fn settle_due(&mut self, now: Tick) {
-        let due = self.under_way.iter().filter(|(_, (at, _))| *at <= now);
-        let due: Vec<AgentId> = due.map(|(agent, _)| *agent).collect();
-        for agent in due {
-            let Some((_, request)) = self.under_way.remove(&agent) else { continue };
-            let still = self.events.still_at();
-            if self.events.is_due(agent) && still > now {
-                // Others have acted meanwhile: it is held on.
-                self.under_way.insert(agent, (still, request));
-            } else {
-                self.settle(agent, &request);
-            }
-        }
+    /// The logical time of the latest happening.
+    fn time(&self) -> Time {
+        self.steps.time.max(Time::from_units(self.clock.last()))
     }
 
     fn repeat(&mut self) {
@@ -216,93 +212,6 @@ impl Arbiter {
         }
         let acks = self.acks.due(self.now);
         self.outputs.extend(acks.map(|(agent, ack)| Output::Publish(Topic::Ack(agent), Message::Ack(ack))));
-    }
-
-    /// What a lost robot held is put down, if the domain says how.
-    fn let_go(&mut self, agent: AgentId) {
-        let (Some(action), Some(spec)) = (&self.on_lost, self.agents.get(agent.index())) else { return };
-        let act = GroundAct::new(action.clone(), [spec.name.clone()]);
-        self.befall(&act, None);
-    }
-
-    fn request(&mut self, now: Tick, agent: AgentId, revision: Revision, request: Request) {
-        let Some(heard) = self.heard.get_mut(agent.index()) else { return };
-        if heard.is_some_and(|seen| revision < seen) {
-            return;
-        }
-        *heard = Some(revision);
-        let held = self.events.is_due(agent);
-        if self.step_ms == 0 && !held {
-            return self.settle(agent, &request);
-        }
-        if self.under_way.get(&agent).is_none_or(|(_, known)| *known != request) {
-            let still = if held { self.events.still_at() } else { now };
-            self.under_way.insert(agent, (now.after_ms(self.step_ms).max(still), request));
-        }
-    }
-
-    /// Judges a request and answers it.
-    fn settle(&mut self, agent: AgentId, request: &Request) {
-        let judged = self.requested;
-        let verdict = match self.judge(agent, request) {
-            Judgement::Repeat => self.acks.last(agent).cloned(),
-            Judgement::Answer(verdict) => Some(Ack { epoch: request.epoch, step: request.step, verdict }),
-        };
-        if let Some(ack) = verdict {
-            if let Verdict::Refused(refusal) = &ack.verdict
-                && self.acks.last(agent) != Some(&ack)
-            {
-                self.write(record::refused(&self.agents[agent.index()].name, ack.epoch.0, refusal));
-            }
-            self.acks.news(agent, ack.clone(), self.now);
-            self.outputs.push_back(Output::Publish(Topic::Ack(agent), Message::Ack(ack)));
-        }
-        if self.requested > judged {
-            self.keep_judged(agent, request);
-        }
-    }
-
-    fn judge(&mut self, agent: AgentId, request: &Request) -> Judgement {
-        let refuse = |kind, reason: String| {
-            let act = request.act.clone();
-            Judgement::Answer(Verdict::Refused(Refusal { step: request.step, act, kind, reason }))
-        };
-        if request.epoch != self.epoch {
-            let reason = format!("epoch {} is over, {} is open", request.epoch.0, self.epoch.0);
-            return refuse(RefusalKind::StaleEpoch, reason);
-        }
-        let next = self.progress[agent.index()];
-        if request.step < next || self.is_answered(agent, request) {
-            return Judgement::Repeat;
-        }
-        if request.step > next || !request.gates.iter().all(|g| self.is_open(*g)) {
-            let reason = format!("step {} before its time", request.step.0);
-            return refuse(RefusalKind::TooEarly, reason);
-        }
-        self.requested += 1;
-        let failed = self.happen(agent);
-        self.events.judged(agent);
-        let done = match failed {
-            true => {
-                Err((RefusalKind::Precondition, "the action has failed, by no fault of the plan".to_string()))
-            }
-            false => self.act(agent, &request.act),
-        };
-        match done {
-            Ok((duration, change)) => {
-                self.applied += 1;
-                self.progress[agent.index()] = next.next();
-                let times = self.clock.applied(agent, &request.gates, duration);
-                self.write(record::applied(&self.agents[agent.index()].name, request, times, &change));
-                self.world_changed(&change);
-                Judgement::Answer(Verdict::Applied { version: self.version })
-            }
-            Err((kind, reason)) => {
-                // The frame's counters have changed, the world has not.
-                self.changed();
-                refuse(kind, reason)
-            }
-        }
     }
 
     /// Lets happen what happens before the agent's next step; true if that step fails.
@@ -326,76 +235,46 @@ impl Arbiter {
 
     /// An action that is nobody's, if it is possible; `before` the step of one of the team.
     fn befall(&mut self, act: &GroundAct, before: Option<AgentId>) {
-        let done = self
-            .interpreter
-            .instantiate(act)
+        let action = self.interpreter.instantiate_in(&self.state, act);
+        if let Err(limit @ ActError::TooLarge { .. }) = &action {
+            self.write(record::Entry::Fault { text: format!("the simulator cannot apply {act}: {limit}") });
+        }
+        let done = action
             .map_err(|e| e.to_string())
             .and_then(|a| self.interpreter.apply(&mut self.state, &a).map_err(|e| e.to_string()));
         let before = before.and_then(|a| self.agents.get(a.index())).map(|spec| &spec.name);
         self.write(record::happened(act.to_string(), before, &done));
         match done {
-            Ok(change) => self.world_changed(&change),
+            Ok(change) => {
+                self.follow(self.time(), self.time(), &change);
+                self.changed();
+            }
             Err(why) => self.outputs.push_back(Output::Log(format!("{act} did not happen: {why}"))),
         }
-    }
-
-    /// Whether this very request got its final answer before.
-    fn is_answered(&self, agent: AgentId, request: &Request) -> bool {
-        self.acks.last(agent).is_some_and(|ack| {
-            let final_answer = match &ack.verdict {
-                Verdict::Applied { .. } => true,
-                Verdict::Refused(r) => {
-                    matches!(r.kind, RefusalKind::Precondition | RefusalKind::NotAllowed)
-                }
-            };
-            final_answer && (ack.epoch, ack.step) == (request.epoch, request.step)
-        })
-    }
-
-    fn is_open(&self, gate: lamma_protocol::message::Gate) -> bool {
-        self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
-    }
-
-    fn act(&mut self, agent: AgentId, act: &Act) -> Result<(f64, Change), (RefusalKind, String)> {
-        let spec = &self.agents[agent.index()];
-        let ground = GroundAct::new(act.action.as_str(), act.args.iter().map(String::as_str));
-        if self.lost.contains(&agent) {
-            return Err((RefusalKind::NotAllowed, format!("{} is counted as lost", spec.name)));
-        }
-        if !spec.skills.contains(&ground.action) {
-            return Err((RefusalKind::NotAllowed, format!("{} has no skill {}", spec.name, act.action)));
-        }
-        if ground.args.first() != Some(&spec.name) {
-            return Err((RefusalKind::NotAllowed, format!("{} cannot act for somebody else", spec.name)));
-        }
-        let action =
-            self.interpreter.instantiate(&ground).map_err(|e| (RefusalKind::Precondition, e.to_string()))?;
-        let duration = self
-            .interpreter
-            .duration(&self.state, &action)
-            .map_err(|e| (RefusalKind::Precondition, e.to_string()))?;
-        let change = self
-            .interpreter
-            .apply(&mut self.state, &action)
-            .map_err(|e| (RefusalKind::Precondition, e.to_string()))?;
-        Ok((duration, change))
     }
 
     fn write(&mut self, entry: record::Entry) {
         self.outputs.push_back(Output::Record(Box::new(entry)));
     }
 
-    /// The world has changed, and so have its counters.
-    fn world_changed(&mut self, change: &Change) {
-        if self.facts.change(change) {
-            self.vocabulary_owed = true;
-            self.tell_new_words();
+    fn write_step(&mut self, entry: &StepEntry) {
+        self.write(record::Entry::extension(entry));
+    }
+
+    /// Updates what is derived from the state, which has changed between two logical times.
+    fn follow(&mut self, from: Time, to: Time, change: &Change) {
+        self.vocabulary_owed |= self.facts.change(change);
+        for sample in self.numbers.change(from, to, &change.values) {
+            self.write_step(&sample);
         }
-        self.changed();
+        for open in &mut self.open {
+            change.added.iter().chain(&change.deleted).for_each(|fact| open.begun.undo.forget(fact));
+        }
     }
 
     /// The world or its counters have changed: a new version, and a frame that shows it.
     fn changed(&mut self) {
+        self.tell_new_words();
         self.version += 1;
         self.events.changed(self.now);
         self.frame_repeat.news(self.now);
@@ -429,19 +308,26 @@ impl Arbiter {
             facts: self.facts.facts().len() as u32,
         };
         let mut words = write_frame(&header, self.facts.words());
-        let mut status = lamma_protocol::Status::default();
-        (status.time, status.makespan) = (self.clock.last(), self.clock.last());
-        status.numbers = self.state.values.iter().map(|(term, value)| (term.to_string(), *value)).collect();
-        status.append_to(&mut words);
+        self.status().append_to(&mut words);
         self.outputs.push_back(Output::PublishFrame(words));
     }
-}
 
-enum Judgement {
-    /// Say the last answer again.
-    Repeat,
-    /// A new answer.
-    Answer(Verdict),
+    fn status(&self) -> Status {
+        let mut status = Status::default();
+        status.time = self.time().units();
+        status.makespan = Time::from_units(self.clock.last()).units();
+        status.next_rank = self.steps.next_rank;
+        status.has_executors = !self.executors.is_empty();
+        status.numbers = self.numbers.changed();
+        status.attempts = self.attempts().cloned().collect();
+        status.failed = self.steps.failed.clone();
+        status.draining = self.steps.draining.is_some();
+        status.handled = self.steps.handled;
+        status.rejected = self.steps.rejected.clone();
+        status.observed = self.steps.observed.clone();
+        status.disturbances = self.steps.disturbances;
+        status
+    }
 }
 
 impl Machine for Arbiter {
@@ -450,11 +336,16 @@ impl Machine for Arbiter {
 
     fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
         self.now = now;
+        let version = self.version;
         match input {
             Input::Message(topic, envelope) => match (topic, envelope.message) {
-                (Topic::Grant, Message::Grant(grant)) => self.grant(envelope.revision, grant),
+                (Topic::Grant, message) => {
+                    if let Some(control) = Control::from_message(message) {
+                        self.control(envelope.revision, control);
+                    }
+                }
                 (Topic::Request(agent), Message::Request(request)) => {
-                    self.request(now, agent, envelope.revision, request);
+                    self.request(agent, envelope.revision, request);
                 }
                 (Topic::Command, Message::Command(command)) => {
                     if command.stop {
@@ -465,15 +356,21 @@ impl Machine for Arbiter {
                 (topic, _) => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
             },
             Input::Timeout => {
-                self.settle_due(now);
+                if self.held.values().any(|held| held.due.is_some_and(|at| at <= now)) {
+                    self.release();
+                }
                 self.tell_new_words();
                 if now >= self.repeat_at {
                     self.repeat_at = now.after_ms(REPEAT_MS);
+                    self.notice_silence();
                     self.repeat();
                 }
             }
             // It has no jobs, reads no frame and watches nobody.
             Input::Done(..) | Input::Frame(_) | Input::PeerHint(_) => {}
+        }
+        if self.version != version {
+            self.release();
         }
     }
 
@@ -482,7 +379,7 @@ impl Machine for Arbiter {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        let due = self.under_way.values().map(|(at, _)| *at).min();
+        let due = self.held.values().filter_map(|held| held.due).min();
         let owed = self.vocabulary_owed.then_some(self.vocabulary_free);
         [Some(self.repeat_at), due, owed].into_iter().flatten().min()
     }

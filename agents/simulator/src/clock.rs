@@ -39,13 +39,15 @@ impl LogicalClock {
         others.chain(own).fold(self.base, f64::max)
     }
 
-    /// A step of `agent` was applied. Gives when it started and ended.
-    pub fn applied(&mut self, agent: AgentId, gates: &[Gate], duration: f64) -> (f64, f64) {
-        let start = self.start(agent, gates);
-        let end = start + duration;
+    /// The next step of `agent` has ended.
+    pub fn ended(&mut self, agent: AgentId, end: f64) {
         self.ends[agent.index()].push(end);
+        self.reach(end);
+    }
+
+    /// A step of any epoch has ended.
+    pub fn reach(&mut self, end: f64) {
         self.last = self.last.max(end);
-        (start, end)
     }
 
     pub fn new_epoch(&mut self) {
@@ -91,6 +93,12 @@ impl LogicalClock {
 mod tests {
     use super::*;
     use lamma_protocol::StepIndex;
+
+    impl LogicalClock {
+        fn applied(&mut self, agent: AgentId, gates: &[Gate], duration: f64) {
+            self.ended(agent, self.start(agent, gates) + duration);
+        }
+    }
 
     #[test]
     fn steps_behind_gates_start_after_them_and_others_run_beside_them() {

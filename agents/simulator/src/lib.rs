@@ -1,10 +1,39 @@
 //! The simulator's core: the one authority over the world.
+//!
+//! The [`Arbiter`] is a state machine without I/O. It checks each step that a robot requests, applies its effects, and
+//! publishes the world state.
+//!
+//! ```
+//! use lamma_pddl::{Source, parse_domain};
+//! use lamma_protocol::{Machine, Output};
+//! use lamma_simulator::{Arbiter, WorldConfig};
+//!
+//! let source = Source::new("domain.pddl", "(define (domain lamp) (:predicates (lit)))");
+//! let mut arbiter = Arbiter::new(WorldConfig {
+//!     domain: parse_domain(&source).expect("valid PDDL").value,
+//!     objects: vec![],
+//!     init: vec![],
+//!     agents: vec![],
+//!     on_lost: None,
+//!     step_ms: 0,
+//!     events: vec![],
+//!     travel: None,
+//! })?;
+//! let mut outputs = std::iter::from_fn(|| arbiter.poll_output());
+//! assert!(outputs.any(|output| matches!(output, Output::PublishFrame(_))));
+//! # Ok::<(), lamma_simulator::ArbiterError>(())
+//! ```
 
 mod arbiter;
 mod clock;
+mod config;
 mod events;
+mod numbers;
+mod observation;
+mod open_step;
 mod record;
 mod vocabulary;
 
-pub use arbiter::{AgentSpec, Arbiter, ArbiterError, WorldConfig};
+pub use arbiter::{Arbiter, ArbiterError};
+pub use config::{AgentSpec, WorldConfig, WorldOptions};
 pub use events::{Event, Happening};

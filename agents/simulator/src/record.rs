@@ -1,15 +1,15 @@
 //! What the arbiter has to say for the record of the run.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Effect, GroundAtom};
 use lamma_pddl::multi_agent::own_name;
+use lamma_pddl::{Name, TimedLiteral};
 use lamma_planner::interpreter::{self, WorldState};
 use lamma_protocol::Epoch;
 use lamma_protocol::message::{Act, Refusal, RefusalKind, Request};
 pub(crate) use lamma_protocol::record::Entry;
-use lamma_protocol::record::{Applied, Change, Happened, Refused};
+use lamma_protocol::record::{Applied, Change, Happened, Refused, StepEntry, TimedFact};
 
 /// Facts of the world that a record holds: a room has a few hundred.
 const MAX_FACTS: usize = 5_000;
@@ -21,7 +21,9 @@ fn collect(effect: &Effect, predicates: &mut BTreeSet<Name>) {
         Effect::Add(atom) | Effect::Delete(atom) => {
             predicates.insert(atom.predicate.clone());
         }
-        Effect::Assign(..) => {}
+        Effect::Assign(_, term, _) => {
+            predicates.insert(term.function.clone());
+        }
     }
 }
 
@@ -33,8 +35,8 @@ pub(crate) struct Start {
 }
 
 impl Start {
-    pub fn new(domain: &Domain, state: &WorldState) -> Start {
-        let mut changing = BTreeSet::new();
+    pub fn new(domain: &Domain, literals: &[TimedLiteral], state: &WorldState) -> Start {
+        let mut changing = literals.iter().map(|literal| literal.atom.predicate.clone()).collect();
         domain.actions.iter().for_each(|action| collect(&action.effect, &mut changing));
         let facts = state.facts.iter().filter(|fact| changing.contains(&fact.predicate)).cloned().collect();
         Start { changing, facts }
@@ -44,6 +46,20 @@ impl Start {
     pub fn tell(&self) -> Entry {
         let left_out = self.facts.len().saturating_sub(MAX_FACTS) as u32;
         Entry::World { facts: texts(self.facts.iter().take(MAX_FACTS)), left_out }
+    }
+
+    /// The initial values of the numbers that may change, and the timed literals; nothing for a classical world.
+    pub fn tell_timing(&self, state: &WorldState, literals: &[TimedLiteral]) -> Vec<StepEntry> {
+        let is_plotted = |name: &Name| self.changing.contains(name) && *name != "total-cost";
+        let values = state.values.iter().filter(|(term, _)| is_plotted(&term.predicate)).take(MAX_FACTS);
+        let values: BTreeMap<_, _> = values.map(|(term, value)| (term.to_string(), *value)).collect();
+        let fact = |l: &TimedLiteral| TimedFact { time: l.time, fact: l.atom.to_string(), holds: l.holds };
+        let literals: Vec<_> = literals.iter().map(fact).collect();
+        let numbers = (!values.is_empty()).then_some(StepEntry::Numbers { time: 0.0, values });
+        numbers
+            .into_iter()
+            .chain((!literals.is_empty()).then_some(StepEntry::TimedLiterals { literals }))
+            .collect()
     }
 
     /// How the world is different now.
@@ -73,7 +89,7 @@ pub(crate) fn change(change: &interpreter::Change) -> Change {
 /// What was done without the one who did it, in that one's own words.
 fn words(act: &Act, robot: &str) -> (String, Vec<String>) {
     let own = |text: &String| own_name(text, robot).to_string();
-    (own(&act.action), act.args.iter().skip(1).map(own).collect())
+    (own(&act.action), act.plain().args.iter().skip(1).map(own).collect())
 }
 
 /// An epoch was opened.
@@ -95,17 +111,17 @@ pub(crate) fn happened(
     })
 }
 
-/// A step that was applied, from `start` to `end` on the logical clock.
-pub(crate) fn applied(
+/// A step, from `start` to `end` on the logical clock.
+pub(crate) fn step(
     robot: &Name,
     request: &Request,
     (start, end): (f64, f64),
     changed: &interpreter::Change,
-) -> Entry {
+) -> Applied {
     let robot = robot.to_string();
     let (action, args) = words(&request.act, &robot);
     let (epoch, step) = (request.epoch.0, request.step.0 + 1);
-    Entry::Applied(Applied { robot, epoch, step, action, args, start, end, change: change(changed) })
+    Applied { robot, epoch, step, action, args, start, end, change: change(changed) }
 }
 
 /// A step that was refused.

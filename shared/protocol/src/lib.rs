@@ -1,6 +1,16 @@
 //! Messages, the world frame and the contract every state machine keeps.
 //!
 //! Knows no planner and no transport: PDDL names cross the wire, never indices.
+//!
+//! ```
+//! use lamma_protocol::message::Grant;
+//! use lamma_protocol::{Envelope, Epoch, Message, Revision, codec};
+//!
+//! let message = Message::Grant(Grant { epoch: Epoch(1), lost: vec![] });
+//! let envelope = Envelope { revision: Revision::default(), message };
+//! assert_eq!(codec::decode(&codec::encode(&envelope)?)?, envelope);
+//! # Ok::<(), codec::CodecError>(())
+//! ```
 
 mod annotation;
 pub mod attempt;

@@ -8,6 +8,13 @@
 //! | [`checker`] | what must hold, whatever goes wrong |
 //! | [`bugs`] | mistakes put in on purpose, to test the checker |
 //! | [`schedules`] | many runs at once |
+//! | [`standing`] | a standing team with executors, checked against a true world |
+//!
+//! ```
+//! let mut schedules = lamma_testbed::standing::Schedules::default();
+//! assert_eq!(schedules.run(7, None), Ok(()));
+//! assert!(schedules.totals.steps > 0);
+//! ```
 
 pub mod bugs;
 pub mod checker;
@@ -18,5 +25,6 @@ mod process;
 pub mod rng;
 pub mod scenario;
 pub mod schedules;
+pub mod standing;
 pub mod testbed;
 mod trace;

@@ -99,6 +99,23 @@ impl Scenario {
         Scenario::build(&robots, &objects, &init, &subgoals, "(and (dark) (not (in apple cupboard)))")
     }
 
+    /// Two or three carriers without a goal of their own, for a standing team. Only the first opens the cupboard.
+    pub(crate) fn carriers(count: usize) -> Self {
+        let skills = ["Go", "Pick", "Put", "Open"];
+        let robots = &[("ann", &skills[..]), ("bo", &skills[..3]), ("cy", &skills[..3])][..count];
+        let objects = [("apple", "item"), ("pear", "item"), ("table", "place"), ("cupboard", "door-place")];
+        let own =
+            robots.iter().flat_map(|(name, _)| [format!("(at {name} table)"), format!("(hand-free {name})")]);
+        let own: Vec<String> = own.collect();
+        let mut init = vec!["(in apple table)", "(in pear table)", "(open table)", "(open floor)"];
+        init.extend(own.iter().map(String::as_str));
+        Scenario::build(robots, &objects, &init, &[], "(dark)")
+    }
+
+    pub(crate) fn interpreter(&self) -> &Interpreter {
+        &self.interpreter
+    }
+
     /// The order that was asked for is kept in this state.
     pub(crate) fn in_order(&self, state: &WorldState) -> bool {
         !self.interpreter.holds(state, &self.forbidden)
@@ -178,6 +195,10 @@ impl Scenario {
 
     /// The simulator that has kept these records.
     pub(crate) fn arbiter(&self, bug: Option<Bug>, records: &[String]) -> Result<Arbiter, String> {
+        Arbiter::resume(self.world(bug), records.iter().map(String::as_str)).map_err(|e| e.to_string())
+    }
+
+    pub(crate) fn world(&self, bug: Option<Bug>) -> WorldConfig {
         let agents = self.team.members.iter().map(|m| AgentSpec {
             name: m.name.clone(),
             skills: m.domain.actions.iter().map(|a| a.name.clone()).collect(),
@@ -189,7 +210,7 @@ impl Scenario {
         {
             parts.pop();
         }
-        let config = WorldConfig {
+        WorldConfig {
             domain,
             objects: self.team.objects.clone(),
             init: self.init.clone(),
@@ -198,14 +219,23 @@ impl Scenario {
             step_ms: 0,
             events: Vec::new(),
             travel: None,
-        };
-        Arbiter::resume(config, records.iter().map(String::as_str)).map_err(|e| e.to_string())
+        }
     }
 
     /// The coordinator that has kept these records.
     pub(crate) fn coordinator(&self, bug: Option<Bug>, records: &[String], now: Tick) -> Coordinator {
+        Coordinator::resume(self.config(bug), records.iter().map(String::as_str), now)
+            .expect("the team makes sense")
+    }
+
+    /// A coordinator that keeps no journal of its own.
+    pub(crate) fn new_coordinator(&self) -> Coordinator {
+        Coordinator::new(self.config(None)).expect("the team makes sense")
+    }
+
+    fn config(&self, bug: Option<Bug>) -> CoordinatorConfig {
         let patient = Patience { join_ms: u64::MAX / 2_000, stall_ms: u64::MAX / 2_000 };
-        let config = CoordinatorConfig {
+        CoordinatorConfig {
             team: self.team.clone(),
             mission: Mission::Divide(None),
             score: None,
@@ -218,8 +248,7 @@ impl Scenario {
             time_limit_ms: if bug == Some(Bug::EndlessPatience) { u64::MAX / 2_000 } else { 90_000 },
             step_ms: 0,
             patience: if bug == Some(Bug::EndlessPatience) { patient } else { Patience::default() },
-        };
-        Coordinator::resume(config, records.iter().map(String::as_str), now).expect("the team makes sense")
+        }
     }
 
     /// What the team is to do.

@@ -1,7 +1,7 @@
 //! What the arbiter keeps, and how it comes back from that.
 //!
-//! It is a pure machine, so what has changed it is its whole state: each request that was judged for good and each epoch
-//! that was opened, in order. Refusals that pass by themselves (too early, another epoch) have changed nothing. Now and
+//! It is a pure machine, so what has changed it is its whole state: each request that was judged for good, each grant and
+//! each outside input, in order. Refusals that pass by themselves (too early, another epoch) have changed nothing. Now and
 //! then it keeps all of itself, so that a long run need not be done again from its start.
 
 use std::collections::BTreeSet;
@@ -9,11 +9,15 @@ use std::collections::BTreeSet;
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::interpreter::WorldState;
 use lamma_protocol::message::{Ack, Grant, Request};
+use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
-use super::{Arbiter, ArbiterError, WorldConfig};
+use super::outside::Outside;
+use super::{Arbiter, ArbiterError, StepState};
 use crate::clock::ClockMemory;
+use crate::config::WorldConfig;
+use crate::open_step::{Begun, OpenStep, footprint, ground_act};
 use crate::vocabulary::FactTable;
 
 /// Records after which all of it is kept.
@@ -26,10 +30,25 @@ const WHOLE_HEAD: &str = "{\"whole\":";
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Entry {
-    /// A robot's request was applied or refused for good.
-    Judged { at: Tick, agent: AgentId, request: Request, version: u64 },
-    /// An epoch was opened.
-    Granted { at: Tick, grant: Grant, version: u64 },
+    /// A robot's step began, or was refused for good.
+    Judged {
+        at: Tick,
+        agent: AgentId,
+        request: Request,
+        version: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        session: Option<Session>,
+    },
+    /// An epoch was granted.
+    Granted {
+        at: Tick,
+        grant: Grant,
+        version: u64,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        carry_over: bool,
+    },
+    /// Input came from an executor or the operator.
+    Outside { at: Tick, input: Outside, version: u64 },
     /// Everything, as it is behind the records before this one.
     Whole(Box<Whole>),
 }
@@ -53,6 +72,10 @@ struct Whole {
     words: Vec<u64>,
     /// Numbers, to the last bit.
     values: Vec<(String, u64)>,
+    #[serde(default)]
+    steps: StepState,
+    #[serde(default)]
+    open: Vec<Begun>,
 }
 
 impl Arbiter {
@@ -61,7 +84,12 @@ impl Arbiter {
         config: WorldConfig,
         records: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, ArbiterError> {
-        let mut arbiter = Arbiter::new(config)?;
+        Arbiter::new(config)?.replay(records)
+    }
+
+    /// Brings a new arbiter to the end of its journal, as [`Arbiter::resume`] does.
+    pub fn replay<'a>(self, records: impl IntoIterator<Item = &'a str>) -> Result<Self, ArbiterError> {
+        let mut arbiter = self;
         let records: Vec<&str> = records.into_iter().collect();
         let first = records.iter().rposition(|record| record.starts_with(WHOLE_HEAD)).unwrap_or_default();
         for (index, record) in records.iter().enumerate().skip(first) {
@@ -91,14 +119,19 @@ impl Arbiter {
     /// Does again what the record tells of, without a word, and gives the version that it led to.
     fn again(&mut self, entry: Entry) -> Result<u64, String> {
         let version = match entry {
-            Entry::Judged { at, agent, request, version } => {
+            Entry::Judged { at, agent, request, version, session } => {
                 self.now = at;
-                self.settle(agent, &request);
+                self.settle(agent, &request, session);
                 version
             }
-            Entry::Granted { at, grant, version } => {
+            Entry::Granted { at, grant, version, carry_over } => {
                 self.now = at;
-                self.open(grant);
+                self.close_epoch(grant, carry_over);
+                version
+            }
+            Entry::Outside { at, input, version } => {
+                self.now = at;
+                self.accept(input);
                 version
             }
             Entry::Whole(whole) => {
@@ -112,15 +145,20 @@ impl Arbiter {
     }
 
     /// Keeps that a request was judged.
-    pub(super) fn keep_judged(&mut self, agent: AgentId, request: &Request) {
+    pub(super) fn keep_judged(&mut self, agent: AgentId, request: &Request, session: Option<Session>) {
         let (at, version) = (self.now, self.version);
-        self.keep(|| Entry::Judged { at, agent, request: request.clone(), version });
+        self.keep(|| Entry::Judged { at, agent, request: request.clone(), version, session });
     }
 
     /// Keeps that an epoch was opened.
-    pub(super) fn keep_granted(&mut self, grant: Grant) {
+    pub(super) fn keep_granted(&mut self, grant: Grant, carry_over: bool) {
         let (at, version) = (self.now, self.version);
-        self.keep(|| Entry::Granted { at, grant, version });
+        self.keep(|| Entry::Granted { at, grant, version, carry_over });
+    }
+
+    pub(super) fn keep_outside(&mut self, input: Outside) {
+        let (at, version) = (self.now, self.version);
+        self.keep(|| Entry::Outside { at, input, version });
     }
 
     fn keep(&mut self, entry: impl FnOnce() -> Entry) {
@@ -158,6 +196,8 @@ impl Arbiter {
             facts: self.facts.facts().to_vec(),
             words: self.facts.words().to_vec(),
             values: values.collect(),
+            steps: self.steps.clone(),
+            open: self.open.iter().map(|open| open.begun.clone()).collect(),
         }
     }
 
@@ -178,6 +218,16 @@ impl Arbiter {
         (self.now, self.version, self.epoch, self.lost) = (whole.at, whole.version, whole.epoch, whole.lost);
         (self.progress, self.closed) = (whole.progress, whole.closed);
         (self.requested, self.applied) = (whole.requested, whole.applied);
+        self.numbers.restore(&self.state);
+        self.steps = whole.steps;
+        for begun in whole.open {
+            let action = self.timed.action(&ground_act(&begun.request.act)).map_err(|e| e.to_string())?;
+            self.open.push(OpenStep {
+                reserved: footprint(&self.timed, &self.state, &action),
+                begun,
+                action,
+            });
+        }
         self.clock.remember(whole.clock);
         self.events.skip_to(whole.judged);
         self.acks.forget();

@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Settings, birth_by_clock, drive, drive_crowd};
+use lamma_bus::driver::{Settings, birth_by_clock, drive};
 use lamma_bus::journal::Journal;
 #[cfg(feature = "zenoh")]
 use lamma_coordinator::{Coordinator, CoordinatorDone, CoordinatorJob};
 use lamma_protocol::{AgentId, Machine, Node, Revision};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::executor::drive_robots;
 use lamma_team::exit;
 use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
@@ -24,12 +25,14 @@ use crate::cli::{ChildArgs, CoordinatorArgs};
 pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
     let spec = RunSpec::read(&args.run_dir)?;
     let first = AgentId(args.agent);
-    let mut robots = Vec::new();
+    let (mut robots, names) = (Vec::new(), spec.source.names());
     for agent in seat(&args.member()).map(AgentId) {
-        robots.push((Node::Robot(agent), robot_parts(&spec, &args.run_dir, agent)?.machine));
+        let robot = robot_parts(&spec, &args.run_dir, agent)?.machine;
+        robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
-    drive_crowd(&mut robots, bus.as_mut(), settings(args, &spec, Instant::now()), vec![planner()])
+    let settings = settings(args, &spec, Instant::now());
+    drive_robots(robots, &spec.endpoints()?, &args.run_dir, bus.as_mut(), settings, planner())
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)
 }

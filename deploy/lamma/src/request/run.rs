@@ -7,6 +7,8 @@ use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
 use lamma_team::error::Failure;
+use lamma_team::executor::Executors;
+
 use lamma_team::json;
 use lamma_team::launch::{Launched, launch};
 use lamma_team::run::events;
@@ -85,6 +87,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
         makespan_ms: common.makespan_limit.map(|s| (s * 1e3) as u64),
         time_limit_ms: (common.time_limit * 1e3) as u64,
         step_ms: common.step_ms,
+        executors: Executors::new(common.executor.clone()),
         random_events: common.random_events,
         back_ms: common.back.map(|s| (s * 1e3) as u64),
         workers: common.workers,

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
 use crate::fault::capability;
+use crate::executor::{Endpoint, Executors};
 use crate::fault::grammar::Fault;
 use crate::fault::partition::bus_plan;
 use crate::run::account::Price;
@@ -82,6 +83,9 @@ pub struct RunSpec {
     /// Faults at their moments, as `--fault` takes them.
     #[serde(default)]
     pub inject: Vec<String>,
+    /// The programs that carry out robots' steps.
+    #[serde(default, skip_serializing_if = "Executors::is_empty")]
+    pub executors: Executors,
     /// It leaves no record of what happened.
     #[serde(default)]
     pub unrecorded: bool,
@@ -168,6 +172,7 @@ impl RunSpec {
             back_ms: None,
             workers: None,
             inject: Vec::new(),
+            executors: Executors::default(),
             unrecorded: false,
             executable: None,
         }
@@ -190,6 +195,12 @@ impl RunSpec {
     /// The members of the team.
     pub fn agents(&self) -> impl Iterator<Item = (AgentId, &str)> {
         (0..).map(AgentId).zip(self.source.names())
+    }
+
+    /// The executor of each robot that has one. A run that only plans starts none.
+    pub fn endpoints(&self) -> Result<BTreeMap<String, Endpoint>, Failure> {
+        let endpoints = self.executors.assign(&self.source.names()).map_err(Failure::bad_input)?;
+        Ok(if self.solve_only { BTreeMap::new() } else { endpoints })
     }
 
     /// How many robots share a process.
@@ -223,6 +234,7 @@ impl RunSpec {
 
     /// Writes the spec and each robot's own domain into the folder of the run.
     pub fn write(&self, folder: &Path, world: &World) -> Result<(), Failure> {
+        self.endpoints()?;
         let robots = folder.join("robots");
         fs::create_dir_all(&robots).map_err(|e| Failure::io("create", &robots, &e))?;
         let write =

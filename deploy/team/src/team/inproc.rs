@@ -11,12 +11,13 @@ use lamma_bus::inproc::{Hub, Inproc};
 use lamma_protocol::{Machine, Node};
 
 use crate::error::Failure;
+use crate::executor::drive_robots;
 use crate::record::{Pen, ProcessRecord};
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 use crate::team::host::{Death, Host};
 use crate::team::join::behind_faults;
-use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, robot_parts};
+use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
 
 /// All machines as threads of this process.
 pub struct InprocHost {
@@ -47,9 +48,14 @@ impl InprocHost {
         host.run(Node::Simulator, "simulator", endpoint(Node::Simulator)?, parts)?;
         let parts = coordinator_parts(spec, folder, None, || Ok(world.clone()))?;
         host.run(Node::Coordinator, "coordinator", endpoint(Node::Coordinator)?, parts)?;
+        let executors = spec.endpoints()?;
         for (agent, name) in spec.agents() {
-            let parts = robot_parts(spec, folder, agent)?;
-            host.run(Node::Robot(agent), name, endpoint(Node::Robot(agent))?, parts)?;
+            let node = Node::Robot(agent);
+            let robots = vec![(node, name.to_string(), robot_parts(spec, folder, agent)?.machine)];
+            let (mut bus, executors, folder) = (endpoint(node)?, executors.clone(), folder.to_path_buf());
+            host.spawn(node, name, move |settings| {
+                drive_robots(robots, &executors, &folder, bus.as_mut(), settings, planner())
+            })?;
         }
         Ok(host)
     }
@@ -66,13 +72,22 @@ impl InprocHost {
         M::Job: Send + 'static,
         M::Done: Send + 'static,
     {
+        let Parts { mut machine, workers } = parts;
+        self.spawn(node, name, move |settings| drive(&mut machine, bus.as_mut(), settings, workers))
+    }
+
+    fn spawn<Done: 'static>(
+        &mut self,
+        node: Node,
+        name: &str,
+        work: impl FnOnce(Settings<'static, Done>) -> Result<End, DriverError> + Send + 'static,
+    ) -> Result<(), Failure> {
         let start = Instant::now();
         let sink = self.pen.clone().map(|pen| pen.sink(start, self.team.clone()));
         let settings = Settings { start, stop: self.stop.clone(), sink, ..Settings::default() };
-        let Parts { mut machine, workers } = parts;
         let thread = std::thread::Builder::new()
             .name(name.to_string())
-            .spawn(move || drive(&mut machine, bus.as_mut(), settings, workers))
+            .spawn(move || work(settings))
             .map_err(|e| Failure::fault(format!("no thread for {name}: {e}")))?;
         self.threads.push((node, thread));
         let role = match node {

@@ -27,7 +27,7 @@ use lamma_planner::MakespanLimits;
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Share;
 use lamma_robot::{Robot, RobotConfig, RobotDone, RobotJob};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
+use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 
 use crate::error::Failure;
 use crate::inject::model::broken_model;
@@ -118,11 +118,14 @@ pub fn arbiter_parts(
         World::Team(task) => task_world(spec, task),
     };
     let timed = sequencer::configure(spec, world, &mut config)?;
-    let machine = match kept {
-        Some(kept) => Arbiter::resume(config, kept.lines()),
-        None => Arbiter::new(config),
-    };
-    let machine = Sequencer::new(machine.map_err(Failure::fault)?, timed, folder)?;
+    
+    let endpoints = spec.endpoints()?;
+    let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
+    let options = WorldOptions::default().with_executors(real);
+    let machine = Arbiter::with_options(config, options).and_then(|arbiter| match kept {
+        Some(kept) => arbiter.replay(kept.lines()),
+        None => Ok(arbiter), });
+let machine = Sequencer::new(machine.map_err(Failure::fault)?, timed, folder)?;
     Ok(Parts { machine, workers: Vec::new() })
 }
 

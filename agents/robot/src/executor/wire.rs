@@ -1,0 +1,114 @@
+//! The messages between a robot and its executor: one JSON object on each line. See `docs/executors.md`.
+
+use serde::{Deserialize, Serialize};
+
+/// The version of this protocol.
+pub const VERSION: u32 = 1;
+
+/// A step in the words of the robot's own domain.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Assignment {
+    /// The attempt's id.
+    pub id: String,
+    /// Who acts.
+    pub robot: String,
+    /// The action.
+    pub action: String,
+    /// Its arguments, without the robot.
+    pub args: Vec<String>,
+    /// Its planned duration, in the domain's unit.
+    pub duration: f64,
+}
+
+/// From the robot to its executor.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ToExecutor {
+    /// Carry this out. Sent at most once for an id.
+    Start(Assignment),
+    /// Say what became of this.
+    Recover(Assignment),
+    /// End this attempt early, if that is possible.
+    Stop {
+        /// Its id.
+        id: String,
+    },
+}
+
+/// What an executor supports beyond `start` and `end`.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Hello {
+    /// The version that it speaks.
+    pub version: Option<u32>,
+    /// It takes [`ToExecutor::Stop`].
+    pub stop: bool,
+    /// It answers [`ToExecutor::Recover`].
+    pub recover: bool,
+    /// Seconds between its heartbeats.
+    pub heartbeat: Option<f64>,
+}
+
+/// From an executor to its robot.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum FromExecutor {
+    /// The optional first message of a connection.
+    Hello(Hello),
+    /// An attempt is running.
+    Progress {
+        /// Its id.
+        id: String,
+        /// For people.
+        text: Option<String>,
+        /// From 0 to 1.
+        fraction: Option<f64>,
+    },
+    /// An attempt is over.
+    End {
+        /// Its id.
+        id: String,
+        /// Whether the action had its effects.
+        ok: bool,
+        /// Why not.
+        reason: Option<String>,
+        /// PDDL literals and assignments that are so now.
+        #[serde(default)]
+        observations: Vec<String>,
+    },
+    /// The executor does not know what became of an attempt.
+    Unknown {
+        /// Its id.
+        id: String,
+        /// Why not.
+        reason: Option<String>,
+    },
+    /// What is so now.
+    Observe {
+        /// PDDL literals and assignments.
+        observations: Vec<String>,
+    },
+    /// A sign of life, as is any message of an unknown type.
+    #[serde(other)]
+    Heartbeat,
+}
+
+/// What happens on the connection to an executor.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub enum LinkEvent {
+    /// A new connection is open.
+    Connected,
+    /// A message has arrived.
+    Message(FromExecutor),
+    /// A message has arrived that cannot be read, for this reason. It may have been an `end`.
+    Malformed(String),
+    /// The connection has ended, for this reason.
+    Closed(String),
+    /// There will be no further connection, for this reason.
+    Unavailable(String),
+}

@@ -1,0 +1,89 @@
+//! Closing one epoch and opening the next. An epoch fences the begin of a step, never its end.
+
+use lamma_planner::GroundAct;
+use lamma_planner::timed::SEPARATION;
+use lamma_protocol::control::Control;
+use lamma_protocol::message::Grant;
+use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, Revision, StepIndex};
+
+use super::Arbiter;
+use crate::record;
+
+impl Arbiter {
+    pub(super) fn control(&mut self, revision: Revision, control: Control) {
+        if self.granted.is_some_and(|seen| revision <= seen) {
+            return;
+        }
+        self.granted = Some(revision);
+        let Control { grant, carry_over, interventions } = control;
+        self.intervene(interventions);
+        if grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |pending| pending.epoch) {
+            self.close_epoch(grant.clone(), carry_over);
+            self.keep_granted(grant, carry_over);
+        }
+    }
+
+    /// No step begins any more. A lost robot's simulated step is aborted, and its executor's step is in doubt.
+    pub(super) fn close_epoch(&mut self, grant: Grant, carry_over: bool) {
+        for index in (0..self.open.len()).rev() {
+            let begun = &self.open[index].begun;
+            let real = self.executors.contains(&begun.agent);
+            let robots = if real { vec![begun.agent] } else { self.robots_in(&begun.request.act) };
+            let Some(lost) = robots.iter().find(|robot| grant.lost.contains(robot)) else { continue };
+            let reason = format!("{} was lost during the step", self.agents[lost.index()].name);
+            if real { self.doubt(index, reason) } else { self.abort(index, reason) }
+        }
+        self.steps.draining = Some(grant);
+        if carry_over && !self.temporal {
+            self.open_epoch()
+        } else {
+            self.proceed()
+        }
+        self.changed();
+    }
+
+    /// Runs the clock as far as it may, and opens a granted epoch once only steps in doubt are left.
+    pub(super) fn proceed(&mut self) {
+        if self.steps.draining.is_none() {
+            if !self.steps.halted {
+                self.run_until(self.steps.horizon);
+            }
+            return;
+        }
+        self.open.iter_mut().filter(|open| open.is_in_doubt()).for_each(|open| open.begun.on_clock = false);
+        self.run_until(None);
+        if self.open.iter().all(|open| open.is_in_doubt()) {
+            self.open_epoch();
+        }
+    }
+
+    fn open_epoch(&mut self) {
+        let Some(grant) = self.steps.draining.take() else { return };
+        // The whole view of who is gone: one that is not in it any more is back.
+        let before = std::mem::replace(&mut self.lost, grant.lost.into_iter().collect());
+        for agent in self.lost.difference(&before).copied().collect::<Vec<_>>() {
+            self.let_go(agent);
+        }
+        self.epoch = grant.epoch;
+        self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
+        self.acks.forget();
+        self.open.iter_mut().for_each(|open| open.begun.awaited = false);
+        if self.temporal && self.closed.iter().any(|done| done.0 > 0) {
+            // The next plan may depend on the last happening, so it may not share its time.
+            self.run_until(Some(self.time() + Time::from_units(SEPARATION)));
+        }
+        (self.steps.next_rank, self.steps.horizon, self.steps.halted) = (0, None, false);
+        self.clock.new_epoch();
+        let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));
+        self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect()));
+    }
+
+    /// What a lost simulated robot held is put down, if the domain says how. A dead process opens no real gripper.
+    fn let_go(&mut self, agent: AgentId) {
+        let (Some(action), Some(spec)) = (&self.on_lost, self.agents.get(agent.index())) else { return };
+        if !self.executors.contains(&agent) {
+            self.befall(&GroundAct::new(action.clone(), [spec.name.clone()]), None);
+        }
+    }
+}

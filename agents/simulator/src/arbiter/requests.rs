@@ -1,0 +1,192 @@
+//! From a robot's request to the begin of its step: fencing, ordering, reservations and permissions.
+
+use lamma_protocol::attempt::{ExecutorReport, FAILED};
+use lamma_protocol::message::{Ack, Act, Gate, Message, Refusal, RefusalKind, Request, Verdict};
+use lamma_protocol::status::Session;
+use lamma_protocol::{AgentId, Output, Revision, Tick, Topic};
+
+use super::Arbiter;
+use crate::open_step::{OpenStep, footprint, ground_act};
+use crate::record;
+
+/// A request that has not been judged yet. It is not journalled: the robot repeats it.
+pub(super) struct Held {
+    request: Request,
+    session: Option<Session>,
+    /// When its delay is over; `None` once it waits only for other steps.
+    pub due: Option<Tick>,
+}
+
+impl Arbiter {
+    pub(super) fn request(&mut self, agent: AgentId, revision: Revision, request: Request) {
+        let Some(heard) = self.heard.get_mut(agent.index()) else { return };
+        if heard.is_some_and(|seen| revision < seen) {
+            return;
+        }
+        *heard = Some(revision);
+        let (report, request) = ExecutorReport::detach(request);
+        let session = report.as_ref().map(|report| report.session);
+        let known = self.held.remove(&agent);
+        if let Some(report) = report {
+            self.executor_report(agent, report);
+        }
+        let Some(request) = request else { return };
+        // An action that a new epoch asks for again keeps the time that it has taken so far.
+        let due = match known.filter(|known| known.request.act.plain() == request.act.plain()) {
+            Some(known) => known.due,
+            None => Some(self.now.after_ms(if session.is_some() { 0 } else { self.step_ms })),
+        };
+        self.consider(agent, Held { request, session, due });
+    }
+
+    /// Judges every held request that no longer has to wait.
+    pub(super) fn release(&mut self) {
+        loop {
+            let version = self.version;
+            let due = self.held.iter().filter(|(_, held)| held.due.is_none_or(|at| at <= self.now));
+            for agent in due.map(|(agent, _)| *agent).collect::<Vec<_>>() {
+                if let Some(held) = self.held.remove(&agent).filter(|held| held.request.epoch >= self.epoch) {
+                    self.consider(agent, held);
+                }
+            }
+            if self.version == version {
+                return;
+            }
+        }
+    }
+
+    fn consider(&mut self, agent: AgentId, held: Held) {
+        let still = self.events.is_due(agent).then(|| self.events.still_at());
+        let due = held.due.max(still).filter(|at| *at > self.now);
+        if due.is_some() || self.must_wait(agent, &held.request) {
+            self.held.insert(agent, Held { due, ..held });
+        } else {
+            self.settle(agent, &held.request, held.session);
+        }
+    }
+
+    /// Whether the agent's next step waits for the schedule or for an open step. This comes before the preconditions,
+    /// which an open step may be about to achieve.
+    fn must_wait(&self, agent: AgentId, request: &Request) -> bool {
+        let is_next = (request.epoch, request.step) == (self.epoch, self.progress[agent.index()]);
+        if !is_next || self.is_answered(agent, request) {
+            return false;
+        }
+        let slot = self.clocked_slot(request);
+        if self.steps.draining.is_some() || slot.is_some_and(|slot| !self.is_turn_of(slot)) {
+            return true;
+        }
+        // Steps on the clock are meant to overlap; their order and their invariants protect them.
+        let others: Vec<&OpenStep> =
+            self.open.iter().filter(|open| slot.is_none() || !open.begun.on_clock).collect();
+        if others.is_empty() {
+            return false;
+        }
+        let robots = self.robots_in(&request.act);
+        if others
+            .iter()
+            .any(|open| self.robots_in(&open.begun.request.act).iter().any(|r| robots.contains(r)))
+        {
+            return true;
+        }
+        self.timed.action(&ground_act(&request.act)).is_ok_and(|action| {
+            let needed = footprint(&self.timed, &self.state, &action);
+            others.iter().any(|open| open.conflicts_with(&needed))
+        })
+    }
+
+    /// The robots among the arguments: the actor and those that take part.
+    pub(super) fn robots_in(&self, act: &Act) -> Vec<AgentId> {
+        ground_act(act).args.iter().filter_map(|arg| self.ids.get(arg).copied()).collect()
+    }
+
+    /// Judges a request: the step begins, or is refused.
+    pub(super) fn settle(&mut self, agent: AgentId, request: &Request, session: Option<Session>) {
+        if request.epoch != self.epoch {
+            let reason = format!("epoch {} is over, {} is open", request.epoch.0, self.epoch.0);
+            return self.refuse(agent, request, RefusalKind::StaleEpoch, reason);
+        }
+        let next = self.progress[agent.index()];
+        if request.step < next || self.is_answered(agent, request) {
+            return self.acks.last(agent).cloned().into_iter().for_each(|ack| self.answer(agent, ack));
+        }
+        if request.step > next || !request.gates.iter().all(|gate| self.is_open(*gate)) {
+            let reason = format!("step {} before its time", request.step.0);
+            return self.refuse(agent, request, RefusalKind::TooEarly, reason);
+        }
+        self.requested += 1;
+        let failed = self.happen(agent);
+        self.events.judged(agent);
+        if failed {
+            self.refuse(
+                agent,
+                request,
+                RefusalKind::Precondition,
+                format!("{FAILED}, by no fault of the plan"),
+            );
+        } else if let Some(reason) = self.objection(agent, request, session) {
+            self.refuse(agent, request, RefusalKind::NotAllowed, reason);
+        } else if let Err(error) = self.begin(agent, request, session) {
+            self.refuse(agent, request, RefusalKind::Precondition, error.to_string());
+        }
+        self.changed();
+        self.keep_judged(agent, request, session);
+    }
+
+    /// Why the agent may not do this in any state.
+    fn objection(&self, agent: AgentId, request: &Request, session: Option<Session>) -> Option<String> {
+        let (spec, act, slot) = (&self.agents[agent.index()], ground_act(&request.act), request.act.slot());
+        let mut robots = std::iter::once(agent).chain(self.robots_in(&request.act));
+        if let Some(lost) = robots.find(|robot| self.lost.contains(robot)) {
+            Some(format!("{} is counted as lost", self.agents[lost.index()].name))
+        } else if !spec.skills.contains(&act.action) {
+            Some(format!("{} has no skill {}", spec.name, act.action))
+        } else if act.args.first() != Some(&spec.name) {
+            Some(format!("{} cannot act for somebody else", spec.name))
+        } else if slot.is_none() && !self.timed.literals().is_empty() {
+            Some("a step needs a start time in a world with timed literals".into())
+        } else if session.is_some() && slot.is_some_and(|slot| slot.overlapped) {
+            Some(format!("the plan overlaps two steps of {}, whose executor takes one at a time", spec.name))
+        } else {
+            None
+        }
+    }
+
+    /// Whether this very request got its final answer before.
+    pub(super) fn is_answered(&self, agent: AgentId, request: &Request) -> bool {
+        let is_this = |ack: &&Ack| (ack.epoch, ack.step) == (request.epoch, request.step);
+        self.acks.last(agent).filter(is_this).is_some_and(is_final)
+    }
+
+    fn is_open(&self, gate: Gate) -> bool {
+        self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
+    }
+
+    pub(super) fn refuse(&mut self, agent: AgentId, request: &Request, kind: RefusalKind, reason: String) {
+        let refusal = Refusal { step: request.step, act: request.act.plain(), kind, reason };
+        let entry = record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal);
+        let ack = Ack { epoch: request.epoch, step: request.step, verdict: Verdict::Refused(refusal) };
+        if self.acks.last(agent) != Some(&ack) {
+            self.write(entry);
+        }
+        self.answer(agent, ack);
+    }
+
+    pub(super) fn answer(&mut self, agent: AgentId, ack: Ack) {
+        // A final refusal stays for the epoch. If a delayed request displaced it, a failed step could start again.
+        let stays = |last: &Ack| is_final(last) && matches!(last.verdict, Verdict::Refused(_));
+        if is_final(&ack) || !self.acks.last(agent).is_some_and(stays) {
+            self.acks.news(agent, ack.clone(), self.now);
+            self.outputs.push_back(Output::Publish(Topic::Ack(agent), Message::Ack(ack)));
+        }
+    }
+}
+
+fn is_final(ack: &Ack) -> bool {
+    match &ack.verdict {
+        Verdict::Applied { .. } => true,
+        Verdict::Refused(refusal) => {
+            matches!(refusal.kind, RefusalKind::Precondition | RefusalKind::NotAllowed)
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! The clock of a temporal plan: a discrete-event simulation of begins, ends and timed literals.
+//!
+//! At one time, ends come first, then timed literals, then begins.
+
+use lamma_planner::interpreter::Violation;
+use lamma_protocol::message::Request;
+use lamma_protocol::timing::{Slot, Time};
+
+use super::Arbiter;
+use crate::observation::Observation;
+use crate::record;
+
+impl Arbiter {
+    /// The request's slot, if the step keeps to the clock. Real robots need not wait for it where the gates suffice.
+    pub(super) fn clocked_slot(&self, request: &Request) -> Option<Slot> {
+        request.act.slot().filter(|slot| !slot.flexible || self.executors.is_empty())
+    }
+
+    /// Whether everything before the slot has happened.
+    pub(super) fn is_turn_of(&self, slot: Slot) -> bool {
+        let ended = self.next_end().is_none_or(|(end, _)| end > slot.start);
+        ended && slot.rank == self.steps.next_rank && !self.steps.halted
+    }
+
+    /// The step of this slot has begun.
+    pub(super) fn took_turn(&mut self, slot: Slot) {
+        self.steps.next_rank += 1;
+        self.run_until(slot.next);
+    }
+
+    /// Advances the clock to `horizon`, or to the last end. It stops at the end of a step whose executor is not done.
+    pub(super) fn run_until(&mut self, horizon: Option<Time>) {
+        self.steps.horizon = horizon;
+        loop {
+            let end = self.next_end().filter(|(end, _)| horizon.is_none_or(|horizon| *end <= horizon));
+            let limit = end.map(|(time, _)| time).or(horizon).unwrap_or(self.steps.time);
+            let literal = self.timed.literals().get(self.steps.literals).map(|l| Time::from_units(l.time));
+            let literal = literal.filter(|time| *time < limit || *time == limit && end.is_none());
+            if !self.pass_time(literal.unwrap_or(limit)) {
+                // The plan has failed: no more time may be spent on it, except to drain.
+                if self.steps.halted && self.steps.draining.is_none() {
+                    return;
+                }
+                continue;
+            }
+            match (literal, end) {
+                (Some(_), _) => self.timed_literal(),
+                (None, Some((_, index))) if self.open[index].begun.attempt.is_none() => self.end(index),
+                (None, _) => return,
+            }
+        }
+    }
+
+    fn next_end(&self) -> Option<(Time, usize)> {
+        let clocked = self.open.iter().enumerate().filter(|(_, open)| open.begun.on_clock);
+        clocked.map(|(index, open)| (open.begun.end, index)).min()
+    }
+
+    /// Moves the clock. False if an invariant would not hold on the way; that step is then taken off the clock.
+    fn pass_time(&mut self, to: Time) -> bool {
+        let running: Vec<usize> = (0..self.open.len()).filter(|&i| self.open[i].begun.on_clock).collect();
+        let Err((index, broken)) = self.flow(&running, self.steps.time, to) else {
+            self.steps.time = self.steps.time.max(to);
+            return true;
+        };
+        let begun = &mut self.open[index].begun;
+        if !self.executors.contains(&begun.agent) {
+            self.abort(index, broken.to_string());
+            return false;
+        }
+        // Only its executor can end a real step.
+        begun.on_clock = false;
+        match &mut begun.attempt {
+            Some(attempt) => attempt.stop = true,
+            None => self.end(index),
+        }
+        false
+    }
+
+    /// Applies the continuous effects of these open steps, unless the invariant of one of them fails on the way.
+    pub(super) fn flow(&mut self, steps: &[usize], from: Time, to: Time) -> Result<(), (usize, Violation)> {
+        if to <= from {
+            return Ok(());
+        }
+        let running: Vec<_> =
+            steps.iter().map(|&i| (&self.open[i].action, self.open[i].duration())).collect();
+        let change = self.timed.advance(&mut self.state, &running, (to - from).units());
+        let change = change.map_err(|(position, broken)| (steps[position], broken))?;
+        steps.iter().for_each(|&i| self.open[i].begun.reached = to);
+        self.follow(from, to, &change);
+        Ok(())
+    }
+
+    fn timed_literal(&mut self) {
+        let literal = &self.timed.literals()[self.steps.literals];
+        self.steps.literals += 1;
+        let what = match literal.holds {
+            true => format!("at {} {}", literal.time, literal.atom),
+            false => format!("at {} (not {})", literal.time, literal.atom),
+        };
+        let facts = [(literal.atom.clone(), literal.holds)].into();
+        let change = self.impose(&Observation { facts, ..Observation::default() });
+        self.write(record::happened(what, None, &Ok(change)));
+    }
+}

@@ -1,0 +1,193 @@
+//! The life of a step: it begins, and then ends or is aborted. Durative actions and executors share it.
+
+use lamma_pddl::durative::Moment;
+use lamma_planner::interpreter::{ActError, Change, Violation};
+use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
+use lamma_protocol::AgentId;
+use lamma_protocol::message::{Ack, RefusalKind, Request, Verdict};
+use lamma_protocol::record::{Entry, StepEntry};
+use lamma_protocol::status::{Attempt, Session};
+use lamma_protocol::timing::Time;
+use thiserror::Error;
+
+use super::Arbiter;
+use crate::open_step::{Begun, OpenStep, Undo, footprint, ground_act};
+use crate::record;
+
+/// Why a step cannot begin.
+#[derive(Debug, Error)]
+pub(super) enum BeginError {
+    #[error(transparent)]
+    Act(#[from] ActError),
+    #[error(transparent)]
+    Condition(#[from] Violation),
+    #[error("{0}")]
+    Duration(Fault),
+    #[error("it would break an `over all` condition: {0}")]
+    Invariant(Violation),
+}
+
+impl Arbiter {
+    /// Checks the step and applies its start effects. On an error the step has had no effect.
+    pub(super) fn begin(
+        &mut self,
+        agent: AgentId,
+        request: &Request,
+        session: Option<Session>,
+    ) -> Result<(), BeginError> {
+        let slot = request.act.slot();
+        if !self.temporal && slot.is_none() && session.is_none() {
+            return self.apply_at_once(agent, request);
+        }
+        let clocked = self.clocked_slot(request);
+        let start = Time::from_units(self.time_of(agent, request));
+        if clocked.is_some() {
+            self.run_until(Some(start));
+        }
+        let act = ground_act(&request.act);
+        let action = self.timed.action(&act)?;
+        let duration = match slot {
+            Some(slot) => slot.duration.units(),
+            None => self.interpreter.duration(&self.state, &self.interpreter.instantiate(&act)?)?,
+        };
+        let reserved = footprint(&self.timed, &self.state, &action);
+        let (change, undo) = self.start_effects(&action, duration)?;
+        let name = &self.agents[agent.index()].name;
+        let attempt = session.map(|session| Attempt {
+            id: format!("{name}-{}-{:08x}", self.requested, session.0 as u32),
+            agent,
+            session,
+            epoch: request.epoch,
+            step: request.step,
+            act: request.act.plain(),
+            duration,
+            doubt: None,
+            stop: false,
+        });
+        let end = start + Time::from_units(duration);
+        if action.is_durative() || attempt.is_some() {
+            let step = record::step(name, request, (start.units(), end.units()), &change);
+            self.write_step(&StepEntry::Begun { step, attempt: attempt.as_ref().map(|a| a.id.clone()) });
+        }
+        self.follow(start, start, &change);
+        self.steps.failed.retain(|(failed, _)| failed.agent != agent);
+        let awaited = !clocked.is_some_and(|slot| slot.overlapped);
+        if !awaited {
+            self.complete(agent, start.units());
+        }
+        let begun = Begun {
+            agent,
+            request: request.clone(),
+            start,
+            end,
+            reached: start,
+            on_clock: clocked.is_some(),
+            awaited,
+            undo,
+            attempt,
+            observed: Vec::new(),
+        };
+        self.open.push(OpenStep { begun, action, reserved });
+        match clocked {
+            Some(slot) => self.took_turn(slot),
+            None if session.is_none() => self.end(self.open.len() - 1),
+            None => {}
+        }
+        Ok(())
+    }
+
+    /// A simulated classical step has nothing between begin and end, so it needs no reservation and no copy of the state.
+    fn apply_at_once(&mut self, agent: AgentId, request: &Request) -> Result<(), BeginError> {
+        let action = self.interpreter.instantiate(&ground_act(&request.act))?;
+        let duration = self.interpreter.duration(&self.state, &action)?;
+        let change = self.interpreter.apply(&mut self.state, &action)?;
+        let start = self.clock.start(agent, &request.gates);
+        self.commit(agent, request, (start, start + duration), &change);
+        self.complete(agent, start + duration);
+        Ok(())
+    }
+
+    /// Applies what a durative action does at its start. An instantaneous one is only checked: it takes effect at its end.
+    fn start_effects(&mut self, action: &TimedAction, duration: f64) -> Result<(Change, Undo), BeginError> {
+        let mut after = self.state.clone();
+        let change = self.timed.apply(&mut after, action, Moment::Start, duration)?;
+        let running = self.open.iter().map(|open| &open.action);
+        for protected in running.filter(|a| self.timed.invariant(&self.state, a).is_ok()).chain([action]) {
+            self.timed.invariant(&after, protected).map_err(BeginError::Invariant)?;
+        }
+        if !action.is_durative() {
+            return Ok(Default::default());
+        }
+        let fits = self.timed.check_duration(&self.state, action, Moment::Start, duration, SEPARATION);
+        fits.map_err(BeginError::Duration)?;
+        let undo = Undo::of(&self.state, &change);
+        self.state = after;
+        Ok((change, undo))
+    }
+
+    /// Applies the end effects of an open step. A simulated step whose conditions no longer hold is aborted; what an
+    /// executor has done has happened, whatever the conditions say.
+    pub(super) fn end(&mut self, index: usize) {
+        let Begun { agent, reached, end, .. } = self.open[index].begun;
+        let real = self.executors.contains(&agent);
+        if let (Err((_, broken)), false) = (self.flow(&[index], reached, end), real) {
+            return self.abort(index, broken.to_string());
+        }
+        let open = &self.open[index];
+        let (action, moment, duration) = (&open.action, open.last_moment(), open.duration());
+        let change = match real {
+            true => self.timed.force(&mut self.state, action, moment, duration),
+            false => self.timed.apply(&mut self.state, action, moment, duration),
+        };
+        let change = match change {
+            Ok(change) => change,
+            Err(broken) => return self.abort(index, broken.to_string()),
+        };
+        let begun = self.open.remove(index).begun;
+        self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
+        if begun.awaited {
+            match self.open.iter_mut().find(|open| open.begun.agent == agent) {
+                Some(earlier) => earlier.begun.awaited = true,
+                None => self.complete(agent, end.units()),
+            }
+        }
+        self.observed_by(agent, &begun.observed);
+    }
+
+    /// Ends an open step without its end effects. Its start effects are undone; continuous effects so far stay.
+    pub(super) fn abort(&mut self, index: usize, reason: String) {
+        let begun = self.open.remove(index).begun;
+        let (agent, times) = (begun.agent, (begun.start.units(), begun.reached.units()));
+        let change = begun.undo.in_state(&self.state).apply(&mut self.state);
+        let step = record::step(&self.agents[agent.index()].name, &begun.request, times, &change);
+        self.write_step(&StepEntry::Aborted { step, reason: reason.clone() });
+        self.follow(begun.reached, begun.reached, &change);
+        if begun.request.epoch == self.epoch {
+            self.steps.halted = true;
+            let own = self.open.iter_mut().filter(|open| open.begun.agent == agent);
+            own.for_each(|open| open.begun.awaited = false);
+            let current = Request { step: self.progress[agent.index()], ..begun.request };
+            self.refuse(agent, &current, RefusalKind::Precondition, reason);
+        } else {
+            self.steps.disturbances += 1;
+        }
+        self.observed_by(agent, &begun.observed);
+    }
+
+    fn commit(&mut self, agent: AgentId, request: &Request, times: (f64, f64), change: &Change) {
+        self.applied += 1;
+        self.clock.reach(times.1);
+        self.write(Entry::Applied(record::step(&self.agents[agent.index()].name, request, times, change)));
+        let end = Time::from_units(times.1);
+        self.follow(end, end, change);
+    }
+
+    /// Lets the robot go on to its next step. The next frame shows it.
+    fn complete(&mut self, agent: AgentId, time: f64) {
+        let step = self.progress[agent.index()];
+        self.progress[agent.index()] = step.next();
+        self.clock.ended(agent, time);
+        let verdict = Verdict::Applied { version: self.version + 1 };
+        self.answer(agent, Ack { epoch: self.epoch, step, verdict });
+    }
+}

@@ -1,0 +1,61 @@
+//! What the arbiter is started with.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lamma_pddl::ast::{Domain, Init, TypedName};
+use lamma_pddl::{Name, Timing};
+use lamma_planner::Travel;
+use lamma_protocol::AgentId;
+
+use crate::events::Event;
+
+/// A member of the team as the arbiter knows it.
+#[derive(Clone, Debug)]
+pub struct AgentSpec {
+    /// The object that stands for it in the world.
+    pub name: Name,
+    /// The actions it may ask for: its skills.
+    pub skills: BTreeSet<Name>,
+}
+
+/// The world at the start of a run.
+#[derive(Clone, Debug)]
+pub struct WorldConfig {
+    /// The domain of all skills of all agents.
+    pub domain: Domain,
+    /// All objects, agents among them.
+    pub objects: Vec<TypedName>,
+    /// What holds at the start.
+    pub init: Vec<Init>,
+    /// The team, in roster order.
+    pub agents: Vec<AgentSpec>,
+    /// An action of one argument that happens to an agent whose process is gone (it lets go of things).
+    pub on_lost: Option<Name>,
+    /// How long a time step takes, in milliseconds: an action is applied that long after it was asked for.
+    /// 0 applies it at once.
+    pub step_ms: u64,
+    /// What happens without the team.
+    pub events: Vec<Event>,
+    /// How long going takes, where it takes its time.
+    pub travel: Option<Arc<Travel>>,
+}
+
+/// What a world may have beyond its [`WorldConfig`].
+#[derive(Clone, Debug, Default)]
+pub struct WorldOptions {
+    pub(crate) timing: Timing,
+    pub(crate) executors: BTreeSet<AgentId>,
+}
+
+impl WorldOptions {
+    /// The durative actions and timed literals that belong to the flat domain.
+    pub fn with_timing(self, timing: Timing) -> Self {
+        WorldOptions { timing, ..self }
+    }
+
+    /// The robots whose steps an executor carries out.
+    pub fn with_executors(self, robots: impl IntoIterator<Item = AgentId>) -> Self {
+        WorldOptions { executors: robots.into_iter().collect(), ..self }
+    }
+}

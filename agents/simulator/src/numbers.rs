@@ -1,0 +1,48 @@
+//! The numeric values that have changed, for the frame and the record.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+use lamma_protocol::record::StepEntry;
+use lamma_protocol::timing::Time;
+
+/// Follows the changes, so that a frame does not carry constants such as a table of distances.
+#[derive(Debug)]
+pub(crate) struct Numbers {
+    initial: BTreeMap<GroundAtom, f64>,
+    /// The last sample of each function that has changed.
+    changed: BTreeMap<GroundAtom, (Time, f64)>,
+}
+
+impl Numbers {
+    pub fn of(state: &WorldState) -> Self {
+        Numbers { initial: state.values.clone(), changed: BTreeMap::new() }
+    }
+
+    /// Takes up a state that was restored from the journal.
+    pub fn restore(&mut self, state: &WorldState) {
+        let changed = state.values.iter().filter(|(term, value)| self.initial.get(term) != Some(value));
+        self.changed = changed.map(|(term, value)| (term.clone(), (Time::default(), *value))).collect();
+    }
+
+    /// Values have moved linearly between two times, which are equal for a jump. Gives the samples to record.
+    pub fn change(&mut self, from: Time, to: Time, values: &[(GroundAtom, f64)]) -> Vec<StepEntry> {
+        let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
+        for (term, value) in values {
+            let last = self.changed.insert(term.clone(), (to, *value));
+            if term.predicate == "total-cost" {
+                continue;
+            }
+            let last = last.or_else(|| Some((Time::default(), *self.initial.get(term)?)));
+            before.extend(last.filter(|(time, _)| *time < from).map(|(_, value)| (term.to_string(), value)));
+            after.insert(term.to_string(), *value);
+        }
+        let samples = [(from, before), (to, after)].into_iter().filter(|(_, values)| !values.is_empty());
+        samples.map(|(time, values)| StepEntry::Numbers { time: time.units(), values }).collect()
+    }
+
+    pub fn changed(&self) -> Vec<(String, f64)> {
+        self.changed.iter().map(|(term, (_, value))| (term.to_string(), *value)).collect()
+    }
+}

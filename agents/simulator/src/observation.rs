@@ -1,0 +1,105 @@
+//! Statements about the world state from outside: parsed, checked against the domain, and applied whole.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::ast::{Comparison, Domain, GroundAtom, Signature};
+use lamma_pddl::parse_condition;
+use lamma_planner::interpreter::{Change, GroundCondition, GroundExpr, Interpreter, WorldState};
+use thiserror::Error;
+
+/// Facts and numbers with the values that they are to have.
+#[derive(Debug, Default)]
+pub(crate) struct Observation {
+    pub facts: BTreeMap<GroundAtom, bool>,
+    pub values: BTreeMap<GroundAtom, f64>,
+}
+
+#[derive(Debug, Error)]
+#[error("`{text}` cannot be observed: {why}")]
+pub(crate) struct ObservationError {
+    text: String,
+    why: String,
+}
+
+/// The predicates and functions that have a value of their own.
+#[derive(Debug)]
+pub(crate) struct Observable(Vec<Signature>);
+
+impl Observable {
+    pub fn of(domain: &Domain) -> Self {
+        let basic = |p: &&Signature| !domain.axioms.iter().any(|axiom| axiom.head.name == p.name);
+        Observable(domain.predicates.iter().filter(basic).chain(&domain.functions).cloned().collect())
+    }
+
+    /// Reads literals and assignments. Of two statements about one fact, the later counts.
+    pub fn parse(
+        &self,
+        interpreter: &Interpreter,
+        texts: &[String],
+    ) -> Result<Observation, ObservationError> {
+        let mut observation = Observation::default();
+        for text in texts {
+            let error = |why: String| ObservationError { text: text.clone(), why };
+            let condition = parse_condition(text).map_err(|e| error(e.to_string()))?;
+            let ground = interpreter.ground_condition(&condition).map_err(|e| error(e.to_string()))?;
+            self.add(interpreter, ground, &mut observation).map_err(error)?;
+        }
+        Ok(observation)
+    }
+
+    fn add(
+        &self,
+        interpreter: &Interpreter,
+        what: GroundCondition,
+        to: &mut Observation,
+    ) -> Result<(), String> {
+        match what {
+            GroundCondition::And(parts) => {
+                parts.into_iter().try_for_each(|part| self.add(interpreter, part, to))?
+            }
+            GroundCondition::Literal(literal) => {
+                self.check(interpreter, &literal.atom)?;
+                to.facts.insert(literal.atom, literal.holds);
+            }
+            GroundCondition::Compare(Comparison::Equal, GroundExpr::Value(term), value) => {
+                self.check(interpreter, &term)?;
+                to.values.insert(term, value.value(&BTreeMap::new()).map_err(|_| "give a finite number")?);
+            }
+            _ => return Err("write (FACT …), (not (FACT …)) or (= (FUNCTION …) NUMBER)".into()),
+        }
+        Ok(())
+    }
+
+    fn check(&self, interpreter: &Interpreter, atom: &GroundAtom) -> Result<(), String> {
+        let signature = self.0.iter().find(|signature| signature.name == atom.predicate);
+        let signature = signature.ok_or("it is derived; observe the facts that it follows from")?;
+        for (param, arg) in signature.params.iter().zip(&atom.args) {
+            let fits =
+                param.types.iter().any(|kind| interpreter.objects_of(kind).any(|object| object == arg));
+            if let (false, Some(kind)) = (fits, param.types.first()) {
+                return Err(format!("{arg} is not of the type {kind}"));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Observation {
+    /// Makes it so, and gives what was different.
+    pub fn apply(&self, state: &mut WorldState) -> Change {
+        let mut change = Change::default();
+        for (atom, holds) in &self.facts {
+            match holds {
+                true if state.facts.insert(atom.clone()) => change.added.push(atom.clone()),
+                false if state.facts.remove(atom) => change.deleted.push(atom.clone()),
+                _ => {}
+            }
+        }
+        for (term, value) in &self.values {
+            if state.values.insert(term.clone(), *value) != Some(*value) {
+                change.values.push((term.clone(), *value));
+            }
+        }
+        change
+    }
+}

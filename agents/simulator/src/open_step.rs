@@ -1,0 +1,120 @@
+//! A step between its begin and its end.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::durative::Moment;
+use lamma_pddl::parse_ground_atom;
+use lamma_planner::GroundAct;
+use lamma_planner::interpreter::{Change, WorldState};
+use lamma_planner::timed::{Footprint, TimedAction, TimedInterpreter, Use};
+use lamma_protocol::message::Request;
+use lamma_protocol::status::Attempt;
+use lamma_protocol::timing::Time;
+use lamma_protocol::{Act, AgentId};
+use serde::{Deserialize, Serialize};
+
+use crate::observation::Observation;
+
+/// A step that has begun, with what can be derived from its journalled part.
+pub(crate) struct OpenStep {
+    pub begun: Begun,
+    pub action: TimedAction,
+    /// What it reads and writes.
+    pub reserved: Footprint,
+}
+
+/// What the journal keeps of an open step.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Begun {
+    pub agent: AgentId,
+    pub request: Request,
+    pub start: Time,
+    pub end: Time,
+    /// How far its continuous effects have been applied.
+    pub reached: Time,
+    /// It ends when the schedule's clock gets there. Otherwise it ends as soon as it is carried out.
+    pub on_clock: bool,
+    /// The robot's progress rises when it ends.
+    pub awaited: bool,
+    pub undo: Undo,
+    /// Present until the executor's outcome is known.
+    pub attempt: Option<Attempt>,
+    /// What the executor observed, to be applied after the end effects.
+    pub observed: Vec<String>,
+}
+
+impl OpenStep {
+    pub fn duration(&self) -> f64 {
+        (self.begun.end - self.begun.start).units()
+    }
+
+    pub fn is_in_doubt(&self) -> bool {
+        self.begun.attempt.as_ref().is_some_and(|attempt| attempt.doubt.is_some())
+    }
+
+    pub fn ask_to_stop(&mut self) {
+        self.begun.attempt.iter_mut().for_each(|attempt| attempt.stop = true);
+    }
+
+    /// The happening that completes it: an instantaneous action has only a start.
+    pub fn last_moment(&self) -> Moment {
+        if self.action.is_durative() { Moment::End } else { Moment::Start }
+    }
+
+    /// Whether a step with this footprint must not run beside it.
+    pub fn conflicts_with(&self, other: &Footprint) -> bool {
+        other.iter().any(|(target, how)| {
+            let same = self.reserved.range((target.clone(), Use::Reads)..).take_while(|(t, _)| t == target);
+            same.into_iter().any(|(_, reserved)| how.clashes(*reserved))
+        })
+    }
+}
+
+/// What both ends of an action read and write.
+pub(crate) fn footprint(timed: &TimedInterpreter, state: &WorldState, action: &TimedAction) -> Footprint {
+    [Moment::Start, Moment::End].into_iter().flat_map(|at| timed.footprint(state, action, at)).collect()
+}
+
+pub(crate) fn ground_act(act: &Act) -> GroundAct {
+    GroundAct::new(act.action.as_str(), act.plain().args)
+}
+
+/// How to take back the start effects of a step.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Undo {
+    /// Facts with their former truth values.
+    facts: BTreeMap<String, bool>,
+    /// The bits of what was added to each number; others may add to it meanwhile.
+    shifts: BTreeMap<String, u64>,
+}
+
+impl Undo {
+    pub fn of(before: &WorldState, change: &Change) -> Undo {
+        let facts = change.added.iter().chain(&change.deleted);
+        let shifts = change.values.iter().filter_map(|(term, value)| {
+            Some((term.to_string(), (value - before.values.get(term)?).to_bits()))
+        });
+        Undo {
+            facts: facts.map(|fact| (fact.to_string(), before.facts.contains(fact))).collect(),
+            shifts: shifts.collect(),
+        }
+    }
+
+    /// Leaves alone a fact or number that has been set by something else since.
+    pub fn forget(&mut self, atom: &impl ToString) {
+        let text = atom.to_string();
+        self.facts.retain(|fact, _| !fact.eq_ignore_ascii_case(&text));
+        self.shifts.retain(|term, _| !term.eq_ignore_ascii_case(&text));
+    }
+
+    /// The values that undo the start effects in `state`.
+    pub fn in_state(&self, state: &WorldState) -> Observation {
+        let facts = self.facts.iter().filter_map(|(fact, held)| Some((parse_ground_atom(fact).ok()?, *held)));
+        let values = self.shifts.iter().filter_map(|(term, shift)| {
+            let term = parse_ground_atom(term).ok()?;
+            let value = state.values.get(&term)? - f64::from_bits(*shift);
+            Some((term, value))
+        });
+        Observation { facts: facts.collect(), values: values.collect() }
+    }
+}

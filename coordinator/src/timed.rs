@@ -1,0 +1,9 @@
+//! Team plans for tasks with durations, numbers or timed literals, under the validator's semantics.
+
+mod dispatch;
+mod joint;
+mod task;
+
+pub use dispatch::schedule;
+pub use joint::plan_jointly;
+pub use task::{ScheduleError, end_state};

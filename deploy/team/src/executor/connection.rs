@@ -1,0 +1,194 @@
+//! The I/O of one robot's executor link: starting or connecting, JSON lines, and doing it again after a crash.
+
+use std::io;
+use std::os::unix::process::ExitStatusExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Stdio};
+use std::task::Waker;
+use std::time::{Duration, Instant};
+
+use lamma_robot::executor::wire::{FromExecutor, LinkEvent, ToExecutor};
+use rustix::process::{Pid, Signal, kill_process_group};
+use serde::Deserialize;
+use serde_json::Value;
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
+use tokio::net::UnixStream;
+use tokio::net::unix::pipe;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+
+use super::endpoint::Endpoint;
+
+/// The longest line of an executor, in bytes.
+const MAX_LINE: u64 = 64 << 10;
+/// Messages that may wait in either direction.
+pub(super) const QUEUE: usize = 64;
+/// The pause before the next start or connection.
+const RETRY: Duration = Duration::from_millis(200);
+/// How long a child has to exit after its input is closed.
+const GRACE: Duration = Duration::from_millis(500);
+/// A command is given up after so many starts in a row that ended no step and lasted less than [`SHORT_LIFE`].
+const MAX_FAILED_STARTS: u32 = 3;
+const SHORT_LIFE: Duration = Duration::from_secs(10);
+
+/// What the connection tells the robot's thread.
+pub(super) enum Notice {
+    /// Each connection has its own queue, so that no command reaches a later one.
+    Connected(mpsc::Sender<ToExecutor>),
+    Event(LinkEvent),
+}
+
+pub(super) struct Connection {
+    pub robot: String,
+    pub ledger: PathBuf,
+    pub notices: mpsc::Sender<Notice>,
+    pub waker: Waker,
+}
+
+impl Connection {
+    /// Keeps the link up until the robot drops the receiver of the notices.
+    pub async fn maintain(self, endpoint: Endpoint) {
+        match endpoint {
+            Endpoint::Command { line, directory } => self.supervise(&line, &directory).await,
+            Endpoint::Socket(path) => self.reconnect(&path).await,
+        }
+    }
+
+    async fn reconnect(&self, path: &Path) {
+        let mut reported = false;
+        loop {
+            let why = match UnixStream::connect(path).await {
+                Ok(mut stream) => {
+                    let (reader, writer) = stream.split();
+                    self.converse(reader, writer).await;
+                    reported = false;
+                    format!("the executor at {} closed the connection", path.display())
+                }
+                Err(error) => format!("no executor listens at {}: {error}", path.display()),
+            };
+            if !std::mem::replace(&mut reported, true) {
+                self.tell(Notice::Event(LinkEvent::Closed(why))).await;
+            }
+            if timeout(RETRY, self.notices.closed()).await.is_ok() {
+                return;
+            }
+        }
+    }
+
+    async fn supervise(&self, line: &str, directory: &Path) {
+        let mut failed = 0;
+        loop {
+            let started = Instant::now();
+            let ran = self.run_child(line, directory).await;
+            let (worked, how) = ran.unwrap_or_else(|error| (false, format!("cannot be started: {error}")));
+            let why = format!("the executor `{line}` {how}; its error output is in {}'s log", self.robot);
+            self.tell(Notice::Event(LinkEvent::Closed(why.clone()))).await;
+            failed = if worked || started.elapsed() > SHORT_LIFE { 0 } else { failed + 1 };
+            if failed == MAX_FAILED_STARTS {
+                return self.tell(Notice::Event(LinkEvent::Unavailable(why))).await;
+            }
+            if timeout(RETRY, self.notices.closed()).await.is_ok() {
+                return;
+            }
+        }
+    }
+
+    /// Gives whether the child ended any step, and how it exited.
+    async fn run_child(&self, line: &str, directory: &Path) -> io::Result<(bool, String)> {
+        self.ledger.parent().map(std::fs::create_dir_all).transpose()?;
+        let mut command = std::process::Command::new("sh");
+        command.args(["-c", line]).env("LAMMA_ROBOT", &self.robot);
+        command.env("LAMMA_LEDGER", std::path::absolute(&self.ledger)?).env("PYTHONUNBUFFERED", "1");
+        if directory.is_dir() {
+            command.current_dir(directory);
+        }
+        lamma_bus::process::tie_to_parent(&mut command).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = command.spawn()?;
+        let group = Pid::from_child(&child);
+        let (output, input) = child.stdout.take().zip(child.stdin.take()).ok_or(io::ErrorKind::BrokenPipe)?;
+        let output = pipe::Receiver::from_owned_fd(output.into())?;
+        let input = pipe::Sender::from_owned_fd(input.into())?;
+        let worked = tokio::select! {
+            worked = self.converse(output, input) => worked,
+            // A process that the child started may hold its output open.
+            () = async { exit_of(&mut child, RETRY).await; sleep(GRACE).await } => false,
+        };
+        let _ = timeout(GRACE, exit_of(&mut child, GRACE / 100)).await;
+        // As a rule nothing is left of the group.
+        let _ = kill_process_group(group, Signal::KILL);
+        let status = child.wait()?;
+        Ok(match status.code() {
+            Some(127) => (worked, "ended with status 127 (command not found)".into()),
+            Some(code) => (worked, format!("ended with status {code}")),
+            None => (worked, format!("was killed by signal {}", status.signal().unwrap_or_default())),
+        })
+    }
+
+    /// Exchanges lines until either side is done. True if the executor ended a step.
+    async fn converse(&self, reader: impl AsyncRead + Unpin, mut writer: impl AsyncWrite + Unpin) -> bool {
+        let (commands, mut queue) = mpsc::channel(QUEUE);
+        self.tell(Notice::Connected(commands)).await;
+        let write = async {
+            while let Some(command) = queue.recv().await {
+                let line = serde_json::to_string(&command).unwrap_or_default() + "\n";
+                if !matches!(timeout(GRACE, writer.write_all(line.as_bytes())).await, Ok(Ok(()))) {
+                    // Its last lines may still be on their way.
+                    return sleep(GRACE).await;
+                }
+            }
+        };
+        let mut worked = false;
+        let read = async {
+            let (mut reader, mut line, mut at_start) = (BufReader::new(reader), Vec::new(), true);
+            while let Ok(length @ 1..) = (&mut reader).take(MAX_LINE).read_until(b'\n', &mut line).await {
+                let whole = line.ends_with(b"\n") || (length as u64) < MAX_LINE;
+                if let Some(event) = at_start.then(|| self.parse(&line, whole)).flatten() {
+                    worked |= matches!(event, LinkEvent::Message(FromExecutor::End { .. }));
+                    self.tell(Notice::Event(event)).await;
+                }
+                at_start = whole;
+                line.clear();
+            }
+        };
+        tokio::select! { () = write => {}, () = read => {} }
+        worked
+    }
+
+    /// A line that is no message, such as a stray `print`, goes to the log.
+    fn parse(&self, line: &[u8], whole: bool) -> Option<LinkEvent> {
+        let text = String::from_utf8_lossy(line);
+        let text = text.trim_start_matches('\u{feff}').trim();
+        if !whole && text.starts_with('{') {
+            return Some(LinkEvent::Malformed(format!(
+                "the executor sent a line longer than {MAX_LINE} bytes"
+            )));
+        }
+        let Some(json) = serde_json::from_str::<Value>(text).ok().filter(|json| json["type"].is_string())
+        else {
+            tracing::warn!("{}'s executor printed: {text:.200}", self.robot);
+            return None;
+        };
+        Some(match FromExecutor::deserialize(&json) {
+            Ok(message) => LinkEvent::Message(message),
+            Err(error) if json["type"] == "end" => {
+                LinkEvent::Malformed(format!("the executor's `end` is malformed: {error}"))
+            }
+            Err(error) => {
+                tracing::warn!("{}'s executor sent a malformed message ({error}): {text:.200}", self.robot);
+                return None;
+            }
+        })
+    }
+
+    async fn tell(&self, notice: Notice) {
+        if self.notices.send(notice).await.is_ok() {
+            self.waker.wake_by_ref();
+        }
+    }
+}
+
+async fn exit_of(child: &mut Child, interval: Duration) {
+    while let Ok(None) = child.try_wait() {
+        sleep(interval).await;
+    }
+}

@@ -1,0 +1,102 @@
+//! The values of `--executor`: which robot's steps go where.
+
+use std::collections::BTreeMap;
+use std::os::unix::net::SocketAddr;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+/// Where a robot's executor is, on the robot's host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Endpoint {
+    /// A shell command, started as a child of the robot's process.
+    Command {
+        /// The command line.
+        line: String,
+        /// Its working directory, where that exists.
+        directory: PathBuf,
+    },
+    /// A Unix socket on which a program listens.
+    Socket(PathBuf),
+}
+
+/// A value of `--executor` that cannot be used.
+#[derive(Debug, Error)]
+#[non_exhaustive]
+pub enum EndpointError {
+    /// Nothing follows the robots.
+    #[error("--executor needs a command or unix:PATH")]
+    Empty,
+    /// The name is not on the team.
+    #[error(
+        "--executor: there is no robot `{0}`; the team is {1}. To set a variable, write `env {0}=… COMMAND`"
+    )]
+    UnknownRobot(String, String),
+    /// Two values apply equally.
+    #[error("--executor is given twice for {0}; write ROBOT=COMMAND once for each robot")]
+    Twice(String),
+    /// The path is unusable.
+    #[error("--executor {0}: {1}")]
+    Path(String, std::io::Error),
+}
+
+/// The values of `--executor`, with the directory in which they were given.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Executors {
+    values: Vec<String>,
+    directory: PathBuf,
+}
+
+impl Executors {
+    /// Each value is `[ROBOT[,ROBOT]=]COMMAND` or `[ROBOT[,ROBOT]=]unix:PATH`, relative to the current directory.
+    pub fn new(values: Vec<String>) -> Self {
+        Executors { values, directory: std::env::current_dir().unwrap_or_default() }
+    }
+
+    /// Whether all robots are simulated.
+    pub fn is_empty(&self) -> bool {
+        self.values.is_empty()
+    }
+
+    /// The endpoint of each robot that has one. `ROBOT[,ROBOT]=…` takes precedence over a value for all robots.
+    pub fn assign(&self, team: &[&str]) -> Result<BTreeMap<String, Endpoint>, EndpointError> {
+        let (mut named, mut default) = (BTreeMap::new(), None);
+        let is_name = |name: &str| name.trim().chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_');
+        for value in &self.values {
+            let Some((robots, rest)) =
+                value.split_once('=').filter(|(robots, _)| robots.split(',').all(is_name))
+            else {
+                if default.replace(self.endpoint(value)?).is_some() {
+                    return Err(EndpointError::Twice("all robots".into()));
+                }
+                continue;
+            };
+            for robot in robots.split(',').map(str::trim) {
+                let member = team.iter().find(|member| member.eq_ignore_ascii_case(robot));
+                let member =
+                    member.ok_or_else(|| EndpointError::UnknownRobot(robot.into(), team.join(", ")))?;
+                if named.insert(member.to_string(), self.endpoint(rest)?).is_some() {
+                    return Err(EndpointError::Twice(robot.into()));
+                }
+            }
+        }
+        let defaults = team.iter().filter_map(|member| Some((member.to_string(), default.clone()?)));
+        Ok(defaults.chain(named).collect())
+    }
+
+    fn endpoint(&self, text: &str) -> Result<Endpoint, EndpointError> {
+        let text = text.trim();
+        let unusable = |error| EndpointError::Path(text.into(), error);
+        match text.strip_prefix("unix:") {
+            Some(path) => {
+                let path = self.directory.join(path);
+                SocketAddr::from_pathname(&path).map_err(unusable)?;
+                Ok(Endpoint::Socket(path))
+            }
+            None if text.is_empty() => Err(EndpointError::Empty),
+            None => Ok(Endpoint::Command { line: text.into(), directory: self.directory.clone() }),
+        }
+    }
+}

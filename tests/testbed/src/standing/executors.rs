@@ -1,0 +1,59 @@
+//! The robots' executors. They outlive lamma's processes, and may crash themselves.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_planner::GroundAct;
+use lamma_robot::executor::wire::{Assignment, FromExecutor};
+
+use super::invariants::{Invariant, Violation};
+use super::truth::Truth;
+
+/// What truly became of an attempt.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Outcome {
+    pub ok: bool,
+    pub observations: Vec<String>,
+    /// The executor crashed before it could write this to its ledger.
+    pub forgotten: bool,
+}
+
+impl Outcome {
+    pub fn message(self, id: String) -> FromExecutor {
+        match self {
+            Outcome { forgotten: true, .. } => FromExecutor::Unknown { id, reason: None },
+            Outcome { ok, observations, .. } => FromExecutor::End { id, ok, reason: None, observations },
+        }
+    }
+}
+
+pub(super) struct Executors<'a> {
+    pub truth: Truth<'a>,
+    /// Every attempt for which a `start` has arrived.
+    pub starts: BTreeSet<String>,
+    pub outcomes: BTreeMap<String, Outcome>,
+}
+
+impl Executors<'_> {
+    /// False if the attempt is barred.
+    pub fn start(&mut self, step: &Assignment) -> Result<bool, Violation> {
+        if !self.starts.insert(step.id.clone()) {
+            return Err((Invariant::StartedOnce, format!("{} is started again", step.id)));
+        }
+        if self.outcomes.contains_key(&step.id) {
+            return Ok(false);
+        }
+        let args = std::iter::once(&step.robot).chain(&step.args).map(String::as_str);
+        self.truth.start(&step.id, &GroundAct::new(step.action.as_str(), args)).map(|()| true)
+    }
+
+    pub fn finish(&mut self, id: &str, ok: bool, forgotten: bool) -> Result<Outcome, Violation> {
+        let outcome = Outcome { ok, observations: self.truth.finish(id, ok)?, forgotten };
+        self.outcomes.insert(id.into(), outcome.clone());
+        Ok(outcome)
+    }
+
+    /// `None` while the attempt is running. One that never started is barred from now on.
+    pub fn look_up(&mut self, id: &str) -> Option<Outcome> {
+        (!self.truth.running.contains_key(id)).then(|| self.outcomes.entry(id.into()).or_default().clone())
+    }
+}

@@ -1,0 +1,56 @@
+//! What every schedule must satisfy, and bugs that show that the checks work.
+
+/// A property of every schedule.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Invariant {
+    /// No executor is told twice to start one attempt.
+    StartedOnce,
+    /// No two steps run at once of which one writes what the other uses.
+    NoOverlap,
+    /// A mission whose submission was answered survives every restart.
+    MissionKept,
+    /// Steps start only where they truly can, and without open attempts the arbiter's state is the true one.
+    BeliefIsTruth,
+    /// The goal of a mission that is reported done has truly held.
+    DoneIsTrue,
+    /// Every mission is done soon after the last fault.
+    Finishes,
+}
+
+/// A broken invariant, and how it was broken.
+pub type Violation = (Invariant, String);
+
+/// A mistake that is put in on purpose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SeededBug {
+    /// A restarted robot uses its old session.
+    SessionReused,
+    /// A step is reported as ended when it starts, which releases its reservations.
+    ReleasedAtStart,
+    /// The coordinator's last journal record does not survive a crash.
+    JournalNotSynced,
+    /// A step in doubt is taken to have failed.
+    DoubtMeansFailure,
+    /// The arbiter applies `on_lost` to a real robot.
+    DeadProcessLetsGo,
+    /// A failure's observations are dropped.
+    ObservationsDropped,
+}
+
+/// What the schedules have exercised.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Totals {
+    /// Missions that were accepted.
+    pub missions: usize,
+    /// Steps that executors started.
+    pub steps: usize,
+    /// Restarts of lamma's processes.
+    pub restarts: usize,
+    /// `recover` messages.
+    pub recoveries: usize,
+    /// `resolve` requests.
+    pub resolutions: usize,
+}

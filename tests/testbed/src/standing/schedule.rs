@@ -1,0 +1,425 @@
+//! One schedule: the event loop over processes, network, executors and operator, in virtual time.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::sync::atomic::AtomicBool;
+
+use lamma_coordinator::Understood;
+use lamma_coordinator::standing::{Request, Standing, StandingDone, StandingJob, Ticket};
+use lamma_protocol::message::Command;
+use lamma_protocol::status::Session;
+use lamma_protocol::{
+    AgentId, Envelope, Frame, Input, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
+};
+use lamma_robot::executor::wire::{FromExecutor, Hello, LinkEvent, ToExecutor};
+use lamma_robot::executor::{LinkedDone, LinkedRobot};
+use lamma_simulator::{Arbiter, WorldOptions};
+
+use super::executors::{Executors, Outcome};
+use super::invariants::{Invariant, SeededBug, Totals, Violation};
+use super::operator::Operator;
+use super::truth::Truth;
+use crate::faults::{Back, FaultPlan};
+use crate::jobs::PlanCache;
+use crate::network::{Content, arrivals};
+use crate::rng::Rng;
+use crate::scenario::Scenario;
+
+/// How often the operator looks at the team, in microseconds.
+const VISIT_US: u64 = 150_000;
+/// When every mission must be done.
+const DEADLINE: Tick = Tick(120_000_000);
+
+/// Runs schedules, and remembers plans between them.
+pub struct Schedules {
+    worlds: [(Scenario, PlanCache); 2],
+    /// What they have exercised so far.
+    pub totals: Totals,
+    /// Print every record entry.
+    pub verbose: bool,
+}
+
+impl Default for Schedules {
+    fn default() -> Self {
+        let worlds = [2, 3].map(|robots| (Scenario::carriers(robots), PlanCache::new()));
+        Schedules { worlds, totals: Totals::default(), verbose: false }
+    }
+}
+
+impl Schedules {
+    /// Runs the schedule of a seed.
+    pub fn run(&mut self, seed: u64, bug: Option<SeededBug>) -> Result<(), Violation> {
+        let (scenario, plans) = &mut self.worlds[(seed % 2) as usize];
+        let (mut rng, robots) = (Rng::new(seed), scenario.team.members.len());
+        let truth =
+            Truth { interpreter: scenario.interpreter(), state: scenario.start(), running: BTreeMap::new() };
+        let mut run = Run {
+            scenario,
+            plans,
+            totals: &mut self.totals,
+            verbose: self.verbose,
+            bug,
+            faults: FaultPlan::draw(&mut rng, robots),
+            operator: Operator::draw(&mut rng),
+            has_ledger: rng.chance(0.7),
+            rng,
+            executors: Executors { truth, starts: BTreeSet::new(), outcomes: BTreeMap::new() },
+            now: Tick(0),
+            agenda: BTreeMap::new(),
+            scheduled: 0,
+            hosts: Topic::nodes(robots as u16).into_iter().map(|node| (node, Host::default())).collect(),
+            arbiter: None,
+            team: None,
+            robots: BTreeMap::new(),
+            reported_dead: None,
+        };
+        let end = run.until_served();
+        run.totals.missions += run.operator.accepted();
+        run.totals.steps += run.executors.starts.len();
+        end
+    }
+}
+
+/// What outlives a process.
+#[derive(Default)]
+struct Host {
+    revision: Revision,
+    journal: Vec<String>,
+    timer: Option<Tick>,
+    /// It dies while it handles its next input.
+    doomed: Option<Back>,
+}
+
+enum Stimulus {
+    Bus(Content),
+    Timeout,
+    Team(JobId, Box<StandingDone>),
+    Robot(JobId, LinkedDone),
+}
+
+enum Event {
+    /// For one incarnation of a process only.
+    Input(Node, u32, Stimulus),
+    Doom(Node, Back),
+    Start(Node),
+    StepEnds(AgentId, String),
+    Visit,
+}
+
+struct Run<'a> {
+    scenario: &'a Scenario,
+    plans: &'a mut PlanCache,
+    totals: &'a mut Totals,
+    verbose: bool,
+    bug: Option<SeededBug>,
+    rng: Rng,
+    faults: FaultPlan,
+    operator: Operator,
+    executors: Executors<'a>,
+    has_ledger: bool,
+    now: Tick,
+    agenda: BTreeMap<(Tick, u64), Event>,
+    scheduled: u64,
+    hosts: BTreeMap<Node, Host>,
+    arbiter: Option<Arbiter>,
+    team: Option<Standing>,
+    robots: BTreeMap<AgentId, LinkedRobot>,
+    /// `None` while the supervisor has had nothing to say.
+    reported_dead: Option<BTreeSet<AgentId>>,
+}
+
+impl Run<'_> {
+    fn until_served(&mut self) -> Result<(), Violation> {
+        self.nodes().into_iter().for_each(|node| self.after(0, Event::Start(node)));
+        for kill in self.faults.kills.clone() {
+            self.after(kill.at_us, Event::Doom(kill.node, kill.back));
+        }
+        self.after(0, Event::Visit);
+        while let Some(((now, _), event)) = self.agenda.pop_first().filter(|((at, _), _)| *at < DEADLINE) {
+            self.now = now;
+            match event {
+                Event::Input(node, incarnation, _) if incarnation != self.host(node).revision.incarnation => {
+                }
+                Event::Input(node, _, stimulus) => self.deliver(node, stimulus)?,
+                Event::Doom(node, back) => self.host(node).doomed = Some(back),
+                Event::Start(node) => self.start(node).map_err(|why| (Invariant::MissionKept, why))?,
+                Event::StepEnds(agent, id) => self.end_step(agent, id)?,
+                Event::Visit if self.visit()? => return Ok(()),
+                Event::Visit => self.after(VISIT_US, Event::Visit),
+            }
+        }
+        let missions = self.team.iter().flat_map(Standing::missions).map(|m| (m.state, &m.reason));
+        Err((Invariant::Finishes, format!("{:?}", missions.collect::<Vec<_>>())))
+    }
+
+    fn nodes(&self) -> Vec<Node> {
+        self.hosts.keys().copied().filter(|node| *node != Node::Supervisor).collect()
+    }
+
+    fn host(&mut self, node: Node) -> &mut Host {
+        self.hosts.entry(node).or_default()
+    }
+
+    fn after(&mut self, us: u64, event: Event) {
+        self.scheduled += 1;
+        self.agenda.insert((self.now.after_us(us), self.scheduled), event);
+    }
+
+    /// Inputs for a paused process wait, in their order.
+    fn input(&mut self, us: u64, node: Node, stimulus: Stimulus) {
+        let us = self.faults.paused_until_us(node, self.now.0 + us).map_or(us, |until| until - self.now.0);
+        let incarnation = self.host(node).revision.incarnation;
+        self.after(us, Event::Input(node, incarnation, stimulus));
+    }
+
+    fn start(&mut self, node: Node) -> Result<(), String> {
+        let host = self.hosts.entry(node).or_default();
+        self.totals.restarts += usize::from(host.revision.incarnation > 0);
+        host.revision = Revision { incarnation: host.revision.incarnation + 1, number: 0 };
+        host.timer = Some(self.now);
+        let records = host.journal.iter().map(String::as_str);
+        match node {
+            Node::Robot(agent) => {
+                let session =
+                    if self.bug == Some(SeededBug::SessionReused) { 0 } else { host.revision.incarnation };
+                self.robots.insert(
+                    agent,
+                    LinkedRobot::new(self.scenario.robot(agent.index()), Some(Session(session.into()))),
+                );
+                self.reported_dead.iter_mut().for_each(|dead| dead.retain(|other| *other != agent));
+                self.connect(agent);
+            }
+            Node::Simulator => {
+                let real = (0..self.scenario.team.members.len() as u16).map(AgentId);
+                let options = WorldOptions::default()
+                    .with_executors(real.filter(|_| self.bug != Some(SeededBug::DeadProcessLetsGo)));
+                let arbiter = Arbiter::with_options(self.scenario.world(None), options);
+                self.arbiter = Some(arbiter.and_then(|new| new.replay(records)).map_err(|e| e.to_string())?);
+            }
+            Node::Coordinator | Node::Supervisor => {
+                let core = self.scenario.new_coordinator();
+                self.team = Some(Standing::resume(core, records, self.now).map_err(|e| e.to_string())?);
+            }
+        }
+        self.input(0, node, Stimulus::Timeout);
+        Ok(())
+    }
+
+    /// The caller drops the machine.
+    fn kill(&mut self, node: Node, back: Back) {
+        if (node, self.bug) == (Node::Coordinator, Some(SeededBug::JournalNotSynced)) {
+            self.host(node).journal.pop();
+        }
+        if let (Node::Robot(agent), Back::Never | Back::Unexpected(_)) = (node, back) {
+            self.reported_dead.get_or_insert_default().insert(agent);
+        }
+        // Every robot returns in the end: it may hold what a mission needs.
+        let away = if let Back::After(us) | Back::Unexpected(us) = back { us } else { 2_000_000 };
+        self.after(away, Event::Start(node));
+    }
+
+    fn deliver(&mut self, node: Node, stimulus: Stimulus) -> Result<(), Violation> {
+        let now = self.now;
+        if matches!(stimulus, Stimulus::Timeout) && self.host(node).timer.take_if(|at| *at <= now).is_none() {
+            return Ok(());
+        }
+        match node {
+            Node::Simulator => {
+                let Some(mut arbiter) = self.arbiter.take() else { return Ok(()) };
+                feed(&mut arbiter, now, stimulus);
+                self.arbiter = self.drain(node, &mut arbiter).map(|_| arbiter);
+            }
+            Node::Robot(agent) => self.deliver_to_robot(agent, stimulus)?,
+            Node::Coordinator | Node::Supervisor => self.deliver_to_team(stimulus)?,
+        }
+        Ok(())
+    }
+
+    fn deliver_to_robot(&mut self, agent: AgentId, stimulus: Stimulus) -> Result<(), Violation> {
+        let Some(mut robot) = self.robots.remove(&agent) else { return Ok(()) };
+        match stimulus {
+            Stimulus::Robot(job, done) => robot.handle(self.now, Input::Done(job, done)),
+            other => feed(&mut robot, self.now, other),
+        }
+        let Some(jobs) = self.drain(Node::Robot(agent), &mut robot) else { return Ok(()) };
+        for (id, job) in jobs {
+            let done = LinkedDone::Planned(self.plans.package(agent.index(), &job));
+            self.input(1_000, Node::Robot(agent), Stimulus::Robot(id, done));
+        }
+        while let Some(command) = robot.poll_command() {
+            self.command(agent, command)?;
+        }
+        self.robots.insert(agent, robot);
+        Ok(())
+    }
+
+    fn deliver_to_team(&mut self, stimulus: Stimulus) -> Result<(), Violation> {
+        let Some(mut team) = self.team.take() else { return Ok(()) };
+        match stimulus {
+            Stimulus::Team(job, done) => team.handle(self.now, Input::Done(job, *done)),
+            other => feed(&mut team, self.now, other),
+        }
+        let Some(jobs) = self.drain(Node::Coordinator, &mut team) else { return Ok(()) };
+        for (id, job) in jobs {
+            let done = match job {
+                StandingJob::Core(job) => {
+                    StandingDone::Core(self.plans.coordinator(job, self.scenario.understanding()))
+                }
+                StandingJob::Check(check) => StandingDone::Checked(check.run(&AtomicBool::new(false))),
+                StandingJob::Read(..) => {
+                    StandingDone::Read(Box::new(Understood::Failed("goals only".into())))
+                }
+            };
+            self.input(1_000, Node::Coordinator, Stimulus::Team(id, Box::new(done)));
+        }
+        while let Some(notice) = team.poll_notice() {
+            self.operator.hear(notice)?;
+        }
+        self.team = Some(team);
+        Ok(())
+    }
+
+    /// Journals and publishes a machine's outputs, and gives its jobs. `None` if its process dies meanwhile, before or
+    /// after writing the journal.
+    fn drain<M: Machine>(&mut self, node: Node, machine: &mut M) -> Option<Vec<(JobId, M::Job)>> {
+        let doomed = self.host(node).doomed.take();
+        let journalled = doomed.is_none() || self.rng.chance(0.5);
+        let mut jobs = Vec::new();
+        while let Some(output) = machine.poll_output() {
+            match output {
+                Output::Persist(record) if journalled => self.host(node).journal.push(record),
+                _ if doomed.is_some() => {}
+                Output::Publish(topic, message) => self.publish(topic, message),
+                Output::PublishFrame(words) => self.broadcast(Content::Frame(words.into())),
+                Output::Spawn(id, job) => jobs.push((id, job)),
+                Output::Record(entry) if self.verbose => {
+                    println!("{} {node} {}", self.now.0, serde_json::json!(entry))
+                }
+                _ => {}
+            }
+        }
+        if let Some(back) = doomed {
+            self.kill(node, back);
+            return None;
+        }
+        if let Some(at) =
+            machine.poll_timeout().filter(|at| self.host(node).timer.is_none_or(|set| *at < set))
+        {
+            self.host(node).timer = Some(at);
+            self.input(at.since_us(self.now).max(100), node, Stimulus::Timeout);
+        }
+        Some(jobs)
+    }
+
+    fn publish(&mut self, topic: Topic, message: Message) {
+        let host = self.host(topic.publisher());
+        host.revision = host.revision.next();
+        let envelope = Rc::new(Envelope { revision: host.revision, message });
+        self.broadcast(Content::Message(topic, envelope));
+    }
+
+    fn broadcast(&mut self, content: Content) {
+        let topic = content.topic();
+        for reader in self.nodes().into_iter().filter(|node| topic.read_by(*node)) {
+            for at in arrivals(&self.faults, &mut self.rng, (topic.publisher(), reader), self.now) {
+                self.input(at.since_us(self.now), reader, Stimulus::Bus(content.clone()));
+            }
+        }
+    }
+
+    fn link(&mut self, agent: AgentId, event: LinkEvent) {
+        self.input(100, Node::Robot(agent), Stimulus::Robot(JobId(0), LinkedDone::Link(event)));
+    }
+
+    fn connect(&mut self, agent: AgentId) {
+        let mut hello = Hello::default();
+        hello.recover = self.has_ledger;
+        self.link(agent, LinkEvent::Connected);
+        self.link(agent, LinkEvent::Message(FromExecutor::Hello(hello)));
+    }
+
+    fn command(&mut self, agent: AgentId, command: ToExecutor) -> Result<(), Violation> {
+        let (id, outcome) = match command {
+            ToExecutor::Start(step) if self.executors.start(&step)? => {
+                // Some steps outlast the stall timeout.
+                let longest = if self.rng.chance(0.005) { 8_000_000 } else { 150_000 };
+                let duration = self.rng.range(1_000, longest);
+                self.after(duration, Event::StepEnds(agent, step.id.clone()));
+                if self.bug != Some(SeededBug::ReleasedAtStart) {
+                    return Ok(());
+                }
+                (step.id, Some(Outcome { ok: true, ..Outcome::default() }))
+            }
+            ToExecutor::Start(step) => (step.id, Some(Outcome::default())),
+            ToExecutor::Recover(step) => {
+                self.totals.recoveries += 1;
+                (step.id.clone(), self.executors.look_up(&step.id))
+            }
+            _ => return Ok(()),
+        };
+        let running = FromExecutor::Progress { id: id.clone(), text: None, fraction: None };
+        self.link(agent, LinkEvent::Message(outcome.map_or(running, |outcome| outcome.message(id))));
+        Ok(())
+    }
+
+    /// While faults last, a step may fail, and its executor may crash before it reports.
+    fn end_step(&mut self, agent: AgentId, id: String) -> Result<(), Violation> {
+        let [fails, crashes, forgets] =
+            [0.15, 0.1, 0.5].map(|p| self.now.0 < self.faults.quiet_us && self.rng.chance(p));
+        let mut outcome = self.executors.finish(&id, !fails, crashes && forgets)?;
+        self.operator.watch(&self.executors.truth.state);
+        outcome.observations.retain(|_| self.bug != Some(SeededBug::ObservationsDropped));
+        if crashes {
+            self.link(agent, LinkEvent::Closed("the executor crashed".into()));
+            self.connect(agent);
+        } else {
+            self.link(agent, LinkEvent::Message(outcome.message(id)));
+        }
+        Ok(())
+    }
+
+    /// The operator submits what is due and resolves the doubts that no ledger can. True when all is done.
+    fn visit(&mut self) -> Result<bool, Violation> {
+        if let Some(dead) = &self.reported_dead {
+            let command = Command { lost: dead.iter().copied().collect(), stop: false };
+            self.publish(Topic::Command, Message::Command(command));
+        }
+        let (Some(arbiter), Some(team)) = (&self.arbiter, &self.team) else { return Ok(false) };
+        let settled = arbiter.attempts().next().is_none() && self.executors.truth.running.is_empty();
+        if settled {
+            self.executors.truth.compare(arbiter.state())?;
+        }
+        let served = self.operator.is_served(team)?;
+        let mut requests = self.operator.submissions(self.now);
+        for attempt in arbiter.attempts().filter(|attempt| attempt.doubt.is_some()) {
+            let outcome =
+                self.executors.look_up(&attempt.id).filter(|outcome| outcome.forgotten || !self.has_ledger);
+            let Some(Outcome { ok, observations, .. }) = outcome else { continue };
+            let done = ok && self.bug != Some(SeededBug::DoubtMeansFailure);
+            self.totals.resolutions += 1;
+            requests.push(Request::Resolve { attempt: attempt.id.clone(), done, observations });
+        }
+        for request in requests {
+            self.input(
+                0,
+                Node::Coordinator,
+                Stimulus::Team(JobId(0), Box::new(StandingDone::Request(Ticket(0), request))),
+            );
+        }
+        Ok(served && settled)
+    }
+}
+
+/// Hands over a stimulus that every machine takes.
+fn feed<M: Machine>(machine: &mut M, now: Tick, stimulus: Stimulus) {
+    match stimulus {
+        Stimulus::Bus(Content::Message(topic, envelope)) => {
+            machine.handle(now, Input::Message(topic, Rc::unwrap_or_clone(envelope)))
+        }
+        Stimulus::Bus(Content::Frame(words)) => {
+            Frame::new(&words).into_iter().for_each(|frame| machine.handle(now, Input::Frame(frame)))
+        }
+        Stimulus::Timeout => machine.handle(now, Input::Timeout),
+        Stimulus::Team(..) | Stimulus::Robot(..) => {}
+    }
+}
