@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::heuristic::{Costs, Estimate, Heuristic, LandmarkCut};
-use lamma_planner::{Makespan, MakespanLimits, Milestone, OperatorId, Plan, Scheduler, Task};
+use lamma_planner::{GroundLimits, Makespan, MakespanLimits, Milestone, OperatorId, Plan, Scheduler, Task};
 
 use crate::problem::joint_problem;
 use crate::team::Team;
@@ -34,10 +34,20 @@ impl JointTask {
         facts: &BTreeSet<GroundAtom>,
         goal: &Condition,
     ) -> Result<Self, String> {
+        JointTask::within(team, available, facts, goal, &GroundLimits::default())
+    }
+
+    /// The same under these limits.
+    pub(crate) fn within(
+        team: &Team,
+        available: &[usize],
+        facts: &BTreeSet<GroundAtom>,
+        goal: &Condition,
+        limits: &GroundLimits<'_>,
+    ) -> Result<Self, String> {
         let (domain, skills) = team.joint(available);
         let problem = joint_problem(team, facts, &skills, goal);
-        let task = lamma_planner::ground::ground(&domain, &problem, &Default::default())
-            .map_err(|e| e.to_string())?;
+        let task = lamma_planner::ground::ground(&domain, &problem, limits).map_err(|e| e.to_string())?;
         let operators = (0..task.operators.len() as u32).map(OperatorId);
         let member_of = operators
             .map(|operator| {

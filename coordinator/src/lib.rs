@@ -1,8 +1,8 @@
 //! The coordinator: understands, allocates, combines and follows through.
 //!
-//! The paper's modules (LaMMA-P, section III) map to rooms: Precondition Identifier to [`understand`], Task
-//! Allocator to [`allocate`] and [`split`], Problem Generator to [`problem`], Sub-Plan Combiner to
-//! [`combine`]. The state machine that calls on them is [`machine`].
+//! The paper's modules (LaMMA-P, section III) map to modules: the Precondition Identifier is
+//! [`decompose`]; Task Allocator, Problem Generator and Sub-Plan Combiner are the [`auction`]. The state machine that
+//! calls on them is [`machine`].
 //!
 //! ```
 //! use lamma_coordinator::Understanding;
@@ -15,6 +15,7 @@
 pub mod allocate;
 pub mod allocation;
 pub mod assign;
+pub mod auction;
 pub mod award;
 pub mod bans;
 pub mod bound;
@@ -30,8 +31,7 @@ pub mod machine;
 pub mod merge;
 pub mod method;
 pub mod mission;
-mod named;
-mod offers;
+
 pub mod parts;
 mod phase;
 pub mod problem;
@@ -47,14 +47,16 @@ pub mod timed;
 mod travel_bound;
 pub mod understand;
 mod waiting;
+mod work;
 mod world_view;
 pub mod written;
 
 pub use allocation::AllocationRule;
 pub use fleet::patience::Patience;
 pub use job::{Author, CoordinatorDone, CoordinatorJob};
-pub use machine::{Coordinator, CoordinatorConfig, Options};
+pub use machine::{Coordinator, CoordinatorConfig, Options, Recovery, Responsive};
 pub use method::{Method, Steps};
 pub use mission::Mission;
 pub use team::{Member, Relaxation, Team};
 pub use understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
+pub use work::{Work, WorkDone};

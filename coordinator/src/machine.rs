@@ -5,6 +5,7 @@
 //! message at the right moment, which is what makes lost and repeated messages harmless.
 
 mod deadline;
+mod drive;
 mod memory;
 mod options;
 mod publish;
@@ -12,16 +13,17 @@ mod record;
 
 use std::sync::Arc;
 
+use lamma_pddl::Timing;
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::{Command, EventKind, Message, Report};
-use lamma_protocol::{AgentId, Input, JobId, Machine, Output, Revision, Tick, Topic};
+use lamma_protocol::{AgentId, Input, JobId, Output, Revision, Tick, Topic};
 
 use crate::allocation::AllocationRule;
 use crate::fleet::Fleet;
 use crate::fleet::patience::Patience;
-use crate::job::{CoordinatorDone, CoordinatorJob};
+use crate::job::CoordinatorDone;
 use crate::method::Method;
 use crate::mission::Mission;
 use crate::mission::state::MissionState;
@@ -29,8 +31,10 @@ use crate::phase::Phase;
 use crate::result::OutcomeKind;
 use crate::team::Team;
 use crate::understand::{ScoreGoal, Understanding};
+use crate::work::{Done, WorkDone};
+pub use drive::Responsive;
 use memory::Journalling;
-pub use options::Options;
+pub use options::{Options, Recovery};
 use publish::Outbox;
 
 /// What a coordinator is born with.
@@ -68,6 +72,7 @@ pub struct Coordinator {
     pub(crate) config: CoordinatorConfig,
     pub(crate) options: Options,
     pub(crate) interpreter: Interpreter,
+    pub(crate) timing: Arc<Timing>,
     pub(crate) fleet: Fleet,
     pub(crate) mission: MissionState,
     pub(crate) phase: Phase,
@@ -92,8 +97,9 @@ impl Coordinator {
         Ok(Coordinator {
             interpreter,
             options: Options::default(),
+            timing: Arc::default(),
             fleet: Fleet::new(members),
-            mission: MissionState::new(config.understanding(), &config.method),
+            mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,
             outbox: Outbox::new(members),
             journal: Journalling::default(),
@@ -106,6 +112,12 @@ impl Coordinator {
     #[must_use]
     pub fn with_options(self, options: Options) -> Self {
         Coordinator { options, ..self }
+    }
+
+    /// Sets the durative actions and timed literals of the team's task, before the first input.
+    #[must_use]
+    pub fn with_timing(self, timing: Timing) -> Self {
+        Coordinator { timing: Arc::new(timing), ..self }
     }
 
     /// The result as JSON, once the run is over.
@@ -150,12 +162,7 @@ impl Coordinator {
     }
 
     pub(crate) fn cancel_job(&mut self) {
-        if let Phase::Decomposing(job)
-        | Phase::Allocating(job)
-        | Phase::Combining(job, _)
-        | Phase::PlanningJointly(job)
-        | Phase::Writing(job, _) = &self.phase
-        {
+        if let Phase::Decomposing(job) | Phase::Combining(job, _) | Phase::Writing(job, _) = &self.phase {
             self.outbox.outputs.push_back(Output::Cancel(*job));
         }
     }
@@ -168,12 +175,10 @@ impl Coordinator {
             match &self.phase {
                 Phase::Joining => self.try_leave_joining(),
                 Phase::Granting => self.try_leave_granting(),
-                Phase::Planning(_) => self.try_plan(),
+                Phase::Bidding(_) => self.collect_bids(),
                 Phase::Executing(_) => self.follow(),
                 Phase::Decomposing(_)
-                | Phase::Allocating(_)
                 | Phase::Combining(..)
-                | Phase::PlanningJointly(_)
                 | Phase::Writing(..)
                 | Phase::Waiting
                 | Phase::Idle
@@ -214,6 +219,9 @@ impl Coordinator {
     }
 
     pub(crate) fn report(&mut self, agent: AgentId, revision: Revision, report: Report) {
+        if let Phase::Bidding(bidding) = &mut self.phase {
+            bidding.asked.entry(agent).and_modify(|heard| *heard = self.now);
+        }
         let news = self.fleet.roster.report(agent) != Some(&report);
         if self.fleet.roster.hear(agent, revision, report.clone()) && news {
             self.write_heard(self.name_of(agent), &report);
@@ -225,13 +233,9 @@ impl Coordinator {
             (Phase::Decomposing(id), CoordinatorDone::Understood(understood)) if *id == job => {
                 self.understood(*understood);
             }
-            (Phase::Allocating(id), CoordinatorDone::Allocated(allocation)) if *id == job => {
-                self.allocated(allocation);
-            }
+
             (Phase::Combining(id, _), CoordinatorDone::Combined(plan)) if *id == job => self.combined(plan),
-            (Phase::PlanningJointly(id), CoordinatorDone::PlannedJointly(plan)) if *id == job => {
-                self.planned_jointly(plan);
-            }
+
             (Phase::Writing(id, _), CoordinatorDone::Written(plan)) if *id == job => {
                 self.plan_written(plan.map(|plan| *plan));
             }
@@ -248,11 +252,8 @@ impl Coordinator {
     }
 }
 
-impl Machine for Coordinator {
-    type Job = CoordinatorJob;
-    type Done = CoordinatorDone;
-
-    fn handle(&mut self, now: Tick, input: Input<'_, CoordinatorDone>) {
+impl Coordinator {
+    pub(crate) fn input(&mut self, now: Tick, input: Input<'_, WorkDone>) {
         self.now = now;
         if self.running_attempts().next().is_some() {
             self.fleet.active_at = now;
@@ -274,7 +275,8 @@ impl Machine for Coordinator {
                 self.fleet.view.see(&frame);
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }
-            Input::Done(job, done) => self.done(job, done),
+            Input::Done(job, WorkDone(Done::Job(done))) => self.done(job, done),
+            Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
             Input::Timeout => self.timeout(),
             // Certainty comes from the supervisor and from progress.
             Input::PeerHint(_) => {}
@@ -288,11 +290,7 @@ impl Machine for Coordinator {
         self.keep();
     }
 
-    fn poll_output(&mut self) -> Option<Output<CoordinatorJob>> {
-        self.outbox.outputs.pop_front()
-    }
-
-    fn poll_timeout(&self) -> Option<Tick> {
+    pub(crate) fn next_timeout(&self) -> Option<Tick> {
         [Some(self.outbox.repeat_at), self.phase_deadline(), self.time_limit()].into_iter().flatten().min()
     }
 }

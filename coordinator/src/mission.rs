@@ -3,10 +3,12 @@
 pub(crate) mod state;
 mod stopwatch;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use lamma_bidding::schema::{atoms, conjuncts};
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Domain, Init};
+use lamma_pddl::ast::{Condition, Domain, Init, Term};
 use lamma_pddl::multi_agent::TeamTask;
 
 use crate::costs::without_costs;
@@ -19,7 +21,7 @@ pub enum Mission {
     /// Sub-tasks are allocated, planned by each robot on its own and combined: the paper's way. Without an
     /// understanding the language model is asked for one.
     Divide(Option<Understanding>),
-    /// The whole team is planned for at once, in a task the coordinator knows.
+    /// An MA-PDDL task that the coordinator knows. It is auctioned too, and falls back on joint search sooner.
     Joint(Understanding),
     /// The same, but the coordinator knows nothing except the names: the agents, who trust it, tell it their
     /// parts when they join.
@@ -38,6 +40,33 @@ impl Mission {
 }
 
 impl Understanding {
+    /// A goal with a sub-task for each conjunct. Facts with the same first argument stay together.
+    pub fn of_parts(goal: &Condition) -> Self {
+        let whole = Understanding::of_goal(goal);
+        let (mut parts, mut part_of): (Vec<Vec<Condition>>, _) = (Vec::new(), BTreeMap::new());
+        for conjunct in conjuncts(goal) {
+            let subject = atoms(conjunct).next().and_then(|atom| atom.args.first());
+            let subject = subject.filter(|term| matches!(term, Term::Constant(_)));
+            let at = subject.map_or(parts.len(), |subject| *part_of.entry(subject).or_insert(parts.len()));
+            parts.resize(parts.len().max(at + 1), Vec::new());
+            parts[at].push(conjunct.clone());
+        }
+        let subgoals = parts.into_iter().zip(1..).map(|(part, number)| {
+            let goal = <[_; 1]>::try_from(part).map_or_else(Condition::And, |[only]| only);
+            Subgoal {
+                id: format!("s{number}"),
+                text: goal.to_string(),
+                goal,
+                after: Vec::new(),
+                lasting: true,
+                advice: Vec::new(),
+                meant_for: Vec::new(),
+                words: Vec::new(),
+            }
+        });
+        Understanding { subgoals: subgoals.collect(), ..whole }
+    }
+
     /// A goal as one task of the whole team; each of its conjuncts counts as a fact of the goal.
     pub fn of_goal(goal: &Condition) -> Self {
         let mut conjuncts = Vec::new();
@@ -99,12 +128,28 @@ impl Team {
 
     /// The team of a task; the members are those of `names`, in that order, whether they have a part or not.
     pub fn of_task(task: &TeamTask, names: &[Name]) -> Team {
-        let domain = without_costs(&task.domain, &task.goal);
+        Team::with_domain(task, names, without_costs(&task.domain, &task.goal))
+    }
+
+    /// The team of a world, whose goals may come later and may ask for any number. Actions that are nobody's are left out.
+    pub fn of_world(task: &TeamTask) -> Team {
+        let mut domain = task.domain.clone();
+        domain.actions.retain(|action| task.agents.iter().any(|agent| agent.actions.contains(&action.name)));
+        Team::with_domain(task, &Vec::from_iter(task.agents.iter().map(|agent| agent.name.clone())), domain)
+    }
+
+    fn with_domain(task: &TeamTask, names: &[Name], domain: Domain) -> Team {
+        let actions: BTreeMap<&Name, &[Name]> =
+            task.agents.iter().map(|a| (&a.name, &a.actions[..])).collect();
+        let mut domains = BTreeMap::new();
         let member = |name: &Name| {
-            let agent = task.agents.iter().find(|agent| agent.name == *name);
-            let mut domain = domain.clone();
-            domain.actions.retain(|action| agent.is_some_and(|a| a.actions.contains(&action.name)));
-            Member { name: name.clone(), domain: Arc::new(domain) }
+            let own = actions.get(name).copied().unwrap_or_default();
+            let domain = domains.entry(own).or_insert_with(|| {
+                let mut domain = domain.clone();
+                domain.actions.retain(|action| own.contains(&action.name));
+                Arc::new(domain)
+            });
+            Member { name: name.clone(), domain: domain.clone() }
         };
         Team {
             members: names.iter().map(member).collect(),

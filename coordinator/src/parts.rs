@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, Decimal, FunctionTerm, NumericExpr, Term};
 use lamma_planner::Literal;
-use lamma_planner::interpreter::GroundCondition;
+use lamma_planner::interpreter::{GroundCondition, GroundExpr};
 
 use crate::split::condition_of;
 
@@ -49,13 +49,28 @@ fn subjects(condition: &GroundCondition) -> BTreeSet<Name> {
     condition.literals().into_iter().filter_map(first).collect()
 }
 
-/// The condition as the syntax tree has it. Comparisons are left out; goals of sub-tasks have none.
+/// The condition as the syntax tree has it.
 pub fn condition_from(ground: &GroundCondition) -> Condition {
     match ground {
         GroundCondition::And(parts) => Condition::And(parts.iter().map(condition_from).collect()),
         GroundCondition::Or(parts) => Condition::Or(parts.iter().map(condition_from).collect()),
         GroundCondition::Literal(literal) => condition_of(literal),
-        GroundCondition::Compare(..) => Condition::TRUE,
+        GroundCondition::Compare(by, left, right) => {
+            Condition::Compare(*by, number_from(left), number_from(right))
+        }
+    }
+}
+
+fn number_from(ground: &GroundExpr) -> NumericExpr {
+    match ground {
+        GroundExpr::Number(number) => NumericExpr::Number(Decimal(number.to_string())),
+        GroundExpr::Value(function) => NumericExpr::Function(FunctionTerm {
+            function: function.predicate.clone(),
+            args: function.args.iter().cloned().map(Term::Constant).collect(),
+        }),
+        GroundExpr::Operation(op, operands) => {
+            NumericExpr::Operation(*op, operands.iter().map(number_from).collect())
+        }
     }
 }
 

@@ -1,29 +1,29 @@
 //! The phases of the coordinator. Each owns its data; nothing of a phase outlives it.
 //!
-//! What happens in each is in a file of its own. A household instruction goes through joining, granting, decomposing,
-//! allocating, planning, combining, executing; a PDDL task is planned for jointly instead, and a plan that a language
-//! model writes is not planned for at all.
+//! What happens in each is in a file of its own. A mission goes through joining, granting, decomposing,
+//! bidding and executing; a plan that a language model writes is not bid for.
 
 mod allocating;
+mod bidding;
 mod combining;
 mod decomposing;
+mod dispatching;
 mod executing;
 mod finished;
 mod granting;
 mod joining;
-mod mending;
-mod planning;
-mod planning_jointly;
+
 mod writing;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use lamma_protocol::message::Package;
-use lamma_protocol::{JobId, PackageId, StepIndex, Tick};
+use lamma_protocol::{AgentId, JobId, PackageId, StepIndex, Tick};
 
 use crate::allocation::Allocation;
+use crate::auction::{Auction, Stage};
 use crate::combine::TeamPlan;
-use crate::merge::Merger;
 
 /// Where the run is.
 #[derive(Debug)]
@@ -34,14 +34,10 @@ pub(crate) enum Phase {
     Granting,
     /// The language model is at work.
     Decomposing(JobId),
-    /// The allocator is at work.
-    Allocating(JobId),
-    /// Robots plan their packages.
-    Planning(Box<Round>),
-    /// The combiner is at work.
-    Combining(JobId, Box<Round>),
-    /// The whole team is planned for at once.
-    PlanningJointly(JobId),
+    /// Robots bid, and their plans become the team's.
+    Bidding(Box<Bidding>),
+    /// The language model orders the robots' plans.
+    Combining(JobId, Allocation),
     /// The language model writes the plan.
     Writing(JobId, Option<Allocation>),
     /// Robots act.
@@ -74,10 +70,13 @@ impl Phase {
             Phase::Joining => "joining",
             Phase::Granting => "granting",
             Phase::Decomposing(_) => "decomposing",
-            Phase::Allocating(_) => "allocating",
-            Phase::Planning(_) => "planning",
+            Phase::Bidding(bidding) => match bidding.stage {
+                Stage::Allocating => "allocating",
+                Stage::Planning => "planning",
+                Stage::Combining => "combining",
+            },
             Phase::Combining(..) => "combining",
-            Phase::PlanningJointly(_) | Phase::Writing(..) => "planning",
+            Phase::Writing(..) => "planning",
             Phase::Executing(_) => "executing",
             Phase::Waiting => "waiting",
             Phase::Idle => "idle",
@@ -86,54 +85,31 @@ impl Phase {
     }
 }
 
-/// Planning, package by package, in batches: a batch is what can be planned on the same state. Its plans
-/// are merged in the order of the packages when all are there, so that the result does not depend on who
-/// answers first.
+/// An auction under way.
 #[derive(Debug)]
-pub(crate) struct Round {
-    pub allocation: Allocation,
-    pub merger: Merger,
-    /// Packages planned and merged.
-    pub merged: BTreeSet<usize>,
-    /// The batch: what each package was asked for as.
-    pub asked: BTreeMap<usize, PackageId>,
-    /// When the batch was asked for.
-    pub asked_at: Tick,
-    /// Everything asked for so far in this epoch, per member: a directive states all of it.
-    pub directives: Vec<Vec<Package>>,
-    pub next_id: u32,
-    /// Packages that had to be planned again because they did not fit after the others.
-    pub conflicts: u32,
-    /// Times that something was given out again because others had undone it.
-    pub mended: u32,
+pub(crate) struct Bidding {
+    pub stage: Stage,
+    pub awaited: Awaited,
+    pub round: u32,
+    /// The robots called in this round, and when each was last heard.
+    pub asked: BTreeMap<AgentId, Tick>,
+    _cancel: CancelOnDrop,
 }
 
-impl Round {
-    pub fn new(allocation: Allocation, merger: Merger, members: usize) -> Self {
-        Round {
-            allocation,
-            merger,
-            merged: BTreeSet::new(),
-            asked: BTreeMap::new(),
-            asked_at: Tick(0),
-            directives: vec![Vec::new(); members],
-            next_id: 0,
-            conflicts: 0,
-            mended: 0,
-        }
-    }
+/// What an auction waits for.
+#[derive(Debug)]
+pub(crate) enum Awaited {
+    Worker(JobId),
+    Bids { auction: Auction<'static>, calls: Vec<(AgentId, PackageId)>, since: Tick },
+}
 
-    /// Packages whose predecessors are all merged.
-    pub fn ready(&self) -> Vec<usize> {
-        let packages = &self.allocation.packages;
-        (0..packages.len())
-            .filter(|p| !self.merged.contains(p) && !self.asked.contains_key(p))
-            .filter(|&p| packages[p].after.iter().all(|before| self.merged.contains(before)))
-            .collect()
-    }
+/// Stops the auction's searches when its phase ends.
+#[derive(Debug, Default)]
+struct CancelOnDrop(Arc<AtomicBool>);
 
-    pub fn is_complete(&self) -> bool {
-        self.merged.len() == self.allocation.packages.len()
+impl Drop for CancelOnDrop {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
     }
 }
 

@@ -19,5 +19,6 @@ pub mod executor;
 mod machine;
 mod planning;
 
+pub use lamma_bidding::Bidder;
 pub use machine::{Robot, RobotConfig};
 pub use planning::{RobotDone, RobotJob};

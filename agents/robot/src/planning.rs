@@ -3,15 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use lamma_bidding::Bidder;
 use lamma_pddl::ast::Domain;
-use lamma_pddl::{Source, check_problem, parse_problem};
-use lamma_planner::validate::validate;
-use lamma_planner::{Limits, Outcome, SearchOptions, plan_with};
-use lamma_protocol::message::{Act, Package, PackageReport, PlanResult};
-
-/// States estimated to make a plan shorter: some ten milliseconds in a kitchen, and well spent, since each
-/// step saved is a time step of the whole team.
-pub const IMPROVEMENT: u64 = 600;
+use lamma_protocol::message::{Package, PackageReport};
 
 /// Work that the robot hands out: plan one package.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,36 +22,14 @@ pub struct RobotJob {
 pub type RobotDone = PackageReport;
 
 impl RobotJob {
-    /// Parses, plans and checks the plan with the lifted interpreter. Touches nothing but its arguments;
-    /// `elapsed_us` is left at 0 for whoever has a clock.
+    /// Plans with nothing kept from earlier jobs. `elapsed_us` is left at 0 for whoever has a clock.
     pub fn run(self, cancel: &AtomicBool) -> RobotDone {
-        let result = self.plan(cancel);
-        PackageReport { id: self.package.id, result, elapsed_us: 0 }
+        self.run_with(&mut Bidder::default(), cancel)
     }
 
-    fn plan(&self, cancel: &AtomicBool) -> PlanResult {
-        let source = Source::new(format!("package {}", self.package.id.0), self.package.problem.as_str());
-        let problem = match parse_problem(&source) {
-            Ok(parsed) => parsed.value,
-            Err(report) => return PlanResult::Malformed(report.to_string()),
-        };
-        let report = check_problem(&self.domain, &problem, &source);
-        if report.has_errors() {
-            return PlanResult::Malformed(report.to_string());
-        }
-        let options = SearchOptions { improvement: Some(IMPROVEMENT), ..SearchOptions::default() };
-        let limits = Limits { expansions: Some(self.expansions), ..Limits::default() };
-        match plan_with(&self.domain, &problem, &options, &limits, cancel) {
-            Err(error) => PlanResult::Malformed(error.to_string()),
-            Ok(Outcome::Unsolvable(reason)) => PlanResult::Infeasible(reason.to_string()),
-            Ok(Outcome::GaveUp(limit)) => PlanResult::GaveUp(limit.to_string()),
-            Ok(Outcome::Found(plan)) => match validate(&self.domain, &problem, &plan.acts) {
-                Ok(verdict) if verdict.is_valid() => {
-                    PlanResult::Found(plan.acts.iter().map(|a| Act::new(&a.action, &a.args)).collect())
-                }
-                Ok(invalid) => PlanResult::GaveUp(format!("the plan found is not valid: {invalid}")),
-                Err(error) => PlanResult::Malformed(error.to_string()),
-            },
-        }
+    /// The same with a bidder that keeps its grounded tasks from job to job.
+    pub fn run_with(self, bidder: &mut Bidder, cancel: &AtomicBool) -> RobotDone {
+        let result = bidder.bid(&self.domain, &self.package.problem, self.expansions, cancel);
+        PackageReport { id: self.package.id, result, elapsed_us: 0 }
     }
 }

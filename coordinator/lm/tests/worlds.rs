@@ -1,6 +1,5 @@
 //! Instructions in worlds other than the household, read by the matcher and by a scripted chat model.
 
-#[allow(dead_code, reason = "other tests use the rest")]
 mod server;
 
 use std::collections::{BTreeMap, BTreeSet};

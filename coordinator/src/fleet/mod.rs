@@ -8,7 +8,9 @@ mod returning;
 pub(crate) mod roster;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use lamma_pddl::multi_agent::Part;
 use lamma_protocol::control::Intervention;
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, Revision, Tick};
@@ -29,6 +31,10 @@ pub(crate) struct Fleet {
     pub granted_lost: Vec<AgentId>,
     /// The robots' parts of a factored task.
     pub shares: BTreeMap<AgentId, Share>,
+    /// The same, parsed, by member.
+    pub knowledge: Arc<BTreeMap<usize, Part>>,
+    /// The actions that members have not announced although the world has them, by member.
+    pub lacking: BTreeMap<usize, Vec<String>>,
     /// The revision of the supervisor's newest command.
     pub commanded: Option<Revision>,
     /// When an executor's step was last seen running.
@@ -48,6 +54,8 @@ impl Fleet {
             epoch: Epoch(0),
             granted_lost: Vec::new(),
             shares: BTreeMap::new(),
+            knowledge: Arc::default(),
+            lacking: BTreeMap::new(),
             commanded: None,
             active_at: Tick(0),
             disturbances: 0,

@@ -9,8 +9,6 @@ use crate::result::OutcomeKind;
 /// How long the arbiter may take to open an epoch. One whose process has died is told of by the supervisor, at once:
 /// this is for one that hangs, and a host that is busy with something else must not look like that.
 const GRANT_MS: u64 = 30_000;
-/// How long a robot may plan one batch.
-const PLAN_MS: u64 = 60_000;
 
 impl Coordinator {
     /// When the mission's time is up. In a standing team only planning is limited.
@@ -31,15 +29,13 @@ impl Coordinator {
             Phase::Granting if self.fleet.standing => None,
             // An executor's step takes as long as it takes, and any other step may be waiting for it.
             Phase::Granting => after(GRANT_MS).max(Some(self.fleet.active_at.after_ms(GRANT_MS))),
-            Phase::Planning(round) => Some(round.asked_at.after_ms(PLAN_MS)),
+            Phase::Bidding(bidding) => self.bid_deadlines(bidding).into_values().min(),
             Phase::Executing(following) => {
                 let stall = self.config.patience.stall_ms + 2 * self.config.step_ms;
                 Some(following.last_progress.max(self.fleet.active_at).after_ms(stall))
             }
             Phase::Decomposing(_)
-            | Phase::Allocating(_)
             | Phase::Combining(..)
-            | Phase::PlanningJointly(_)
             | Phase::Writing(..)
             | Phase::Idle
             | Phase::Finished => None,
@@ -76,15 +72,16 @@ impl Coordinator {
                 }
                 self.fleet.roster.alive().filter(|a| self.fleet.roster.report(*a).is_none()).collect()
             }
-            Phase::Planning(round) => self.unanswered(round),
+            Phase::Bidding(bidding) => {
+                let deadlines = self.bid_deadlines(bidding).into_iter();
+                deadlines.filter(|(_, at)| *at <= self.now).map(|(agent, _)| agent).collect()
+            }
             Phase::Executing(_) if self.fleet.view.has_open_attempts() => {
                 return self.finish(OutcomeKind::GaveUp, self.doubt(|_| true));
             }
             Phase::Executing(following) => self.stuck(following),
             Phase::Decomposing(_)
-            | Phase::Allocating(_)
             | Phase::Combining(..)
-            | Phase::PlanningJointly(_)
             | Phase::Writing(..)
             | Phase::Idle
             | Phase::Finished => return,

@@ -11,12 +11,12 @@ use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use crate::allocation::Allocation;
-use crate::combine::{TeamPlan, world_state};
+use crate::combine::TeamPlan;
 use crate::fleet::roster::Losses;
 use crate::machine::{Coordinator, CoordinatorConfig};
-use crate::merge::Merger;
+
 use crate::mission::state::MissionState;
-use crate::phase::{Following, Phase, Round};
+use crate::phase::{Following, Phase};
 
 /// The state of the journal.
 #[derive(Debug, Default)]
@@ -45,6 +45,8 @@ struct Memory {
     granted_lost: Vec<AgentId>,
     doing: Doing,
     shares: BTreeMap<AgentId, Share>,
+    #[serde(default)]
+    lacking: BTreeMap<usize, Vec<String>>,
     losses: Losses,
     /// Lines that the person was told.
     events: u64,
@@ -57,7 +59,7 @@ enum Doing {
     Joining,
     /// An epoch is asked for, or open and nothing planned in it; and the plan of the one before.
     Opening(Option<TeamPlan>),
-    /// Robots plan what they were given.
+    /// Only read: journals of version 0.1 have it. The auction starts over.
     Planning(Allocation),
     Executing(TeamPlan),
     /// For an absent robot; and the plan of this epoch.
@@ -94,11 +96,13 @@ impl Coordinator {
     pub(crate) fn snapshot(&self) -> String {
         let doing = match &self.phase {
             Phase::Joining => Doing::Joining,
-            Phase::Granting | Phase::Idle | Phase::Decomposing(_) | Phase::Allocating(_) => {
-                Doing::Opening(self.mission.closing.clone())
-            }
-            Phase::PlanningJointly(_) | Phase::Writing(..) => Doing::Opening(None),
-            Phase::Planning(round) | Phase::Combining(_, round) => Doing::Planning(round.allocation.clone()),
+            Phase::Granting
+            | Phase::Idle
+            | Phase::Decomposing(_)
+            | Phase::Bidding(_)
+            | Phase::Combining(..) => Doing::Opening(self.mission.closing.clone()),
+            Phase::Writing(..) => Doing::Opening(None),
+
             Phase::Executing(following) => Doing::Executing(following.plan.clone()),
             Phase::Waiting => Doing::Waiting(self.mission.closing.clone()),
             Phase::Finished => Doing::Finished,
@@ -109,6 +113,7 @@ impl Coordinator {
             granted_lost: self.fleet.granted_lost.clone(),
             doing,
             shares: self.fleet.shares.clone(),
+            lacking: self.fleet.lacking.clone(),
             losses: self.fleet.roster.losses(),
             events: self.outbox.events_dropped + self.outbox.events.len() as u64,
         };
@@ -126,6 +131,8 @@ impl Coordinator {
         self.mission = serde_json::from_str(record).map_err(misfit)?;
         (self.fleet.epoch, self.fleet.granted_lost) = (memory.epoch, memory.granted_lost);
         self.fleet.roster.remember(memory.losses);
+        self.fleet.lacking = memory.lacking;
+        self.withdraw_lacking_actions();
         self.outbox.events_dropped = memory.events;
         self.phase = match memory.doing {
             Doing::Joining => Phase::Joining,
@@ -133,10 +140,7 @@ impl Coordinator {
                 self.mission.closing = closing;
                 Phase::Granting
             }
-            Doing::Planning(allocation) => {
-                self.mission.allocated_before = Some(allocation);
-                Phase::Granting
-            }
+            Doing::Planning(_) => Phase::Granting,
             Doing::Executing(plan) => self.adopt(plan),
             Doing::Waiting(closing) => {
                 self.mission.closing = closing;
@@ -164,13 +168,6 @@ impl Coordinator {
         }
         let told = vec![StepIndex(0); plan.steps.len()];
         Phase::Executing(Box::new(Following { plan, told, last_progress: self.now }))
-    }
-
-    /// The epoch is open in which these packages were given out: the robots that have planned them say so again.
-    pub(crate) fn plan_as_before(&mut self, allocation: Allocation) {
-        let Some(facts) = self.planned_from() else { return };
-        let round = Round::new(allocation, Merger::new(world_state(&facts)), self.outbox.directives.agents());
-        self.enter(Phase::Planning(Box::new(round)));
     }
 
     /// Tells that it was away, behind the lines that were told before.

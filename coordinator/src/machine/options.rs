@@ -10,10 +10,51 @@ use serde::{Deserialize, Serialize};
 pub struct Options {
     /// How long to wait for a paused or unreachable robot that nobody can replace, in milliseconds.
     pub return_timeout_ms: u64,
+    /// Whether the coordinator looks for a shorter plan than the robots' bids add up to.
+    pub improve: bool,
+    /// Whether the reachable part of a goal is carried out even if no fault has made the rest unreachable.
+    pub best_effort: bool,
+    /// What is done after a fault.
+    pub recovery: Recovery,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Options { return_timeout_ms: 10_000 }
+        Options { return_timeout_ms: 10_000, improve: true, best_effort: false, recovery: Recovery::Repair }
+    }
+}
+
+/// What the coordinator does after a robot is lost or a step fails.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Recovery {
+    /// The jobs that the fault does not concern are finished, and the others are dropped.
+    None,
+    /// The same, but a failed step is tried again.
+    Retry,
+    /// Everything that is left is auctioned again.
+    Replan,
+    /// Only what the fault concerns is auctioned again.
+    #[default]
+    Repair,
+}
+
+impl Recovery {
+    /// All policies, the weakest first.
+    pub const ALL: [Recovery; 4] = [Recovery::None, Recovery::Retry, Recovery::Replan, Recovery::Repair];
+}
+
+impl std::fmt::Display for Recovery {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.serialize(f)
+    }
+}
+
+impl std::str::FromStr for Recovery {
+    type Err = serde::de::value::Error;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        Recovery::deserialize(serde::de::value::StrDeserializer::new(&name.to_ascii_lowercase()))
     }
 }

@@ -12,15 +12,19 @@ use crate::job::CoordinatorJob;
 use crate::machine::Coordinator;
 use crate::result::{FaultResult, OutcomeKind};
 
+use crate::work::{Task, Work};
+
 /// How often the coordinator looks whether something is to be said again, in milliseconds; grant and outcome are
 /// each time.
 const REPEAT_MS: u64 = 100;
 /// Events kept for the supervisor.
 const EVENT_WINDOW: usize = 400;
+/// More robots than this are counted in an event, not named.
+const MOST_NAMES: usize = 8;
 
 /// Pending outputs, and what was published and has to be repeated.
 pub(crate) struct Outbox {
-    pub outputs: VecDeque<Output<CoordinatorJob>>,
+    pub outputs: VecDeque<Output<Work>>,
     pub directives: SaidToEach<Directive>,
     pub events: VecDeque<Event>,
     pub events_dropped: u64,
@@ -87,7 +91,12 @@ impl Coordinator {
             let members = allocation.members_of(s);
             let names: Vec<String> = members.iter().map(|&m| self.name_of(AgentId(m as u16))).collect();
             if !members.is_empty() && self.mission.who.insert(s, members.clone()) != Some(members) {
-                announced.push(format!("{} goes to {}", subgoal.id, names.join(" and ")));
+                let who = if names.len() > MOST_NAMES {
+                    format!("{} robots", names.len())
+                } else {
+                    names.join(" and ")
+                };
+                announced.push(format!("{} goes to {who}", subgoal.id));
             }
         }
         announced.into_iter().for_each(|text| self.event(EventKind::Note, text));
@@ -153,9 +162,13 @@ impl Coordinator {
     }
 
     pub(crate) fn spawn(&mut self, job: CoordinatorJob) -> JobId {
+        self.hand_out(Task::Job(job))
+    }
+
+    pub(crate) fn hand_out(&mut self, task: Task) -> JobId {
         let id = JobId(self.outbox.next_job);
         self.outbox.next_job += 1;
-        self.outbox.outputs.push_back(Output::Spawn(id, job));
+        self.outbox.outputs.push_back(Output::Spawn(id, Work(task)));
         id
     }
 

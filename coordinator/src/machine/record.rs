@@ -5,7 +5,6 @@ use lamma_protocol::Output;
 use lamma_protocol::message::{Report, Step};
 use lamma_protocol::record::{Entry, Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
 
-use crate::allocation::Allocation;
 use crate::combine::{TeamPlan, TimedStep};
 use crate::machine::Coordinator;
 use crate::result::RunResult;
@@ -39,13 +38,6 @@ impl Coordinator {
         }));
     }
 
-    pub(crate) fn write_awards(&mut self, allocation: &Allocation) {
-        for award in &allocation.awards {
-            let subtask = self.subtask(award.subgoal);
-            self.write(Entry::Awarded(award.tell(&self.config.team, &subtask)));
-        }
-    }
-
     fn subtask(&self, subgoal: usize) -> String {
         let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
         subgoals.get(subgoal).map_or_else(String::new, |s| s.id.clone())
@@ -67,7 +59,8 @@ impl Coordinator {
             step: gate.done.0,
         };
         // The package that it is part of is the first of its member that ends after it.
-        let ends = plan.ends.iter().filter(|end| end.member == timed.member && end.done > timed.index);
+        let ends =
+            plan.ends.iter().filter(|end| !end.idle && end.member == timed.member && end.done > timed.index);
         let package = ends.min_by_key(|end| end.done);
         PlannedStep {
             step: timed.index.0 + 1,

@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
 use lamma_protocol::Tick;
 use lamma_protocol::message::Act;
 use serde::{Deserialize, Serialize};
 
 use super::stopwatch::Stopwatch;
-use crate::allocation::{Allocation, Cut};
+use crate::auction::{KeptStep, LeftOut};
 use crate::combine::TeamPlan;
-use crate::method::Method;
+
 use crate::result::{ActionResult, Details, FaultResult};
 use crate::understand::Understanding;
 use crate::written::Written;
@@ -35,8 +35,15 @@ pub(crate) struct MissionState {
     pub stopwatch: Stopwatch,
     /// Intermediate sub-goals that have been reached.
     pub reached_on_the_way: BTreeSet<usize>,
-    pub excluded: BTreeSet<(usize, usize)>,
-    pub cut: Cut,
+    /// What is left of the last plan, until there is a new one.
+    #[serde(default)]
+    pub kept: Vec<KeptStep>,
+    /// What the current plan does not reach.
+    #[serde(default)]
+    pub left_out: Vec<LeftOut>,
+    /// The facts of the goal that it does reach, if it leaves out any.
+    #[serde(default)]
+    pub expected: usize,
     /// What is left of a plan that a model wrote.
     pub written: Option<Written>,
     pub replans: u32,
@@ -58,17 +65,14 @@ pub(crate) struct MissionState {
     pub began: Tick,
     /// Where the plan leads, when it is not carried out.
     #[serde(skip)]
-    pub planned_state: Option<BTreeSet<GroundAtom>>,
+    pub planned_state: Option<WorldState>,
     /// The plan of the epoch that is being closed.
     #[serde(skip)]
     pub closing: Option<TeamPlan>,
-    /// This epoch's allocation from before a restart.
-    #[serde(skip)]
-    pub allocated_before: Option<Allocation>,
 }
 
 impl MissionState {
-    pub fn new(understanding: Option<Understanding>, method: &Method) -> Self {
+    pub fn new(understanding: Option<Understanding>) -> Self {
         MissionState {
             understanding,
             who: BTreeMap::new(),
@@ -79,8 +83,9 @@ impl MissionState {
             recoveries: Vec::new(),
             stopwatch: Stopwatch::default(),
             reached_on_the_way: BTreeSet::new(),
-            excluded: BTreeSet::new(),
-            cut: if method.divide { Cut::Parts } else { Cut::Whole },
+            kept: Vec::new(),
+            left_out: Vec::new(),
+            expected: 0,
             written: None,
             replans: 0,
             plan_start: 0.0,
@@ -92,7 +97,6 @@ impl MissionState {
             began: Tick(0),
             planned_state: None,
             closing: None,
-            allocated_before: None,
         }
     }
 }

@@ -3,6 +3,7 @@
 use lamma_protocol::Tick;
 use serde::{Deserialize, Serialize};
 
+use crate::auction::Stage;
 use crate::phase::Phase;
 use crate::result::TimeMs;
 
@@ -41,8 +42,12 @@ impl Stopwatch {
         self.running = match phase {
             Phase::Joining | Phase::Idle | Phase::Granting => Slot::Start,
             Phase::Decomposing(_) => Slot::Decompose,
-            Phase::Allocating(_) => Slot::Allocate,
-            Phase::Planning(_) | Phase::PlanningJointly(_) | Phase::Writing(..) => Slot::Plan,
+            Phase::Bidding(bidding) => match bidding.stage {
+                Stage::Allocating => Slot::Allocate,
+                Stage::Planning => Slot::Plan,
+                Stage::Combining => Slot::Combine,
+            },
+            Phase::Writing(..) => Slot::Plan,
             Phase::Combining(..) => Slot::Combine,
             Phase::Executing(_) | Phase::Waiting | Phase::Finished => Slot::Execute,
         };

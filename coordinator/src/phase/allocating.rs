@@ -1,80 +1,140 @@
-//! Who does what.
+//! What is auctioned, and what becomes of the result.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use crate::allocation::{AllocateInput, Allocation, NoAllocation};
-use crate::bans::{Ban, as_planned};
-use crate::combine::world_state;
-use crate::job::CoordinatorJob;
-use crate::machine::Coordinator;
-use crate::merge::Merger;
-use crate::mission::Mission;
-use crate::phase::{Phase, Round};
-use crate::result::OutcomeKind;
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::Condition;
+use lamma_planner::WorldState;
 use lamma_protocol::message::EventKind;
+use lamma_protocol::record::Entry;
+
+use crate::allocation::{Cut, NoAllocation};
+use crate::auction::{Planned, Request, Scope};
+use crate::bans::Ban;
+use crate::job::CoordinatorJob;
+use crate::machine::{Coordinator, Recovery};
+use crate::mission::Mission;
+use crate::phase::Phase;
+use crate::result::OutcomeKind;
+
+/// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
+const RESERVE: Duration = Duration::from_secs(1);
+/// Reasons in the outcome; the events have all of them.
+const MOST_REASONS: usize = 5;
 
 impl Coordinator {
     pub(crate) fn allocate(&mut self) {
-        let (Some(understanding), Some(facts)) = (&self.mission.understanding, self.planned_from()) else {
+        let (Some(understanding), Some(state)) = (&self.mission.understanding, self.expected_state()) else {
             return;
         };
         let mut subgoals = understanding.subgoals.clone();
         for &s in &self.mission.reached_on_the_way {
             // Reached and left behind before this plan: nothing to do, and nothing waits for it.
-            subgoals[s].goal = lamma_pddl::ast::Condition::TRUE;
+            subgoals[s].goal = Condition::TRUE;
             subgoals[s].after.clear();
         }
-        let input = AllocateInput {
-            cut: self.mission.cut,
-            rule: self.config.rule,
-            team: self.config.team.clone(),
+        let failing = self.mission.forbidden.iter();
+        let failing =
+            failing.map(|act| Ban::matching(&act.action, &Vec::from_iter(act.args.iter().map(Some))));
+        let left =
+            Duration::from_micros(self.mission.began.after_ms(self.config.time_limit_ms).since_us(self.now));
+        // A standing team keeps its plans as they are, and a language model would not see the improved one.
+        let improve = self.options.improve
+            && !(self.fleet.standing || self.is_written() || self.config.method.model_combines);
+        self.start_auction(Request {
+            timing: self.timing.clone(),
+            knowledge: self.fleet.knowledge.clone(),
             available: self.fleet.roster.available(),
-            facts,
+            now: self.fleet.view.time(),
             subgoals,
-            excluded: self.mission.excluded.clone(),
-            final_goal: understanding.final_goal(),
+            bans: self.bans().iter().cloned().chain(failing).collect(),
+            kept: self.mission.kept.clone(),
+            scope: self.scope(),
+            rule: self.config.rule,
+            cut: if self.config.method.divide { Cut::Parts } else { Cut::Whole },
+            ma_pddl: !matches!(self.config.mission, Mission::Divide(_)),
             expansions: self.config.expansions,
-        };
-        let job = self.spawn(CoordinatorJob::Allocate(Box::new(input)));
-        self.enter(Phase::Allocating(job));
+            improvement: improve.then(|| self.config.makespan.clone()),
+            time: left - RESERVE.min(left / 2),
+            ..Request::new(self.config.team.clone(), state)
+        });
     }
 
-    /// The world as plans are made from it: without what the person has forbidden.
-    pub(crate) fn planned_from(&self) -> Option<BTreeSet<GroundAtom>> {
-        Some(as_planned(self.expected_state()?.facts, self.bans()))
+    fn scope(&self) -> Scope {
+        let recovering = self.mission.first_plan.is_some();
+        if self.fleet.standing || self.is_written() {
+            Scope::Everything
+        } else if recovering && matches!(self.options.recovery, Recovery::None | Recovery::Retry) {
+            Scope::KeptOnly
+        } else if recovering || self.options.best_effort || !self.mission.faults.is_empty() {
+            Scope::BestEffort
+        } else {
+            Scope::Everything
+        }
     }
 
     pub(crate) fn bans(&self) -> &[Ban] {
         self.mission.understanding.as_ref().map_or(&[], |understanding| &understanding.bans)
     }
 
-    pub(crate) fn allocated(&mut self, allocation: Result<Allocation, NoAllocation>) {
-        let allocation = match allocation {
-            Ok(allocation) => allocation,
-            Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
-            Err(NoAllocation::NotThisWay(why)) => return self.coarsen(OutcomeKind::GaveUp, why),
-            Err(NoAllocation::GaveUp(why)) => return self.coarsen(OutcomeKind::GaveUp, why),
-        };
-        self.write_awards(&allocation);
-        let Some(facts) = self.planned_from() else { return };
-        self.mission.lower_bound.get_or_insert(allocation.lower_bound);
-        for note in &allocation.notes {
-            self.remark(note.clone());
+    pub(crate) fn auctioned(&mut self, planned: Result<Box<Planned>, NoAllocation>) {
+        let whole = planned.as_ref().is_ok_and(|planned| planned.left_out.is_empty());
+        if !whole && self.scope() != Scope::KeptOnly && self.wait_for_absent() {
+            return;
         }
+        let Planned { plan, end, allocation, awards, origin, left_out } = match planned {
+            Ok(planned) => *planned,
+            Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
+            Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => {
+                return self.finish(OutcomeKind::GaveUp, Some(why));
+            }
+        };
+        awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
+        allocation.notes.iter().for_each(|note| self.remark(note.clone()));
         if self.is_written() {
             return self.write_as_allocated(allocation);
         }
-        let merger = Merger::new(world_state(&facts));
-        let round = Round::new(allocation, merger, self.outbox.directives.agents());
-        self.enter(Phase::Planning(Box::new(round)));
+        left_out.iter().for_each(|part| self.event(EventKind::Note, format!("left out: {}", part.why)));
+        self.mission.expected = if whole { 0 } else { self.facts_reached(&end) };
+        self.mission.left_out = left_out;
+        self.mission.details.plan.origin = self.mission.details.plan.origin.max(Some(origin));
+        if self.config.method.model_combines
+            && whole
+            && self.timing.is_empty()
+            && let Some(job) = self.expected_state().and_then(|state| self.combining_job(state, &allocation))
+        {
+            let job = self.spawn(job);
+            return self.enter(Phase::Combining(job, allocation));
+        }
+        self.carry_out(plan, &allocation, end, allocation.lower_bound);
+    }
+
+    /// How many facts of the understood goal hold.
+    pub(crate) fn facts_reached(&self, state: &WorldState) -> usize {
+        self.mission
+            .understanding
+            .as_ref()
+            .map_or(0, |understanding| self.judge(&understanding.goal, state).0.reached)
+    }
+
+    /// The reachable part is done: the outcome is that of the rest.
+    pub(crate) fn finish_in_part(&mut self) {
+        let left_out = &self.mission.left_out;
+        let kind = match self.scope() {
+            _ if left_out.iter().any(|part| part.proved) => OutcomeKind::Infeasible,
+            Scope::KeptOnly => OutcomeKind::GoalNotReached,
+            Scope::Everything | Scope::BestEffort => OutcomeKind::GaveUp,
+        };
+        let mut reasons: Vec<String> =
+            left_out.iter().take(MOST_REASONS).map(|part| part.why.clone()).collect();
+        reasons.extend(
+            (left_out.len() > MOST_REASONS).then(|| format!("and {} more", left_out.len() - MOST_REASONS)),
+        );
+        self.finish_without_goal(kind, &reasons.join("; "));
     }
 
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.
     pub(crate) fn infeasible(&mut self, why: &str) {
-        if self.wait_for_absent() {
-            return;
-        }
         let untouched = self.mission.history.is_empty() && self.fleet.roster.lost().is_empty();
         let read = matches!(self.config.mission, Mission::Divide(None));
         if read && untouched && self.mission.refined < self.config.method.refinements {
@@ -84,6 +144,10 @@ impl Coordinator {
             let job = self.spawn(CoordinatorJob::UnderstandAnew { facts, why: why.to_owned() });
             return self.enter(Phase::Decomposing(job));
         }
+        self.finish_without_goal(OutcomeKind::Infeasible, why);
+    }
+
+    fn finish_without_goal(&mut self, kind: OutcomeKind, why: &str) {
         let lost: Vec<String> = self
             .fleet
             .roster
@@ -98,6 +162,6 @@ impl Coordinator {
         } else {
             format!(" (forbidden: {})", forbidden.into_iter().collect::<Vec<_>>().join(", "))
         };
-        self.finish(OutcomeKind::Infeasible, Some(format!("{why}{lost}{forbidden}")));
+        self.finish(kind, Some(format!("{why}{lost}{forbidden}")));
     }
 }

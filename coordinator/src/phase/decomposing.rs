@@ -81,8 +81,7 @@ impl Coordinator {
             Mission::Divide(_) if self.config.method.steps == Steps::WrittenForAdvice => {
                 self.write_as_advised();
             }
-            Mission::Divide(_) => self.allocate(),
-            Mission::Joint(_) | Mission::JointAsTold => self.plan_jointly(),
+            Mission::Divide(_) | Mission::Joint(_) | Mission::JointAsTold => self.allocate(),
         }
     }
 }

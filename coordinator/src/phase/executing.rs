@@ -103,8 +103,11 @@ impl Coordinator {
         }
         let Some(state) = self.fleet.view.world_state(&self.config.team) else { return };
         let reached = self.reaches(&state, &self.final_goal());
-        if reached || self.is_written() {
+        if reached && self.mission.left_out.is_empty() || self.is_written() {
             return self.finish(OutcomeKind::Success, None);
+        }
+        if !self.mission.left_out.is_empty() && self.facts_reached(&state) >= self.mission.expected {
+            return self.finish_in_part();
         }
         self.fault("all steps are done and the goal does not hold: the world has changed meanwhile");
         self.replan("the goal is not reached");

@@ -38,6 +38,8 @@ impl Coordinator {
         self.enter(Phase::Finished);
         let result = self.build_result(kind, reason, ask);
         self.write_outcome(&result);
+        self.mission.details.understood.ignored =
+            self.mission.understanding.iter().flat_map(|u| u.ignored()).collect();
         let result = FullResult { result, details: self.mission.details.clone() };
         self.mission.result = serde_json::to_string(&result).ok();
         for agent in (0..self.outbox.directives.agents() as u16).map(AgentId) {
@@ -78,7 +80,7 @@ impl Coordinator {
     }
 
     pub(crate) fn final_state(&self) -> WorldState {
-        let planned = self.mission.planned_state.clone().map(|facts| self.config.team.state(facts));
+        let planned = self.mission.planned_state.clone();
         planned.or_else(|| self.fleet.view.world_state(&self.config.team)).unwrap_or_default()
     }
 

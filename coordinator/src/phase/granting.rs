@@ -1,16 +1,19 @@
 //! A new epoch is asked for; nothing is planned before a frame shows it.
 
-use lamma_protocol::message::EventKind;
+use std::collections::BTreeMap;
+
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
+use crate::auction::KeptStep;
+use crate::combine::TeamPlan;
 use crate::job::CoordinatorJob;
-use crate::machine::Coordinator;
+use crate::machine::{Coordinator, Recovery};
 use crate::method::Steps;
 use crate::phase::Phase;
 use crate::result::OutcomeKind;
 
-/// Plans that may follow the first.
+/// Plans that may follow the first, beside one for each lost robot.
 const MAX_REPLANS: u32 = 24;
 
 impl Coordinator {
@@ -18,7 +21,7 @@ impl Coordinator {
     pub(crate) fn begin_epoch(&mut self) {
         self.fleet.epoch = Epoch(self.fleet.epoch.0.max(self.fleet.view.epoch().0)).next();
         self.fleet.granted_lost = self.fleet.roster.lost();
-        self.mission.allocated_before = None;
+
         self.enter(Phase::Granting);
         self.say_grant();
     }
@@ -32,21 +35,20 @@ impl Coordinator {
                 .map(|a| self.fleet.view.frame().map_or(StepIndex(0), |f| f.closed(AgentId(a))))
                 .collect();
             self.record(&plan, &done);
+            self.mission.kept = self.steps_left(&plan, &done);
             if let Some(written) = &mut self.mission.written {
                 written.advance(&done);
             }
         }
         self.mission.plan_start = self.fleet.view.time();
-        let allocated = self.mission.allocated_before.take();
+
         if self.fleet.roster.lost() != self.fleet.granted_lost {
             return self.begin_epoch();
         }
         if self.fleet.standing {
             return self.enter(Phase::Idle);
         }
-        if let Some(allocation) = allocated {
-            return self.plan_as_before(allocation);
-        }
+
         if self.mission.written.is_some() {
             return self.carry_on_written();
         }
@@ -63,7 +65,7 @@ impl Coordinator {
 
     pub(crate) fn replan(&mut self, why: &str) {
         self.mission.replans += 1;
-        if self.mission.replans > MAX_REPLANS {
+        if self.mission.replans > MAX_REPLANS + self.fleet.roster.lost().len() as u32 {
             return self
                 .finish(OutcomeKind::GaveUp, Some(format!("{MAX_REPLANS} plans have failed; last: {why}")));
         }
@@ -72,16 +74,28 @@ impl Coordinator {
         self.begin_epoch();
     }
 
-    /// The cut has not led to a plan: the next coarser one may. Only what the coarsest finds is the outcome.
-    pub(crate) fn coarsen(&mut self, kind: OutcomeKind, why: String) {
-        match self.mission.cut.coarser() {
-            Some(coarser) => {
-                self.mission.cut = coarser;
-                self.mission.excluded.clear();
-                self.event(EventKind::Note, format!("planning more coarsely: {why}"));
-                self.begin_epoch();
-            }
-            None => self.finish(kind, Some(why)),
+    /// The steps of a closed plan that are still to be done, as far as the recovery policy keeps them.
+    fn steps_left(&self, plan: &TeamPlan, done: &[StepIndex]) -> Vec<KeptStep> {
+        if self.options.recovery == Recovery::Replan {
+            return Vec::new();
         }
+        let ends = plan.ends.iter().enumerate().filter(|(_, end)| !end.idle);
+        let jobs: BTreeMap<_, _> = ends.map(|(job, end)| ((end.member, end.done), job)).collect();
+        let job_of = |member, step: StepIndex| {
+            Some(*jobs.range((member, step.next())..(member + 1, StepIndex(0))).next()?.1)
+        };
+        let left = plan.timeline.iter().filter(|step| step.index >= done[step.member]).filter_map(|step| {
+            let (member, job) = (step.member, job_of(step.member, step.index)?);
+            let running =
+                step.index == done[member] && self.running_attempts().any(|attempt| attempt.act == step.act);
+            let refused =
+                self.fleet.roster.report(AgentId(member as u16)).is_some_and(|r| r.refused.is_some());
+            let given_up = self.options.recovery == Recovery::None
+                && refused
+                && job_of(member, done[member]) == Some(job);
+            let subgoals = plan.ends[job].subgoals.clone();
+            (!running && !given_up).then(|| KeptStep { member, act: step.act.clone(), job, subgoals })
+        });
+        left.collect()
     }
 }

@@ -1,9 +1,10 @@
 //! Everybody joins, and tells what it can do.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lamma_pddl::multi_agent::{Part, union};
-use lamma_pddl::{Name, Source, parse_domain, parse_problem};
+use lamma_pddl::{Name, Source, Timing, parse_domain, parse_timed_domain, parse_timed_problem};
 use lamma_protocol::AgentId;
 use lamma_protocol::message::{EventKind, Share};
 
@@ -38,7 +39,7 @@ impl Coordinator {
     /// Everybody is here: what they have told of themselves makes the task, if it was not known before.
     pub(crate) fn meet_team(&mut self) -> Result<(), String> {
         if !matches!(self.config.mission, Mission::JointAsTold) || self.mission.understanding.is_some() {
-            return Ok(());
+            return self.hear_domains();
         }
         for agent in self.fleet.roster.alive() {
             let share = self.fleet.roster.report(agent).and_then(|report| report.share.clone());
@@ -49,17 +50,55 @@ impl Coordinator {
         self.learn_task()
     }
 
+    /// A robot's skills are those actions of the domain it announces that the world allows it.
+    fn hear_domains(&mut self) -> Result<(), String> {
+        let mut parsed = BTreeMap::new();
+        for agent in self.fleet.roster.alive().filter(|_| self.fleet.shares.is_empty()) {
+            let Some(share) = self.fleet.roster.report(agent).and_then(|report| report.share.as_ref()) else {
+                continue;
+            };
+            let member = &self.config.team.members[agent.index()];
+            let parse = || parse_domain(&Source::new(format!("domain of {}", member.name), &share.domain));
+            let announced = &parsed
+                .entry(&share.domain)
+                .or_insert_with(parse)
+                .as_ref()
+                .map_err(ToString::to_string)?
+                .value;
+            for action in
+                member.domain.actions.iter().filter(|a| announced.actions.iter().all(|b| b.name != a.name))
+            {
+                self.fleet.lacking.entry(agent.index()).or_default().push(action.name.to_string());
+            }
+        }
+        self.withdraw_lacking_actions();
+        Ok(())
+    }
+
+    pub(crate) fn withdraw_lacking_actions(&mut self) {
+        for (&member, lacking) in &self.fleet.lacking {
+            if let Some(member) = Arc::make_mut(&mut self.config.team).members.get_mut(member) {
+                Arc::make_mut(&mut member.domain)
+                    .actions
+                    .retain(|a| lacking.iter().all(|name| a.name != name.as_str()));
+            }
+        }
+    }
+
     /// Puts the task together from what the robots have told.
     pub(crate) fn learn_task(&mut self) -> Result<(), String> {
         let members = &self.config.team.members;
         let parts =
             self.fleet.shares.iter().map(|(agent, share)| part_of(&members[agent.index()].name, share));
         let parts = parts.collect::<Result<Vec<Part>, String>>()?;
-        let task = union(&parts).map_err(|e| e.to_string())?;
+        let mut task = union(&parts).map_err(|e| e.to_string())?;
+        self.timing = Arc::new(Timing::unpack(&mut task.domain, &mut task.init));
         let names: Vec<Name> = self.config.team.members.iter().map(|member| member.name.clone()).collect();
         let team = Team::of_task(&task, &names);
         self.interpreter = team.interpreter().map_err(|e| e.to_string())?;
         self.config.team = Arc::new(team);
+        self.fleet.knowledge =
+            Arc::new(self.fleet.shares.keys().map(|agent| agent.index()).zip(parts).collect());
         self.mission.understanding = Some(Understanding::of_goal(&task.goal));
         Ok(())
     }
@@ -86,9 +125,12 @@ fn crowd(robots: usize) -> String {
 
 /// One agent's part, from the text it shares.
 fn part_of(name: &Name, share: &Share) -> Result<Part, String> {
-    let domain = parse_domain(&Source::new(format!("domain of {name}"), share.domain.as_str()));
-    let problem = parse_problem(&Source::new(format!("problem of {name}"), share.problem.as_str()));
+    let domain = parse_timed_domain(&Source::new(format!("domain of {name}"), share.domain.as_str()));
+    let problem = parse_timed_problem(&Source::new(format!("problem of {name}"), share.problem.as_str()));
     let domain = domain.map_err(|report| report.to_string())?.value;
     let problem = problem.map_err(|report| report.to_string())?.value;
+    let timing = Timing::new(domain.durative, problem.literals);
+    let (mut domain, mut problem) = (domain.domain, problem.problem);
+    timing.pack(&mut domain, &mut problem.init);
     Ok(Part::new(name, &domain, &problem))
 }

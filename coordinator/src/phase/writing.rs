@@ -97,7 +97,7 @@ impl Coordinator {
             // Everything was tried: the world as it is now is the outcome.
             return self.finish(OutcomeKind::Success, None);
         }
-        self.carry_out(plan, &allocation, end.facts, bound);
+        self.carry_out(plan, &allocation, end, bound);
     }
 
     /// What was refused, once nobody can do more without it.

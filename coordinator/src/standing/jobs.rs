@@ -1,34 +1,32 @@
 //! Work on one mission that goes on beside the team's plan: reading its instruction, and checking that it is possible.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::MakespanLimits;
+
 use lamma_protocol::{JobId, Output};
 
 use super::Standing;
 use super::api::{Request, State, Submission, Ticket};
 use super::store::{Key, Open};
-use crate::allocation::NoAllocation;
-use crate::bans::as_planned;
-use crate::job::{CoordinatorDone, CoordinatorJob};
-use crate::joint::{JointInput, plan_jointly};
+use crate::auction;
+use crate::work::{Work, WorkDone};
+
 use crate::result::OutcomeKind;
 use crate::understand::{Understanding, Understood};
 
 /// The id of the one job that runs beside the coordinator's, whose ids count up from 0.
 const SIDE_JOB: JobId = JobId(1 << 63);
-/// How long a check searches.
-const CHECK_MS: u64 = 2_000;
+/// The states that a check may expand.
+const CHECK_EXPANSIONS: u64 = 5_000;
 
 /// Long work of a standing team. With two workers, planning never waits for the other kinds.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub enum StandingJob {
     /// The coordinator's.
-    Core(CoordinatorJob),
+    Core(Work),
     /// Decompose this submission's instruction in a world where these facts hold.
     Read(Submission, BTreeSet<GroundAtom>),
     /// See [`Check::run`].
@@ -36,10 +34,10 @@ pub enum StandingJob {
 }
 
 /// What reaches a standing team from its workers and its clients.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub enum StandingDone {
     /// Of [`StandingJob::Core`].
-    Core(CoordinatorDone),
+    Core(WorkDone),
     /// Of [`StandingJob::Read`].
     Read(Box<Understood>),
     /// Of [`StandingJob::Check`].
@@ -50,15 +48,12 @@ pub enum StandingDone {
 
 /// A bounded search for one mission alone.
 #[derive(Clone, Debug)]
-pub struct Check(Box<JointInput>);
+pub struct Check(Box<auction::Request>);
 
 impl Check {
     /// Why the mission is impossible, if that can be proved.
     pub fn run(&self, cancel: &AtomicBool) -> Option<String> {
-        match plan_jointly(&self.0, cancel) {
-            Err(NoAllocation::Infeasible(why)) => Some(why),
-            Ok(_) | Err(NoAllocation::GaveUp(_) | NoAllocation::NotThisWay(_)) => None,
-        }
+        auction::refute(&self.0, cancel)
     }
 }
 
@@ -84,13 +79,14 @@ impl Standing {
         let Some(state) = self.core.expected_state() else { return };
         let job = match &mission.understanding {
             None => StandingJob::Read(mission.status.submission.clone(), state.facts),
-            Some(understanding) => StandingJob::Check(Check(Box::new(JointInput {
-                team: Arc::new(self.core.config.team.with_numbers(&state)),
+            Some(understanding) => StandingJob::Check(Check(Box::new(auction::Request {
+                timing: self.core.timing.clone(),
+                now: self.core.fleet.view.time(),
                 available: self.core.fleet.roster.available(),
-                facts: as_planned(state.facts, &understanding.bans),
-                goal: understanding.final_goal(),
-                time_ms: CHECK_MS,
-                makespan: MakespanLimits { time: Some(Duration::ZERO), ..MakespanLimits::default() },
+                subgoals: understanding.subgoals.clone(),
+                bans: understanding.bans.clone(),
+                expansions: CHECK_EXPANSIONS,
+                ..auction::Request::new(self.core.config.team.clone(), state)
             }))),
         };
         self.jobs.running = Some((mission.key, self.scheduling.generation));

@@ -38,6 +38,10 @@ impl Lineup {
         self.0.get(subgoal).copied()
     }
 
+    pub fn position(&self, owner: (Key, usize)) -> Option<usize> {
+        self.0.iter().position(|other| *other == owner)
+    }
+
     pub fn owners<'a>(&'a self, subgoals: &'a [usize]) -> impl Iterator<Item = Key> + 'a {
         subgoals.iter().filter_map(|subgoal| Some(self.owner(*subgoal)?.0))
     }

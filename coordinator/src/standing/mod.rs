@@ -105,14 +105,14 @@ impl Machine for Standing {
             Input::Message(_, Envelope { message: Message::Command(command), .. }) if command.stop => {
                 return self.outputs.push_back(Output::Finish);
             }
-            Input::Message(topic, envelope) => self.core.handle(now, Input::Message(topic, envelope)),
-            Input::Frame(frame) => self.core.handle(now, Input::Frame(frame)),
-            Input::PeerHint(agent) => self.core.handle(now, Input::PeerHint(agent)),
+            Input::Message(topic, envelope) => self.core.input(now, Input::Message(topic, envelope)),
+            Input::Frame(frame) => self.core.input(now, Input::Frame(frame)),
+            Input::PeerHint(agent) => self.core.input(now, Input::PeerHint(agent)),
             Input::Timeout => {
-                self.core.handle(now, Input::Timeout);
+                self.core.input(now, Input::Timeout);
                 self.enforce_time_limits();
             }
-            Input::Done(job, StandingDone::Core(done)) => self.core.handle(now, Input::Done(job, done)),
+            Input::Done(job, StandingDone::Core(done)) => self.core.input(now, Input::Done(job, done)),
             Input::Done(_, StandingDone::Read(understood)) => self.read(*understood),
             Input::Done(_, StandingDone::Checked(impossible)) => self.checked(impossible),
             Input::Done(_, StandingDone::Request(ticket, request)) => self.request(ticket, request),
@@ -131,7 +131,7 @@ impl Machine for Standing {
 
     fn poll_output(&mut self) -> Option<Output<StandingJob>> {
         self.outputs.pop_front().or_else(|| {
-            Some(match self.core.poll_output()? {
+            Some(match self.core.outbox.outputs.pop_front()? {
                 Output::Spawn(id, job) => Output::Spawn(id, StandingJob::Core(job)),
                 Output::Publish(topic, message) => Output::Publish(topic, message),
                 Output::PublishFrame(words) => Output::PublishFrame(words),
@@ -145,6 +145,6 @@ impl Machine for Standing {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        [self.core.poll_timeout(), self.scheduling.interrupt_at].into_iter().flatten().min()
+        [self.core.next_timeout(), self.scheduling.interrupt_at].into_iter().flatten().min()
     }
 }

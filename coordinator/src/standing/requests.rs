@@ -96,7 +96,7 @@ impl Standing {
             return Err(format!("in the goal: {}{help}", error.message));
         }
         self.core.interpreter.ground_condition(&goal).map_err(|error| error.to_string())?;
-        Ok(Understanding::of_goal(&goal))
+        Ok(Understanding::of_parts(&goal))
     }
 
     fn status(&self, id: Option<&str>) -> Result<Answer, Rejection> {

@@ -191,7 +191,7 @@ impl Standing {
         }
         let now = self.core.now;
         if self.running().is_empty() {
-            self.core.mission = MissionState::new(None, &self.core.config.method);
+            self.core.mission = MissionState::new(None);
             self.lineup = Lineup::default();
         }
         let mut admission = self.admission();
@@ -218,13 +218,16 @@ impl Standing {
     fn plan_for(&mut self, running: &[Key]) {
         let (lineup, task, reached) = Lineup::of(running.iter().filter_map(|key| self.store.get(*key)));
         let core = &mut self.core;
-        let old = std::mem::replace(&mut core.mission, MissionState::new(Some(task), &core.config.method));
+        let old = std::mem::replace(&mut core.mission, MissionState::new(Some(task)));
         (core.mission.reached_on_the_way, core.mission.began) = (reached, core.now);
         (core.mission.failures, core.mission.forbidden) = (old.failures, old.forbidden);
         core.mission.replans = old.replans;
-        if lineup == self.lineup {
-            (core.mission.cut, core.mission.excluded) = (old.cut, old.excluded);
-        } else {
+        core.mission.kept = old.kept;
+        for step in &mut core.mission.kept {
+            step.subgoals =
+                step.subgoals.iter().filter_map(|&s| lineup.position(self.lineup.owner(s)?)).collect();
+        }
+        if lineup != self.lineup {
             core.write_understanding();
         }
         self.lineup = lineup;

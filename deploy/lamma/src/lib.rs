@@ -63,7 +63,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         Command::Doctor(args) => commands::doctor::doctor(&args),
         Command::Explain { code } => commands::explain::explain(&code),
         Command::List(args) => commands::list::list(&args),
-        Command::Show(args) => commands::show::show(&args),
+        Command::Show(args) => commands::show_world::show(&args),
         Command::Top(args) => commands::top::top(&args),
         Command::Logs(args) => commands::logs::logs(&args),
         Command::Export(args) => commands::export::export(&args),

@@ -18,14 +18,24 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-bus", &["lamma-protocol"]),
     ("lamma-domains", &["lamma-pddl"]),
     ("lamma-lm", &["lamma-pddl", "lamma-domains"]),
-    ("lamma-robot", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
+    ("lamma-world", &["lamma-pddl"]),
+    ("lamma-bidding", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
+    ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),
     ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
-    ("lamma-coordinator", &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-lm", "lamma-domains"]),
+    (
+        "lamma-coordinator",
+        &["lamma-bidding", "lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-lm", "lamma-domains"],
+    ),
 ];
 
 /// Crates whose code must behave the same in every process: no clock, thread, hash order or I/O.
-const MACHINES: &[&str] =
-    &["agents/robot/src", "agents/simulator/src", "coordinator/src", "shared/protocol/src"];
+const MACHINES: &[&str] = &[
+    "agents/robot/src",
+    "agents/simulator/src",
+    "coordinator/src",
+    "shared/protocol/src",
+    "shared/bidding/src",
+];
 
 /// The only names at the top.
 const TOP: &[&str] = &["agents", "coordinator", "shared", "domains", "tests", "deploy"];

@@ -34,8 +34,18 @@ pub enum ListWhat {
 #[derive(Debug, Args)]
 pub struct ShowArgs {
     /// A scene such as FloorPlan6, or a robot such as robot17, in any letter case.
-    pub name: String,
-    /// Print the robot's own PDDL domain instead; with `--format json`, too.
+    #[arg(required_unless_present = "world", conflicts_with = "world")]
+    pub name: Option<String>,
+    /// A world's folder: its robots, what they can achieve, and goals that nobody can.
+    #[arg(long, value_name = "DIR")]
+    pub world: Option<std::path::PathBuf>,
+    /// A PDDL goal to check instead of the problem's.
+    #[arg(long, value_name = "PDDL", conflicts_with = "name")]
+    pub goal: Option<String>,
+    /// The types whose objects are robots, separated by commas.
+    #[arg(long, value_name = "TYPES", value_delimiter = ',', conflicts_with = "name")]
+    pub agent_type: Vec<String>,
+    /// Print the robot's own PDDL domain, or one domain for a whole world, instead; with `--format json`, too.
     #[arg(long)]
     pub domain: bool,
     /// Output format.

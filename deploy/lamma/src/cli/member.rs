@@ -141,8 +141,23 @@ pub struct BridgeArgs {
 // The arguments of `lamma new`.
 #[derive(Debug, Args)]
 pub struct NewArgs {
+    /// Write an example world to this folder, to run with --world and to edit.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["secure", "prompts", "agents"])]
+    pub world: Option<PathBuf>,
+    /// Which world: warehouse, hospital or assembly.
+    #[arg(long, value_name = "NAME", default_value = "warehouse", requires = "world")]
+    pub example: lamma_world::Shipped,
+    /// Robots in the world.
+    #[arg(long, value_name = "N", default_value_t = 4, requires = "world")]
+    pub robots: usize,
+    /// Goals in the world [default: as many as robots].
+    #[arg(long, value_name = "N", requires = "world")]
+    pub goals: Option<usize>,
+    /// Seed of the positions in the world.
+    #[arg(long, default_value_t = 0, requires = "world")]
+    pub seed: u64,
     /// Write a certificate authority, a certificate per process and access rules to this folder.
-    #[arg(long, value_name = "DIR", required_unless_present = "prompts")]
+    #[arg(long, value_name = "DIR", required_unless_present_any = ["prompts", "world"])]
     pub secure: Option<PathBuf>,
     /// Write the prompt templates to this folder, to edit and pass to --lm-prompts.
     #[arg(long, value_name = "DIR", conflicts_with = "secure")]

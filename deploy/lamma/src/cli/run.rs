@@ -17,16 +17,26 @@ use super::values;
 #[derive(Debug, Args)]
 pub struct RunArgs {
     /// The instruction, in plain English.
-    #[arg(required_unless_present_any = ["pddl", "codmap"], conflicts_with_all = ["pddl", "codmap"])]
+    #[arg(required_unless_present_any = ["pddl", "codmap", "world", "goal"], conflicts_with_all = ["codmap", "goal"])]
     pub instruction: Option<String>,
     /// Household scene, such as FloorPlan6.
-    #[arg(long, required_unless_present_any = ["pddl", "codmap"], conflicts_with_all = ["pddl", "codmap"])]
+    #[arg(long, required_unless_present_any = ["pddl", "codmap", "world"], conflicts_with_all = ["pddl", "codmap", "world"])]
     #[arg(help_heading = "Task")]
     pub scene: Option<String>,
     /// Who takes part.
     #[command(flatten)]
     pub team: TeamArgs,
-    /// A multi-agent PDDL task instead of an instruction. A classical task is a team of one.
+    /// Your own world: a folder with problem.pddl, and domain.pddl or robots/NAME.pddl. See `lamma new --world`.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["pddl", "codmap"], help_heading = "Task")]
+    pub world: Option<PathBuf>,
+    /// A PDDL goal, such as "(tote-at tote1 bay3)", instead of an instruction or the problem's goal.
+    #[arg(long, value_name = "PDDL", conflicts_with = "codmap", help_heading = "Task")]
+    pub goal: Option<String>,
+    /// The types whose objects are robots, separated by commas, or `auto` to infer them.
+    #[arg(long, value_name = "TYPES", value_delimiter = ',', conflicts_with_all = ["scene", "codmap"])]
+    #[arg(help_heading = "Task")]
+    pub agent_type: Vec<String>,
+    /// A PDDL task. Without `:agent` in its actions it is a team of one, unless --agent-type is given.
     #[arg(long, num_args = 2, value_names = ["DOMAIN", "PROBLEM"], help_heading = "Task")]
     pub pddl: Option<Vec<PathBuf>>,
     /// A factored MA-PDDL task: a folder with domain-AGENT.pddl and problem-AGENT.pddl for each agent.
@@ -42,6 +52,9 @@ pub struct RunArgs {
     /// Write report.html into the run folder.
     #[arg(long, conflicts_with = "no_record", help_heading = "Output")]
     pub report: bool,
+    /// Write the team's steps to this file, as a PDDL plan for `lamma validate`.
+    #[arg(long, value_name = "FILE", help_heading = "Output")]
+    pub plan_file: Option<PathBuf>,
     /// Options shared with other commands.
     #[command(flatten)]
     pub common: CommonArgs,
@@ -119,6 +132,16 @@ pub struct CommonArgs {
     /// a few tenths of a second].
     #[arg(long, value_parser = seconds, help_heading = "Planning")]
     pub makespan_limit: Option<f64>,
+    /// Keep the robots' own plans: the coordinator looks for no shorter one and no lower bound.
+    #[arg(long, conflicts_with = "makespan_limit", help_heading = "Planning")]
+    pub no_improve: bool,
+    /// Carry out the reachable part of a goal. After a fault this is the default.
+    #[arg(long, help_heading = "Planning")]
+    pub best_effort: bool,
+    /// After a fault: none (drop the jobs concerned), retry (the same, but repeat a failed step), replan (auction
+    /// everything again) or repair (auction only the jobs concerned).
+    #[arg(long, value_name = "POLICY", default_value = "repair", help_heading = "Faults and recovery")]
+    pub recovery: lamma_coordinator::Recovery,
     /// Number of worker processes that host the robots [default: one per robot].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024), help_heading = "Execution")]
     pub workers: Option<u16>,

@@ -10,13 +10,13 @@ pub struct TeamArgs {
     #[arg(
         long,
         value_name = "ROBOTS",
-        required_unless_present_any = ["pddl", "codmap", "robot"],
-        conflicts_with_all = ["pddl", "codmap"]
+        required_unless_present_any = ["pddl", "codmap", "world", "robot"],
+        conflicts_with_all = ["pddl", "codmap", "world"]
     )]
     #[arg(help_heading = "Task")]
     pub team: Vec<String>,
     /// A custom robot, NAME:SKILLS:KILOGRAMS, such as helper:GoTo+Pickup+Put:2.5 or helper:all:100; may be
     /// repeated. An optional fourth part is its number of hands.
-    #[arg(long, value_name = "ROBOT", conflicts_with_all = ["pddl", "codmap"], help_heading = "Task")]
+    #[arg(long, value_name = "ROBOT", conflicts_with_all = ["pddl", "codmap", "world"], help_heading = "Task")]
     pub robot: Vec<String>,
 }

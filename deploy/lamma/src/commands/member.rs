@@ -7,7 +7,7 @@ use lamma_bus::Bus;
 use lamma_bus::driver::{Settings, birth_by_clock, drive};
 use lamma_bus::journal::Journal;
 #[cfg(feature = "zenoh")]
-use lamma_coordinator::{Coordinator, CoordinatorDone, CoordinatorJob};
+use lamma_coordinator::{Responsive, Work, WorkDone};
 use lamma_protocol::{AgentId, Machine, Node, Revision};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -59,7 +59,7 @@ pub fn coordinator(args: &CoordinatorArgs) -> Result<u8, Failure> {
 fn by_hand(
     args: &CoordinatorArgs,
     spec: &RunSpec,
-    parts: Parts<Coordinator, CoordinatorJob, CoordinatorDone>,
+    parts: Parts<Responsive, Work, WorkDone>,
     journal: Journal,
 ) -> Result<u8, Failure> {
     use crate::commands::by_hand::see_through;

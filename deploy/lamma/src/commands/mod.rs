@@ -26,6 +26,7 @@ pub mod router;
 pub mod run;
 pub mod scale;
 pub mod show;
+pub mod show_world;
 pub mod sim;
 pub mod top;
 pub mod validate;

@@ -10,6 +10,15 @@ use crate::out::say;
 
 /// Writes what is asked for.
 pub fn new(args: &NewArgs) -> Result<u8, Failure> {
+    if let Some(folder) = &args.world {
+        args.example.write(folder, args.robots, args.goals.unwrap_or(args.robots), args.seed)?;
+        let at = folder.display();
+        say(format_args!(
+            "the {} is in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}",
+            args.example
+        ));
+        return Ok(exit::SUCCESS);
+    }
     match &args.prompts {
         Some(folder) => prompts(folder),
         None => identities(args),

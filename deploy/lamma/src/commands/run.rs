@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lamma_pddl::ast::Condition;
 use lamma_report::report;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -10,7 +11,8 @@ use lamma_team::json;
 use lamma_team::launch::Launched;
 use lamma_team::run::account::Account;
 use lamma_team::run::events;
-use lamma_team::run::world::World;
+use lamma_team::run::plan_file::plan_text;
+use lamma_team::run::world::{World, WorldSource};
 
 use crate::cli::{CommonArgs, Format, RunArgs};
 use crate::console::show;
@@ -27,8 +29,14 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         events::resolve(&spec.events, setup)?;
     }
     check(&spec, &world)?;
+    introduce(&spec.source, &world)?;
+    let (source, seed) = (spec.source.clone(), spec.seed);
     let launched = in_folder(spec, world, &args.common, lines(args.common.format).as_mut())?;
     print(&launched, &args.common)?;
+    if let Some(file) = &args.plan_file {
+        let written = std::fs::write(file, plan_text(&source, seed, &launched.result)?);
+        written.map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", file.display())))?;
+    }
     if args.report {
         let file = report::write(&launched.folder, None)?;
         if args.common.format == Format::Text {
@@ -36,6 +44,27 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         }
     }
     Ok(exit::of(launched.result.outcome))
+}
+
+/// Says who the robots of a PDDL task are where the user has not, and refuses a world without a goal.
+fn introduce(source: &WorldSource, world: &World) -> Result<(), Failure> {
+    let World::Team(task) = world else { return Ok(()) };
+    match source.user_world()? {
+        Some(_) if source.task().is_none() && task.goal == Condition::TRUE => {
+            return Err(Failure::bad_input("the problem has no goal: give an instruction, or --goal"));
+        }
+        Some(world) if world.settings.agent_types.is_empty() => {
+            let types = Vec::from_iter(world.agent_types.iter().map(ToString::to_string));
+            eprintln!("agent types: {} (inferred; --agent-type names others)", types.join(", "));
+        }
+        None if task.agentless.len() == task.domain.actions.len() => {
+            eprintln!(
+                "hint: no action has an `:agent`, so this is a team of one; --agent-type TYPE (or auto) makes a team of it"
+            );
+        }
+        _ => {}
+    }
+    Ok(())
 }
 
 fn print(launched: &Launched, common: &CommonArgs) -> Result<(), Failure> {

@@ -18,10 +18,11 @@ const HEAD: Style = Style::new().bold();
 
 /// Prints the scene or the robot of that name.
 pub fn show(args: &ShowArgs) -> Result<u8, Failure> {
-    if let Ok(robot) = find(&args.name) {
+    let name = args.name.as_deref().unwrap_or_default();
+    if let Ok(robot) = find(name) {
         return show_robot(robot, args);
     }
-    let room = match inventory(&args.name) {
+    let room = match inventory(name) {
         Err(HouseError::UnknownScene { name, .. }) => return Err(unknown(&name)),
         other => other.map_err(Failure::bad_input)?,
     };
@@ -106,7 +107,7 @@ fn scene_lines(room: &Inventory) -> Vec<String> {
 }
 
 /// Rows of a name and a list, which goes on below itself.
-fn rows<N: AsRef<str>>(table: impl IntoIterator<Item = (N, Vec<String>)>) -> Vec<String> {
+pub(super) fn rows<N: AsRef<str>>(table: impl IntoIterator<Item = (N, Vec<String>)>) -> Vec<String> {
     let table: Vec<(N, Vec<String>)> = table.into_iter().collect();
     let width = table.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0) + 4;
     let line = |(name, things): &(N, Vec<String>)| {

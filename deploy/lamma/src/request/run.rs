@@ -17,6 +17,7 @@ use lamma_team::run::folder::RunDir;
 use lamma_team::run::members::robots;
 use lamma_team::run::spec::Allocator;
 use lamma_team::run::spec::{LmSpec, RunSpec};
+use lamma_team::run::user_world::UserWorld;
 use lamma_team::run::world::{Household, Task, World, WorldSource};
 use lamma_team::watch::Watcher;
 
@@ -41,19 +42,42 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
             "--travel is for a scene: PDDL files state their own durations (:durative-action)",
         ));
     }
+    let task = match (&args.instruction, &args.goal) {
+        (Some(text), _) => Some(Task::Instruction { text: instruction(text)?, assume: args.common.assume }),
+        (None, goal) => goal.clone().map(Task::Condition),
+    };
+    if let Some(folder) = &args.world {
+        return WorldSource::of_world(UserWorld::folder(folder)?.with_agent_types(&args.agent_type), task);
+    }
     if let Some([domain, problem]) = args.pddl.as_deref() {
-        return WorldSource::pddl(domain, problem);
+        if !args.agent_type.is_empty() {
+            return WorldSource::of_world(
+                UserWorld::task(domain, problem)?.with_agent_types(&args.agent_type),
+                task,
+            );
+        }
+        if args.instruction.is_some() {
+            return Err(Failure::bad_input(
+                "an instruction cannot be used with --pddl alone: add --agent-type auto, or give --goal",
+            ));
+        }
+        let mut source = WorldSource::pddl(domain, problem)?;
+        if let WorldSource::Pddl(files) = &mut source {
+            files.task = task;
+        }
+        return Ok(source);
     }
     if let Some(folder) = &args.codmap {
         return WorldSource::factored(folder, args.privacy);
     }
-    let text = instruction(args.instruction.as_deref().unwrap_or_default())?;
+
     Ok(WorldSource::Household(Household {
         scene: args.scene.clone().unwrap_or_default(),
         team: robots(&args.team.team, &args.team.robot)?,
         objects: None,
         rules: Rules { travel: args.common.travel, ..Rules::default() },
-        task: Task::Instruction { text, assume: args.common.assume },
+        task: task
+            .ok_or_else(|| Failure::bad_input("say what the team shall do: an instruction, or --goal"))?,
         score: None,
     }))
 }
@@ -71,6 +95,8 @@ const REFINEMENTS: u32 = 2;
 /// A spec with what the common options say.
 pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     let mut options = Options::default();
+    (options.improve, options.best_effort, options.recovery) =
+        (!common.no_improve, common.best_effort, common.recovery);
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;
     RunSpec {
         options,

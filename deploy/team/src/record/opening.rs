@@ -23,15 +23,15 @@ pub fn task(spec: &RunSpec, bus: &str) -> Entry {
         WorldSource::Household(household) => {
             task.scene = Some(household.scene.clone());
             task.team = household.team.iter().map(robot).collect();
-            if let world::Task::Instruction { text, .. } = &household.task {
-                task.instruction = Some(text.clone());
-                task.lm = Some(spec.lm.spec.clone());
-            }
         }
         WorldSource::Pddl(files) => task.files = vec![path(&files.domain), path(&files.problem)],
         WorldSource::Factored(files) => {
             task.files = files.agents.iter().flat_map(|a| [path(&a.domain), path(&a.problem)]).collect();
         }
+    }
+    if let Some(world::Task::Instruction { text, .. }) = spec.source.task() {
+        task.instruction = Some(text.clone());
+        task.lm = Some(spec.lm.spec.clone());
     }
     Entry::Task(task)
 }

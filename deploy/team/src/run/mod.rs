@@ -6,5 +6,7 @@ pub mod events;
 pub mod faults;
 pub mod folder;
 pub mod members;
+pub mod plan_file;
 pub mod spec;
+pub mod user_world;
 pub mod world;

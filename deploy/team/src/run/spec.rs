@@ -14,8 +14,8 @@ use lamma_protocol::AgentId;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
-use crate::fault::capability;
 use crate::executor::{Endpoint, Executors};
+use crate::fault::capability;
 use crate::fault::grammar::Fault;
 use crate::fault::partition::bus_plan;
 use crate::run::account::Price;
@@ -210,14 +210,13 @@ impl RunSpec {
 
     /// The instruction, if the task is one.
     pub fn instruction(&self) -> Option<Instruction> {
-        let WorldSource::Household(household) = &self.source else { return None };
-        match &household.task {
+        match self.source.task()? {
             Task::Instruction { text, assume } => Some(Instruction {
                 text: text.clone(),
                 assume: *assume,
                 deadline: Duration::from_millis(self.lm.timeout_ms.unwrap_or(self.time_limit_ms / 2)),
             }),
-            Task::Goal(_) => None,
+            Task::Goal(_) | Task::Condition(_) => None,
         }
     }
 

@@ -10,24 +10,25 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
-use lamma_coordinator::decompose::{Instruction, decompose, given, score_goal, write};
+use lamma_coordinator::decompose::{Instruction, decompose, given, in_world, score_goal, write};
 use lamma_coordinator::house::{team, travel};
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
-    AllocationRule, Author, Coordinator, CoordinatorConfig, CoordinatorDone, CoordinatorJob, Mission,
-    ScoreGoal, Team, Understanding, Understood,
+    AllocationRule, Author, Coordinator, CoordinatorConfig, Mission, Responsive, ScoreGoal, Team,
+    Understanding, Understood, Work, WorkDone,
 };
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::ast::{Domain, GroundAtom};
 use lamma_pddl::multi_agent::{Part, TeamTask};
-use lamma_pddl::{Name, Source, check_domain, parse_domain};
+use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Share;
-use lamma_robot::{Robot, RobotConfig, RobotDone, RobotJob};
+use lamma_robot::{Bidder, Robot, RobotConfig, RobotDone, RobotJob};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
+use lamma_world::parse_goal;
 
 use crate::error::Failure;
 use crate::inject::model::broken_model;
@@ -38,6 +39,7 @@ use crate::run::artefacts::write_mission;
 use crate::run::events;
 use crate::run::spec::Allocator;
 use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
+use crate::run::user_world::vocabulary;
 use crate::run::world::Privacy;
 use crate::run::world::{AgentFiles, Task, World, WorldSource};
 use crate::team::journals::Kept;
@@ -61,7 +63,14 @@ pub fn robot_parts(
         Failure::bad_input(format!("the team of this run has {} robots, not {}", names.len(), agent.0 + 1))
     })?;
     let (domain, share) = match &spec.source {
-        WorldSource::Household(_) | WorldSource::Pddl(_) => (own_domain(folder, name), None),
+        WorldSource::Household(_) | WorldSource::Pddl(_) => {
+            let domain = own_domain(folder, name);
+            let share = domain
+                .as_ref()
+                .ok()
+                .map(|domain| Share { domain: domain.to_string(), problem: String::new() });
+            (domain, share)
+        }
         WorldSource::Factored(files) => own_files(&files.agents[agent.index()], files.privacy),
     };
     let machine = Robot::new(RobotConfig {
@@ -76,9 +85,10 @@ pub fn robot_parts(
 
 /// What plans a robot's packages, and takes the time.
 pub fn planner() -> Worker<RobotJob, RobotDone> {
-    Box::new(|job: RobotJob, cancel: &AtomicBool| {
+    let mut bidder = Bidder::default();
+    Box::new(move |job: RobotJob, cancel: &AtomicBool| {
         let start = Instant::now();
-        let mut done = job.run(cancel);
+        let mut done = job.run_with(&mut bidder, cancel);
         done.elapsed_us = u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX);
         done
     })
@@ -92,7 +102,10 @@ fn own_files(files: &AgentFiles, privacy: Privacy) -> (Result<Domain, String>, O
     };
     let both = files.part_for(privacy).and_then(|part| Ok((shared(&part)?, part.domain)));
     match both {
-        Ok(((domain, problem), own)) => (Ok(own), Some(Share { domain, problem })),
+        Ok(((domain, problem), mut own)) => {
+            Timing::unpack(&mut own, &mut Vec::new());
+            (Ok(own), Some(Share { domain, problem }))
+        }
         Err(failure) => (Err(failure.text), None),
     }
 }
@@ -115,17 +128,18 @@ pub fn arbiter_parts(
 ) -> Result<Parts<Sequencer, (), ()>, Failure> {
     let mut config = match world {
         World::Household(world) => household_world(spec, world)?,
-        World::Team(task) => task_world(spec, task),
+        World::Team(task) => task_world(spec, task)?,
     };
     let timed = sequencer::configure(spec, world, &mut config)?;
-    
+
     let endpoints = spec.endpoints()?;
     let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
-    let options = WorldOptions::default().with_executors(real);
+    let options = WorldOptions::default().with_timing(spec.source.timing()?).with_executors(real);
     let machine = Arbiter::with_options(config, options).and_then(|arbiter| match kept {
         Some(kept) => arbiter.replay(kept.lines()),
-        None => Ok(arbiter), });
-let machine = Sequencer::new(machine.map_err(Failure::fault)?, timed, folder)?;
+        None => Ok(arbiter),
+    });
+    let machine = Sequencer::new(machine.map_err(Failure::fault)?, timed, folder)?;
     Ok(Parts { machine, workers: Vec::new() })
 }
 
@@ -148,22 +162,21 @@ fn household_world(spec: &RunSpec, world: &WorldSetup) -> Result<WorldConfig, Fa
     })
 }
 
-fn task_world(spec: &RunSpec, task: &TeamTask) -> WorldConfig {
+fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig, Failure> {
     let agents = task
         .agents
         .iter()
         .map(|agent| AgentSpec { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
-    WorldConfig {
+    Ok(WorldConfig {
         domain: task.domain.clone(),
         objects: task.objects.clone(),
         init: task.init.clone(),
         agents: agents.collect(),
-        // PDDL says nothing about what an agent lets go of.
-        on_lost: None,
+        on_lost: spec.source.user_world()?.and_then(|world| world.on_lost),
         step_ms: spec.step_ms,
         events: Vec::new(),
         travel: None,
-    }
+    })
 }
 
 /// What the coordinator is there for, who acts, and what the outcome is judged by.
@@ -188,6 +201,9 @@ fn briefing(
             };
             let given = match &household.task {
                 Task::Goal(entries) => Some(given(setup, entries).map_err(Failure::bad_input)?),
+                Task::Condition(goal) => {
+                    Some(Understanding::of_parts(&parse_goal(goal, &setup.domain, &setup.objects)?))
+                }
                 Task::Instruction { .. } => None,
             };
             let score = household.score.as_ref().map(|entries| score_goal(setup, entries));
@@ -198,11 +214,20 @@ fn briefing(
                 household: Some(world.clone()),
             })
         }
-        WorldSource::Pddl(_) => {
+        WorldSource::Pddl(files) => {
             let world = world()?;
             let World::Team(task) = &*world else {
                 return Err(Failure::fault("a PDDL task's world is no household"));
             };
+            if files.world.is_some() {
+                let given = spec.instruction().is_none().then(|| Understanding::of_parts(&task.goal));
+                return Ok(Briefing {
+                    team: Team::of_world(task),
+                    mission: Mission::Divide(given),
+                    score: None,
+                    household: None,
+                });
+            }
             let names: Vec<Name> = task.agents.iter().map(|agent| agent.name.clone()).collect();
             Ok(Briefing {
                 team: Team::of_task(task, &names),
@@ -226,7 +251,7 @@ pub fn coordinator_parts(
     folder: &Path,
     kept: Option<&Kept>,
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
-) -> Result<Parts<Coordinator, CoordinatorJob, CoordinatorDone>, Failure> {
+) -> Result<Parts<Responsive, Work, WorkDone>, Failure> {
     let Briefing { team, mission, score, household } = briefing(spec, world)?;
     if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mission {
         write_mission(folder, given);
@@ -253,6 +278,11 @@ pub fn coordinator_parts(
         None => Coordinator::new(config),
     };
     let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone());
+    let machine = Responsive(match spec.source {
+        // The agents tell theirs.
+        WorldSource::Factored(_) => machine,
+        _ => machine.with_timing(spec.source.timing()?),
+    });
     // Who has nothing to read does not learn the words either.
     let reading = match spec.instruction() {
         Some(instruction) => {
@@ -268,11 +298,9 @@ pub fn coordinator_parts(
     };
     let mut reader = Reader { reading, household };
     let folder = folder.to_path_buf();
-    let work = move |job: CoordinatorJob, cancel: &AtomicBool| {
+    let work = move |job: Work, cancel: &AtomicBool| {
         let done = job.run(&mut reader, cancel);
-        if let CoordinatorDone::Understood(understood) = &done
-            && let Understood::Yes(mission) = &**understood
-        {
+        if let Some(Understood::Yes(mission)) = done.understood() {
             write_mission(&folder, mission);
         }
         done
@@ -295,6 +323,16 @@ struct Reading {
 }
 
 impl Reading {
+    fn in_world(&mut self, facts: &BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Result<Understood, Failure> {
+        let world = self
+            .spec
+            .source
+            .user_world()?
+            .ok_or_else(|| Failure::bad_input("an instruction needs --world, --scene or --agent-type"))?;
+        let (model, instruction) = self.model()?;
+        Ok(in_world(model, &vocabulary(&world)?, facts, instruction, cancel))
+    }
+
     fn model(&mut self) -> Result<(&mut dyn LanguageModel, &Instruction), Failure> {
         let model = match self.model.take() {
             Some(model) => model,
@@ -324,6 +362,9 @@ impl Author for Reader {
                 Ok((model, instruction)) => decompose(model, setup, &facts, instruction, cancel),
                 Err(failure) => Understood::Failed(failure.text),
             },
+            (Some(reading), _) => {
+                reading.in_world(&facts, cancel).unwrap_or_else(|failure| Understood::Failed(failure.text))
+            }
             _ => Understood::Failed(NO_INSTRUCTION.into()),
         }
     }
@@ -367,7 +408,12 @@ impl Author for Reader {
 fn makespan_limits(spec: &RunSpec, household: bool) -> MakespanLimits {
     match spec.makespan_ms {
         None if household => household_limits(),
-        None => MakespanLimits { conflicts: 1_000, size: 1_000_000, ..MakespanLimits::default() },
+        None => MakespanLimits {
+            conflicts: 1_000,
+            size: 1_000_000,
+            shortest_work: 4_000_000,
+            ..MakespanLimits::default()
+        },
         Some(ms) => MakespanLimits {
             conflicts: u64::MAX,
             size: 50_000_000,

@@ -263,7 +263,7 @@ impl Run<'_> {
         for (id, job) in jobs {
             let done = match job {
                 StandingJob::Core(job) => {
-                    StandingDone::Core(self.plans.coordinator(job, self.scenario.understanding()))
+                    StandingDone::Core(crate::jobs::work(job, self.scenario.understanding()))
                 }
                 StandingJob::Check(check) => StandingDone::Checked(check.run(&AtomicBool::new(false))),
                 StandingJob::Read(..) => {

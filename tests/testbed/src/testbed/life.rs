@@ -1,5 +1,6 @@
 //! Processes of the testbed die and are started again, and its supervisor sees to that.
 
+use lamma_coordinator::Responsive;
 use lamma_coordinator::result::RunResult;
 use lamma_protocol::message::Command;
 use lamma_protocol::{AgentId, Message, Node, Topic};
@@ -54,7 +55,7 @@ impl Testbed<'_> {
                     Ok(records) => records,
                     Err(damage) => return self.checker.violated("GOES-ON", format!("coordinator: {damage}")),
                 };
-                self.coordinator.start(self.scenario.coordinator(self.bug, &records, self.now));
+                self.coordinator.start(Responsive(self.scenario.coordinator(self.bug, &records, self.now)));
             }
             Node::Robot(agent) => {
                 self.robots[agent.index()].start(self.scenario.robot(agent.index()));

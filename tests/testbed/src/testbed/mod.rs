@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use lamma_coordinator::result::RunResult;
-use lamma_coordinator::{Coordinator, CoordinatorDone};
+use lamma_coordinator::{Responsive, WorkDone};
 use lamma_protocol::{AgentId, Frame, Input, JobId, Machine, Message, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};
 use lamma_simulator::Arbiter;
@@ -62,7 +62,7 @@ enum Delivery {
     Content(Content),
     /// To the process that had asked for it, which may have died since: which start of it that was.
     RobotDone(u32, JobId, RobotDone),
-    CoordinatorDone(u32, JobId, Box<CoordinatorDone>),
+    CoordinatorDone(u32, JobId, Box<WorkDone>),
     Timer,
     Kill(Back),
     Start,
@@ -101,7 +101,7 @@ struct Testbed<'a> {
     now: Tick,
     order: u64,
     queue: BinaryHeap<Reverse<Queued>>,
-    coordinator: Process<Coordinator>,
+    coordinator: Process<Responsive>,
     coordinator_disk: Disk,
     arbiter: Process<Arbiter>,
     arbiter_disk: Disk,
@@ -183,7 +183,7 @@ impl<'a> Testbed<'a> {
             now: Tick(0),
             order: 0,
             queue: BinaryHeap::new(),
-            coordinator: Process::new(scenario.coordinator(bug, &[], Tick(0))),
+            coordinator: Process::new(Responsive(scenario.coordinator(bug, &[], Tick(0)))),
             coordinator_disk: Disk::new("coordinator"),
             arbiter: Process::new(scenario.arbiter(bug, &[]).expect("the world can be set up")),
             arbiter_disk: Disk::new("simulator"),
@@ -233,7 +233,7 @@ impl<'a> Testbed<'a> {
                 return Ok(end);
             }
         }
-        let phase = self.coordinator.machine.as_ref().map_or("dead", Coordinator::phase);
+        let phase = self.coordinator.machine.as_ref().map_or("dead", |machine| machine.0.phase());
         let seconds = HORIZON_US / 1_000_000;
         Err(format!("ENDS: the coordinator is still {phase}, {seconds} s after the last fault"))
     }
@@ -332,7 +332,7 @@ impl<'a> Testbed<'a> {
                 }
             }
             Delivery::CoordinatorDone(of, job, done) if of == start => {
-                self.understood |= matches!(*done, CoordinatorDone::Understood(_));
+                self.understood |= done.understood().is_some();
                 coordinator.handle(now, Input::Done(job, *done));
             }
             // The question of a process that is dead.

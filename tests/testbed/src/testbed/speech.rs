@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lamma_coordinator::CoordinatorJob;
+use lamma_coordinator::Work;
 use lamma_protocol::message::{Order, Verdict};
 use lamma_protocol::{
     AgentId, Envelope, Frame, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
@@ -225,12 +225,12 @@ impl Testbed<'_> {
         self.push(at, Node::Robot(agent), Delivery::RobotDone(start, id, done));
     }
 
-    fn coordinator_job(&mut self, id: JobId, job: CoordinatorJob) {
-        if let CoordinatorJob::Understand { .. } = job {
+    fn coordinator_job(&mut self, id: JobId, job: Work) {
+        let done = crate::jobs::work(job, self.scenario.understanding());
+        if done.understood().is_some() {
             self.checker.model_asked();
         }
-        let done = self.plans.coordinator(job, self.scenario.understanding());
-        let at = self.now.after_us(self.rng.range(100, 20_000));
+        let at = self.now.after_us(self.rng.range(100, 8_000));
         let start = self.coordinator.revision.incarnation;
         self.push(at, Node::Coordinator, Delivery::CoordinatorDone(start, id, Box::new(done)));
     }

@@ -1,0 +1,165 @@
+//! Who does what and why, read from the plan that is carried out.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_protocol::StepIndex;
+
+use super::lots::Lot;
+use super::market::Market;
+use super::request::Planned;
+use super::schedule::Scheduled;
+use crate::allocation::{Allocation, PackageSpec};
+use crate::award::Award;
+use crate::combine::PackageEnd;
+use crate::result::Origin;
+
+impl Market<'_> {
+    pub fn explain(&self, scheduled: Scheduled) -> Planned {
+        let mut steps_of: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for (at, lots) in scheduled.trace.serves.iter().enumerate() {
+            lots.iter().for_each(|&lot| steps_of.entry(lot).or_default().push(at));
+        }
+        let (mut awards, mut told) = (Vec::new(), Vec::new());
+        for (lot, steps) in steps_of {
+            let (book, subgoal) = (&self.books[lot], self.lots[lot].subgoal);
+            if book.winners.is_empty() && scheduled.origin == Origin::Robots {
+                // Kept from the last plan.
+                continue;
+            }
+            let steps = || steps.iter().map(|&at| &scheduled.steps[at]);
+            let members: BTreeSet<usize> = steps().map(|step| step.agent).collect();
+            for &winner in &members {
+                let award = Award {
+                    subgoal,
+                    goal: self.lots[lot].goal.clone(),
+                    winner,
+                    named: self.named.get(&subgoal).is_some_and(|named| named.contains(&winner)),
+                    bids: book.bids.iter().map(|(&member, bid)| (member, bid.1.ceil() as u64)).collect(),
+                    unable: book
+                        .refusals
+                        .clone()
+                        .into_iter()
+                        .filter(|(member, _)| !members.contains(member))
+                        .collect(),
+                    example: steps().map(|step| step.action.act.clone()).collect(),
+                };
+                let mut entry = award.tell(&self.model.team, &self.request.subgoals[subgoal].id);
+                if let Some(why) = self.why(lot, winner, &members, scheduled.origin).filter(|_| !award.named)
+                {
+                    entry.why = why.into();
+                }
+                told.push(entry);
+                awards.push(award);
+            }
+        }
+        let allocation = Allocation {
+            packages: self.packages(&scheduled),
+            lower_bound: scheduled.bound,
+            awards,
+            kept_to: self.named.clone(),
+            notes: self.notes.clone(),
+        };
+        let ends = self.ends(&scheduled);
+        let Scheduled { mut plan, end, origin, .. } = scheduled;
+        plan.ends = ends;
+        let left_out = self.books.iter().filter_map(|book| book.left_out.clone()).collect();
+        Planned { plan, end, allocation, awards: told, origin, left_out }
+    }
+
+    /// The reason, where comparing the bids does not give it.
+    fn why(
+        &self,
+        lot: usize,
+        member: usize,
+        members: &BTreeSet<usize>,
+        origin: Origin,
+    ) -> Option<&'static str> {
+        let book = &self.books[lot];
+        let all_asked = book.bids.len() + book.refusals.len() >= self.request.available.len();
+        Some(match origin {
+            Origin::Robots | Origin::Joint | Origin::Improved if book.winners.contains(&member) => {
+                if book.winners.len() > 1 && members.len() > 1 {
+                    "it is split where robots hand over, and this is its part"
+                } else if all_asked && book.bids.contains_key(&member) {
+                    return None;
+                } else {
+                    "by the bids and the estimated distances, the team is done soonest this way"
+                }
+            }
+            Origin::Robots => "its plan for another sub-task contributes to this one",
+            Origin::Improved => {
+                "the coordinator found a shorter plan than the bids gave, and this is its part in it"
+            }
+            Origin::Joint => "the robots are planned for jointly, and this is its part in that plan",
+        })
+    }
+
+    fn subgoals_of(&self, lots: &BTreeSet<usize>) -> Vec<usize> {
+        Vec::from_iter(lots.iter().map(|&lot| self.lots[lot].subgoal).collect::<BTreeSet<_>>())
+    }
+
+    /// A job is a robot's consecutive steps for the same lots.
+    fn ends(&self, Scheduled { steps, trace, .. }: &Scheduled) -> Vec<PackageEnd> {
+        let mut own: BTreeMap<usize, Vec<&BTreeSet<usize>>> = BTreeMap::new();
+        steps
+            .iter()
+            .zip(&trace.serves)
+            .for_each(|(step, lots)| own.entry(step.agent).or_default().push(lots));
+        let mut ends = Vec::new();
+        for (member, served) in own {
+            let mut done = StepIndex(0);
+            for job in served.chunk_by(|a, b| a == b) {
+                done.0 += job.len() as u32;
+                ends.push(PackageEnd { subgoals: self.subgoals_of(job[0]), member, done, idle: false });
+            }
+        }
+        // An intermediate goal counts as reached when all its ends are, so it needs one even if it takes no step, and
+        // one that never comes if it is left out.
+        for (index, subgoal) in self.request.subgoals.iter().enumerate().filter(|(_, s)| !s.lasting) {
+            let lots = || self.lots.iter().zip(&self.books).filter(|(lot, _)| lot.subgoal == index);
+            let never = lots().any(|(_, book)| book.left_out.is_some());
+            let earlier = ends.iter().filter(|end| end.subgoals.iter().any(|s| subgoal.after.contains(s)));
+            let waits = earlier
+                .map(|end| (end.member, end.done))
+                .chain([(0, StepIndex(if never { u32::MAX } else { 0 }))]);
+            let waits: BTreeSet<_> = waits.collect();
+            if never || !ends.iter().any(|end| end.subgoals.contains(&index)) {
+                ends.extend(waits.into_iter().map(|(member, done)| PackageEnd {
+                    subgoals: vec![index],
+                    member,
+                    done,
+                    idle: true,
+                }));
+            }
+        }
+        ends
+    }
+
+    /// The plan as a sequence of single robots' plans.
+    fn packages(&self, Scheduled { steps, trace, .. }: &Scheduled) -> Vec<PackageSpec> {
+        let mut packages: Vec<PackageSpec> = Vec::new();
+        let all: Vec<usize> = (0..steps.len()).collect();
+        for run in
+            all.chunk_by(|&a, &b| steps[a].agent == steps[b].agent && trace.serves[a] == trace.serves[b])
+        {
+            let lots = &trace.serves[run[0]];
+            let achieved = |lot: &&usize| trace.achievers[**lot].iter().flatten().last() == run.last();
+            let subgoals = self.subgoals_of(lots);
+            let earlier: Vec<&usize> =
+                subgoals.iter().flat_map(|&s| &self.request.subgoals[s].after).collect();
+            let asked =
+                (0..packages.len()).filter(|&p| earlier.iter().any(|s| packages[p].subgoals.contains(s)));
+            let asked_after: Vec<usize> = asked.collect();
+            let previous = packages.len().checked_sub(1).filter(|previous| !asked_after.contains(previous));
+            packages.push(PackageSpec {
+                member: steps[run[0]].agent,
+                goal: Lot::all(lots.iter().filter(achieved).map(|&lot| &self.lots[lot])).goal,
+                after: asked_after.iter().copied().chain(previous).collect(),
+                asked_after,
+                subgoals,
+                fallback: Some(run.iter().map(|&at| steps[at].action.act.clone()).collect()),
+            });
+        }
+        packages
+    }
+}

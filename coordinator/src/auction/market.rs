@@ -1,0 +1,274 @@
+//! Calls for bids, and what has been heard of each lot.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::AtomicBool;
+
+use lamma_bidding::schema::{atoms, fluents};
+use lamma_bidding::{Call, Terms};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, Problem};
+use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::message::PlanResult;
+
+use super::classes::{Classes, Profile};
+use super::draft::Draft;
+use super::exchange::Exchange;
+use super::factored;
+use super::focus::{Focus, problem};
+use super::lots::Lot;
+use super::model::Model;
+use super::request::{LeftOut, Request};
+use crate::allocation::AllocationRule;
+use crate::combine::ground_act;
+
+/// Calls under way at once, and their bytes for one robot: bounds messages and shared memory.
+const ROUND: usize = 48;
+const BYTES_PER_ROBOT: usize = 1 << 19;
+
+/// A plan, or why there is none.
+pub(super) type Bid = Result<Vec<GroundAct>, String>;
+
+/// Whether a problem has all objects.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum View {
+    Focused,
+    Whole,
+}
+
+/// What is known of one lot.
+#[derive(Clone, Default)]
+pub(super) struct Book {
+    /// Each member's last bid, with its duration.
+    pub bids: BTreeMap<usize, (Vec<GroundAct>, f64)>,
+    pub refusals: BTreeMap<usize, String>,
+    pub profiles: Vec<Profile>,
+    /// Who was awarded it, or a part of it.
+    pub winners: BTreeSet<usize>,
+    pub left_out: Option<LeftOut>,
+}
+
+/// The state of one attempt to auction all lots.
+pub(super) struct Market<'a> {
+    pub request: &'a Request,
+    pub model: &'a Model,
+    pub cancel: &'a AtomicBool,
+    pub exchange: &'a Exchange,
+    pub focus: Focus,
+    pub classes: Classes,
+    pub lots: Vec<Lot>,
+    pub books: Vec<Book>,
+    pub draft: Draft,
+    /// Sub-goals that are kept to the members that the instruction names.
+    pub named: BTreeMap<usize, BTreeSet<usize>>,
+    pub notes: Vec<String>,
+    /// The limit of one search.
+    pub expansions: u64,
+    /// Whether some steps were planned centrally.
+    pub joint: bool,
+}
+
+impl<'a> Market<'a> {
+    pub fn new(
+        request: &'a Request,
+        model: &'a Model,
+        exchange: &'a Exchange,
+        cancel: &'a AtomicBool,
+        lots: Vec<Lot>,
+    ) -> Self {
+        let (mut named, mut notes) = (BTreeMap::new(), Vec::new());
+        for (index, subgoal) in request.subgoals.iter().enumerate().filter(|(_, s)| !s.meant_for.is_empty()) {
+            let meant =
+                request.available.iter().filter(|&&m| model.team.members[m].is_one_of(&subgoal.meant_for));
+            let meant: BTreeSet<usize> = meant.copied().collect();
+            if meant.is_empty() {
+                let names = subgoal.meant_for.join(" and ");
+                notes.push(format!("\"{}\" was meant for {names}, gone since: others do it", subgoal.text));
+            } else {
+                named.insert(index, meant);
+            }
+        }
+        Market {
+            focus: Focus::new(model),
+            classes: Classes::new(model),
+            books: vec![Book::default(); lots.len()],
+            draft: Draft::at(&model.start),
+            expansions: request.expansions,
+            joint: false,
+            request,
+            model,
+            cancel,
+            exchange,
+            lots,
+            named,
+            notes,
+        }
+    }
+
+    /// The lots that the plan is to reach.
+    pub fn wanted(&self) -> impl Iterator<Item = usize> {
+        (0..self.lots.len()).filter(|&lot| self.books[lot].left_out.is_none())
+    }
+
+    /// Those of them that shall hold at its end.
+    pub fn lasting(&self) -> impl Iterator<Item = usize> {
+        self.wanted().filter(|&lot| self.request.subgoals[self.lots[lot].subgoal].lasting)
+    }
+
+    /// All of these as one.
+    pub fn final_goal(&self) -> Lot {
+        Lot::all(self.lasting().map(|lot| &self.lots[lot]))
+    }
+
+    /// A lot in words: its sub-goal's, unless that has other lots.
+    pub fn text(&self, lot: &Lot) -> String {
+        let text = &self.request.subgoals[lot.subgoal].text;
+        match self.lots.iter().filter(|other| other.subgoal == lot.subgoal).count() {
+            1 => format!("\"{text}\""),
+            _ => format!("{} of \"{text}\"", lot.goal),
+        }
+    }
+
+    /// Who may work on a sub-goal.
+    pub fn eligible(&self, subgoal: usize) -> Vec<usize> {
+        let advice = &self.request.subgoals[subgoal].advice;
+        let advised = self.request.rule == AllocationRule::AsAdvised && !advice.is_empty();
+        let may = |member: &usize| match self.named.get(&subgoal) {
+            _ if self.request.excluded.contains(&(subgoal, *member)) => false,
+            Some(named) => named.contains(member),
+            None => !advised || self.model.team.members[*member].is_one_of(advice),
+        };
+        self.request.available.iter().copied().filter(may).collect()
+    }
+
+    /// The robots that a lot names or that hold one of its objects, the most closely tied first.
+    pub fn tied(&self, lot: &Lot, state: &WorldState) -> Vec<usize> {
+        let mut by_object: BTreeMap<(&Name, &Name), Vec<usize>> = BTreeMap::new();
+        for fact in &state.facts {
+            for object in fact.args.iter().filter(|arg| lot.objects.contains(*arg)) {
+                by_object
+                    .entry((object, &fact.predicate))
+                    .or_default()
+                    .extend(self.model.members_in(&fact.args));
+            }
+        }
+        let mut groups: Vec<Vec<usize>> = by_object.into_values().collect();
+        groups.sort_by_key(Vec::len);
+        let mut seen = BTreeSet::new();
+        self.model
+            .members_in(&lot.objects)
+            .chain(groups.concat())
+            .filter(|member| seen.insert(*member))
+            .collect()
+    }
+
+    /// The problem that these robots have with a lot.
+    pub fn problem(&self, lot: &Lot, state: &WorldState, robots: &[usize], view: View) -> Problem {
+        let mut hidden = self.focus.bystanders(self.model, &lot.objects, robots);
+        if view == View::Focused {
+            hidden.extend(self.focus.unrelated(self.model, state, &lot.objects, robots));
+        }
+        problem(self.model, state, &lot.goal, &hidden.into_iter().collect())
+    }
+
+    fn call(&self, member: usize, lot: &Lot, state: &WorldState, view: View) -> Result<String, String> {
+        let robot = &self.model.team.members[member];
+        if matches!(lot.goal, Condition::Atom(_)) && !lot.holds(self.model, state) {
+            let changed = fluents(&robot.domain.actions);
+            if !atoms(&lot.goal)
+                .any(|a| changed.contains(&a.predicate) || self.model.derived.contains(&a.predicate))
+            {
+                return Err(format!("none of its actions brings about {}", lot.goal));
+            }
+        }
+        let mut terms = Terms::default();
+        terms.actor = Some(robot.name.clone());
+        terms.required =
+            self.model.required.iter().filter(|(action, _)| robot.can(action)).cloned().collect();
+        terms.reserve = !self.model.start.values.is_empty();
+        terms.expansions = Some(self.expansions);
+        let call = Call::new(terms, self.problem(lot, state, &[member], view));
+        match self.request.knowledge.get(&member) {
+            Some(part) => factored::call_text(self.model, part, call)
+                .ok_or("its files do not have this goal's names".into()),
+            None => Ok(call.to_string()),
+        }
+    }
+
+    /// Asks members for plans from one state. The bids are in the order of the calls, and not yet checked.
+    pub async fn ask(&self, calls: &[(usize, &Lot)], state: &WorldState, view: View) -> Vec<Bid> {
+        let mut bids: Vec<Bid> = Vec::with_capacity(calls.len());
+        while bids.len() < calls.len() {
+            let (mut round, mut sent, mut bytes) = (Vec::new(), Vec::new(), BTreeMap::new());
+            for &(member, lot) in calls[bids.len()..].iter().take(ROUND) {
+                let bytes: &mut usize = bytes.entry(member).or_default();
+                if *bytes > BYTES_PER_ROBOT {
+                    break;
+                }
+                let at = bids.len();
+                bids.push(self.call(member, lot, state, view).map(|text| {
+                    *bytes += text.len();
+                    round.push((member, text));
+                    sent.push(at);
+                    Vec::new()
+                }));
+            }
+            for (at, answer) in sent.into_iter().zip(self.exchange.ask(round).await) {
+                bids[at] = self.read(calls[at].0, answer);
+            }
+        }
+        bids
+    }
+
+    fn read(&self, member: usize, answer: PlanResult) -> Bid {
+        let mut acts: Vec<GroundAct> = match answer {
+            PlanResult::Found(acts) => acts.iter().map(ground_act).collect(),
+            PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
+                return Err(why);
+            }
+        };
+        if self.request.knowledge.contains_key(&member) {
+            acts.iter_mut().for_each(|act| factored::to_team_names(self.model, member, act));
+        }
+        let own = acts.iter().all(|act| act.args.first() == Some(self.model.name(member)));
+        if own { Ok(acts) } else { Err("its plan has steps of another robot".into()) }
+    }
+
+    /// The acts as a continuation of the plan, if they are valid there and reach the lot.
+    pub fn trial(&self, lot: &Lot, acts: &[GroundAct]) -> Option<Draft> {
+        self.draft.trial(self.model, acts).filter(|trial| lot.holds(self.model, &trial.state))
+    }
+
+    /// Checks a bid that was made for the end of the plan, and enters it in the lot's book.
+    pub fn enter(&mut self, index: usize, lot: &Lot, member: usize, bid: Bid) -> Option<Draft> {
+        let checked = bid.and_then(|acts| {
+            let trial = self.trial(lot, &acts);
+            self.focus.all_robots |= trial.is_none();
+            trial.ok_or_else(|| "other robots or objects are in the way of its plan".to_owned())
+        });
+        let book = &mut self.books[index];
+        match checked {
+            Ok(trial) => {
+                book.refusals.remove(&member);
+                book.bids.insert(member, (trial.acts().cloned().collect(), trial.work()));
+                Some(trial)
+            }
+            Err(why) => {
+                book.bids.remove(&member);
+                book.refusals.insert(member, why);
+                None
+            }
+        }
+    }
+
+    /// The profile of a bid for a lot, from a state.
+    pub fn profile(&mut self, lot: &Lot, state: &WorldState, member: usize, bid: &Draft) -> Profile {
+        let related = self.focus.related(self.model, state, &lot.objects);
+        self.classes.profile(self.model, state, member, bid, [&related, &lot.objects])
+    }
+
+    /// Makes a trial part of the plan.
+    pub fn award(&mut self, index: usize, trial: Draft) {
+        self.books[index].winners.extend(trial.steps.iter().map(|step| step.agent));
+        self.draft.append(trial);
+    }
+}

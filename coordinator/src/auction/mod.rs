@@ -1,0 +1,88 @@
+//! From sub-goals to the team's plan, in any world: robots bid with plans of their own.
+//!
+//! A sequential single-item auction (Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` has
+//! its course; ARCHITECTURE.md says what each step is for.
+
+mod access;
+mod award;
+mod bundle;
+mod classes;
+mod coalition;
+mod distances;
+mod draft;
+mod exchange;
+mod explain;
+mod factored;
+mod focus;
+mod improve;
+mod keep;
+mod lots;
+mod market;
+mod model;
+mod pipeline;
+mod proof;
+pub mod reach;
+mod request;
+mod routing;
+mod sale;
+mod schedule;
+mod survey;
+mod trace;
+
+use std::pin::Pin;
+use std::sync::atomic::AtomicBool;
+use std::task::{Context, Poll, Waker};
+
+use lamma_protocol::message::PlanResult;
+
+use crate::allocation::NoAllocation;
+pub(crate) use exchange::{Addressed, Stage};
+use exchange::{Exchange, Round};
+pub(crate) use proof::refute;
+pub(crate) use request::{KeptStep, LeftOut, Planned, Request, Scope};
+
+/// An auction between two rounds.
+pub(crate) struct Auction<'a> {
+    exchange: Exchange,
+    course: Pin<Box<dyn Future<Output = Result<Planned, NoAllocation>> + Send + 'a>>,
+}
+
+/// Where an auction has stopped.
+#[derive(Debug)]
+pub(crate) enum Progress<'a> {
+    /// It needs the answers to these calls.
+    Calls(Auction<'a>, Vec<Addressed>),
+    Stage(Auction<'a>, Stage),
+    Done(Result<Box<Planned>, NoAllocation>),
+}
+
+impl<'a> Auction<'a> {
+    /// Its searches stop soon after `cancel` is set.
+    pub fn new(
+        request: Request,
+        cancel: impl std::ops::Deref<Target = AtomicBool> + Send + Sync + 'a,
+    ) -> Self {
+        let exchange = Exchange::default();
+        let inner = exchange.clone();
+        Auction { exchange, course: Box::pin(async move { pipeline::plan(&request, &inner, &cancel).await }) }
+    }
+
+    /// Goes on with the answers to its last calls. This may take long.
+    pub fn resume(mut self, bids: Vec<PlanResult>) -> Progress<'a> {
+        self.exchange.replace(Some(Round::Bids(bids)));
+        if let Poll::Ready(result) = self.course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+            return Progress::Done(result.map(Box::new));
+        }
+        match self.exchange.replace(None) {
+            Some(Round::Calls(calls)) => Progress::Calls(self, calls),
+            Some(Round::Stage(stage)) => Progress::Stage(self, stage),
+            Some(Round::Bids(_)) | None => Progress::Calls(self, Vec::new()),
+        }
+    }
+}
+
+impl std::fmt::Debug for Auction<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Auction").finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,204 @@
+//! The task as the auction simulates it: prohibitions compiled in, and static facts folded out of states and actions.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use lamma_bidding::schema::{atoms, conjuncts, destinations, fluents};
+use lamma_pddl::ast::{Action, Condition, GroundAtom, TypedName};
+use lamma_pddl::{Name, Timing};
+use lamma_planner::interpreter::{GroundExpr, InterpretError, Outcome};
+use lamma_planner::partial_order::TeamStep;
+use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter, WorldState};
+
+use super::request::Request;
+use crate::bans::{Ban, restrict};
+use crate::team::Team;
+
+pub(super) struct Model {
+    /// The team, with forbidden actions inapplicable.
+    pub team: Arc<Team>,
+    pub timing: Timing,
+    pub interpreter: Interpreter,
+    /// The preconditions that prohibitions have added, by action.
+    pub required: Vec<(Name, Condition)>,
+    /// What never changes.
+    pub statics: WorldState,
+    /// The rest of the state at the start. Time windows that open later count as open: scheduling waits for them.
+    pub start: WorldState,
+    /// Predicates and functions that may change.
+    pub changing: BTreeSet<Name>,
+    /// Derived predicates, and what they are derived from.
+    pub derived: BTreeSet<Name>,
+    pub premises: BTreeSet<Name>,
+    /// Actions that move their actor.
+    pub moves: BTreeSet<Name>,
+    /// Whether a robot among another's parameters is busy meanwhile.
+    pub partners_are_busy: bool,
+    members: BTreeMap<Name, usize>,
+    actions: Mutex<BTreeMap<GroundAct, Arc<GroundAction>>>,
+}
+
+impl Model {
+    pub fn new(request: &Request) -> Result<Self, InterpretError> {
+        let given = &request.team;
+        let plain = given.interpreter()?;
+        let bans = [request.bans.clone(), absent_partners(request, &plain)].concat();
+        let team =
+            Team { domain: Arc::new(restrict(&given.domain, &bans)), ..given.with_numbers(&request.state) };
+        let domain = &team.domain;
+        let mut required = Vec::new();
+        for (action, before) in domain.actions.iter().zip(&given.domain.actions) {
+            let known = conjuncts(&before.precondition);
+            let added = conjuncts(&action.precondition).into_iter().filter(|c| !known.contains(c));
+            required.extend(added.map(|condition| (action.name.clone(), condition.clone())));
+        }
+        let mut timing = Timing::clone(&request.timing);
+        for action in &mut timing.durative {
+            let added = required.iter().filter(|(name, _)| *name == action.name).map(|(_, c)| c.clone());
+            action.at_start = Condition::And(added.chain([action.at_start.clone()]).collect());
+        }
+        let derived: BTreeSet<Name> = domain.axioms.iter().map(|axiom| axiom.head.name.clone()).collect();
+        let premises = domain.axioms.iter().flat_map(|axiom| atoms(&axiom.body));
+        let mut premises: BTreeSet<Name> = premises.map(|atom| atom.predicate.clone()).collect();
+        if !derived.is_empty() {
+            premises.extend(domain.functions.iter().map(|function| function.name.clone()));
+        }
+        let mut changing = fluents(&domain.actions);
+        changing.extend(derived.iter().cloned());
+        changing.extend(timing.literals.iter().map(|literal| literal.atom.predicate.clone()));
+        changing.extend(team.travel.iter().flat_map(|travel| [travel.at.clone(), travel.inside.clone()]));
+        let (mut start, mut statics) = (request.state.clone(), request.state.clone());
+        let in_state =
+            |atom: &GroundAtom| changing.contains(&atom.predicate) || premises.contains(&atom.predicate);
+        start.facts.retain(in_state);
+        start.values.retain(|function, _| in_state(function));
+        statics.facts.retain(|fact| !changing.contains(&fact.predicate));
+        statics.values.retain(|function, _| !changing.contains(&function.predicate));
+        let opening = timing.literals.iter().filter(|literal| literal.holds && literal.time >= request.now);
+        start.facts.extend(opening.map(|literal| literal.atom.clone()));
+        let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
+        Ok(Model {
+            interpreter: if bans.is_empty() { plain } else { team.interpreter()? },
+            moves: moves.map(|action| action.name.clone()).collect(),
+            members: team.members.iter().enumerate().map(|(at, m)| (m.name.clone(), at)).collect(),
+            partners_are_busy: !request.ma_pddl,
+            actions: Mutex::default(),
+            team: Arc::new(team),
+            timing,
+            required,
+            statics,
+            start,
+            changing,
+            derived,
+            premises,
+        })
+    }
+
+    pub fn member(&self, name: &Name) -> Option<usize> {
+        self.members.get(name).copied()
+    }
+
+    pub fn name(&self, member: usize) -> &Name {
+        &self.team.members[member].name
+    }
+
+    /// The members among these objects.
+    pub fn members_in<'a>(&self, names: impl IntoIterator<Item = &'a Name>) -> impl Iterator<Item = usize> {
+        names.into_iter().filter_map(|name| self.member(name))
+    }
+
+    /// The actions that a member can do.
+    pub fn skills(&self, member: usize) -> impl Iterator<Item = &Action> {
+        self.team.domain.actions.iter().filter(move |action| self.team.members[member].can(&action.name))
+    }
+
+    /// The step of an act, if it is one that its actor has the skill for.
+    pub fn step(&self, act: &GroundAct) -> Option<TeamStep> {
+        let agent = self.member(act.args.first()?).filter(|&m| self.team.members[m].can(&act.action))?;
+        let mut known = self.actions.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(action) = known.get(act) {
+            return Some(TeamStep { agent, action: action.clone() });
+        }
+        let mut action = self.interpreter.instantiate(act).ok()?;
+        self.fold(&mut action.precondition);
+        self.fold_number(&mut action.duration);
+        action.effects.retain_mut(|effect| {
+            self.fold(&mut effect.condition);
+            if let Outcome::Assign(_, _, value) = &mut effect.outcome {
+                self.fold_number(value);
+            }
+            !effect.condition.is_false()
+        });
+        action.effects.shrink_to_fit();
+        Some(TeamStep { agent, action: known.entry(act.clone()).or_insert(Arc::new(action)).clone() })
+    }
+
+    /// Evaluates what is static in a condition.
+    pub fn fold(&self, condition: &mut GroundCondition) {
+        use GroundCondition as C;
+        let all = matches!(condition, C::And(_));
+        match condition {
+            C::And(parts) | C::Or(parts) => {
+                let (neutral, deciding) = if all { (C::TRUE, C::FALSE) } else { (C::FALSE, C::TRUE) };
+                for part in parts.iter_mut() {
+                    self.fold(part);
+                    if *part == deciding {
+                        return *condition = deciding;
+                    }
+                }
+                parts.retain(|part| *part != neutral);
+                parts.shrink_to_fit();
+            }
+            C::Literal(literal) if !self.changing.contains(&literal.atom.predicate) => {
+                let holds = self.statics.facts.contains(&literal.atom) == literal.holds;
+                *condition = if holds { C::TRUE } else { C::FALSE };
+            }
+            C::Literal(_) => {}
+            C::Compare(_, left, right) => [left, right].into_iter().for_each(|side| self.fold_number(side)),
+        }
+    }
+
+    fn fold_number(&self, expression: &mut GroundExpr) {
+        match expression {
+            GroundExpr::Number(_) => {}
+            GroundExpr::Operation(_, operands) => operands.iter_mut().for_each(|o| self.fold_number(o)),
+            GroundExpr::Value(function) => {
+                if let Some(value) = self.statics.values.get(function) {
+                    *expression = GroundExpr::Number(*value);
+                }
+            }
+        }
+    }
+
+    /// A state with the static facts put back.
+    pub fn whole(&self, state: &WorldState) -> WorldState {
+        let mut whole = self.statics.clone();
+        whole.facts.extend(state.facts.iter().cloned());
+        whole.values.extend(state.values.clone());
+        whole
+    }
+}
+
+/// The objects that can be the value of a parameter.
+pub(super) fn fillers(interpreter: &Interpreter, param: &TypedName) -> Vec<Name> {
+    let any = [Name::new("object")];
+    let types = if param.types.is_empty() { &any[..] } else { &param.types };
+    types.iter().flat_map(|name| interpreter.objects_of(name)).cloned().collect()
+}
+
+/// A robot that is not available takes part in nothing, not as another's parameter either.
+fn absent_partners(request: &Request, interpreter: &Interpreter) -> Vec<Ban> {
+    let members = request.team.members.iter().enumerate();
+    let absent = members.filter(|(at, _)| request.available.binary_search(at).is_err());
+    let absent: BTreeSet<&Name> = absent.map(|(_, member)| &member.name).collect();
+    let mut bans = Vec::new();
+    for action in request.team.domain.actions.iter().filter(|_| !absent.is_empty()) {
+        for (at, param) in action.params.iter().enumerate().skip(1) {
+            for name in fillers(interpreter, param).into_iter().filter(|name| absent.contains(name)) {
+                let pattern = [vec![None; at], vec![Some(name)]].concat();
+                bans.push(Ban::matching(action.name.as_str(), &pattern));
+            }
+        }
+    }
+    bans
+}

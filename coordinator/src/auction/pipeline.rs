@@ -1,0 +1,211 @@
+//! The course of an auction: attempts from the most local to the most central.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+
+use lamma_planner::Countdown;
+
+use super::exchange::{Exchange, Stage};
+use super::keep::kept_plan;
+use super::lots::{Lot, lots};
+use super::market::Market;
+use super::model::Model;
+use super::request::{LeftOut, Planned, Request, Scope};
+use super::sale::Reached;
+use super::schedule::Scheduled;
+use crate::allocation::{Cut, NoAllocation};
+use crate::result::Origin;
+
+/// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
+const QUICK: u64 = 5_000;
+/// Up to so many robots times lots, joint search is worth its time.
+const SMALL: usize = 1_000;
+/// The largest task beyond that for which it is tried, in instances of actions and effects.
+const INSTANCES: usize = 2_000_000;
+/// How long joint search may take when a plan for a part of the goal is at hand.
+const WITH_A_PLAN: Duration = Duration::from_secs(5);
+/// How often lots that came too late are moved to the front.
+const REORDERINGS: usize = 2;
+
+/// What one attempt learns for the next.
+struct Attempts<'a> {
+    request: &'a Request,
+    model: &'a Model,
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+    lots: Vec<Lot>,
+    /// Lots that are not offered again.
+    dropped: BTreeMap<usize, LeftOut>,
+    /// Lots that have failed, the latest failure first.
+    failed: Vec<usize>,
+    why: String,
+    /// The plan that leaves out least, of those that leave out what may be reachable.
+    partial: Option<(Market<'a>, Scheduled)>,
+}
+
+pub(super) async fn plan(
+    request: &Request,
+    exchange: &Exchange,
+    cancel: &AtomicBool,
+) -> Result<Planned, NoAllocation> {
+    let countdown = Countdown::from(request.time);
+    let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
+    // A team of one has nothing to divide.
+    let cut = if request.ma_pddl && request.team.members.len() == 1 { Cut::Whole } else { request.cut };
+    let lots = lots(model, &request.subgoals, cut)?;
+    let (dropped, failed, why, partial) = Default::default();
+    let attempts = Attempts { request, model, exchange, cancel, lots, dropped, failed, why, partial };
+    let (market, scheduled) = attempts.run(countdown).await?;
+    exchange.enter(Stage::Combining).await;
+    let improved = scheduled.bound > 0.0 || request.scope == Scope::KeptOnly;
+    Ok(market.explain(if improved { scheduled } else { market.improve(scheduled, countdown) }))
+}
+
+impl<'a> Attempts<'a> {
+    async fn run(mut self, countdown: Countdown) -> Result<(Market<'a>, Scheduled), NoAllocation> {
+        let request = self.request;
+        let small = request.available.len() * self.lots.len() <= SMALL;
+        let retries =
+            if request.scope == Scope::KeptOnly || small && request.ma_pddl { 0 } else { REORDERINGS };
+        for attempt in 0..=retries {
+            let failed = self.failed.clone();
+            if let Some(done) = self.attempt(attempt == 0, Reached::MayBeUndone).await? {
+                return Ok(done);
+            }
+            if attempt > 0 && failed == self.failed {
+                break;
+            }
+        }
+        if request.scope != Scope::KeptOnly
+            && let Some(done) = self.centrally(small, countdown).await?
+        {
+            return Ok(done);
+        }
+        // What misses its deadline is given up, for the sake of the rest.
+        while self.partial.is_none() && request.scope != Scope::Everything && !self.failed.is_empty() {
+            let late = std::mem::take(&mut self.failed)[0];
+            if self.dropped.insert(late, LeftOut { why: self.why.clone(), proved: false }).is_none() {
+                self.attempt(true, Reached::MayBeUndone).await?;
+            }
+        }
+        self.partial.ok_or(NoAllocation::GaveUp(self.why))
+    }
+
+    fn market(&self) -> Market<'a> {
+        let mut market = Market::new(self.request, self.model, self.exchange, self.cancel, self.lots.clone());
+        self.dropped.iter().for_each(|(&lot, why)| market.books[lot].left_out = Some(why.clone()));
+        market.expansions = market.expansions.min(QUICK);
+        market
+    }
+
+    /// A plan for all that is not proved unreachable, if this attempt finds one.
+    async fn attempt(
+        &mut self,
+        keep: bool,
+        reached: Reached,
+    ) -> Result<Option<(Market<'a>, Scheduled)>, NoAllocation> {
+        let (request, mut market) = (self.request, self.market());
+        if keep {
+            market.draft =
+                kept_plan(request, self.model, &self.lots, &self.dropped.keys().copied().collect());
+        }
+        let (fresh, protected) = (market.draft.steps.is_empty(), reached == Reached::Protected);
+        if protected && self.partial.is_none() {
+            market.expansions = request.expansions;
+        }
+        let sold = market.sell_all(if protected { &[] } else { &self.failed }, reached).await;
+        let mut complete = true;
+        for (lot, book) in market.books.iter().enumerate().take(self.lots.len()).rev() {
+            match &book.left_out {
+                Some(LeftOut { why, proved: true }) if sold.is_err() => {
+                    return Err(NoAllocation::Infeasible(why.clone()));
+                }
+                Some(left_out) if left_out.proved => drop(self.dropped.insert(lot, left_out.clone())),
+                Some(left_out) => {
+                    complete = false;
+                    self.fail(lot, &left_out.why);
+                }
+                None => {}
+            }
+        }
+        if sold.is_err() {
+            return Ok(None);
+        }
+        // A bundle's plan knows nothing of deadlines.
+        if fresh && request.is_unconstrained() && self.model.timing.literals.is_empty() {
+            market.bundle().await;
+        }
+        let mut draft = market.draft.clone();
+        // Recharging for later work is not needless.
+        if draft.state.values.is_empty() {
+            draft = market.without_needless_steps(draft);
+        }
+        match market.schedule(draft, if market.joint { Origin::Joint } else { Origin::Robots }) {
+            Ok(scheduled) if complete => return Ok(Some((market, scheduled))),
+            Ok(scheduled) => {
+                if self
+                    .partial
+                    .as_ref()
+                    .is_none_or(|(best, _)| best.wanted().count() < market.wanted().count())
+                {
+                    self.partial = Some((market, scheduled));
+                }
+            }
+            Err(unscheduled) => {
+                for &lot in unscheduled.lots.range(..self.lots.len()) {
+                    self.fail(lot, "");
+                }
+                self.why = unscheduled.why;
+            }
+        }
+        Ok(None)
+    }
+
+    fn fail(&mut self, lot: usize, why: &str) {
+        self.failed.retain(|other| *other != lot);
+        self.failed.insert(0, lot);
+        why.clone_into(&mut self.why);
+    }
+
+    /// Joint search. It knows only the final state, so an order or named robots get one lot after the other instead.
+    async fn centrally(
+        &mut self,
+        small: bool,
+        countdown: Countdown,
+    ) -> Result<Option<(Market<'a>, Scheduled)>, NoAllocation> {
+        let (request, market) = (self.request, self.market());
+        let all_or_nothing = request.scope == Scope::Everything;
+        let proof = (!request.ma_pddl).then(|| market.refute_together(market.lasting().collect())).flatten();
+        let result = match proof {
+            Some(why) => Err(NoAllocation::Infeasible(why)),
+            None if !request.is_unconstrained() => return self.attempt(false, Reached::Protected).await,
+            None if !small && market.joint_task(&market.final_goal().goal, INSTANCES).is_none() => {
+                return Ok(None);
+            }
+            None => {
+                self.exchange.enter(Stage::Planning).await;
+                let left = countdown.left().unwrap_or(Duration::MAX);
+                let most = if self.partial.is_some() { WITH_A_PLAN } else { Duration::MAX };
+                market.plan_jointly(if all_or_nothing { left } else { most.min(left / 2) })
+            }
+        };
+        match result {
+            Ok(scheduled) => return Ok(Some((market, scheduled))),
+            Err(NoAllocation::Infeasible(why)) if all_or_nothing => {
+                return Err(NoAllocation::Infeasible(why));
+            }
+            Err(NoAllocation::Infeasible(why)) => {
+                let books = self.partial.iter_mut().flat_map(|(market, _)| &mut market.books);
+                if let Some(first) = books.filter_map(|book| book.left_out.as_mut()).find(|left| !left.proved)
+                {
+                    *first = LeftOut { why, proved: true };
+                }
+            }
+            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => {
+                self.why = format!("{}; joint planning: {why}", self.why);
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,102 @@
+//! Proofs that something cannot be reached, and the reason in words. They are always about the whole team and the
+//! state at the start: that nobody bids from where other plans lead proves nothing.
+
+use std::sync::atomic::AtomicBool;
+
+use lamma_pddl::ast::Condition;
+use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
+
+use super::exchange::Exchange;
+use super::lots::{Lot, lots};
+use super::market::Market;
+use super::model::Model;
+use super::reach::is_unreachable;
+use super::request::Request;
+use crate::bound::JointTask;
+use crate::reason::{Obstacles, why_infeasible, with_causes};
+
+/// The largest task that is searched for a proof, in instances of actions and effects, and in bytes for a reason.
+const INSTANCES: usize = 400_000;
+const MEMORY: usize = 128 << 20;
+/// Of more lots than this, no smallest set that cannot hold together is looked for.
+const MOST_LOTS: usize = 40;
+
+/// Why the final goal of a request is unreachable, if that can be proved. No robot is asked.
+pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
+    let (model, exchange) = (Model::new(request).ok()?, Exchange::default());
+    let market =
+        Market::new(request, &model, &exchange, cancel, lots(&model, &request.subgoals, request.cut).ok()?);
+    let quick = market.lasting().find_map(|lot| market.refute_quickly(&market.lots[lot]));
+    quick.or_else(|| market.refute_together(market.lasting().collect()))
+}
+
+impl Market<'_> {
+    /// The task of the whole team from the start, unless it has more instances than this.
+    pub fn joint_task(&self, goal: &Condition, instances: usize) -> Option<JointTask> {
+        let limits = GroundLimits { instances, cancel: Some(self.cancel), ..GroundLimits::default() };
+        JointTask::within(&self.model.team, &self.request.available, &self.request.state.facts, goal, &limits)
+            .ok()
+    }
+
+    /// Why the lot is unreachable, if the relaxation shows that it is.
+    pub fn refute_quickly(&self, lot: &Lot) -> Option<String> {
+        let unreachable = is_unreachable(self.model, &self.focus, &lot.goal, &self.request.available);
+        unreachable.then(|| {
+            self.refute(lot).unwrap_or_else(|| {
+                let why = Unsolvable::Unreachable(vec![lot.goal.to_string()]);
+                format!("nobody of the team can do {}: {why}", self.text(lot))
+            })
+        })
+    }
+
+    /// Why the lot is unreachable, if search shows that it is.
+    pub fn refute(&self, lot: &Lot) -> Option<String> {
+        let proof = self.search(&lot.goal)?;
+        let causes = || with_causes(self.obstacles(), &self.request.state.facts, &lot.goal, &proof);
+        let why = self.obstacle(&lot.goal).unwrap_or_else(causes);
+        Some(format!("nobody of the team can do {}: {why}", self.text(lot)))
+    }
+
+    /// Why these lots cannot hold together, if search shows it. A smallest set is named.
+    pub fn refute_together(&self, mut lots: Vec<usize>) -> Option<String> {
+        let goal = |lots: &[usize]| Lot::all(lots.iter().map(|&lot| &self.lots[lot])).goal;
+        self.search(&goal(&lots))?;
+        for lot in lots.clone().into_iter().take(MOST_LOTS) {
+            let rest: Vec<usize> = lots.iter().copied().filter(|other| *other != lot).collect();
+            if self.search(&goal(&rest)).is_some() {
+                lots = rest;
+            }
+        }
+        if let [only] = lots[..] {
+            return self.refute(&self.lots[only]);
+        }
+        let texts: Vec<String> = lots.iter().map(|&lot| self.text(&self.lots[lot])).collect();
+        let why = self.obstacle(&goal(&lots)).map(|why| format!(": {why}")).unwrap_or_default();
+        Some(format!(
+            "each sub-task is possible, but not all of them together: {} exclude each other{why}",
+            texts.join(" and ")
+        ))
+    }
+
+    fn search(&self, goal: &Condition) -> Option<Unsolvable> {
+        // Steps one after the other are not all that a temporal task allows.
+        let joint = self.model.timing.is_empty().then(|| self.joint_task(goal, INSTANCES))??;
+        let options = SearchOptions { improvement: Some(0), ..SearchOptions::default() };
+        match lamma_planner::solve(&joint.task, &options, &self.limits(), self.cancel) {
+            Outcome::Unsolvable(proof) => Some(proof),
+            Outcome::Found(_) | Outcome::GaveUp(_) => None,
+        }
+    }
+
+    fn limits(&self) -> Limits {
+        Limits { expansions: Some(self.expansions), memory_bytes: Some(MEMORY), ..Limits::default() }
+    }
+
+    fn obstacles(&self) -> Obstacles<'_> {
+        Obstacles { team: &self.model.team, available: &self.request.available }
+    }
+
+    fn obstacle(&self, goal: &Condition) -> Option<String> {
+        why_infeasible(self.obstacles(), &self.request.state.facts, goal, &self.limits(), self.cancel)
+    }
+}

@@ -1,0 +1,125 @@
+//! What an auction is asked, and what it answers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use lamma_pddl::Timing;
+use lamma_pddl::ast::Condition;
+use lamma_pddl::multi_agent::Part;
+use lamma_planner::{MakespanLimits, WorldState};
+use lamma_protocol::message::Act;
+use lamma_protocol::record::Awarded;
+use serde::{Deserialize, Serialize};
+
+use crate::allocation::{Allocation, AllocationRule, Cut};
+use crate::bans::Ban;
+use crate::combine::TeamPlan;
+use crate::result::Origin;
+use crate::team::Team;
+use crate::understand::Subgoal;
+
+/// What is to be planned.
+#[derive(Clone, Debug)]
+pub(crate) struct Request {
+    pub team: Arc<Team>,
+    pub timing: Arc<Timing>,
+    /// What each agent of a factored task knows; it is told nothing else.
+    pub knowledge: Arc<BTreeMap<usize, Part>>,
+    /// The members that can be asked.
+    pub available: Vec<usize>,
+    /// Where the plan starts, and at which logical time.
+    pub state: WorldState,
+    pub now: f64,
+    pub subgoals: Vec<Subgoal>,
+    pub bans: Vec<Ban>,
+    /// Pairs of a sub-goal and a member that must not get it.
+    pub excluded: BTreeSet<(usize, usize)>,
+    /// What is left of the last plan, in a valid order.
+    pub kept: Vec<KeptStep>,
+    pub scope: Scope,
+    pub rule: AllocationRule,
+    /// The finest decomposition that is tried.
+    pub cut: Cut,
+    /// The task is MA-PDDL, where an agent among another's parameters may act meanwhile (a depot, say).
+    pub ma_pddl: bool,
+    /// The limit of one search.
+    pub expansions: u64,
+    /// What central improvement may spend; `None` switches it off.
+    pub improvement: Option<MakespanLimits>,
+    /// What is left of the time limit. Only joint planning and improvement look at a clock.
+    pub time: Duration,
+}
+
+impl Request {
+    /// The whole team in this state, with nothing to do yet.
+    pub fn new(team: Arc<Team>, state: WorldState) -> Self {
+        Request {
+            available: (0..team.members.len()).collect(),
+            team,
+            state,
+            timing: Arc::default(),
+            knowledge: Arc::default(),
+            now: 0.0,
+            subgoals: Vec::new(),
+            bans: Vec::new(),
+            excluded: BTreeSet::new(),
+            kept: Vec::new(),
+            scope: Scope::Everything,
+            rule: AllocationRule::Shortest,
+            cut: Cut::Parts,
+            ma_pddl: false,
+            expansions: u64::MAX,
+            improvement: None,
+            time: Duration::MAX,
+        }
+    }
+
+    /// Whether only the final state matters, and not when or by whom it is reached.
+    pub fn is_unconstrained(&self) -> bool {
+        let free = |s: &Subgoal| {
+            (s.lasting || s.goal == Condition::TRUE) && s.after.is_empty() && s.meant_for.is_empty()
+        };
+        self.subgoals.iter().all(free) && self.rule == AllocationRule::Shortest && self.excluded.is_empty()
+    }
+}
+
+/// How much of the goal a plan must reach.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    Everything,
+    /// What can be reached.
+    BestEffort,
+    /// What the kept steps reach: nothing is auctioned.
+    KeptOnly,
+}
+
+/// A step of the last plan that is not done yet.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct KeptStep {
+    pub member: usize,
+    pub act: Act,
+    /// Steps of one job are kept or dropped together.
+    pub job: usize,
+    pub subgoals: Vec<usize>,
+}
+
+/// The team's plan and its explanation.
+#[derive(Clone, Debug)]
+pub(crate) struct Planned {
+    pub plan: TeamPlan,
+    /// Where it leads.
+    pub end: WorldState,
+    pub allocation: Allocation,
+    pub awards: Vec<Awarded>,
+    pub origin: Origin,
+    pub left_out: Vec<LeftOut>,
+}
+
+/// A part of the goal that the plan does not reach.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct LeftOut {
+    pub why: String,
+    /// Whether it is proved that no plan reaches the whole goal.
+    pub proved: bool,
+}

@@ -1,0 +1,218 @@
+//! One attempt to sell all lots, in the order that the sub-goals ask for.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+
+use super::draft::Draft;
+use super::exchange::Stage;
+use super::lots::{Lot, depths};
+use super::market::{Book, Market, View};
+use super::request::{LeftOut, Scope};
+use super::trace::Trace;
+use crate::allocation::AllocationRule;
+
+/// Lots that are assigned together: the table of estimates grows with the square.
+const MOST_AT_ONCE: usize = 2_000;
+
+/// The attempt has ended early, since a lot is left out and all are needed.
+pub(super) struct Unsold;
+
+/// How a plan for one lot treats the lots reached before.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Reached {
+    /// They may be undone, and are then done again at the end: a drawer is closed once, after everybody has used it.
+    MayBeUndone,
+    Protected,
+}
+
+impl Market<'_> {
+    /// Extends the plan until it reaches every lot that is not left out. The lots in `first` go before their peers.
+    pub async fn sell_all(&mut self, first: &[usize], reached: Reached) -> Result<(), Unsold> {
+        let subgoals = &self.request.subgoals;
+        let kept = Trace::new(self.model, subgoals, &self.lots, &self.draft.steps).achievers;
+        let depths = depths(subgoals);
+        for depth in 0..=depths.iter().copied().max().unwrap_or(0) {
+            let due = |&lot: &usize| {
+                depths[self.lots[lot].subgoal] == depth && kept.get(lot).is_none_or(Option::is_none)
+            };
+            let mut wave: Vec<usize> = self.wanted().filter(due).collect();
+            wave.retain(|&lot| self.may_start(lot) && !self.lots[lot].holds(self.model, &self.draft.state));
+            for &lot in first.iter().filter(|lot| wave.contains(lot)) {
+                self.sell(lot, reached).await?;
+            }
+            wave.retain(|lot| !first.contains(lot));
+            // Where a robot shall be in the end is seen to after its other work.
+            let (work, own): (Vec<usize>, Vec<usize>) = wave
+                .iter()
+                .partition(|&&lot| self.model.members_in(&self.lots[lot].objects).next().is_none());
+            for lots in work.chunks(MOST_AT_ONCE).chain(own.chunks(MOST_AT_ONCE)) {
+                self.sell_wave(lots, reached).await?;
+            }
+        }
+        self.exchange.enter(Stage::Planning).await;
+        while let Some(undone) = self.undone() {
+            self.sell(undone, Reached::Protected).await?;
+        }
+        Ok(())
+    }
+
+    fn undone(&self) -> Option<usize> {
+        self.lasting().find(|&lot| !self.lots[lot].holds(self.model, &self.draft.state))
+    }
+
+    /// Leaves out a lot that is to follow one that is left out.
+    fn may_start(&mut self, lot: usize) -> bool {
+        let after = &self.request.subgoals[self.lots[lot].subgoal].after;
+        let mut earlier =
+            self.lots.iter().zip(&self.books).filter(|(other, _)| after.contains(&other.subgoal));
+        let blocked = earlier.find_map(|(other, book)| {
+            let proved = book.left_out.as_ref()?.proved;
+            Some(LeftOut {
+                why: format!("{} must wait for {}", self.text(&self.lots[lot]), self.text(other)),
+                proved,
+            })
+        });
+        self.books[lot].left_out = blocked;
+        self.books[lot].left_out.is_none()
+    }
+
+    async fn sell_wave(&mut self, lots: &[usize], reached: Reached) -> Result<(), Unsold> {
+        let mut rest = lots.to_vec();
+        if reached == Reached::MayBeUndone && self.request.scope != Scope::KeptOnly {
+            self.survey(lots).await;
+            self.exchange.enter(Stage::Planning).await;
+            let surveyed = self.draft.steps.len();
+            let deadline =
+                |book: &Book| book.profiles.iter().map(|p| p.deadline).fold(f64::INFINITY, f64::min);
+            let (mut solo, shared): (Vec<usize>, Vec<usize>) =
+                lots.iter().partition(|&&l| !self.books[l].profiles.is_empty());
+            solo.sort_by(|&a, &b| deadline(&self.books[a]).total_cmp(&deadline(&self.books[b])));
+            // Earliest deadline first. What has the latest one, or none, is assigned together.
+            let latest = solo.last().map(|&lot| deadline(&self.books[lot]));
+            let urgent = solo.iter().take_while(|&&lot| Some(deadline(&self.books[lot])) != latest).count();
+            // Lots with hand-overs go before the rest: they are long, and open doors for others.
+            for &lot in solo[..urgent].iter().chain(&shared) {
+                self.sell(lot, reached).await?;
+            }
+            let slots = self.route(&solo[urgent..]);
+            let routed: BTreeSet<usize> = slots.iter().map(|slot| slot.job).collect();
+            let moved = self.draft.steps[surveyed..].iter().map(|step| step.agent).collect();
+            rest = self.award_slots(&slots, moved).await;
+            rest.extend(solo[urgent..].iter().filter(|lot| !routed.contains(lot)));
+        }
+        for lot in rest {
+            self.sell(lot, reached).await?;
+        }
+        Ok(())
+    }
+
+    /// Awards one lot, or leaves it out.
+    async fn sell(&mut self, index: usize, reached: Reached) -> Result<(), Unsold> {
+        let mut lot = self.lots[index].clone();
+        let left_out = loop {
+            let trial = match self.offer_to_named(index, &lot).await {
+                Ok(trial) => trial,
+                Err(left_out) => break left_out,
+            };
+            let protected =
+                self.lasting().filter(|_| reached == Reached::Protected).map(|other| &self.lots[other]);
+            let undone = |other: &&Lot| {
+                other.holds(self.model, &self.draft.state) && !other.holds(self.model, &trial.state)
+            };
+            // What is to follow this lot gets its turn anyway.
+            let is_due = |other: &&Lot| self.is_done(index) || other.subgoal <= lot.subgoal;
+            let undone: Vec<&Lot> = protected.filter(undone).filter(is_due).collect();
+            if undone.is_empty() {
+                self.award(index, trial);
+                return Ok(());
+            }
+            lot = Lot::all([&lot].into_iter().chain(undone));
+        };
+        self.books[index].left_out = Some(left_out);
+        if self.request.scope == Scope::Everything || self.cancel.load(Ordering::Relaxed) {
+            return Err(Unsold);
+        }
+        // Some of its facts may be reachable all the same.
+        for part in
+            self.lots[index].split(self.model).into_iter().filter(|_| self.request.scope == Scope::BestEffort)
+        {
+            if self.refute_quickly(&part).is_none() {
+                self.lots.push(part);
+                self.books.push(Book::default());
+                Box::pin(self.sell(self.lots.len() - 1, Reached::Protected)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the lot has been awarded before.
+    fn is_done(&self, lot: usize) -> bool {
+        !self.books[lot].winners.is_empty()
+    }
+
+    /// Where those whom the instruction names cannot do it, others do, and a note says so.
+    async fn offer_to_named(&mut self, index: usize, lot: &Lot) -> Result<Draft, LeftOut> {
+        let offer = self.offer(index, lot).await;
+        let unproved = offer.as_ref().is_err_and(|left_out| !left_out.proved);
+        let Some(named) = unproved.then(|| self.named.remove(&lot.subgoal)).flatten() else { return offer };
+        let trial = self.offer(index, lot).await?;
+        let lacking =
+            trial.acts().find(|act| !named.iter().any(|&m| self.model.team.members[m].can(&act.action)));
+        let why = lacking.map_or("it alone", |act| act.action.as_str());
+        let names: Vec<&str> = named.iter().map(|&member| self.model.name(member).as_str()).collect();
+        let text = &self.request.subgoals[lot.subgoal].text;
+        self.notes.push(format!(
+            "\"{text}\" was meant for {}, who cannot do {why}: others do it",
+            names.join(" and ")
+        ));
+        Ok(trial)
+    }
+
+    /// One robot if possible, else several; with few objects if possible, else with all.
+    async fn offer(&mut self, index: usize, lot: &Lot) -> Result<Draft, LeftOut> {
+        if let Some(nothing) = self.trial(lot, &[]) {
+            return Ok(nothing);
+        }
+        let unproved = |why| LeftOut { why, proved: false };
+        let proved = |why| LeftOut { why, proved: true };
+        let own = self.lots[index].clone();
+        if self.request.scope == Scope::KeptOnly {
+            return Err(unproved(format!(
+                "{} is not planned again under this recovery policy",
+                self.text(&own)
+            )));
+        }
+        if let Some(trial) = self.open_call(index, lot, View::Focused).await {
+            return Ok(trial);
+        }
+        self.refute_quickly(&own).map(proved).map_or(Ok(()), Err)?;
+        if let Some(trial) = self.offer_to_coalition(lot, View::Focused).await {
+            return Ok(trial);
+        }
+        if !self.focus.unrelated(self.model, &self.draft.state, &lot.objects, &[]).is_empty() {
+            let mut trial = self.open_call(index, lot, View::Whole).await;
+            if trial.is_none() {
+                trial = self.offer_to_coalition(lot, View::Whole).await;
+            }
+            if let Some(trial) = trial {
+                return Ok(trial);
+            }
+        }
+        // For MA-PDDL the joint search comes next, and proves what can be proved.
+        let searched = !self.request.ma_pddl || self.request.scope == Scope::BestEffort;
+        searched.then(|| self.refute(&own)).flatten().map(proved).map_or(Ok(()), Err)?;
+        let advice = &self.request.subgoals[lot.subgoal].advice;
+        Err(unproved(if self.request.rule == AllocationRule::AsAdvised && !advice.is_empty() {
+            format!("{} was given to {}, and they cannot do it", self.text(&own), advice.join(" and "))
+        } else {
+            format!("no plan was found for {}", self.text(&own))
+        }))
+    }
+
+    async fn offer_to_coalition(&mut self, lot: &Lot, view: View) -> Option<Draft> {
+        let central = self.plan_coalition(lot, view)?;
+        let legs = self.auction_legs(lot, &central, view).await;
+        self.joint |= legs.is_none();
+        Some(legs.unwrap_or(central))
+    }
+}

@@ -1,0 +1,127 @@
+//! From a sequence of steps to the team's plan: checked against the sub-goals, and ordered only where it must be.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_planner::WorldState;
+use lamma_planner::partial_order::{PartialOrder, TeamStep, deorder_with};
+
+use super::access::{Extent, precedence};
+use super::draft::Draft;
+use super::market::Market;
+use super::trace::Trace;
+use crate::combine::{TeamPlan, team_plan};
+use crate::result::Origin;
+use crate::timed::{self, ScheduleError};
+
+/// Up to so many steps, a plan is ordered by causal links and searched for needless steps. Both are quadratic.
+const SHORT: usize = 400;
+/// Up to so many, needless steps are also looked for in groups.
+const VERY_SHORT: usize = 40;
+
+/// A plan that can be carried out.
+pub(super) struct Scheduled {
+    pub plan: TeamPlan,
+    /// Its steps in a valid order.
+    pub steps: Vec<TeamStep>,
+    pub trace: Trace,
+    pub end: WorldState,
+    pub origin: Origin,
+    /// No plan is shorter.
+    pub bound: f64,
+}
+
+/// Why steps are no plan, and the lots that this is due to.
+pub(super) struct Unscheduled {
+    pub why: String,
+    pub lots: BTreeSet<usize>,
+}
+
+impl Market<'_> {
+    fn reaches_all(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
+        let holds = self.lasting().all(|lot| self.lots[lot].holds(self.model, end));
+        let trace = holds.then(|| Trace::new(self.model, &self.request.subgoals, &self.lots, steps))?;
+        self.wanted().all(|lot| trace.achievers[lot].is_some()).then_some(trace)
+    }
+
+    /// The plan without steps that it works without, such as the way to a door that another robot has opened (action
+    /// elimination: Nakhost & Müller, ICAPS 2010).
+    pub fn without_needless_steps(&self, draft: Draft) -> Draft {
+        let (mut steps, mut before, mut at) = (draft.steps.clone(), self.model.start.clone(), 0);
+        let apply = |state: &mut WorldState, step: &TeamStep| {
+            self.model.interpreter.apply(state, &step.action).is_ok()
+        };
+        let orderings = |trace: Trace| trace.orderings.len();
+        let mut ordered = None;
+        while at < steps.len() && steps.len() <= SHORT {
+            let (mut state, mut rest) = (before.clone(), steps[..at].to_vec());
+            let possible = steps[at + 1..].iter().all(|step| {
+                let applies = apply(&mut state, step);
+                rest.extend(applies.then(|| step.clone()));
+                applies || steps.len() <= VERY_SHORT
+            });
+            // Fewer orderings would mean that something is now reached before its turn.
+            let without = possible.then(|| self.reaches_all(&rest, &state)).flatten().map(orderings);
+            if without.is_some()
+                && without
+                    >= *ordered
+                        .get_or_insert_with(|| self.reaches_all(&draft.steps, &draft.state).map(orderings))
+            {
+                steps = rest;
+            } else {
+                apply(&mut before, &steps[at]);
+                at += 1;
+            }
+        }
+        let shorter = (steps.len() < draft.steps.len())
+            .then(|| Draft::of(self.model, steps.iter().map(|s| &s.action.act)));
+        shorter.flatten().unwrap_or(draft)
+    }
+
+    pub fn schedule(&self, draft: Draft, origin: Origin) -> Result<Scheduled, Unscheduled> {
+        let (model, request) = (self.model, self.request);
+        let failed = |why: String| Unscheduled { why, lots: BTreeSet::new() };
+        let trace = self.reaches_all(&draft.steps, &draft.state);
+        let trace = trace.ok_or_else(|| failed("the sub-tasks undo each other's goals".into()))?;
+        let mut end = model.whole(&draft.state);
+        let plan = if model.timing.is_empty() {
+            team_plan(&model.team, &self.order(&draft, &trace), Vec::new())
+        } else {
+            let (team, timing, start, goal) =
+                (&model.team, &model.timing, &request.state, self.final_goal().goal);
+            let plan =
+                timed::schedule(team, timing, start, request.now, &draft.steps, &trace.orderings, &goal);
+            let plan = plan.map_err(|error| match &error {
+                ScheduleError::Step(fault) => Unscheduled {
+                    why: error.to_string(),
+                    lots: trace.serves.get(fault.step).cloned().unwrap_or_default(),
+                },
+                _ => failed(error.to_string()),
+            })?;
+            end = timed::end_state(team, timing, start, request.now, &plan).unwrap_or(end);
+            plan
+        };
+        Ok(Scheduled { plan, steps: draft.steps, trace, end, origin, bound: 0.0 })
+    }
+
+    fn order(&self, draft: &Draft, trace: &Trace) -> PartialOrder {
+        let (model, steps) = (self.model, &draft.steps);
+        // Causal links leave more freedom than conflicts do, but say nothing of numbers and derived facts.
+        if steps.len() <= SHORT && draft.state.values.is_empty() && model.derived.is_empty() {
+            let (mut keep, mut last) = (trace.orderings.clone(), BTreeMap::new());
+            for (at, step) in steps.iter().enumerate().filter(|_| model.partners_are_busy) {
+                keep.extend(
+                    model.members_in(&step.action.act.args).filter_map(|m| Some((last.insert(m, at)?, at))),
+                );
+            }
+            let goal = self.final_goal().ground;
+            if let Ok(order) =
+                deorder_with(&model.interpreter, &model.start, steps.clone(), &goal, &keep, &trace.relied_on)
+            {
+                return order;
+            }
+        }
+        let mut before = precedence(model, &model.start, steps, Extent::Complete);
+        trace.orderings.iter().for_each(|&(earlier, later)| before[later].extend([earlier]));
+        PartialOrder { steps: steps.clone(), durations: draft.durations.clone(), before, links: Vec::new() }
+    }
+}

@@ -1,0 +1,103 @@
+//! Carries the auction's calls to the robots, and their bids back.
+
+use std::collections::BTreeMap;
+
+use lamma_protocol::message::{Order, Package, PlanResult};
+use lamma_protocol::{AgentId, JobId, PackageId, Tick};
+
+use crate::auction::{Addressed, Auction, Progress, Request, Stage};
+use crate::machine::Coordinator;
+use crate::phase::{Awaited, Bidding, CancelOnDrop, Phase};
+use crate::work::Task;
+
+/// How long a robot may plan for one round.
+const PLAN_MS: u64 = 60_000;
+/// A robot repeats its report at least so often, also while it plans.
+const REPORT_MS: u64 = 2_000;
+
+impl Coordinator {
+    pub(crate) fn start_auction(&mut self, request: Request) {
+        let cancel = CancelOnDrop::default();
+        let job = self.hand_out(Task::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
+        let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));
+        let bidding = Bidding { stage, awaited, round: 0, asked: BTreeMap::new(), _cancel: cancel };
+        self.enter(Phase::Bidding(Box::new(bidding)));
+    }
+
+    /// The worker has come back with the auction.
+    pub(crate) fn auction_stopped(&mut self, job: JobId, progress: Progress<'static>) {
+        let mut bidding = match self.take_phase() {
+            Phase::Bidding(bidding) if matches!(bidding.awaited, Awaited::Worker(id) if id == job) => bidding,
+            other => return self.put_phase(other),
+        };
+        match progress {
+            Progress::Calls(auction, calls) => {
+                bidding.awaited =
+                    Awaited::Bids { calls: self.call(&mut bidding, calls), auction, since: self.now };
+                self.put_phase(Phase::Bidding(bidding));
+            }
+            Progress::Stage(auction, stage) => {
+                bidding.awaited = Awaited::Worker(self.hand_out(Task::Resume(auction, Vec::new())));
+                if std::mem::replace(&mut bidding.stage, stage) == stage {
+                    return self.put_phase(Phase::Bidding(bidding));
+                }
+                self.enter(Phase::Bidding(bidding));
+            }
+            Progress::Done(planned) => {
+                self.call(&mut bidding, Vec::new());
+                self.put_phase(Phase::Bidding(bidding));
+                self.auctioned(planned);
+            }
+        }
+    }
+
+    /// Sends a round of calls, and withdraws those of the last round.
+    fn call(&mut self, bidding: &mut Bidding, calls: Vec<Addressed>) -> Vec<(AgentId, PackageId)> {
+        bidding.round += 1;
+        let asked_before = std::mem::take(&mut bidding.asked).into_keys();
+        let mut orders: BTreeMap<AgentId, Vec<Package>> =
+            asked_before.map(|agent| (agent, Vec::new())).collect();
+        let mut ids = Vec::with_capacity(calls.len());
+        for (member, problem) in calls {
+            // Named by its content: a restarted coordinator must not take the answer to another call for this one's.
+            let id = PackageId(crc32fast::hash(problem.as_bytes()).wrapping_add(bidding.round));
+            let agent = AgentId(member as u16);
+            orders.entry(agent).or_default().push(Package { id, problem });
+            bidding.asked.insert(agent, self.now);
+            ids.push((agent, id));
+        }
+        orders.into_iter().for_each(|(agent, packages)| self.direct(agent, Order::Plan(packages)));
+        ids
+    }
+
+    fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&PlanResult> {
+        let report = self.fleet.roster.report(agent).filter(|report| report.epoch == self.fleet.epoch)?;
+        report.plans.iter().find(|plan| plan.id == id).map(|plan| &plan.result)
+    }
+
+    /// Resumes the auction once all bids of the round are in.
+    pub(crate) fn collect_bids(&mut self) {
+        let Phase::Bidding(mut bidding) = self.take_phase() else { return };
+        bidding.awaited = match bidding.awaited {
+            Awaited::Bids { auction, calls, .. } if calls.iter().all(|call| self.bid(call).is_some()) => {
+                let bids = calls.iter().filter_map(|call| self.bid(call).cloned()).collect();
+                Awaited::Worker(self.hand_out(Task::Resume(auction, bids)))
+            }
+            other => other,
+        };
+        self.put_phase(Phase::Bidding(bidding));
+    }
+
+    /// The robots whose bids are missing, and when each counts as lost: after silence, or after planning too long.
+    pub(crate) fn bid_deadlines(&self, bidding: &Bidding) -> BTreeMap<AgentId, Tick> {
+        let Awaited::Bids { calls, since, .. } = &bidding.awaited else { return BTreeMap::new() };
+        let silence = self.config.patience.stall_ms.saturating_add(3 * REPORT_MS);
+        let deadline =
+            |agent| bidding.asked[&agent].after_ms(silence).min(since.after_ms(PLAN_MS.max(silence)));
+        calls
+            .iter()
+            .filter(|call| self.bid(call).is_none())
+            .map(|&(agent, _)| (agent, deadline(agent)))
+            .collect()
+    }
+}

@@ -1,0 +1,63 @@
+//! The team's plan is handed out.
+
+use lamma_pddl::ast::Condition;
+use lamma_planner::WorldState;
+use lamma_protocol::StepIndex;
+use lamma_protocol::message::{EventKind, Order};
+
+use crate::allocation::Allocation;
+use crate::combine::TeamPlan;
+use crate::machine::Coordinator;
+use crate::phase::{Following, Phase};
+use crate::result::OutcomeKind;
+
+impl Coordinator {
+    /// Everything that shall hold at the end.
+    pub(crate) fn final_goal(&self) -> Condition {
+        self.mission.understanding.as_ref().map_or(Condition::TRUE, |u| u.final_goal())
+    }
+
+    pub(crate) fn reaches(&self, state: &WorldState, goal: &Condition) -> bool {
+        let ground = self.interpreter.ground_condition(goal);
+        ground.is_ok_and(|ground| self.interpreter.holds(state, &ground))
+    }
+
+    /// Hands the plan out, or ends with it where that is all that is wanted. `end` holds when it is done; no plan
+    /// from here is shorter than `bound`.
+    pub(crate) fn carry_out(&mut self, plan: TeamPlan, allocation: &Allocation, end: WorldState, bound: f64) {
+        if self.mission.first_plan.is_none() {
+            // Later plans start where the first has led: what is proved of them is not about the whole.
+            self.mission.lower_bound = Some(bound);
+            let busy = plan.timeline.iter().map(|step| step.duration).sum();
+            self.mission.first_plan = Some((plan.makespan, busy));
+        }
+        let mut steps = plan.steps.iter().flatten();
+        if let Some(step) = steps.find(|step| self.bans().iter().any(|ban| ban.forbids(&step.act))) {
+            let why = format!("the plan would do what is forbidden: {}", step.act);
+            return self.finish(OutcomeKind::Error, Some(why));
+        }
+        self.announce(allocation);
+        self.write_team_plan(&plan, bound);
+        let proved = if bound > 0.0 { format!(" (no plan is shorter than {bound})") } else { String::new() };
+        self.event(
+            EventKind::Note,
+            format!("{} steps, makespan {}{proved}", plan.timeline.len(), plan.makespan),
+        );
+        self.mission.kept.clear();
+        if self.config.solve_only {
+            let everything: Vec<StepIndex> = plan.steps.iter().map(|s| StepIndex(s.len() as u32)).collect();
+            self.record(&plan, &everything);
+            self.mission.planned_state = Some(end);
+            if !self.mission.left_out.is_empty() {
+                return self.finish_in_part();
+            }
+            return self.finish(OutcomeKind::Success, None);
+        }
+        for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
+            self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
+        }
+        let following =
+            Following { told: vec![StepIndex(0); plan.steps.len()], plan, last_progress: self.now };
+        self.enter(Phase::Executing(Box::new(following)));
+    }
+}

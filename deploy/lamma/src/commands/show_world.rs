@@ -1,0 +1,125 @@
+//! `lamma show --world`: the robots of a world, what they can achieve, and goals that nobody can.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lamma_bidding::schema::{conjuncts, effects};
+use lamma_coordinator::Team;
+use lamma_coordinator::auction::reach::Reachability;
+use lamma_pddl::ast::{Condition, Effect};
+use lamma_pddl::multi_agent::own_name;
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::run::user_world::{UserWorld, vocabulary};
+use lamma_world::World;
+use serde::Serialize;
+use serde_json::json;
+
+use super::show::rows;
+use crate::cli::{Format, ShowArgs};
+use crate::out::say;
+
+/// Reachability checks for single groups, beyond which only the whole team is checked.
+const MOST_CHECKS: usize = 4_000;
+/// Longer lists are cut in the text; JSON has them whole.
+const MOST_SHOWN: usize = 12;
+
+/// Robots with the same actions and static facts.
+#[derive(Serialize)]
+struct Group {
+    names: Vec<String>,
+    actions: Vec<String>,
+    achieves: BTreeSet<String>,
+    /// Goals that these robots are proved not to reach without others, unless there are too many to check.
+    needs_others_for: Option<Vec<String>>,
+}
+
+/// Prints the world of `--world`, or else the scene or robot that is named.
+pub fn show(args: &ShowArgs) -> Result<u8, Failure> {
+    let Some(folder) = &args.world else { return super::show::show(args) };
+    let world = UserWorld::folder(folder)?.with_agent_types(&args.agent_type).load()?;
+    show_world(&args.goal.iter().try_fold(world, |world, goal| world.with_goal(goal))?, args)
+}
+
+fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
+    if args.domain && args.format == Format::Text {
+        say(world.domain_text().trim_end());
+        return Ok(exit::SUCCESS);
+    }
+    let (task, team) = (&world.task, Arc::new(Team::of_world(&world.task)));
+    let state = team.interpreter().and_then(|i| i.initial(&task.init)).map_err(Failure::bad_input)?;
+    let examples = vocabulary(world)?.examples(&state.facts);
+    let all = Vec::from_iter(0..team.members.len());
+    let reach =
+        Reachability::new(team.clone(), &world.timing, state, &all, &[]).map_err(Failure::bad_input)?;
+    let goals = conjuncts(&task.goal);
+    let (nobody, open): (Vec<&Condition>, Vec<_>) =
+        goals.iter().partition(|goal| reach.is_unreachable(goal, &all));
+    let classes = reach.classes();
+    let group = |members: &Vec<usize>| {
+        let first = &team.members[members[0]];
+        let changed =
+            first.domain.actions.iter().flat_map(|a| effects(&a.effect)).filter_map(|effect| match effect {
+                Effect::Add(atom) => Some(atom.predicate.to_string()),
+                Effect::Assign(_, term, _) => Some(term.function.to_string()),
+                _ => None,
+            });
+        let beyond = open.iter().filter(|goal| classes.len() > 1 && reach.is_unreachable(goal, members));
+        Group {
+            names: members.iter().map(|&member| team.members[member].name.to_string()).collect(),
+            actions: first
+                .domain
+                .actions
+                .iter()
+                .map(|a| own_name(a.name.as_str(), first.name.as_str()).into())
+                .collect(),
+            achieves: changed.collect(),
+            needs_others_for: (classes.len() * open.len() <= MOST_CHECKS).then(|| texts(beyond)),
+        }
+    };
+    let groups: Vec<Group> = classes.iter().map(group).collect();
+    let (name, types, nobody) = (task.domain.name.as_str(), texts(&world.agent_types), texts(nobody));
+    if args.format == Format::Json {
+        let domain = args.domain.then(|| world.domain_text());
+        say(json!({
+            "world": name, "agent_types": types, "robots": groups, "goals": texts(goals), "unreachable": nobody,
+            "examples": examples, "domain": domain,
+        }));
+        return Ok(exit::SUCCESS);
+    }
+    let (robots, objects) = (all.len(), task.objects.len() + task.domain.constants.len());
+    say(format_args!(
+        "{name}: {robots} robots (type {}), {objects} objects, {} goals",
+        types.join(", "),
+        goals.len()
+    ));
+    for Group { names, actions, achieves, needs_others_for } in groups {
+        let needs = needs_others_for.unwrap_or_default();
+        table([
+            ("robots", cut(names)),
+            ("actions", actions),
+            ("can achieve", texts(achieves)),
+            ("need others for", cut(needs)),
+        ]);
+    }
+    table([("nobody can achieve", nobody), ("any robot may do", texts(&task.agentless))]);
+    table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);
+    Ok(exit::SUCCESS)
+}
+
+fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
+    items.into_iter().map(|item| item.to_string()).collect()
+}
+
+fn cut(mut items: Vec<String>) -> Vec<String> {
+    let rest = items.split_off(MOST_SHOWN.min(items.len())).len();
+    items.extend((rest > 0).then(|| format!("and {rest} more")));
+    items
+}
+
+fn table<const N: usize>(table: [(&str, Vec<String>); N]) {
+    let lines = rows(table.into_iter().filter(|(_, items)| !items.is_empty()));
+    if !lines.is_empty() {
+        say(format_args!("\n{}", lines.join("\n")));
+    }
+}

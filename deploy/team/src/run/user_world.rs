@@ -1,0 +1,87 @@
+//! A user's own world as the source of a run.
+
+use std::path::{Path, PathBuf};
+
+use lamma_lm::world::Vocabulary;
+use lamma_world::{World, WorldError};
+use serde::{Deserialize, Serialize};
+
+use crate::error::{Failure, diagnostics};
+
+/// Where a world's files are.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Location {
+    /// A world's folder.
+    Folder(PathBuf),
+    /// An ordinary domain and problem.
+    Task(PathBuf, PathBuf),
+}
+
+/// How a world is loaded, in every process that sees it whole.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct UserWorld {
+    /// Its files.
+    pub location: Location,
+    /// The types of the robots; if empty, the world's own or inferred ones.
+    pub agent_types: Vec<String>,
+    /// Only so many robots take part.
+    pub first: Option<usize>,
+}
+
+impl UserWorld {
+    /// The world in a folder.
+    pub fn folder(folder: &Path) -> Result<Self, Failure> {
+        Ok(UserWorld { location: Location::Folder(absolute(folder)?), agent_types: Vec::new(), first: None })
+    }
+
+    /// An ordinary PDDL task as a world.
+    pub fn task(domain: &Path, problem: &Path) -> Result<Self, Failure> {
+        let location = Location::Task(absolute(domain)?, absolute(problem)?);
+        Ok(UserWorld { location, agent_types: Vec::new(), first: None })
+    }
+
+    /// With the words of `--agent-type`, of which `auto` says nothing.
+    #[must_use]
+    pub fn with_agent_types(self, types: &[String]) -> Self {
+        let types = types.iter().map(|name| name.trim()).filter(|name| !name.is_empty() && *name != "auto");
+        UserWorld { agent_types: types.map(String::from).collect(), ..self }
+    }
+
+    /// Reads the files.
+    pub fn load(&self) -> Result<World, Failure> {
+        let world = match &self.location {
+            Location::Folder(folder) => World::load_with(folder, &self.agent_types)?,
+            Location::Task(domain, problem) => World::of_task(domain, problem, &self.agent_types)?,
+        };
+        Ok(world.first(self.first.unwrap_or(usize::MAX)))
+    }
+}
+
+/// The words in which instructions for a world are read.
+pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
+    let mut domain = world.task.domain.clone();
+    domain.actions.retain(|action| Some(&action.name) != world.on_lost.as_ref());
+    let robots = Vec::from_iter(world.task.agents.iter().map(|agent| agent.name.clone()));
+    let vocabulary = Vocabulary::new(&domain, &world.task.objects, &robots);
+    let vocabulary = world.sources.iter().fold(vocabulary, |words, source| words.with_comments(&source.text));
+    let named = vocabulary.with_names(&world.settings.names);
+    named.and_then(|words| words.with_phrases(&world.settings.phrases)).map_err(Failure::bad_input)
+}
+
+pub(super) fn absolute(path: &Path) -> Result<PathBuf, Failure> {
+    std::path::absolute(path).map_err(|e| Failure::unreadable(path, &e))
+}
+
+impl From<WorldError> for Failure {
+    fn from(error: WorldError) -> Self {
+        let diagnostics = match &error {
+            WorldError::Pddl(report) => diagnostics(report),
+            WorldError::Disagreement(both) => both.iter().flat_map(diagnostics).collect(),
+            _ => Vec::new(),
+        };
+        Failure { diagnostics, ..Failure::bad_input(error) }
+    }
+}

@@ -1,0 +1,140 @@
+//! A robot's answer to a call: a plan in its own domain.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::atomic::AtomicBool;
+
+use lamma_pddl::ast::{Atom, Condition, Domain, GroundAtom, Init, Problem, Signature, Term};
+use lamma_pddl::{Name, Source};
+use lamma_planner::{
+    GroundAct, GroundError, GroundLimits, Limits, Outcome, SearchOptions, Task, ground, solve, validate,
+};
+use lamma_protocol::message::{Act, PlanResult};
+
+use crate::call::{Call, Terms};
+use crate::reserve::{DONE, with_refill};
+use crate::schema::{minimise_time, require};
+
+/// States evaluated to shorten a first plan: each step saved may be a time step of the whole team.
+const IMPROVEMENT: u64 = 600;
+/// Operators in the grounded tasks that one robot keeps: a few megabytes.
+const KEPT_OPERATORS: usize = 40_000;
+/// The same in tasks.
+const KEPT_TASKS: usize = 32;
+/// The largest task that a robot grounds, in instances of actions and effects. A whole team may be asked at once.
+const INSTANCES: usize = 2_000_000;
+
+/// Answers calls, and keeps the grounding of each goal for the next call about it.
+///
+/// Robots that share a process may share a bidder. Each has its own cache, so its bids do not depend on the others.
+#[derive(Debug, Default)]
+pub struct Bidder {
+    kept: BTreeMap<Option<Name>, VecDeque<Grounded>>,
+    reused: u64,
+}
+
+#[derive(Debug)]
+struct Grounded {
+    terms: Terms,
+    goal: Condition,
+    task: Task,
+}
+
+impl Bidder {
+    /// How many bids were planned on a kept grounding.
+    pub fn reused(&self) -> u64 {
+        self.reused
+    }
+
+    /// Plans for the text of a [`Call`]. Limits are counts, so the same calls give the same bids on every machine.
+    pub fn bid(&mut self, domain: &Domain, call: &str, expansions: u64, cancel: &AtomicBool) -> PlanResult {
+        let Call { terms, mut problem } = match Call::parse(&Source::new("call for bids", call)) {
+            Ok(call) => call,
+            Err(error) => return PlanResult::Malformed(error.to_string()),
+        };
+        let domain = under(&terms, domain, &mut problem);
+        let expansions = Some(terms.expansions.unwrap_or(u64::MAX).min(expansions));
+        let limits = Limits { expansions, ..Limits::default() };
+        if let Some((domain, problem)) = terms.reserve.then(|| with_refill(&domain, &problem)).flatten()
+            && let Ok(Outcome::Found(plan)) = self.plan(&terms, &domain, &problem, &limits, cancel)
+        {
+            return found(plan.acts.iter().take_while(|act| act.action != DONE));
+        }
+        match self.plan(&terms, &domain, &problem, &limits, cancel) {
+            Ok(Outcome::Found(plan)) => found(plan.acts.iter()),
+            Ok(Outcome::Unsolvable(reason)) => PlanResult::Infeasible(reason.to_string()),
+            Ok(Outcome::GaveUp(limit)) | Err(GroundError::GaveUp(limit)) => {
+                PlanResult::GaveUp(limit.to_string())
+            }
+            Err(error) => PlanResult::Malformed(error.to_string()),
+        }
+    }
+
+    fn plan(
+        &mut self,
+        terms: &Terms,
+        domain: &Domain,
+        problem: &Problem,
+        limits: &Limits,
+        cancel: &AtomicBool,
+    ) -> Result<Outcome, GroundError> {
+        let options = SearchOptions { improvement: Some(IMPROVEMENT), ..SearchOptions::default() };
+        let kept = self.kept.entry(terms.actor.clone()).or_default();
+        let known = kept.iter().position(|known| known.goal == problem.goal && known.terms == *terms);
+        if let Some(mut known) = known.and_then(|at| kept.remove(at)) {
+            let facts = problem.init.iter().filter_map(|item| match item {
+                Init::Fact(fact) => Some(fact),
+                Init::Value(..) => None,
+            });
+            known.task.restart(&facts.collect());
+            if let Outcome::Found(plan) = solve(&known.task, &options, limits, cancel)
+                && validate(domain, problem, &plan.acts).is_ok_and(|verdict| verdict.is_valid())
+            {
+                kept.push_back(known);
+                self.reused += 1;
+                return Ok(Outcome::Found(plan));
+            }
+        }
+        let task =
+            ground(domain, problem, &GroundLimits { instances: INSTANCES, ..limits.for_grounding(cancel) })?;
+        let outcome = solve(&task, &options, limits, cancel);
+        // Grounding prunes by the initial values of numbers, so such a task fits no other state.
+        if matches!(outcome, Outcome::Found(_)) && !task.has_numbers() {
+            kept.push_back(Grounded { terms: terms.clone(), goal: problem.goal.clone(), task });
+            while kept.len() > KEPT_TASKS
+                || kept.iter().map(|k| k.task.operators.len()).sum::<usize>() > KEPT_OPERATORS
+            {
+                kept.pop_front();
+            }
+        }
+        Ok(outcome)
+    }
+}
+
+fn found<'a>(acts: impl Iterator<Item = &'a GroundAct>) -> PlanResult {
+    PlanResult::Found(acts.map(|act| Act::new(&act.action, &act.args)).collect())
+}
+
+/// Compiles the terms into the task.
+fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Domain {
+    let mut domain = domain.clone();
+    for action in &mut domain.actions {
+        let name = action.name.clone();
+        for (_, condition) in terms.required.iter().filter(|(of, _)| *of == name) {
+            require(action, condition.clone());
+        }
+    }
+    if let Some(actor) = &terms.actor {
+        let acts = Name::new("lamma-bidder");
+        for action in domain.actions.iter_mut().filter(|action| !action.params.is_empty()) {
+            let args = vec![Term::Variable(action.params[0].name.clone())];
+            require(action, Condition::Atom(Atom { predicate: acts.clone(), args }));
+        }
+        problem.init.push(Init::Fact(GroundAtom::new(acts.clone(), [actor.clone()])));
+        let params = vec![lamma_pddl::ast::TypedName::new("robot", "object")];
+        domain.predicates.push(Signature { name: acts, params, private_to: None });
+    }
+    if problem.metric.is_none() {
+        problem.metric = minimise_time(&mut domain);
+    }
+    domain
+}

@@ -1,0 +1,103 @@
+//! A call for bids and its text: a PDDL problem, preceded by its terms as comments. Any planner can read one.
+
+use std::fmt;
+
+use lamma_pddl::ast::{Condition, Init, Problem};
+use lamma_pddl::{Name, Report, Source, parse_condition, parse_problem};
+use thiserror::Error;
+
+/// What a bid must respect beside the problem.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Terms {
+    /// The only robot that acts. Others in the problem stand still.
+    pub actor: Option<Name>,
+    /// More preconditions, by action: prohibitions, and lost robots that cannot be partners.
+    pub required: Vec<(Name, Condition)>,
+    /// Other work may follow, so the robot should end where it can still recharge.
+    pub reserve: bool,
+    /// States that the search may expand, if fewer than the robot's own limit.
+    pub expansions: Option<u64>,
+}
+
+/// A call for bids.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Call {
+    /// Its terms.
+    pub terms: Terms,
+    /// The state to start from and the goal.
+    pub problem: Problem,
+}
+
+/// Text that is no call.
+#[derive(Debug, Error)]
+#[non_exhaustive]
+pub enum CallError {
+    /// The PDDL is wrong.
+    #[error(transparent)]
+    Pddl(#[from] Report),
+    /// A term is wrong.
+    #[error("cannot read the term `{0}`")]
+    Term(String),
+}
+
+impl Call {
+    /// The call for this problem under these terms.
+    pub fn new(terms: Terms, problem: Problem) -> Self {
+        Call { terms, problem }
+    }
+
+    /// Reads what [`fmt::Display`] writes. A plain problem is a call without terms.
+    pub fn parse(source: &Source) -> Result<Self, CallError> {
+        let mut terms = Terms::default();
+        for line in source.text.lines().map_while(|line| line.strip_prefix("; ")) {
+            let wrong = || CallError::Term(line.to_owned());
+            match line.split_once(' ').unwrap_or((line, "")) {
+                ("actor", name) => terms.actor = Some(Name::new(name)),
+                ("reserve", _) => terms.reserve = true,
+                ("expansions", count) => terms.expansions = Some(count.parse().map_err(|_| wrong())?),
+                ("require", rest) => {
+                    let (action, condition) = rest.split_once(' ').ok_or_else(wrong)?;
+                    terms.required.push((Name::new(action), parse_condition(condition)?));
+                }
+                _ => {}
+            }
+        }
+        Ok(Call { terms, problem: parse_problem(source)?.value })
+    }
+}
+
+impl fmt::Display for Call {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Call { terms, problem } = self;
+        terms.actor.iter().try_for_each(|actor| writeln!(f, "; actor {actor}"))?;
+        terms.expansions.iter().try_for_each(|count| writeln!(f, "; expansions {count}"))?;
+        if terms.reserve {
+            writeln!(f, "; reserve")?;
+        }
+        for (action, condition) in &terms.required {
+            writeln!(f, "; require {action} {}", condition.to_string().replace('\n', " "))?;
+        }
+        // Without the printer's layout: a large auction writes thousands of these.
+        write!(f, "(define (problem {}) (:domain {})\n(:objects", problem.name, problem.domain)?;
+        for object in &problem.objects {
+            match object.types.as_slice() {
+                [] => write!(f, " {} - object", object.name)?,
+                [only] => write!(f, " {} - {only}", object.name)?,
+                several => {
+                    let types: Vec<&str> = several.iter().map(Name::as_str).collect();
+                    write!(f, " {} - (either {})", object.name, types.join(" "))?;
+                }
+            }
+        }
+        f.write_str(")\n(:init ")?;
+        for item in &problem.init {
+            match item {
+                Init::Fact(fact) => write!(f, "{fact}")?,
+                Init::Value(function, value) => write!(f, "(= {function} {})", value.0)?,
+            }
+        }
+        write!(f, ")\n(:goal {}))", problem.goal)
+    }
+}

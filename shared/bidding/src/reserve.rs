@@ -1,0 +1,54 @@
+//! Bids that do not strand a robot.
+//!
+//! The cheapest plan for one job may leave too little charge to reach a charger. So the robot plans for "the job, and
+//! a refill after it", and bids the part before [`DONE`].
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, Problem, Signature};
+
+use crate::schema::{destinations, effects, has_actor};
+
+/// The action, and the fact, that mark the end of the job.
+pub(crate) const DONE: &str = "lamma-job-done";
+const REFILLED: &str = "lamma-refilled";
+
+/// The task with a refill after its goal; `None` if moving uses up nothing that can be refilled.
+pub(crate) fn with_refill(domain: &Domain, problem: &Problem) -> Option<(Domain, Problem)> {
+    let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
+    let used: BTreeSet<&Name> = moves.flat_map(|action| own_numbers(action, &[AssignOp::Decrease])).collect();
+    let refills = |action: &Action| {
+        own_numbers(action, &[AssignOp::Increase, AssignOp::Assign]).any(|number| used.contains(number))
+    };
+    if !domain.actions.iter().any(refills) {
+        return None;
+    }
+    let flag = |name: &str| Atom { predicate: Name::new(name), args: Vec::new() };
+    let mut extended = domain.clone();
+    for action in extended.actions.iter_mut().filter(|action| refills(action)) {
+        let noted = Effect::When(Condition::Atom(flag(DONE)), Box::new(Effect::Add(flag(REFILLED))));
+        action.effect = Effect::And(vec![action.effect.clone(), noted]);
+    }
+    extended.actions.push(Action {
+        name: Name::new(DONE),
+        agent: None,
+        params: Vec::new(),
+        precondition: problem.goal.clone(),
+        effect: Effect::Add(flag(DONE)),
+        duration: None,
+    });
+    let declared = |name| Signature { name: Name::new(name), params: Vec::new(), private_to: None };
+    extended.predicates.extend([DONE, REFILLED].map(declared));
+    Some((extended, Problem { goal: Condition::Atom(flag(REFILLED)), ..problem.clone() }))
+}
+
+/// The actor's numbers that the action changes in one of these ways.
+fn own_numbers<'a>(action: &'a Action, ways: &'a [AssignOp]) -> impl Iterator<Item = &'a Name> {
+    effects(&action.effect).into_iter().filter_map(move |effect| match effect {
+        Effect::Assign(op, term, _) if ways.contains(op) && has_actor(action, &term.args) => {
+            Some(&term.function)
+        }
+        _ => None,
+    })
+}
