@@ -10,7 +10,7 @@ use lamma_bus::Bus;
 use lamma_bus::driver::{DriverError, End, Settings, Stop, birth_by_clock, drive};
 use lamma_bus::journal::Journal;
 use lamma_bus::zenoh::Endpoint;
-use lamma_coordinator::{Coordinator, CoordinatorDone, CoordinatorJob};
+use lamma_coordinator::{Responsive, Work, WorkDone};
 use lamma_protocol::Node;
 
 use crate::error::Failure;
@@ -42,7 +42,7 @@ impl RemoteHost {
         member: &Member,
         lost_after: Duration,
         spec: &RunSpec,
-        parts: Parts<Coordinator, CoordinatorJob, CoordinatorDone>,
+        parts: Parts<Responsive, Work, WorkDone>,
         journal: Journal,
     ) -> Result<Self, Failure> {
         let open = |node| network::open(&member.network, Place::of(spec), node);
