@@ -12,6 +12,8 @@ const CRATES: &[&str] = &[
     "shared/protocol",
     "shared/bus",
     "shared/plot",
+    "shared/world",
+    "shared/bidding",
     "agents/robot",
     "agents/simulator",
     "coordinator",

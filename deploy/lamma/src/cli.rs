@@ -76,7 +76,7 @@ pub enum Command {
     },
     /// List scenes, robots or runs. The first word of each line is the name.
     List(ListArgs),
-    /// Describe a scene's objects and their state, or a robot's skills.
+    /// Describe a scene, a robot or a world.
     Show(ShowArgs),
     /// Monitor a run: each robot's state, current action, CPU and memory.
     Top(TopArgs),
@@ -96,7 +96,7 @@ pub enum Command {
     /// What carries between hosts (started by `lamma host`).
     #[command(hide = true)]
     Bridge(BridgeArgs),
-    /// Generate starter files: TLS certificates (--secure) or prompt templates (--prompts).
+    /// Generate starter files: a world (--world), TLS certificates (--secure) or prompts (--prompts).
     New(NewArgs),
     /// Start a Zenoh router for a team on several hosts.
     Router(RouterArgs),

@@ -79,14 +79,33 @@ fn run(folder: &Path, text: &str) -> Output {
 }
 
 #[test]
+fn the_readmes_commands_work_in_order_in_an_empty_folder() {
+    run_pages([root().join("README.md")]);
+}
+
+#[test]
 fn every_command_of_the_manual_works() {
-    let mut wrong = Vec::new();
+    run_pages(pages().into_iter().filter(|page| !page.ends_with("README.md")));
+}
+
+#[test]
+fn links_lead_to_files() {
     for page in pages() {
+        for link in fs::read_to_string(&page).unwrap().split("](").skip(1) {
+            let file = link.split([')', '#']).next().unwrap();
+            assert!(file.contains("://") || page.with_file_name(file).exists(), "{}: {file}", page.display());
+        }
+    }
+}
+
+fn run_pages(pages: impl IntoIterator<Item = PathBuf>) {
+    let mut wrong = Vec::new();
+    for page in pages {
         let name = page.file_stem().unwrap().to_string_lossy().into_owned();
         let folder = std::env::temp_dir().join(format!("lamma-manual-{}-{name}", std::process::id()));
         fs::create_dir_all(&folder).unwrap();
-        // Files that the manual speaks of are named from the project's root.
-        for shown in ["deploy", "domains", "tests"] {
+        // Files that the manual speaks of are named from the project's root. The README needs none.
+        for shown in ["deploy", "domains", "tests"].into_iter().filter(|_| name != "README") {
             std::os::unix::fs::symlink(root().join(shown), folder.join(shown)).unwrap();
         }
         for line in lines(&page).into_iter().filter(|line| line.runs) {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_domains::world::Rules;
+use lamma_pddl::ast::Condition;
 use lamma_protocol::message::Event;
 
 use crate::error::Failure;
@@ -14,7 +15,8 @@ use crate::run::faults::single_faults;
 use crate::run::folder::{RunDir, RunDirError};
 use crate::run::members::robots;
 use crate::run::spec::RunSpec;
-use crate::run::world::{Household, Task, WorldSource};
+use crate::run::user_world::UserWorld;
+use crate::run::world::{Household, Task, World, WorldSource};
 use crate::team::machines::language_model;
 use crate::{Transport, exit, json};
 
@@ -26,7 +28,7 @@ pub enum Error {
     #[error(transparent)]
     Input(Failure),
     /// There is neither an instruction nor a goal.
-    #[error("the team has no task: give it an instruction")]
+    #[error("the team has no task: give it an instruction or a goal")]
     NoTask,
     /// The executable that the processes start from is missing.
     #[error("cannot find `{}`: install lamma, set `Team::executable`, or use `Transport::Inproc`", .0.display())]
@@ -53,14 +55,14 @@ impl From<Failure> for Error {
 #[must_use]
 pub struct Team {
     spec: RunSpec,
-    instruction: Option<String>,
+    task: Option<Task>,
     transport: Transport,
     run_dir: Option<PathBuf>,
 }
 
 impl From<RunSpec> for Team {
     fn from(spec: RunSpec) -> Team {
-        Team { spec, instruction: None, transport: Transport::Iceoryx2, run_dir: None }
+        Team { spec, task: None, transport: Transport::Iceoryx2, run_dir: None }
     }
 }
 
@@ -79,6 +81,11 @@ impl Team {
         Ok(RunSpec::new(WorldSource::Household(household)).into())
     }
 
+    /// The robots of a world folder, with the goal of its problem unless another task is set.
+    pub fn world(folder: impl AsRef<Path>) -> Result<Team, Error> {
+        Ok(RunSpec::new(WorldSource::of_world(UserWorld::folder(folder.as_ref())?, None)?).into())
+    }
+
     /// The agents and the goal of a multi-agent PDDL task.
     pub fn pddl(domain: impl AsRef<Path>, problem: impl AsRef<Path>) -> Result<Team, Error> {
         Ok(RunSpec::new(WorldSource::pddl(domain.as_ref(), problem.as_ref())?).into())
@@ -86,7 +93,12 @@ impl Team {
 
     /// Sets the task, in English.
     pub fn instruction(self, text: impl Into<String>) -> Team {
-        Team { instruction: Some(text.into()), ..self }
+        Team { task: Some(Task::Instruction { text: text.into(), assume: false }), ..self }
+    }
+
+    /// Sets the task as a PDDL goal.
+    pub fn goal(self, pddl: impl Into<String>) -> Team {
+        Team { task: Some(Task::Condition(pddl.into())), ..self }
     }
 
     /// Sets the transport. Teams of processes take over this program's SIGINT, SIGTERM and SIGHUP.
@@ -129,10 +141,15 @@ impl Team {
 
     /// Like [`Team::run`], and calls `progress` for each phase, step and fault.
     pub fn run_with(self, mut progress: impl FnMut(&Event)) -> Result<Launched, Error> {
-        let Team { mut spec, instruction, transport, run_dir } = self;
-        set_task(&mut spec.source, instruction)?;
+        let Team { mut spec, task, transport, run_dir } = self;
+        set_task(&mut spec.source, task)?;
         spec.inject = single_faults(&spec.inject, &spec)?;
         let world = Arc::new(spec.world()?);
+        if spec.source.task().is_none()
+            && matches!(&*world, World::Team(task) if task.goal == Condition::TRUE)
+        {
+            return Err(Error::NoTask);
+        }
         check(&spec, &world)?;
         if !spec.lm.is_built_in() {
             language_model(&spec.lm, spec.seed)?;
@@ -152,19 +169,22 @@ impl Team {
     }
 }
 
-fn set_task(source: &mut WorldSource, instruction: Option<String>) -> Result<(), Error> {
-    match (source, instruction) {
-        (_, Some(text)) if text.trim().is_empty() => return Err(Error::NoTask),
-        (WorldSource::Household(household), Some(text)) => {
-            household.task = Task::Instruction { text, assume: false }
-        }
+fn set_task(source: &mut WorldSource, task: Option<Task>) -> Result<(), Error> {
+    match (source, task) {
+        (_, Some(Task::Instruction { text, .. })) if text.trim().is_empty() => return Err(Error::NoTask),
         (WorldSource::Household(Household { task: Task::Goal(goal), .. }), None) if goal.is_empty() => {
             return Err(Error::NoTask);
         }
-        (_, Some(_)) => {
-            return Err(Failure::bad_input("a PDDL task has its own goal and takes no instruction").into());
-        }
         (_, None) => {}
+        (WorldSource::Household(household), Some(task)) => household.task = task,
+        (WorldSource::Pddl(files), Some(task))
+            if files.world.is_some() || matches!(task, Task::Condition(_)) =>
+        {
+            files.task = Some(task);
+        }
+        (_, Some(_)) => {
+            return Err(Failure::bad_input("this PDDL task has its own goal: use `Team::world`").into());
+        }
     }
     Ok(())
 }

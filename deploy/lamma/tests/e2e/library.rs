@@ -1,6 +1,6 @@
 //! A team started from a Rust program.
 
-use lamma_team::{Error, OutcomeKind, Team};
+use lamma_team::{Error, OutcomeKind, Team, Transport};
 
 use crate::tools::{Folder, README};
 
@@ -20,4 +20,15 @@ fn a_program_starts_robot_processes_and_gets_a_result_or_a_typed_error() {
     assert!(events > 0 && run.injected[0].landed && run.folder.join("result.json").is_file());
     assert_eq!(run.processes.iter().filter(|process| process.pid != std::process::id()).count(), 5);
     assert!(matches!(team.run(), Err(Error::RunDirInUse(_))));
+}
+
+#[test]
+fn a_program_runs_a_world_of_its_own() {
+    let folder = Folder::new("library-world");
+    let world = folder.0.join("world");
+    lamma_world::Shipped::Warehouse.write(&world, 3, 2, 0).unwrap();
+    let team = Team::world(world).unwrap().transport(Transport::Inproc).run_dir(folder.0.join("run"));
+    assert!(matches!(team.clone().goal("(no-such-predicate)").run(), Err(Error::Input(_))));
+    let result = team.run().unwrap().result;
+    assert_eq!((result.outcome, result.goal.reached), (OutcomeKind::Success, 2));
 }

@@ -20,6 +20,7 @@ use lamma_team::run::world::World;
 /// which the processes of the run made it.
 pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> {
     let spec = RunSpec::read(folder)?;
+    let mut timing = spec.source.timing()?;
     let mut mission = artefacts::mission(folder);
     let (mut domain, objects, init, mut goal, metric) = match spec.world()? {
         World::Household(world) => {
@@ -28,6 +29,14 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
             (domain, world.objects, world.init, Condition::TRUE, None)
         }
         World::Team(mut task) => {
+            // A durative action's classical counterpart only collects the added preconditions.
+            let is_durative =
+                |action: &&mut Action| timing.durative.iter().any(|timed| timed.name == action.name);
+            task.domain
+                .actions
+                .iter_mut()
+                .filter(is_durative)
+                .for_each(|action| action.precondition = Condition::TRUE);
             restrict_to_skills(&mut task);
             (task.domain, task.objects, task.init, task.goal, task.metric)
         }
@@ -38,12 +47,31 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
         if !mission.bans.is_empty() || !milestones.is_empty() {
             require(&mut domain, ":adl");
         }
-        goal = Condition::And(std::iter::once(mission.goal.joint()).chain(milestones).collect());
+        goal = both(&mission.goal.joint(), &Condition::And(milestones));
+    }
+    if goal == Condition::TRUE {
+        return Err(Failure::bad_input("this run has no goal to export"));
     }
     let objects = declare_constants(&mut domain, objects);
     let name = Name::new(format!("run-{}", spec.id));
     let problem = Problem { name, domain: domain.name.clone(), objects, init: facts(init), goal, metric };
-    Ok((marked(domain).to_string(), problem.to_string()))
+    let domain = marked(domain);
+    for timed in &mut timing.durative {
+        if let Some(action) = domain.actions.iter().find(|action| action.name == timed.name) {
+            timed.agent.clone_from(&action.agent);
+            timed.at_start = both(&action.precondition, &timed.at_start);
+        }
+    }
+    Ok((timing.domain_text(&domain), timing.problem_text(&problem)))
+}
+
+/// A flat conjunction.
+fn both(a: &Condition, b: &Condition) -> Condition {
+    let parts = |condition: &Condition| match condition {
+        Condition::And(parts) => parts.clone(),
+        other => vec![other.clone()],
+    };
+    Condition::And([parts(a), parts(b)].concat())
 }
 
 fn require(domain: &mut Domain, requirement: &str) {
@@ -54,6 +82,7 @@ fn require(domain: &mut Domain, requirement: &str) {
 
 /// In one shared domain only a static precondition can say which agents have an action.
 fn restrict_to_skills(task: &mut TeamTask) {
+    task.domain.actions.retain(|action| task.agents.iter().any(|agent| agent.actions.contains(&action.name)));
     for action in &mut task.domain.actions {
         let able: Vec<_> = task.agents.iter().filter(|agent| agent.actions.contains(&action.name)).collect();
         let Some(actor) = action.params.first().filter(|_| able.len() < task.agents.len()) else { continue };
@@ -61,7 +90,7 @@ fn restrict_to_skills(task: &mut TeamTask) {
         task.init
             .extend(able.iter().map(|agent| Init::Fact(GroundAtom::new(name.clone(), [agent.name.clone()]))));
         let has = Atom { predicate: name.clone(), args: vec![Term::Variable(actor.name.clone())] };
-        action.precondition = Condition::And(vec![Condition::Atom(has), action.precondition.clone()]);
+        action.precondition = both(&Condition::Atom(has), &action.precondition);
         task.domain.predicates.push(Signature { name, params: vec![actor.clone()], private_to: None });
     }
 }

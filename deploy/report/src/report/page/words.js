@@ -68,5 +68,5 @@ function awards(run) {
     return rows.length > 0 && [line && h('h3', {}, caption),
       table(caption, ['Part', 'Given to', 'Why', 'Others who could', 'Who could not'], rows)];
   });
-  return section('awards', 'Why this robot', 'Each robot offers a plan of its own for what it can do alone.', tables);
+  return section('awards', 'Why this robot', 'A bid is the cost of a plan in the robot’s own domain.', tables);
 }
