@@ -293,3 +293,38 @@ fn what_is_no_run_is_said() {
     let done = output(&folder, &["report", "."]);
     assert!(String::from_utf8_lossy(&done.stderr).contains("version 99"));
 }
+
+#[test]
+fn a_temporal_run_shows_durations_deadlines_and_numbers_and_exports_them() {
+    let folder = Folder::new("temporal-report");
+    folder.file(
+        "domain.pddl",
+        "(define (domain d) (:requirements :typing :durative-actions :fluents :timed-initial-literals)
+           (:types robot) (:predicates (open) (done ?r - robot)) (:functions (charge ?r - robot) (load ?r - robot))
+           (:durative-action deliver :parameters (?r - robot) :duration (= ?duration (load ?r))
+             :condition (and (at start (>= (charge ?r) 10)) (over all (open)))
+             :effect (and (at end (done ?r)) (at end (decrease (charge ?r) 10)))))",
+    );
+    folder.file(
+        "problem.pddl",
+        "(define (problem p) (:domain d) (:objects a b - robot)
+           (:init (open) (at 40 (not (open))) (= (charge a) 50) (= (charge b) 20) (= (load a) 10) (= (load b) 30))
+           (:goal (and (done a) (done b))))",
+    );
+    let (code, result) =
+        json(&output(&folder, &["run", "--world", ".", "--run-dir", "run", "--format", "json"]));
+    assert_eq!(code, 0, "{result:#}");
+    assert!(output(&folder, &["export", "run", "--to", "mapddl", "--out", "x"]).status.success());
+    assert!(std::fs::read_to_string(folder.0.join("x/problem.pddl")).unwrap().contains("(at 40"));
+    let (_, again) =
+        json(&output(&folder, &["run", "--pddl", "x/domain.pddl", "x/problem.pddl", "--format", "json"]));
+    assert_eq!(again["plan"]["makespan"].as_f64().map(f64::round), Some(30.0), "{again:#}");
+
+    let Some(mut browser) = Browser::start(&folder) else { return };
+    browser.open(&report(&folder, "run"));
+    assert_eq!(browser.text("#deadlines"), "deadline: (open) ends at 40");
+    assert_eq!(browser.text("#numbers figcaption"), "(charge a): 50 to 40\n(charge b): 20 to 10");
+    let ratio = "{ const w = [...document.querySelectorAll('.done rect')].map(bar => bar.getBBox().width); \
+                 Math.round(Math.max(...w) / Math.min(...w)) }";
+    assert_eq!(browser.ask(ratio), 3);
+}
