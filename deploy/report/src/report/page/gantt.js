@@ -65,7 +65,7 @@ const timedFact = ({ fact, holds, time }) => holds ? `${fact} holds from ${numbe
 function bar(run, step, x, y, unit) {
   const width = Math.max(3, (step.end - step.start) * unit - 3);
   const [verb, ...rest] = VERBS[step.action] ? [VERBS[step.action][0], step.args[0] || ''] : [step.action, step.args.join(' ')];
-  const fit = text => text.length * 6.6 > width - 10 ? text.slice(0, Math.max(0, Math.floor((width - 16) / 6.6))) + '…' : text;
+  const fit = text => text.length * 7.4 > width - 10 ? text.slice(0, Math.max(0, Math.floor((width - 20) / 7.4))) + '…' : text;
   const texts = width > 34 ? [s('text', { x: 9, y: 17 }, fit(verb)), s('text', { x: 9, y: 32, class: 'thing' }, fit(rest.join(' ')))] : [];
   const element = s('g', { transform: `translate(${x(step.start) + 1} ${y(step.robot) + 27})`, class: 'done', role: 'button',
     tabindex: -1, style: `--c:${run.colour(step.robot)}`, 'aria-label': `${step.robot}, time step ${run.when(step)}: ${told(step, true)}` },
@@ -95,6 +95,8 @@ function arrows(run, rows, x, y) {
     ((run.planned(step) || {}).after || []).flatMap(gate => {
       const before = done(step.epoch, gate.robot, gate.step);
       if (!before || !rows.includes(gate.robot)) return [];
+      // Temporal plans list implied constraints too: only those that delayed the step are drawn.
+      if (run.timed && step.start - before.end > 0.01) return [];
       const [x1, y1, x2, y2] = [x(before.end) - 3, y(gate.robot) + 47, x(step.start) + 1, y(step.robot) + 47];
       const bend = Math.max(16, (x2 - x1) / 2);
       return [s('path', { d: `M${x1} ${y1}C${x1 + bend} ${y1} ${x2 - bend} ${y2} ${x2} ${y2}`, class: 'hand-over', 'marker-end': 'url(#arrow)' },

@@ -4,7 +4,7 @@ function verdict(run) {
   const { outcome, end } = run;
   const kind = (outcome || end || {}).outcome || 'broke off';
   const reason = (outcome || {}).reason || (end || {}).reason;
-  const steps = run.applied.length ? ` in ${plural(number(run.length), 'time step')}` : '';
+  const steps = run.applied.length ? ` in ${plural(number(run.length), run.timed && !run.household ? 'time unit' : 'time step')}` : '';
   const victims = unique([...run.of('lost').map(l => l.robot), ...run.of('died').map(l => l.name)]);
   const although = victims.length ? `, although ${list(victims)} ${victims.length > 1 ? 'were' : 'was'} lost on the way`
     : run.refused.length ? `, although ${plural(run.refused.length, 'step')} failed on the way`
