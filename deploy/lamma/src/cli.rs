@@ -15,6 +15,7 @@ mod plan;
 mod report;
 mod run;
 mod scale;
+mod standing;
 mod team;
 mod values;
 
@@ -29,6 +30,7 @@ pub use plan::*;
 pub use report::ReportArgs;
 pub use run::*;
 pub use scale::*;
+pub use standing::*;
 
 /// Teams of robots that plan, act and survive.
 #[derive(Debug, Parser)]
@@ -51,6 +53,10 @@ pub enum Command {
     Run(RunArgs),
     /// Plan without executing: print the team's plan, its makespan and a lower bound.
     Solve(RunArgs),
+    /// Start a team that stays up and takes missions, or resume one.
+    Up(UpArgs),
+    #[command(flatten)]
+    Client(ClientCommand),
     /// Solve one PDDL task and print the plan in the IPC format.
     Plan(PlanArgs),
     /// Check a plan against its task: 0 valid, 1 not, with the failing step and the missing fact.
@@ -129,6 +135,7 @@ impl Command {
     pub fn is_over_a_network(&self) -> bool {
         match self {
             Command::Run(args) | Command::Solve(args) => args.common.bus == Transport::Zenoh,
+            Command::Up(args) => args.run.common.bus == Transport::Zenoh,
             Command::Bench(args) => args.common.bus == Transport::Zenoh,
             Command::Fault(args) => match &args.what {
                 None => args.common.bus == Transport::Zenoh,

@@ -51,6 +51,8 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
     match command {
         Command::Run(args) => commands::run::run(&args, false),
         Command::Solve(args) => commands::run::run(&args, true),
+        Command::Up(args) => commands::up::up(args),
+        Command::Client(command) => commands::client::client(command),
         Command::Plan(args) => commands::plan::plan(&args),
         Command::Validate(args) => commands::validate::validate(&args),
         Command::Bench(args) => commands::bench::bench(&args),
@@ -90,6 +92,8 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
 fn format_of(command: &Command) -> Format {
     match command {
         Command::Run(args) | Command::Solve(args) => args.common.format,
+        Command::Up(args) => args.run.common.format,
+        Command::Client(command) => command.client().format,
         Command::Host(args) => args.format,
         Command::Compare(args) => args.format,
         Command::Clean(args) => args.format,

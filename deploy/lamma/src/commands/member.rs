@@ -15,6 +15,7 @@ use lamma_team::executor::drive_robots;
 use lamma_team::exit;
 use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
+use lamma_team::standing::{TeamDir, coordinate};
 use lamma_team::team::join::{join, seat};
 use lamma_team::team::journals::Kept;
 use lamma_team::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
@@ -46,6 +47,11 @@ pub fn coordinator(args: &CoordinatorArgs) -> Result<u8, Failure> {
     }
     let spec = RunSpec::read(&args.child.run_dir)?;
     let kept = Kept::open(&spec, &args.child.run_dir, "coordinator")?;
+    if let Some(team) = TeamDir::at(&args.child.run_dir) {
+        let mut bus = enter(&args.child, &spec, Node::Coordinator)?;
+        let settings = settings(&args.child, &spec, kept.journal.start());
+        return coordinate(team, &spec, kept, bus.as_mut(), settings).map(|()| exit::SUCCESS);
+    }
     let parts = coordinator_parts(&spec, &args.child.run_dir, Some(&kept), || spec.world().map(Arc::new))?;
     #[cfg(feature = "zenoh")]
     if !args.child.launched {

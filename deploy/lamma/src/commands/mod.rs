@@ -6,6 +6,7 @@ pub mod bridge;
 #[cfg(feature = "zenoh")]
 mod by_hand;
 pub mod clean;
+pub mod client;
 pub mod codmap;
 pub mod compare;
 pub mod doctor;
@@ -29,4 +30,5 @@ pub mod show;
 pub mod show_world;
 pub mod sim;
 pub mod top;
+pub mod up;
 pub mod validate;

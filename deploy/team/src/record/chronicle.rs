@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 
 use lamma_coordinator::result::RunResult;
-use lamma_protocol::record::{Entry, Line};
+use lamma_protocol::record::Entry;
 use serde::Serialize;
 
 use super::opening;
@@ -88,7 +88,8 @@ impl Chronicle {
 
 fn last_lines(record: &Path, by: &str) -> Vec<String> {
     let Ok(file) = File::open(record) else { return Vec::new() };
-    let own = |line: &String| serde_json::from_str::<Line>(line).is_ok_and(|line| line.by == by);
+    let author = format!("\"by\":{}", serde_json::Value::from(by));
+    let own = |line: &String| line.split(',').nth(1) == Some(&author);
     let mut lines: Vec<String> = BufReader::new(file).lines().map_while(Result::ok).filter(own).collect();
     lines.split_off(lines.len().saturating_sub(LAST_WORDS))
 }

@@ -31,7 +31,8 @@ struct Written<'e> {
 /// not mix, and what a process has written stays when it is killed. Clones write to the same file.
 #[derive(Clone, Debug)]
 pub struct Pen {
-    file: Arc<File>,
+    /// Opened for each write, so that the file can be rotated.
+    path: Arc<Path>,
     /// What this host's clock showed when the record began.
     origin_us: u64,
     failed: Arc<AtomicBool>,
@@ -65,9 +66,12 @@ impl Pen {
             Err(e) if e.kind() == io::ErrorKind::AlreadyExists => beginning(path)?.clock,
             Err(e) => return Err(e),
         };
-        let file = OpenOptions::new().append(true).open(path)?;
-        let pen =
-            Pen { file: Arc::new(file), origin_us: clock::origin_us(&zero, &now), failed: Arc::default() };
+        OpenOptions::new().append(true).open(path)?;
+        let pen = Pen {
+            path: std::path::absolute(path)?.into(),
+            origin_us: clock::origin_us(&zero, &now),
+            failed: Arc::default(),
+        };
         Ok(pen)
     }
 
@@ -96,12 +100,19 @@ impl Pen {
     }
 
     fn append(&self, lines: &[u8]) {
+        let append = |mut file: File| {
+            // The write that failed may have left half a line.
+            if self.failed.load(Ordering::Relaxed) {
+                file.write_all(b"\n")?;
+            }
+            file.write_all(lines)
+        };
+        let written = OpenOptions::new().append(true).open(&self.path).and_then(append);
         // One warning is enough: a full disk must not end a run.
-        if !self.failed.load(Ordering::Relaxed)
-            && let Err(error) = (&*self.file).write_all(lines)
+        if !self.failed.swap(written.is_err(), Ordering::Relaxed)
+            && let Err(error) = written
         {
-            self.failed.store(true, Ordering::Relaxed);
-            tracing::warn!("the record ends here: {error}");
+            tracing::warn!("lines of the record are lost: {error}");
         }
     }
 

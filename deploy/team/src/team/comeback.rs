@@ -16,7 +16,11 @@ const HEALTHY: Duration = Duration::from_secs(2);
 
 /// The processes of a run, by name, with what it takes to start them again.
 #[derive(Debug, Default)]
-pub struct Comebacks(BTreeMap<String, Comeback>);
+pub struct Comebacks {
+    processes: BTreeMap<String, Comeback>,
+    /// The team stays up, so restarts are not counted against a limit.
+    pub standing: bool,
+}
 
 /// One process.
 #[derive(Debug)]
@@ -50,24 +54,25 @@ impl Comebacks {
     pub fn started(&mut self, spec: Spec, pid: u32, after: Option<Duration>) {
         let name = spec.name.clone();
         let started = Instant::now();
-        self.0.insert(name, Comeback { spec, pid, restarts: 0, failed: 0, started, after, due: None });
+        self.processes
+            .insert(name, Comeback { spec, pid, restarts: 0, failed: 0, started, after, due: None });
     }
 
     /// A process was started again.
     pub fn lives(&mut self, name: &str, pid: u32) {
-        if let Some(process) = self.0.get_mut(name) {
+        if let Some(process) = self.processes.get_mut(name) {
             process.pid = pid;
         }
     }
 
     /// The process called `name`, dead or alive.
     pub fn pid(&self, name: &str) -> Option<u32> {
-        self.0.get(name).map(|process| process.pid)
+        self.processes.get(name).map(|process| process.pid)
     }
 
     /// Changes when a process is started again. One that has ended already is started then, too.
     pub fn set(&mut self, name: &str, after: Option<Duration>, lives: bool) {
-        if let Some(process) = self.0.get_mut(name) {
+        if let Some(process) = self.processes.get_mut(name) {
             process.after = after;
             process.due = after.filter(|_| !lives).map(|after| Instant::now() + after);
         }
@@ -75,18 +80,18 @@ impl Comebacks {
 
     /// The processes with their names, and whether they are started again.
     pub fn living(&self) -> impl Iterator<Item = (&str, u32, bool)> {
-        let living = self.0.iter().filter(|(_, process)| process.due.is_none());
+        let living = self.processes.iter().filter(|(_, process)| process.due.is_none());
         living.map(|(name, process)| (name.as_str(), process.pid, process.after.is_some()))
     }
 
     /// A process has ended; true if it will be started again.
     pub fn ended(&mut self, name: &str, how: Ending) -> bool {
-        let Some(process) = self.0.get_mut(name) else { return false };
+        let Some(process) = self.processes.get_mut(name) else { return false };
         match how {
             Ending::Exited(_) if process.started.elapsed() < HEALTHY => process.failed += 1,
             Ending::Exited(_) | Ending::Killed(_) => process.failed = 0,
         }
-        let again = process.failed < TRIES && process.restarts < STARTS;
+        let again = process.failed < TRIES && (self.standing || process.restarts < STARTS);
         process.due = process.after.filter(|_| again).map(|after| Instant::now() + after);
         process.due.is_some()
     }
@@ -94,7 +99,7 @@ impl Comebacks {
     /// What is to be started now.
     pub fn due(&mut self) -> Vec<Due> {
         let now = Instant::now();
-        let due = self.0.values_mut().filter(|process| process.due.is_some_and(|at| at <= now));
+        let due = self.processes.values_mut().filter(|process| process.due.is_some_and(|at| at <= now));
         due.map(|process| {
             (process.due, process.started) = (None, now);
             process.restarts += 1;

@@ -12,6 +12,13 @@ use crate::run::spec::RunSpec;
 /// How long a run may last beyond its time limit.
 const OVERTIME: Duration = Duration::from_secs(60);
 
+/// The file that marks the folder of a standing team.
+pub(crate) const STANDING: &str = "standing.json";
+
+pub(crate) fn is_standing(folder: &Path) -> bool {
+    folder.join(STANDING).is_file()
+}
+
 /// A process's journal, and what it has kept before this start of it.
 pub struct Kept {
     /// Where more goes.
@@ -27,7 +34,11 @@ impl Kept {
         std::fs::create_dir_all(&journals).map_err(|e| Failure::io("create", &journals, &e))?;
         let longest = Duration::from_millis(spec.time_limit_ms) + OVERTIME;
         let path = journals.join(format!("{of}.jsonl"));
-        let (journal, records) = Journal::open(&path, of, longest).map_err(Failure::fault)?;
+        let opened = match is_standing(folder) {
+            true => Journal::open_durable(&path, of),
+            false => Journal::open(&path, of, longest),
+        };
+        let (journal, records) = opened.map_err(Failure::fault)?;
         Ok(Kept { journal, records })
     }
 

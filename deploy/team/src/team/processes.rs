@@ -21,6 +21,7 @@ use crate::run::spec::RunSpec;
 use crate::team::comeback::Comebacks;
 use crate::team::host::{Death, Host};
 use crate::team::join::Place;
+use crate::team::journals::is_standing;
 use crate::team::meeting::Meeting;
 use crate::team::standstill::{PATIENCE, Standstill};
 use crate::team::supervise::{Ending, Event, Grace, Spec, Supervisor};
@@ -98,6 +99,7 @@ impl ProcessHost {
             chronicle: Chronicle::of(spec, folder),
             executable: spec.executable.clone(),
         };
+        host.comebacks.standing = is_standing(folder);
         host.spawn("simulator", "simulator", vec![Node::Simulator], folder)?;
         host.spawn("coordinator", "coordinator", vec![Node::Coordinator], folder)?;
         Ok(host)
@@ -159,7 +161,9 @@ impl ProcessHost {
                 Event::Ended { how, .. } if how.is_memory_fault() => self.starved = true,
                 Event::Ended { name, how, .. } => {
                     self.meeting.bury_the_dead();
-                    if self.comebacks.ended(&name, how) {
+                    // The others of a standing team do not wait for a robot's restart.
+                    let replaced = self.comebacks.standing && self.is_of_robots(&name);
+                    if self.comebacks.ended(&name, how) && !replaced {
                         self.chronicle.died(&name, &how.to_string());
                         tracing::warn!("the {name} {how}: it is started again");
                         continue;
@@ -246,7 +250,7 @@ pub fn member(role: &str, name: &str, folder: &Path, join: Vec<OsString>, agent:
 }
 
 /// The `-v`s that this process was given: its children say as much in their logs.
-fn verbosity() -> Option<OsString> {
+pub(crate) fn verbosity() -> Option<OsString> {
     match LevelFilter::current().into_level()? {
         Level::ERROR | Level::WARN => None,
         Level::INFO => Some("-v".into()),

@@ -1,0 +1,109 @@
+//! `lamma submit`, `status`, `cancel`, `observe`, `resolve`, `leave`, `join` and `down`.
+
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::standing::{
+    Answer, Client, ClientError, MissionStatus, Objective, Request, Submission, TeamDir, fresh_id,
+};
+use lamma_team::text::plain;
+use serde_json::json;
+
+use crate::cli::{ClientCommand, Format, StepOutcome, SubmitArgs};
+use crate::out::say;
+
+/// Finished missions in the text of `lamma status`.
+const RECENT: usize = 20;
+
+/// Sends the command's request to the team and prints the answer.
+pub fn client(command: ClientCommand) -> Result<u8, Failure> {
+    let format = command.client().format;
+    let mut client = Client::new(TeamDir::find(command.client().run.as_deref())?);
+    let request = match command {
+        ClientCommand::Submit { mission, .. } => return submit(&mut client, mission, format),
+        ClientCommand::Status { id, .. } => Request::Status { id },
+        ClientCommand::Cancel { id, .. } => Request::Cancel { id },
+        ClientCommand::Observe { observations, .. } => Request::Observe { observations },
+        ClientCommand::Resolve { attempt, outcome, observations, .. } => {
+            Request::Resolve { attempt, done: outcome == StepOutcome::Done, observations }
+        }
+        ClientCommand::Leave { robot, .. } => Request::Leave { robot },
+        ClientCommand::Join { robot, .. } => Request::Join { robot },
+        ClientCommand::Down { .. } => Request::Down,
+    };
+    let answer = match request {
+        Request::Down => client.down().map(|()| Answer::default()),
+        _ => client.call(&request),
+    }
+    .map_err(ClientError::failure)?;
+    match (format, request) {
+        (Format::Json, _) => say(json!(answer)),
+        (Format::Text, Request::Down) => say("the team is down"),
+        (Format::Text, Request::Observe { .. } | Request::Resolve { .. }) => {
+            say("the world state is updated")
+        }
+        (Format::Text, _) => print(&answer),
+    }
+    Ok(exit::SUCCESS)
+}
+
+fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, Failure> {
+    let objective =
+        args.goal.map_or(Objective::Instruction(args.instruction.unwrap_or_default()), Objective::Goal);
+    let id = args.id.unwrap_or_else(fresh_id);
+    let mut submission = Submission::new(&id, objective.clone());
+    (submission.priority, submission.assume) = (args.priority, args.assume);
+    submission.time_limit_ms = args.time_limit.map(|seconds| (seconds * 1e3) as u64);
+    let accepted = client.call(&Request::Submit(submission)).map_err(ClientError::failure)?.missions.pop();
+    let mut mission = accepted.ok_or_else(|| Failure::fault("the team's answer names no mission"))?;
+    if mission.submission.objective != objective {
+        eprintln!("note: the id {id} belongs to an earlier mission, so nothing new is started");
+    }
+    if args.wait {
+        let mut shown = String::new();
+        mission = client
+            .wait(&id, |mission| {
+                if std::mem::replace(&mut shown, describe(mission, 0)) != shown {
+                    eprintln!("{shown}");
+                }
+            })
+            .map_err(ClientError::failure)?;
+    }
+    match format {
+        Format::Json => say(json!(mission)),
+        Format::Text => say(describe(&mission, 0)),
+    }
+    Ok(mission.outcome.filter(|_| args.wait).map_or(exit::SUCCESS, exit::of))
+}
+
+fn describe(mission: &MissionStatus, width: usize) -> String {
+    let (id, state) = (&mission.submission.id, mission.state);
+    let mut text = format!("{id:width$}  {state:10}  {}", plain(mission.submission.objective.text()));
+    if !mission.robots.is_empty() {
+        text += &format!("  [{}]", mission.robots.join(", "));
+    }
+    for line in mission.reason.iter().chain(&mission.assumptions) {
+        text += &format!("\n    {}", plain(line));
+    }
+    text
+}
+
+fn print(answer: &Answer) {
+    let older =
+        answer.missions.iter().filter(|mission| mission.state.is_final()).count().saturating_sub(RECENT);
+    if older > 0 {
+        say(format_args!("({older} earlier missions are listed with --format json)"));
+    }
+    let missions = &answer.missions[older..];
+    let names = missions.iter().map(|m| &m.submission.id).chain(answer.robots.iter().map(|r| &r.name));
+    let width = names.map(|name| name.chars().count()).max().unwrap_or(0);
+    missions.iter().for_each(|mission| say(describe(mission, width)));
+    if !missions.is_empty() && !answer.robots.is_empty() {
+        say("");
+    }
+    for robot in &answer.robots {
+        let attempt = robot.attempt.as_ref().map(|id| format!("attempt {id}"));
+        let details: Vec<String> =
+            [&robot.step, &attempt, &robot.reason].into_iter().flatten().map(|d| plain(d)).collect();
+        say(format!("{:width$}  {:10}  {}", robot.name, robot.state, details.join("; ")).trim_end());
+    }
+}

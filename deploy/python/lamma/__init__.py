@@ -1,0 +1,9 @@
+"""Drive a lamma team from Python, and carry out its robots' steps.
+
+`Team` starts a team and hands it missions. `Executor` maps PDDL actions to your functions.
+"""
+
+from ._executor import Executor, Failed, Step, Unknown
+from ._team import LammaError, Mission, Robot, Status, Team
+
+__all__ = ["Executor", "Failed", "LammaError", "Mission", "Robot", "Status", "Step", "Team", "Unknown"]

@@ -1,0 +1,235 @@
+"""The executor protocol, with one function for each PDDL action."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import inspect
+import io
+import json
+import os
+import socket
+import sys
+import threading
+import traceback
+from collections.abc import Callable
+from pathlib import Path
+from typing import BinaryIO, TypeVar, overload
+
+from ._ledger import Ledger, Message
+
+_HEARTBEAT_SECONDS = 2
+# Keeps a line within the protocol's 64 KiB.
+_MAX_TEXT = 2000
+
+F = TypeVar("F", bound=Callable[..., object])
+
+
+class Failed(Exception):
+    """Raise this if the action had none of its effects. Report what did change with `Step.observe`."""
+
+
+class Unknown(Exception):
+    """Raise this if you cannot tell whether the action had its effects: the step is then in doubt."""
+
+
+class _Link:
+    """One connection to a robot's process."""
+
+    def __init__(self, output: BinaryIO) -> None:
+        self._output = output
+        self._lock = threading.Lock()
+        self.closed = threading.Event()
+        self.send({"type": "hello", "version": 1, "stop": True, "recover": True, "heartbeat": _HEARTBEAT_SECONDS})
+        threading.Thread(target=self._beat, daemon=True).start()
+
+    def send(self, message: Message) -> None:
+        # What a dead robot process misses, its successor asks for.
+        with self._lock, contextlib.suppress(OSError, ValueError):
+            self._output.write(json.dumps(message).encode() + b"\n")
+            self._output.flush()
+
+    def _beat(self) -> None:
+        while not self.closed.wait(_HEARTBEAT_SECONDS):
+            self.send({"type": "heartbeat"})
+
+
+class Step:
+    """One attempt at an action. `stop` is set when lamma asks for it to end early."""
+
+    def __init__(self, message: Message, link: _Link) -> None:
+        self.id: str = message["id"]
+        self.robot: str = message["robot"]
+        self.action: str = message["action"]
+        self.args: list[str] = message["args"]
+        self.stop = threading.Event()
+        self._link = link
+        self._observations: list[str] = []
+
+    def progress(self, text: str) -> None:
+        """Write a line into the run's record."""
+        self._link.send({"type": "progress", "id": self.id, "text": str(text)[:_MAX_TEXT]})
+
+    def observe(self, *observations: str) -> None:
+        """Report PDDL literals or assignments with the end of this step, whether it succeeds or fails."""
+        self._observations.extend(map(str, observations))
+
+    def _end(self, ok: bool, reason: str) -> Message:
+        end = {"type": "end", "id": self.id, "ok": ok, "observations": self._observations}
+        return end if ok else {**end, "reason": reason[:_MAX_TEXT]}
+
+
+def _key(action: str) -> str:
+    return action.lower().replace("-", "_")
+
+
+def _interrupted(_: Step) -> bool:
+    raise Unknown("the executor has no record of how the step ended")
+
+
+class Executor:
+    """Carries out steps, each on a thread of its own, and starts none twice."""
+
+    def __init__(self) -> None:
+        self._actions: dict[str, Callable[..., object]] = {}
+        self._recover: Callable[[Step], bool] = _interrupted
+        self._running: dict[str, Step] = {}
+        self._links: list[_Link] = []
+        self._lock = threading.Condition()
+
+    @overload
+    def action(self, named: str, /) -> Callable[[F], F]: ...
+    @overload
+    def action(self, named: F, /) -> F: ...
+    def action(self, named: str | F, /) -> F | Callable[[F], F]:
+        """Decorate `function(step, *args)` for the action of its name, or of the name given.
+
+        The arguments are the action's without the robot. Returning `False` or raising is a failure.
+        """
+
+        def register(function: F) -> F:
+            self._actions[_key(named if isinstance(named, str) else function.__name__)] = function
+            return function
+
+        return register if isinstance(named, str) else register(named)
+
+    def recover(self, function: Callable[[Step], bool]) -> Callable[[Step], bool]:
+        """Decorate a function that finds out whether a step that a crash interrupted had its effects."""
+        self._recover = function
+        return function
+
+    def observe(self, *observations: str) -> None:
+        """Tell the team what is so, from any thread. Waits up to ten seconds for a connection."""
+        with self._lock:
+            if not self._lock.wait_for(lambda: self._links, timeout=10):
+                raise ConnectionError("no robot is connected to this executor")
+            link = self._links[-1]
+        link.send({"type": "observe", "observations": observations})
+
+    def run(self) -> None:
+        """Serve one robot over the standard streams, as `--executor COMMAND` expects."""
+        if "LAMMA_LEDGER" not in os.environ:
+            sys.exit(f'lamma starts this program: lamma up … --executor "python3 {sys.argv[0]}"')
+        # The protocol moves to private descriptors. Prints, C libraries' too, go to the robot's log.
+        lines, output = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
+        os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+        os.dup2(2, 1)
+        if isinstance(sys.stdout, io.TextIOWrapper):
+            sys.stdout.reconfigure(line_buffering=True)
+        # Ends any line that was printed earlier.
+        output.write(b"\n")
+        self._converse(lines, _Link(output), Ledger(Path(os.environ["LAMMA_LEDGER"])))
+        with self._lock:
+            for step in self._running.values():
+                step.stop.set()
+
+    def serve(self, path: str | os.PathLike[str]) -> None:
+        """Serve all robots on a Unix socket for ever, as `--executor unix:PATH` expects."""
+        path = Path(path)
+        ledger = Ledger(Path(f"{path}.ledger"))
+
+        def converse(connection: socket.socket) -> None:
+            with contextlib.suppress(OSError), connection, connection.makefile("wb") as output:
+                self._converse(connection.makefile("rb"), _Link(output), ledger)
+
+        if path.is_socket():
+            path.unlink()
+        with socket.socket(socket.AF_UNIX) as listener:
+            listener.bind(str(path))
+            path.chmod(0o600)
+            listener.listen()
+            while True:
+                threading.Thread(target=converse, args=(listener.accept()[0],), daemon=True).start()
+
+    def _converse(self, lines: BinaryIO, link: _Link, ledger: Ledger) -> None:
+        with self._lock:
+            self._links.append(link)
+            self._lock.notify_all()
+        try:
+            for line in lines:
+                # A robot that is killed may leave half a line.
+                if line.endswith(b"\n") and line.strip():
+                    with self._lock:
+                        self._handle(json.loads(line), link, ledger)
+        finally:
+            link.closed.set()
+            with self._lock:
+                self._links.remove(link)
+
+    def _handle(self, message: Message, link: _Link, ledger: Ledger) -> None:
+        kind, running = message.get("type"), self._running.get(message.get("id", ""))
+        if kind == "stop" and running:
+            running.stop.set()
+        if kind not in ("start", "recover"):
+            return
+        if running:
+            running._link = link
+            running.progress("still running")
+            return
+        step = Step(message, link)
+        covered, new = ledger.covers(step.robot), ledger.claim(step.id, step.robot)
+        if new and covered and kind == "recover":
+            # The entry also bars a `start` that is still in transit.
+            ledger.close(step._end(False, "it was never started"))
+        if end := ledger.outcome(step.id):
+            link.send(end)
+            return
+        self._running[step.id] = step
+        work = self._perform if new and kind == "start" else self._investigate
+        threading.Thread(target=self._attempt, args=(work, step, ledger)).start()
+
+    def _perform(self, step: Step) -> bool:
+        function = self._actions.get(_key(step.action))
+        if function is None:
+            raise Failed(f"the executor has no function for the action {step.action}")
+        result = function(step, *step.args)
+        return (asyncio.run(result) if inspect.iscoroutine(result) else result) is not False
+
+    def _investigate(self, step: Step) -> bool:
+        try:
+            done = self._recover(step)
+        except (Failed, Unknown):
+            raise
+        except Exception as error:
+            raise Unknown(f"the recovery function raised {error!r}") from error
+        if not isinstance(done, bool):
+            raise Unknown("the recovery function returned neither True nor False")
+        return done
+
+    def _attempt(self, work: Callable[[Step], bool], step: Step, ledger: Ledger) -> None:
+        try:
+            answer = step._end(work(step), "the executor's function returned False")
+        except Unknown as error:
+            answer = {"type": "unknown", "id": step.id, "reason": str(error)[:_MAX_TEXT]}
+        except Failed as error:
+            answer = step._end(False, str(error))
+        except (Exception, SystemExit) as error:
+            traceback.print_exc()
+            answer = step._end(False, repr(error))
+        with self._lock:
+            try:
+                if answer["type"] == "end":
+                    ledger.close(answer)
+            finally:
+                del self._running[step.id]
+                step._link.send(answer)

@@ -1,0 +1,214 @@
+"""A client of a standing team's control socket."""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sysconfig
+import time
+import uuid
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+# Seconds for a request, restarts of the coordinator included.
+_TIMEOUT = 30.0
+
+
+class LammaError(Exception):
+    """A request failed. `code` is bad_request, not_found, limit, storage, down, unreachable or command."""
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+@dataclass(frozen=True)
+class Mission:
+    """A mission at the time of the request."""
+
+    id: str
+    state: str
+    reason: str | None
+    outcome: str | None
+    robots: list[str]
+    first_step_ms: float | None
+    total_ms: float | None
+    team: Team = field(repr=False, compare=False)
+
+    def wait(self, timeout: float | None = None) -> Mission:
+        """See `Team.wait`."""
+        return self.team.wait(self.id, timeout)
+
+
+@dataclass(frozen=True)
+class Robot:
+    """A robot at the time of the request."""
+
+    name: str
+    state: str
+    reason: str | None
+    pid: int | None
+    step: str | None
+    attempt: str | None
+
+
+@dataclass(frozen=True)
+class Status:
+    """The open and recently finished missions, and the robots."""
+
+    missions: list[Mission]
+    robots: list[Robot]
+
+
+class Team:
+    """The team in a run folder. Threads may share it. Leaving a `with` block takes the team down."""
+
+    def __init__(self, run_dir: str | os.PathLike[str]) -> None:
+        self.run_dir = Path(run_dir).absolute()
+
+    @classmethod
+    def up(
+        cls,
+        world: str | os.PathLike[str] | None = None,
+        *,
+        run_dir: str | os.PathLike[str] | None = None,
+        executor: str | None = None,
+        options: Sequence[str] = (),
+    ) -> Team:
+        """Start a team, or resume the one in `run_dir`. `options` are further arguments of `lamma up`."""
+        flags = {"--world": world, "--run-dir": run_dir, "--executor": executor}
+        given = [f"{flag}={os.fspath(value)}" for flag, value in flags.items() if value is not None]
+        return cls(json.loads(command("up", "--format=json", *given, *options))["run_dir"])
+
+    def submit(
+        self,
+        instruction: str | None = None,
+        *,
+        goal: str | None = None,
+        id: str | None = None,
+        priority: int = 0,
+        assume: bool = False,
+        time_limit: float | None = None,
+    ) -> Mission:
+        """Hand in an instruction or a PDDL goal. It is on disk when this returns."""
+        return self._call(
+            "submit",
+            id=f"m-{uuid.uuid4().hex[:12]}" if id is None else id,
+            instruction=instruction,
+            goal=goal,
+            priority=priority,
+            assume=assume,
+            time_limit_ms=None if time_limit is None else round(time_limit * 1000),
+        ).missions[0]
+
+    def wait(self, id: str, timeout: float | None = None) -> Mission:
+        """Return the mission once it has an outcome, or raise `TimeoutError` after `timeout` seconds."""
+        deadline = time.monotonic() + (float("inf") if timeout is None else timeout)
+        while True:
+            # The team holds `wait` back for two seconds.
+            near = deadline - time.monotonic() < 2
+            mission = self._call("status" if near else "wait", id=id).missions[0]
+            if mission.outcome is not None:
+                return mission
+            if time.monotonic() >= deadline:
+                raise TimeoutError(f"no outcome after {timeout} s: {mission}")
+            time.sleep(0.02 if near else 0)
+
+    def status(self) -> Status:
+        """List missions and robots."""
+        return self._call("status")
+
+    def mission(self, id: str) -> Mission:
+        """Look up a mission of any age."""
+        return self._call("status", id=id).missions[0]
+
+    def cancel(self, id: str) -> Mission:
+        """Withdraw a mission. This undoes nothing and is not an emergency stop."""
+        return self._call("cancel", id=id).missions[0]
+
+    def observe(self, *observations: str) -> None:
+        """Tell the team what is so, such as "(not (free lift))" or "(= (charge r1) 40)"."""
+        self._call("observe", observations=observations)
+
+    def resolve(self, attempt: str, done: bool, *observations: str) -> None:
+        """Settle a step that is in doubt."""
+        self._call("resolve", attempt=attempt, done=done, observations=observations)
+
+    def leave(self, robot: str) -> None:
+        """Take a robot off duty once it has done the steps it was given."""
+        self._call("leave", robot=robot)
+
+    def join(self, robot: str) -> None:
+        """Put a robot back on duty."""
+        self._call("join", robot=robot)
+
+    def down(self) -> None:
+        """End the team's processes. Open missions go on when it is resumed."""
+        command("down", f"--run={self.run_dir}")
+
+    def is_up(self) -> bool:
+        """Whether the team's supervisor lives."""
+        try:
+            with (self.run_dir / "standing.json").open() as manifest:
+                fcntl.flock(manifest, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except OSError as error:
+            return isinstance(error, BlockingIOError)
+        return False
+
+    def __enter__(self) -> Team:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.down()
+
+    def _call(self, kind: str, **fields: object) -> Status:
+        request = json.dumps({"version": 1, "type": kind, **fields}).encode() + b"\n"
+        deadline = time.monotonic() + _TIMEOUT
+        while True:
+            try:
+                answer = self._exchange(request)
+                break
+            except (OSError, ValueError) as error:
+                if not self.is_up():
+                    raise LammaError("down", f"no team is up in {self.run_dir}") from error
+                if isinstance(error, PermissionError) or time.monotonic() > deadline:
+                    raise LammaError("unreachable", f"no answer from {self.run_dir}: {error}") from error
+                time.sleep(0.02)
+        if answer["type"] == "error":
+            raise LammaError(answer["code"], answer["message"])
+        missions = [{**mission, "team": self} for mission in answer["missions"]]
+        return Status(
+            [Mission(*(mission[key] for key in Mission.__annotations__)) for mission in missions],
+            [Robot(*(robot[key] for key in Robot.__annotations__)) for robot in answer["robots"]],
+        )
+
+    def _exchange(self, request: bytes) -> Any:
+        with socket.socket(socket.AF_UNIX) as connection:
+            connection.settimeout(_TIMEOUT)
+            # A socket's address has at most 107 bytes, and the folder's path may be longer.
+            folder = os.open(self.run_dir, os.O_RDONLY)
+            try:
+                connection.connect(f"/proc/self/fd/{folder}/control.sock")
+            finally:
+                os.close(folder)
+            connection.sendall(request)
+            with connection.makefile("rb") as lines:
+                return json.loads(lines.readline())
+
+
+def command(*args: str) -> str:
+    """Run the `lamma` command: `$LAMMA`, the one installed with this package, or the one on the path."""
+    program = os.environ.get("LAMMA") or shutil.which("lamma", path=sysconfig.get_path("scripts")) or "lamma"
+    try:
+        ended = subprocess.run([program, *args], capture_output=True, text=True, check=False)
+    except OSError as error:
+        raise LammaError("command", f"cannot run {program}: install it, or set LAMMA to its path") from error
+    if ended.returncode != 0:
+        raise LammaError("command", ended.stderr.strip())
+    return ended.stdout

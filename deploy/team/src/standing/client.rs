@@ -1,0 +1,119 @@
+//! A blocking client of the control socket.
+
+use std::io::{self, BufRead, BufReader, ErrorKind, Write};
+use std::os::unix::net::UnixStream;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use lamma_coordinator::standing::{Answer, MissionStatus, Rejection, Request};
+
+use super::folder::TeamDir;
+use super::wire::{self, MAX_LINE, Reply};
+use crate::error::Failure;
+use crate::exit;
+
+/// How long a request may take, restarts of the coordinator included.
+const TIMEOUT: Duration = Duration::from_secs(30);
+pub(super) const RETRY: Duration = Duration::from_millis(20);
+
+/// Why a request has no answer.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum ClientError {
+    /// The team refused it.
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+    /// The team is not up.
+    #[error("the team is down: `lamma up --run-dir {0}` resumes it and its missions")]
+    Down(PathBuf),
+    /// The team is up and does not answer.
+    #[error("no answer on {0} ({1}): see logs/coordinator.log beside it")]
+    Unreachable(PathBuf, #[source] io::Error),
+}
+
+impl ClientError {
+    /// With the exit code of a command.
+    pub fn failure(self) -> Failure {
+        let code = match &self {
+            ClientError::Rejected(Rejection::Limit(_)) => exit::GAVE_UP,
+            ClientError::Rejected(Rejection::Storage(_)) | ClientError::Unreachable(..) => exit::FAULT,
+            ClientError::Rejected(_) | ClientError::Down(_) => exit::BAD_INPUT,
+        };
+        Failure { code, ..Failure::fault(self) }
+    }
+}
+
+/// A connection to a team, which is made again when its coordinator restarts.
+#[derive(Debug)]
+pub struct Client {
+    team: TeamDir,
+    stream: Option<BufReader<UnixStream>>,
+}
+
+impl Client {
+    /// Connects at the first request.
+    pub fn new(team: TeamDir) -> Client {
+        Client { team, stream: None }
+    }
+
+    /// Sends a request and returns its answer.
+    pub fn call(&mut self, request: &Request) -> Result<Answer, ClientError> {
+        let line = wire::encode_request(request);
+        if line.len() > MAX_LINE {
+            return Err(wire::too_long().into());
+        }
+        let start = Instant::now();
+        loop {
+            match self.exchange(&line) {
+                Ok(reply) => return Ok(reply?),
+                Err(_) if !self.team.is_up() => return Err(ClientError::Down(self.team.path().into())),
+                Err(error) if error.kind() == ErrorKind::PermissionDenied || start.elapsed() >= TIMEOUT => {
+                    return Err(ClientError::Unreachable(self.team.socket(), error));
+                }
+                Err(_) => std::thread::sleep(RETRY),
+            }
+        }
+    }
+
+    fn exchange(&mut self, line: &[u8]) -> io::Result<Reply> {
+        let mut stream = self.stream.take().map_or_else(|| self.team.connect().map(BufReader::new), Ok)?;
+        stream.get_ref().set_read_timeout(Some(TIMEOUT))?;
+        // A team with too many clients says so and hangs up before it reads.
+        let sent = stream.get_mut().write_all(line);
+        let mut answer = Vec::new();
+        stream.read_until(b'\n', &mut answer)?;
+        let reply = wire::decode_reply(&answer)?;
+        self.stream = sent.is_ok().then_some(stream);
+        Ok(reply)
+    }
+
+    /// Waits until the mission has an outcome. `meanwhile` sees it every few seconds.
+    pub fn wait(
+        &mut self,
+        id: &str,
+        mut meanwhile: impl FnMut(&MissionStatus),
+    ) -> Result<MissionStatus, ClientError> {
+        loop {
+            for mission in self.call(&Request::Wait { id: id.into() })?.missions {
+                if mission.outcome.is_some() {
+                    return Ok(mission);
+                }
+                meanwhile(&mission);
+            }
+        }
+    }
+
+    /// Takes the team down, and returns when its processes have ended.
+    pub fn down(&mut self) -> Result<(), ClientError> {
+        let start = Instant::now();
+        // Repeated, because a coordinator that restarts has forgotten it.
+        while start.elapsed() < TIMEOUT {
+            match self.call(&Request::Down) {
+                Ok(_) => std::thread::sleep(RETRY),
+                Err(ClientError::Down(_)) => return Ok(()),
+                Err(error) => return Err(error),
+            }
+        }
+        Err(ClientError::Unreachable(self.team.socket(), ErrorKind::TimedOut.into()))
+    }
+}

@@ -1,0 +1,171 @@
+//! The run folder of a standing team.
+
+use std::fs::{self, File, TryLockError};
+use std::io;
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::Transport;
+use crate::error::Failure;
+use crate::run::account::Account;
+use crate::run::folder::{RUNS, RunDir};
+use crate::run::spec::RunSpec;
+use crate::team::journals::{STANDING, is_standing};
+
+const SOCKET: &str = "control.sock";
+/// When a dead robot is restarted, unless the spec says.
+const RESTART_MS: u64 = 1_000;
+
+/// A folder that holds a standing team's state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TeamDir(PathBuf);
+
+/// What resuming needs beside the run's spec.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Manifest {
+    version: u32,
+    bus: String,
+    /// Where the team was first started, and so where its executors run.
+    pub directory: PathBuf,
+}
+
+impl Manifest {
+    pub fn transport(&self) -> Transport {
+        if self.bus == Transport::Zenoh.name() { Transport::Zenoh } else { Transport::Iceoryx2 }
+    }
+}
+
+impl TeamDir {
+    /// Writes a new team into an empty run folder. The spec's own task is ignored.
+    pub fn create(run: &RunDir, mut spec: RunSpec, bus: Transport) -> Result<TeamDir, Failure> {
+        if bus == Transport::Inproc || (spec.workers.is_some() && bus != Transport::Iceoryx2) {
+            return Err(Failure::bad_input(
+                "a standing team consists of processes: use --bus iceoryx2, or --bus zenoh without --workers",
+            ));
+        }
+        let folder = run.path();
+        spec.id = run.id().into();
+        spec.lm.account = Some(Account::begin(folder));
+        spec.back_ms.get_or_insert(RESTART_MS);
+        spec.write(folder, &spec.world()?)?;
+        let write = || {
+            let manifest =
+                Manifest { version: 1, bus: bus.name().into(), directory: std::env::current_dir()? };
+            fs::create_dir_all(folder.join("journal"))?;
+            fs::write(folder.join(STANDING), serde_json::to_vec(&manifest)?)?;
+            let robots = fs::read_dir(folder.join("robots"))?.flatten().map(|entry| entry.path());
+            let own = ["run.json", STANDING, "robots", ".", ".."].map(|name| folder.join(name));
+            robots.chain(own).try_for_each(|path| File::open(path)?.sync_all())
+        };
+        write().map_err(|e| Failure::io("write", folder, &e))?;
+        // Commands without `--run` look below the current folder. Where that is read-only, they need the flag.
+        let _ = fs::create_dir_all(RUNS)
+            .and_then(|()| std::os::unix::fs::symlink(folder, Path::new(RUNS).join(run.id())));
+        Ok(TeamDir(folder.into()))
+    }
+
+    /// The team in this folder, if there is one.
+    pub fn at(folder: &Path) -> Option<TeamDir> {
+        folder.canonicalize().ok().filter(|folder| is_standing(folder)).map(TeamDir)
+    }
+
+    /// The teams that were created from the current folder and whose run id begins with `prefix`, oldest first.
+    pub fn list(prefix: &str) -> Vec<TeamDir> {
+        let entries = fs::read_dir(RUNS).into_iter().flatten().flatten();
+        let named = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(prefix));
+        let mut paths: Vec<PathBuf> = named.map(|entry| entry.path()).collect();
+        paths.sort();
+        let mut seen = std::collections::BTreeSet::new();
+        paths.iter().filter_map(|path| TeamDir::at(path)).filter(|team| seen.insert(team.0.clone())).collect()
+    }
+
+    /// The team of a folder or a run id; without either, the only one that is up.
+    pub fn find(run: Option<&str>) -> Result<TeamDir, Failure> {
+        if let Some(team) = run.and_then(|run| TeamDir::at(Path::new(run))) {
+            return Ok(team);
+        }
+        let mut teams = TeamDir::list(run.unwrap_or_default());
+        teams.retain(|team| run.is_some() || team.is_up());
+        Err(Failure::bad_input(match (teams.as_slice(), run) {
+            ([one], _) => return Ok(one.clone()),
+            ([], Some(run)) => {
+                format!("`{run}` is neither the folder nor the id of a team that `lamma up` started")
+            }
+            ([], None) => {
+                "no team is up here: start one with `lamma up`, or name its folder with --run".into()
+            }
+            (several, _) => {
+                let folders: Vec<String> = several.iter().map(|team| team.0.display().to_string()).collect();
+                format!("there are several teams: choose one with --run\n  {}", folders.join("\n  "))
+            }
+        }))
+    }
+
+    /// The folder.
+    pub fn path(&self) -> &Path {
+        &self.0
+    }
+
+    /// The control socket.
+    pub fn socket(&self) -> PathBuf {
+        self.0.join(SOCKET)
+    }
+
+    /// Whether its supervisor lives.
+    pub fn is_up(&self) -> bool {
+        let manifest = File::open(self.0.join(STANDING));
+        manifest.is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+    }
+
+    /// Whether it ended without being taken down.
+    pub fn has_crashed(&self) -> bool {
+        !self.is_up() && self.socket().exists()
+    }
+
+    pub(super) fn manifest(&self) -> Result<Manifest, Failure> {
+        let path = self.0.join(STANDING);
+        let read = fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+        read.map_err(|e| Failure::io("read", &path, &e))
+    }
+
+    /// The supervisor's lock, which lasts as long as the file is open.
+    pub(super) fn lock(&self) -> Result<File, Failure> {
+        let file = File::open(self.0.join(STANDING)).map_err(|e| Failure::io("read", &self.0, &e))?;
+        // A client that looks whether the team is up holds the lock for a moment.
+        for _ in 0..50 {
+            if file.try_lock().is_ok() {
+                return Ok(file);
+            }
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        Err(Failure::bad_input(format!("the team in {} is up already", self.0.display())))
+    }
+
+    /// Binds in a private folder first, so that the socket is never open to others, whatever the umask.
+    pub(super) fn bind(&self) -> io::Result<UnixListener> {
+        let private = self.0.join("control.new");
+        if private.exists() {
+            fs::remove_dir_all(&private)?;
+        }
+        fs::DirBuilder::new().mode(0o700).create(&private)?;
+        let listener = by_short_path(&private, UnixListener::bind)?;
+        fs::set_permissions(private.join(SOCKET), fs::Permissions::from_mode(0o600))?;
+        fs::rename(private.join(SOCKET), self.socket())?;
+        fs::remove_dir(private).map(|()| listener)
+    }
+
+    pub(super) fn connect(&self) -> io::Result<UnixStream> {
+        by_short_path(&self.0, UnixStream::connect)
+    }
+}
+
+/// A socket's address has at most 107 bytes, and a folder's path may be longer.
+fn by_short_path<T>(folder: &Path, open: impl FnOnce(String) -> io::Result<T>) -> io::Result<T> {
+    let folder = File::open(folder)?;
+    open(format!("/proc/self/fd/{}/{SOCKET}", folder.as_raw_fd()))
+}

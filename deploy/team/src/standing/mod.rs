@@ -1,0 +1,29 @@
+//! A team that stays up: its folder, its control socket, and a client for it.
+//!
+//! ```no_run
+//! use lamma_team::standing::{Client, Objective, Request, Submission, TeamDir};
+//!
+//! let mut client = Client::new(TeamDir::find(None)?);
+//! client.call(&Request::Submit(Submission::new("job-1", Objective::Goal("(tote-at t1 bay3)".into()))))?;
+//! println!("{}", client.wait("job-1", |_| {})?.state);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod archive;
+mod client;
+mod coordinator;
+mod folder;
+mod port;
+mod rotation;
+mod server;
+mod supervisor;
+mod wire;
+
+pub use client::{Client, ClientError};
+pub use coordinator::coordinate;
+pub use folder::TeamDir;
+pub use lamma_coordinator::standing::{
+    Answer, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus, State, Submission,
+};
+pub use supervisor::{start, supervise};
+pub use wire::fresh_id;

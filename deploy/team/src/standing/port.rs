@@ -1,0 +1,177 @@
+//! Between the control socket and the state machine: pairs requests with answers, archives, and keeps the spans.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::{Arc, OnceLock};
+use std::task::Waker;
+
+use lamma_bus::disk::free_bytes;
+use lamma_bus::driver::Port;
+use lamma_coordinator::standing::{
+    MissionStatus, Notice, Rejection, Request, Standing, StandingDone, Submission, Ticket,
+};
+use lamma_protocol::Node;
+use tokio::sync::{mpsc, oneshot};
+use tracing::Span;
+
+use super::archive::Archive;
+use super::folder::TeamDir;
+use super::server::{Call, serve};
+use super::wire::Reply;
+
+/// With less free disk space no mission is accepted: it is kept for those that were.
+const MIN_FREE_MIB: u64 = 16;
+
+pub(super) struct ControlPort {
+    team: TeamDir,
+    calls: mpsc::Receiver<Call>,
+    waker: Arc<OnceLock<Waker>>,
+    next_ticket: u64,
+    asked: BTreeMap<Ticket, Call>,
+    /// Clients that wait for the outcome of a mission.
+    waiting: Vec<(String, oneshot::Sender<Reply>)>,
+    archive: Archive,
+    /// Finished missions that could not be archived yet. No mission is accepted meanwhile, which bounds them.
+    unarchived: Vec<MissionStatus>,
+    /// By mission id, and by robot.
+    mission_spans: BTreeMap<String, Span>,
+    step_spans: BTreeMap<String, Span>,
+}
+
+impl ControlPort {
+    pub fn open(team: TeamDir, machine: &Standing) -> io::Result<ControlPort> {
+        let waker = Arc::new(OnceLock::new());
+        let open = machine.missions().filter(|m| !m.state.is_final()).map(|mission| &mission.submission.id);
+        Ok(ControlPort {
+            archive: Archive::open(team.path())?,
+            // The last process may have died between its journal and the archive.
+            unarchived: machine.missions().filter(|mission| mission.state.is_final()).cloned().collect(),
+            calls: serve(team.bind()?, waker.clone())?,
+            team,
+            waker,
+            next_ticket: 0,
+            asked: BTreeMap::new(),
+            waiting: Vec::new(),
+            mission_spans: open.map(|id| (id.clone(), mission_span(id))).collect(),
+            step_spans: BTreeMap::new(),
+        })
+    }
+
+    fn archive_finished(&mut self) -> io::Result<()> {
+        while let Some(mission) = self.unarchived.last() {
+            self.archive.add(mission)?;
+            self.unarchived.pop();
+        }
+        Ok(())
+    }
+
+    /// The answer to a submission that the state machine must not see: an archived id, or no room on the disk.
+    fn intercept(&mut self, submission: &Submission) -> Option<Reply> {
+        let known = self.archive_finished().and_then(|()| self.archive.find(&submission.id));
+        let why = match (known, free_bytes(self.team.path())) {
+            (Ok(Some(mission)), _) => return Some(Ok(mission.into())),
+            // Every open mission has a span.
+            _ if self.mission_spans.contains_key(&submission.id) => return None,
+            (Err(error), _) => error.to_string(),
+            (_, Ok(free)) if free >> 20 < MIN_FREE_MIB => {
+                format!("the disk is full (less than {MIN_FREE_MIB} MiB free)")
+            }
+            _ => return None,
+        };
+        let folder = self.team.path().display();
+        Some(Err(Rejection::Storage(format!(
+            "the mission is not accepted: {folder}: {why}; make room and submit it again"
+        ))))
+    }
+
+    fn answer(&mut self, (request, client): Call, reply: Reply) {
+        let reply = match (request, reply) {
+            (
+                Request::Status { id: Some(id) } | Request::Wait { id } | Request::Cancel { id },
+                Err(unknown @ Rejection::NotFound(_)),
+            ) => match self.archive.find(&id) {
+                Ok(found) => found.map(Into::into).ok_or(unknown),
+                Err(error) => Err(Rejection::Storage(format!("cannot read the mission archive: {error}"))),
+            },
+            (Request::Wait { id }, Ok(answer))
+                if answer.missions.iter().all(|mission| mission.outcome.is_none()) =>
+            {
+                self.waiting.retain(|(_, client)| !client.is_closed());
+                return self.waiting.push((id, client));
+            }
+            (_, reply) => reply,
+        };
+        // A client that has left needs no answer.
+        let _ = client.send(reply);
+    }
+
+    fn changed(&mut self, mission: MissionStatus) {
+        let id = &mission.submission.id;
+        let span = self.mission_spans.entry(id.clone()).or_insert_with(|| mission_span(id));
+        tracing::info!(parent: &*span, reason = mission.reason, "{}", mission.state);
+        for (_, client) in
+            self.waiting.extract_if(.., |(awaited, _)| mission.outcome.is_some() && awaited == id)
+        {
+            let _ = client.send(Ok(mission.clone().into()));
+        }
+        if mission.state.is_final() {
+            self.mission_spans.remove(id);
+            self.unarchived.push(mission);
+            if let Err(error) = self.archive_finished() {
+                tracing::warn!("a finished mission is not archived yet: {error}");
+            }
+        }
+    }
+
+    fn stepped(&mut self, robot: String, step: Option<(String, String)>) {
+        self.step_spans.remove(&robot);
+        let Some((mission, action)) = step else { return };
+        let parent = self.mission_spans.get(&mission).and_then(Span::id);
+        let span = tracing::info_span!(parent: parent, "step", robot, action);
+        tracing::info!(parent: &span, "dispatched");
+        self.step_spans.insert(robot, span);
+    }
+}
+
+fn mission_span(id: &str) -> Span {
+    tracing::info_span!(parent: None, "mission", id)
+}
+
+impl Port<Standing> for ControlPort {
+    fn connect(&mut self, waker: Waker) {
+        self.waker.get_or_init(|| waker);
+    }
+
+    fn receive(&mut self) -> Vec<(Node, StandingDone)> {
+        let mut inputs = Vec::new();
+        // Only those that are there now: a client that is answered here may call again at once.
+        for _ in 0..self.calls.len() {
+            let Ok((request, client)) = self.calls.try_recv() else { break };
+            if let Request::Submit(submission) = &request
+                && let Some(reply) = self.intercept(submission)
+            {
+                let _ = client.send(reply);
+                continue;
+            }
+            self.next_ticket += 1;
+            let ticket = Ticket(self.next_ticket);
+            self.asked.insert(ticket, (request.clone(), client));
+            inputs.push((Node::Coordinator, StandingDone::Request(ticket, request)));
+        }
+        inputs
+    }
+
+    fn flush(&mut self, _: Node, machine: &mut Standing) {
+        while let Some(notice) = machine.poll_notice() {
+            match notice {
+                Notice::Answer(ticket, reply) => {
+                    if let Some(call) = self.asked.remove(&ticket) {
+                        self.answer(call, reply);
+                    }
+                }
+                Notice::Mission(mission) => self.changed(mission),
+                Notice::Step { robot, step } => self.stepped(robot, step),
+            }
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! Serves the control socket with tokio, on a thread of its own. No client can hold up the coordinator or another client.
+
+use std::io;
+use std::sync::{Arc, OnceLock};
+use std::task::Waker;
+use std::time::Duration;
+
+use lamma_coordinator::standing::{Rejection, Request};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::time::{sleep, timeout};
+
+use super::wire::{self, LONG_POLL, MAX_LINE, Reply};
+
+/// Connections at once. Each has one request in flight, which bounds the queue to the coordinator.
+const MAX_CLIENTS: usize = 256;
+/// A client that takes longer to read an answer is disconnected.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
+/// So is one that sends no request for so long.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// A request and where its answer goes.
+pub(super) type Call = (Request, oneshot::Sender<Reply>);
+
+#[derive(Clone)]
+struct Link {
+    calls: mpsc::Sender<Call>,
+    waker: Arc<OnceLock<Waker>>,
+}
+
+/// Serves until the receiver is dropped. Each call wakes `waker`, once that is set.
+pub(super) fn serve(
+    listener: std::os::unix::net::UnixListener,
+    waker: Arc<OnceLock<Waker>>,
+) -> io::Result<mpsc::Receiver<Call>> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    listener.set_nonblocking(true)?;
+    let listener = runtime.block_on(async { UnixListener::from_std(listener) })?;
+    let (calls, receiver) = mpsc::channel(MAX_CLIENTS);
+    let link = Link { calls, waker };
+    std::thread::Builder::new().name("control".into()).spawn(move || {
+        runtime.block_on(async {
+            tokio::select! {
+                () = accept(&listener, &link) => {}
+                () = link.calls.closed() => {}
+            }
+        });
+    })?;
+    Ok(receiver)
+}
+
+async fn accept(listener: &UnixListener, link: &Link) {
+    let slots = Arc::new(Semaphore::new(MAX_CLIENTS));
+    loop {
+        let mut stream = match listener.accept().await {
+            Ok((stream, _)) => stream,
+            Err(error) => {
+                tracing::warn!("the control socket accepts no client: {error}");
+                sleep(Duration::from_millis(500)).await;
+                continue;
+            }
+        };
+        let (slot, link) = (slots.clone().try_acquire_owned(), link.clone());
+        tokio::spawn(async move {
+            let served = match slot {
+                Ok(_slot) => converse(stream, &link).await,
+                Err(_) => {
+                    let why = format!("{MAX_CLIENTS} clients are connected: close some, or try again later");
+                    send(&mut stream, Err(Rejection::Limit(why))).await
+                }
+            };
+            if let Err(error) = served {
+                tracing::debug!("a client is disconnected: {error}");
+            }
+        });
+    }
+}
+
+async fn converse(stream: UnixStream, link: &Link) -> io::Result<()> {
+    let mut stream = BufReader::new(stream);
+    // Within a line that was refused for its length.
+    let mut skipping = false;
+    loop {
+        let mut line = Vec::new();
+        let mut bounded = (&mut stream).take(MAX_LINE as u64);
+        if timeout(IDLE_TIMEOUT, bounded.read_until(b'\n', &mut line)).await?? == 0 {
+            return Ok(());
+        }
+        let overlong = line.len() == MAX_LINE && !line.ends_with(b"\n");
+        if std::mem::replace(&mut skipping, overlong) || (!overlong && line.trim_ascii().is_empty()) {
+            continue;
+        }
+        let reply = match if overlong { Err(wire::too_long()) } else { wire::decode_request(&line) } {
+            Ok(Request::Wait { id }) => {
+                match timeout(LONG_POLL, link.call(Request::Wait { id: id.clone() })).await {
+                    Ok(reply) => reply?,
+                    Err(_) => link.call(Request::Status { id: Some(id) }).await?,
+                }
+            }
+            Ok(request) => link.call(request).await?,
+            Err(rejection) => Err(rejection),
+        };
+        send(stream.get_mut(), reply).await?;
+    }
+}
+
+async fn send(stream: &mut UnixStream, reply: Reply) -> io::Result<()> {
+    let written = timeout(WRITE_TIMEOUT, stream.write_all(&wire::encode_reply(reply))).await;
+    written.inspect_err(|_| {
+        tracing::warn!("a client has not read its answer for {WRITE_TIMEOUT:?}: disconnected")
+    })?
+}
+
+impl Link {
+    async fn call(&self, request: Request) -> io::Result<Reply> {
+        let (answer, answered) = oneshot::channel();
+        self.calls.send((request, answer)).await.map_err(io::Error::other)?;
+        if let Some(waker) = self.waker.get() {
+            waker.wake_by_ref();
+        }
+        answered.await.map_err(io::Error::other)
+    }
+}

@@ -1,0 +1,97 @@
+//! The process that starts a standing team's other processes, and restarts them.
+
+use std::fs::OpenOptions;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::time::{Duration, Instant};
+
+use lamma_coordinator::standing::{Answer, Request, RobotState};
+
+use super::client::{Client, ClientError, RETRY};
+use super::folder::TeamDir;
+use super::rotation::rotate;
+use crate::error::Failure;
+use crate::launch;
+use crate::record::Chronicle;
+use crate::run::folder::log_file;
+use crate::run::spec::RunSpec;
+use crate::team::processes::{ProcessHost, verbosity};
+use crate::watch::Silent;
+
+/// The size at which the record is rotated.
+const RECORD_BYTES: u64 = 8 << 20;
+
+/// Runs the team from this process until it is taken down or the process is interrupted. Changes the current
+/// directory to the one in which the team was created.
+pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
+    let _lock = team.lock()?;
+    let (folder, manifest) = (team.path(), team.manifest()?);
+    if let Err(error) = std::env::set_current_dir(&manifest.directory) {
+        tracing::warn!("cannot work in {}: {error}", manifest.directory.display());
+    }
+    let (spec, bus) = (RunSpec::read(folder)?, manifest.transport());
+    let chronicle = Chronicle::begin(&spec, &spec.world()?, bus.name(), folder);
+    let host = Box::new(ProcessHost::start(&spec, bus, folder)?);
+    std::thread::scope(|scope| {
+        let (_running, ended) = channel::<()>();
+        scope.spawn(move || {
+            while ended.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
+                if let Err(error) = rotate(folder, RECORD_BYTES) {
+                    tracing::debug!("the record is not rotated: {error}");
+                }
+            }
+        });
+        launch::supervise(host, Duration::MAX, &mut Silent, &chronicle)
+    })?;
+    // There is none if the team was interrupted while it started.
+    let _ = std::fs::remove_file(team.socket());
+    Ok(())
+}
+
+/// Starts the team's supervisor in the background unless it is up, and returns its status once the robots have joined or
+/// their time to join has passed. `lamma` is the executable.
+pub fn start(team: &TeamDir, lamma: &Path) -> Result<Answer, Failure> {
+    let join = Duration::from_millis(RunSpec::read(team.path())?.patience.join_ms);
+    let (mut client, began) = (Client::new(team.clone()), Instant::now());
+    let mut supervisor = None;
+    loop {
+        match (client.call(&Request::Status { id: None }), &mut supervisor) {
+            (Ok(status), _) => {
+                if began.elapsed() > join
+                    || status.robots.iter().all(|robot| robot.state != RobotState::Joining)
+                {
+                    return Ok(status);
+                }
+            }
+            (Err(ClientError::Down(_)), None) => {
+                let log = log_file(team.path(), "launcher");
+                let file = OpenOptions::new().create(true).append(true).open(&log);
+                let mut command = Command::new(lamma);
+                command.args(["up", "--foreground", "--run-dir"]).arg(team.path()).args(verbosity());
+                command.stdin(Stdio::null()).stdout(Stdio::null()).process_group(0);
+                command.stderr(file.map_err(|e| Failure::io("write", &log, &e))?);
+                supervisor = Some(command.spawn().map_err(|e| Failure::io("start", lamma, &e))?);
+            }
+            (Err(ClientError::Down(_)), Some(child)) => {
+                if !matches!(child.try_wait(), Ok(None)) || began.elapsed() > 2 * join {
+                    return Err(not_started(team.path()));
+                }
+            }
+            (Err(error), _) => return Err(error.failure()),
+        }
+        std::thread::sleep(RETRY);
+    }
+}
+
+/// The last error in the log of each central process.
+fn not_started(folder: &Path) -> Failure {
+    let last_error = |name: &str| {
+        let log = std::fs::read_to_string(log_file(folder, name)).ok()?;
+        Some(format!("\n  {name}: {}", log.lines().rev().find_map(|line| line.strip_prefix("error: "))?))
+    };
+    let errors: String =
+        ["launcher", "simulator", "coordinator"].into_iter().filter_map(last_error).collect();
+    Failure::fault(format!("the team has not started; see {}{errors}", folder.join("logs").display()))
+}

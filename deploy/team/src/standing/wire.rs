@@ -1,0 +1,82 @@
+//! The lines of the control socket: one JSON object for each request, and one for its answer.
+
+use std::hash::{BuildHasher, RandomState};
+use std::time::{Duration, SystemTime};
+
+use lamma_coordinator::standing::{Answer, Rejection, Request};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+const VERSION: u32 = 1;
+/// The longest request, with its line feed.
+pub const MAX_LINE: usize = 64 << 10;
+/// How long the answer to `wait` is held back.
+pub const LONG_POLL: Duration = Duration::from_secs(2);
+
+pub type Reply = Result<Answer, Rejection>;
+
+#[derive(Serialize)]
+struct Versioned<T> {
+    version: u32,
+    #[serde(flatten)]
+    body: T,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+enum Response {
+    Ok(Answer),
+    Error(Rejection),
+}
+
+/// A random mission id.
+pub fn fresh_id() -> String {
+    format!("m-{:012x}", RandomState::new().hash_one(SystemTime::now()) >> 16)
+}
+
+fn line(body: impl Serialize) -> Vec<u8> {
+    // Names, numbers and texts do encode.
+    let mut line = serde_json::to_vec(&Versioned { version: VERSION, body }).unwrap_or_default();
+    line.push(b'\n');
+    line
+}
+
+pub fn encode_request(request: &Request) -> Vec<u8> {
+    line(request)
+}
+
+pub fn encode_reply(reply: Reply) -> Vec<u8> {
+    line(reply.map_or_else(Response::Error, Response::Ok))
+}
+
+pub fn too_long() -> Rejection {
+    Rejection::BadRequest(format!("a request may have at most {MAX_LINE} bytes"))
+}
+
+pub fn decode_request(line: &[u8]) -> Result<Request, Rejection> {
+    let malformed = |error| {
+        Rejection::BadRequest(format!(
+            r#"malformed request: {error}; send one line such as {{"type": "status"}}"#
+        ))
+    };
+    let line = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line);
+    let mut fields: Map<String, Value> = serde_json::from_slice(line).map_err(malformed)?;
+    fields.retain(|_, value| !value.is_null());
+    if let Some(version) = fields.get("version").filter(|version| **version != VERSION) {
+        return Err(Rejection::BadRequest(format!("this team speaks version {VERSION}, not {version}")));
+    }
+    if fields.get("type").is_some_and(|kind| kind == "submit") {
+        if fields.contains_key("goal") == fields.contains_key("instruction") {
+            return Err(Rejection::BadRequest("a mission has either an `instruction` or a `goal`".into()));
+        }
+        fields.entry("id").or_insert_with(|| fresh_id().into());
+    }
+    serde_json::from_value(fields.into()).map_err(malformed)
+}
+
+pub fn decode_reply(line: &[u8]) -> serde_json::Result<Reply> {
+    Ok(match serde_json::from_slice(line)? {
+        Response::Ok(answer) => Ok(answer),
+        Response::Error(rejection) => Err(rejection),
+    })
+}
