@@ -65,16 +65,19 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
     robots.sort_unstable();
     robots.dedup();
     let name_width = robots.iter().map(|r| r.len()).max().unwrap_or(0);
-    writeln!(
-        out,
-        "\n{HEAD}timeline{HEAD:#} (each robot's steps; where it waits, the time step in which it goes on)"
-    )?;
+    let unit_steps = actions.iter().all(|action| action.duration == 1.0 && action.start.fract() == 0.0);
+    let legend =
+        if unit_steps { "`at` gives the time step after a wait" } else { "with start and end times" };
+    writeln!(out, "\n{HEAD}timeline{HEAD:#} (each robot's steps; {legend})")?;
     for robot in robots {
         write!(out, "  {robot:name_width$}")?;
         let mut free = 0.0;
         for (number, action) in (1..).zip(actions.iter().filter(|a| a.robot == robot)) {
             write!(out, "  {number}:{}({})", action.action, action.args.join(", "))?;
-            if action.start > free {
+            if !unit_steps {
+                let rounded = |time: f64| (time * 1e3).round() / 1e3;
+                write!(out, " [{}, {}]", rounded(action.start), rounded(action.end()))?;
+            } else if action.start > free {
                 write!(out, " at {}", action.start + 1.0)?;
             }
             free = action.end();
@@ -89,6 +92,7 @@ fn bound(result: &RunResult) -> String {
     match () {
         () if result.outcome != OutcomeKind::Success => String::new(),
         () if makespan <= bound => " (proved shortest)".into(),
+        () if bound <= 0.0 => String::new(),
         () => format!(" (no plan is shorter than {bound})"),
     }
 }

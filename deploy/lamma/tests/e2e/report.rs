@@ -328,3 +328,19 @@ fn a_temporal_run_shows_durations_deadlines_and_numbers_and_exports_them() {
                  Math.round(Math.max(...w) / Math.min(...w)) }";
     assert_eq!(browser.ask(ratio), 3);
 }
+
+#[test]
+fn missions_appear_in_logs_top_and_the_report() {
+    let folder = Folder::new("mission-views");
+    let printed = |args: &[&str]| String::from_utf8(output(&folder, args).stdout).unwrap();
+    printed(&["up", "--scene", "FloorPlan6", "--team", "robot24", "--run-dir", "run"]);
+    printed(&["submit", "Switch off the light", "--id", "dark", "--wait", "--run", "run"]);
+    printed(&["down", "--run", "run"]);
+    for view in [printed(&["logs", "run", "--robot", "robot24"]), printed(&["top", "run", "--once"])] {
+        assert!(view.contains("mission dark done: Switch off the light"), "{view}");
+    }
+    let Some(mut browser) = Browser::start(&folder) else { return };
+    browser.open(&report(&folder, "run"));
+    assert_eq!(browser.text("h1"), "1 of 1 mission done.");
+    assert!(browser.text("#missions").contains("Switch off the light"));
+}
