@@ -223,7 +223,7 @@ class Executor:
             answer = {"type": "unknown", "id": step.id, "reason": str(error)[:_MAX_TEXT]}
         except Failed as error:
             answer = step._end(False, str(error))
-        except (Exception, SystemExit) as error:
+        except (Exception, SystemExit) as error:  # noqa: BLE001
             traceback.print_exc()
             answer = step._end(False, repr(error))
         with self._lock:

@@ -161,7 +161,7 @@ class Team:
             return isinstance(error, BlockingIOError)
         return False
 
-    def __enter__(self) -> Team:
+    def __enter__(self) -> Team:  # noqa: PYI034 (Python 3.10 has no Self)
         return self
 
     def __exit__(self, *_: object) -> None:

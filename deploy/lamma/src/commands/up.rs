@@ -1,5 +1,6 @@
 //! `lamma up`.
 
+use lamma_coordinator::Recovery;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
@@ -80,6 +81,9 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
         return Err(Failure::bad_input(
             "--codmap, --fault, --report, --plan-file and --best-effort are for `lamma run`",
         ));
+    }
+    if matches!(args.common.recovery, Recovery::None | Recovery::Retry) {
+        return Err(Failure::bad_input("a standing team drops no mission: use --recovery repair or replan"));
     }
     if args.world.is_none() && args.scene.is_none() && args.pddl.is_none() {
         return Ok(None);

@@ -158,6 +158,9 @@ impl Connection {
     fn parse(&self, line: &[u8], whole: bool) -> Option<LinkEvent> {
         let text = String::from_utf8_lossy(line);
         let text = text.trim_start_matches('\u{feff}').trim();
+        if text.is_empty() {
+            return None;
+        }
         if !whole && text.starts_with('{') {
             return Some(LinkEvent::Malformed(format!(
                 "the executor sent a line longer than {MAX_LINE} bytes"

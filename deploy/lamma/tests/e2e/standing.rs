@@ -1,0 +1,63 @@
+//! A standing team, the Python package and its examples. The tests are in `deploy/python/tests`; the examples need
+//! `target/readers/bin/pip install -r deploy/python/tests/requirements.txt`.
+
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use crate::tools::{HANG, finish, missing};
+
+/// Only loopback, and a `/dev/shm` that takes the files of killed ROS nodes with it.
+const ISOLATED: &[&str] = &[
+"LAMMA_ISOLATED=1", "unshare", "-rnm", "sh", "-ec", r#"ip link set lo up; mount -t tmpfs tmpfs /dev/shm; exec "$@""#, "sh",
+];
+
+/// Runs `python -m ARGS` inside `wrapper`, if the package `needed` is installed.
+fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
+    let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("../python");
+    let own = package.join("../../target/readers/bin/python");
+    let run = |flag: &str, args: &[&str]| {
+        let mut command = Command::new("env");
+        command.args(wrapper).arg(if own.exists() { &own } else { Path::new("python3") }).arg(flag).args(args);
+        command.env("PYTHONPATH", &package).env("LAMMA", env!("CARGO_BIN_EXE_lamma"));
+        command.env("PYTHONDONTWRITEBYTECODE", "1").env("ROS_AUTOMATIC_DISCOVERY_RANGE", "LOCALHOST");
+        command.current_dir(package.join("tests")).stdout(Stdio::piped()).stderr(Stdio::piped());
+        let output = finish(command.spawn().unwrap(), HANG);
+        (output.status.success(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+    };
+    if let (false, why) = run("-c", &[&format!("import {needed}")]) {
+        return missing(&format!("Python with {needed}: {why}"));
+    }
+    let (passed, text) = run("-m", args);
+    println!("{text}");
+    assert!(passed, "{args:?}");
+}
+
+#[test]
+fn the_tutorial_the_commands_and_the_control_socket() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_standing.Commands"]);
+}
+
+#[test]
+fn missions_observations_and_crashes_during_a_step() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_standing.MidStep"]);
+}
+
+#[test]
+fn a_full_disk_harms_no_accepted_mission() {
+    python(ISOLATED, "sqlite3", &["unittest", "-b", "test_standing.FullDisk"]);
+}
+
+#[test]
+fn the_benchmark_loses_no_mission_to_kills() {
+    python(&[], "sqlite3", &["benchmark", "--robots=4", "--missions=60", "--kills=5", "--probes=3"]);
+}
+
+#[test]
+fn pyrobosim_confirms_every_finished_mission() {
+    python(&[], "pyrobosim", &["unittest", "test_pyrobosim"]);
+}
+
+#[test]
+fn the_ros2_adapter_drives_real_action_servers() {
+    python(ISOLATED, "rclpy", &["unittest", "test_ros2"]);
+}

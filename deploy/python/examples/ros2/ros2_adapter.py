@@ -1,0 +1,85 @@
+"""Maps PDDL actions to ROS 2 action servers, on the rclpy that you have sourced. See `fibonacci.py` for its use."""
+
+import os
+import threading
+import time
+import uuid
+from collections.abc import Callable
+from typing import Any
+
+import rclpy
+from action_msgs.msg import GoalStatus
+from rclpy.action import ActionClient
+from unique_identifier_msgs.msg import UUID
+
+from lamma import Executor, Failed, Step, Unknown
+
+# How long a server may take to appear, and to accept a goal.
+TIMEOUT_SECONDS = 10.0
+
+
+def goal_id(step: Step) -> UUID:
+    """Derived from the attempt, so that a restarted adapter can ask for the result."""
+    return UUID(uuid=list(uuid.uuid5(uuid.NAMESPACE_OID, step.id).bytes))
+
+
+def answer(future: Any, alive: Callable[[], bool]) -> Any:
+    """ROS does not complete a future whose server has died."""
+    while not future.done():
+        if not alive():
+            raise Unknown("the action server does not answer")
+        time.sleep(0.01)
+    return future.result()
+
+
+class Server:
+    """The client side of one action server."""
+
+    def __init__(self, node: Any, kind: Any, name: str, goal: Callable[..., object]) -> None:
+        self.kind, self.name, self.goal = kind, node.resolve_topic_name(name), goal
+        self.goals = ActionClient(node, kind, name)
+        # An `ActionClient` can only ask about goals that it has sent itself.
+        self.results = node.create_client(kind.Impl.GetResultService, f"{name}/_action/get_result")
+        self.cancels = node.create_client(kind.Impl.CancelGoalService, f"{name}/_action/cancel_goal")
+
+    def perform(self, step: Step, *args: str) -> bool:
+        if not self.goals.wait_for_server(TIMEOUT_SECONDS):
+            raise Failed(f"there is no action server {self.name}")
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        sent = self.goals.send_goal_async(self.goal(*args), lambda m: step.progress(str(m.feedback)), goal_id(step))
+        if not answer(sent, lambda: time.monotonic() < deadline).accepted:
+            raise Failed(f"{self.name} rejected the goal")
+        return self.outcome(step)
+
+    def outcome(self, step: Step) -> bool:
+        def alive() -> bool:
+            if step.stop.is_set():
+                step.stop.clear()
+                cancel = self.kind.Impl.CancelGoalService.Request()
+                cancel.goal_info.goal_id = goal_id(step)
+                self.cancels.call_async(cancel)
+            return bool(self.results.service_is_ready())
+
+        self.results.wait_for_service(TIMEOUT_SECONDS)
+        request = self.kind.Impl.GetResultService.Request(goal_id=goal_id(step))
+        status = answer(self.results.call_async(request), alive).status
+        if status == GoalStatus.STATUS_UNKNOWN:
+            # Sending it again is no remedy: a restarted server runs the same id a second time.
+            raise Unknown(f"{self.name} does not remember the goal")
+        if status != GoalStatus.STATUS_SUCCEEDED:
+            raise Failed(f"{self.name} {'aborted' if status == GoalStatus.STATUS_ABORTED else 'cancelled'} the goal")
+        return True
+
+
+def run(actions: dict[str, tuple[Any, str, Callable[..., object]]]) -> None:
+    """Serve one robot. Each PDDL action has a ROS action type, a server in the robot's namespace, and a function from
+    the action's arguments to the goal."""
+    rclpy.init()
+    node = rclpy.create_node("lamma_executor", namespace=os.environ.get("LAMMA_ROBOT", "").replace("-", "_"))
+    servers = {action.lower(): Server(node, *mapping) for action, mapping in actions.items()}
+    executor = Executor()
+    for action, server in servers.items():
+        executor.action(action)(server.perform)
+    executor.recover(lambda step: servers[step.action.lower()].outcome(step))
+    threading.Thread(target=rclpy.spin, args=(node,), daemon=True).start()
+    executor.run()

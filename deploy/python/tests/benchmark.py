@@ -1,0 +1,99 @@
+"""Latency, throughput, growth and crash safety of a standing team in the generated warehouse. Prints JSON lines."""
+
+import argparse
+import json
+import os
+import random
+import re
+import statistics
+import tempfile
+import time
+from collections import Counter, deque
+from pathlib import Path
+
+from support import HANG, kill_at_random, processes
+
+from lamma import Mission, Team
+from lamma._team import command
+
+
+class Load:
+    """Missions that each bring a tote to a random other bay."""
+
+    def __init__(self, team: Team, problem: str) -> None:
+        self.team, self.rng = team, random.Random(0)
+        self.totes = deque(re.findall(r"\(tote-at (\w+) (\w+)\)", problem.split("(:goal")[0]))
+        self.bays = sorted(set(re.findall(r"bay\d+", problem)))
+
+    def submit(self) -> Mission:
+        tote, old = self.totes.popleft()
+        new = self.rng.choice([bay for bay in self.bays if bay != old])
+        self.totes.append((tote, new))
+        return self.team.submit(goal=f"(tote-at {tote} {new})")
+
+
+def memory_kib(team: Team) -> int:
+    """The proportional set sizes of all processes, so that shared memory counts once."""
+    maps = (Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in processes(team))
+    return sum(int(re.findall(r"Pss: +(\d+)", text)[0]) for text in maps)
+
+
+def report(**figures: object) -> None:
+    print(json.dumps(figures), flush=True)
+
+
+def latency(load: Load, count: int) -> None:
+    """One mission at a time. The whole `submit` call is added to the team's own figure, so this is an upper bound."""
+    times = []
+    for _ in range(count):
+        start = time.monotonic()
+        mission = load.submit()
+        call_ms = (time.monotonic() - start) * 1000
+        first_step_ms = mission.wait(HANG).first_step_ms
+        assert first_step_ms is not None, mission
+        times.append(call_ms + first_step_ms)
+    percentiles = statistics.quantiles(times, n=100, method="inclusive")
+    report(probes=count, median_ms=round(percentiles[49], 1), p99_ms=round(percentiles[98], 1))
+
+
+def stream(load: Load, count: int, kills: int) -> None:
+    """Keeps one mission open for each tote. Journals grow and are compacted in turn, so their peak is reported."""
+    team, rng, start, peak = load.team, random.Random(1), time.monotonic(), 0
+    doomed = set(rng.sample(range(count), kills))
+    killed: Counter[str] = Counter()
+    missions: list[Mission] = []
+    for index in range(count):
+        while len(missions) < min(count, index + len(load.totes)):
+            missions.append(load.submit())
+        if index in doomed:
+            killed[kill_at_random(team, rng)] += 1
+        missions[index].wait(HANG)
+        peak = max(peak, sum(file.stat().st_size for file in team.run_dir.glob("journal/*.jsonl")))
+        if (ended := index + 1) % 1000 == 0 or ended == count:
+            rate = round(ended / (time.monotonic() - start), 1)
+            report(missions=ended, per_second=rate, memory_kib=memory_kib(team), journal_peak_kib=peak >> 10)
+            peak = 0
+    final = [team.mission(mission.id) for mission in missions]
+    report(states=Counter(mission.state for mission in final), killed=killed)
+    undone = [mission for mission in final if mission.state != "done"]
+    assert not undone, undone[:5]
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    for name, default in {"robots": 20, "missions": 10_000, "probes": 300, "kills": 0}.items():
+        parser.add_argument(f"--{name}", type=int, default=default)
+    parser.add_argument("--run-dir", type=os.path.abspath, help="keep the team's folder here")
+    args = parser.parse_args()
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        command("new", "--world=w", f"--robots={args.robots}")
+        with Team.up("w", run_dir=args.run_dir) as team:
+            load = Load(team, Path("w/problem.pddl").read_text())
+            stream(load, args.missions, args.kills)
+            if args.probes > 1:
+                latency(load, args.probes)
+
+
+if __name__ == "__main__":
+    main()
