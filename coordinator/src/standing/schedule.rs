@@ -34,6 +34,8 @@ pub(super) struct Scheduling {
     /// What may unblock a mission: the count of disturbances, the available robots, and those in doubt.
     circumstances: Option<(u64, Vec<usize>, BTreeSet<AgentId>)>,
     planned_generation: u64,
+    /// A robot has been lost or in doubt since planning began. It may be back by the time the verdict is read.
+    short_handed: bool,
     /// Running missions that have not been part of a plan since their admission.
     newcomers: BTreeSet<Key>,
     /// A plan runs at least as long as it took to make, so that a stream of missions cannot keep the robots planning.
@@ -54,6 +56,7 @@ impl Standing {
         if self.core.fleet.view.frame().is_none() {
             return;
         }
+        self.scheduling.short_handed |= self.is_short_handed();
         self.release_leavers();
         self.watch_circumstances();
         if matches!(self.core.phase, Phase::Idle) {
@@ -158,7 +161,7 @@ impl Standing {
         let newcomers = std::mem::take(&mut self.scheduling.newcomers);
         self.core.mission.replans = 0;
         if let [key] = running[..] {
-            return match kind == OutcomeKind::Infeasible || self.is_short_handed() {
+            return match kind == OutcomeKind::Infeasible || self.scheduling.short_handed {
                 true => self.block(key, why, self.scheduling.planned_generation),
                 false => self.store.end(key, State::Failed, kind, Some(why), now),
             };
@@ -217,6 +220,7 @@ impl Standing {
 
     fn plan_for(&mut self, running: &[Key]) {
         let (lineup, task, reached) = Lineup::of(running.iter().filter_map(|key| self.store.get(*key)));
+        self.scheduling.short_handed = self.is_short_handed();
         let core = &mut self.core;
         let old = std::mem::replace(&mut core.mission, MissionState::new(Some(task)));
         (core.mission.reached_on_the_way, core.mission.began) = (reached, core.now);

@@ -11,10 +11,9 @@ import time
 from collections import Counter, deque
 from pathlib import Path
 
-from support import HANG, kill_at_random, processes
-
 from lamma import Mission, Team
 from lamma._team import command
+from support import HANG, kill_at_random, processes
 
 
 class Load:

@@ -1,5 +1,6 @@
 """English missions in pyrobosim, with failing actions and random kills, judged by pyrobosim's own state."""
 
+import json
 import logging
 import os
 import random
@@ -7,9 +8,8 @@ import runpy
 import time
 from collections import Counter, deque
 
-from support import HANG, PACKAGE, InFolder, kill_at_random
-
 from lamma import Mission
+from support import HANG, PACKAGE, InFolder, kill_at_random
 
 EXAMPLE = PACKAGE / "examples/pyrobosim"
 MISSIONS = int(os.environ.get("LAMMA_MISSIONS", "12"))
@@ -52,6 +52,7 @@ class Pyrobosim(InFolder):
                 pending.append(submit(item))
         record = (team.run_dir / "record.jsonl").read_text()
         steps = {kind: record.count(f'"kind":"{kind}"') for kind in ("begun", "aborted", "in_doubt")}
-        print(f"missions {dict(states)}, killed {dict(killed)}, steps {steps}")
+        reasons = Counter(json.loads(line)["reason"] for line in record.splitlines() if '"kind":"aborted"' in line)
+        print(f"missions {dict(states)}, killed {dict(killed)}, steps {steps}, failures {dict(reasons)}")
         self.assertGreater(steps["aborted"], 0)
         self.assertGreaterEqual(states["done"], 0.96 * MISSIONS)

@@ -8,13 +8,12 @@ import unittest
 from typing import Any
 
 import rclpy
+from lamma._team import command
 from rclpy.action import ActionServer, CancelResponse
 from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.executors import MultiThreadedExecutor
 from support import HANG, PACKAGE, InFolder, crash_and_resume, eventually
 from test_msgs.action import Fibonacci
-
-from lamma._team import command
 
 
 @unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs a network namespace of its own")

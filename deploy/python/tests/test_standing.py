@@ -12,10 +12,17 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from support import HANG, PACKAGE, InFolder, crash_and_resume, eventually, kill, processes
-
 from lamma import Executor, LammaError, Mission, Step, Team, Unknown
 from lamma._team import command
+from support import (
+    HANG,
+    PACKAGE,
+    InFolder,
+    crash_and_resume,
+    eventually,
+    kill,
+    processes,
+)
 
 
 def run(*args: str) -> tuple[int, Any]:

@@ -8,7 +8,13 @@ use crate::tools::{HANG, finish, missing};
 
 /// Only loopback, and a `/dev/shm` that takes the files of killed ROS nodes with it.
 const ISOLATED: &[&str] = &[
-"LAMMA_ISOLATED=1", "unshare", "-rnm", "sh", "-ec", r#"ip link set lo up; mount -t tmpfs tmpfs /dev/shm; exec "$@""#, "sh",
+    "LAMMA_ISOLATED=1",
+    "unshare",
+    "-rnm",
+    "sh",
+    "-ec",
+    r#"ip link set lo up; mount -t tmpfs tmpfs /dev/shm; exec "$@""#,
+    "sh",
 ];
 
 /// Runs `python -m ARGS` inside `wrapper`, if the package `needed` is installed.
@@ -17,12 +23,19 @@ fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
     let own = package.join("../../target/readers/bin/python");
     let run = |flag: &str, args: &[&str]| {
         let mut command = Command::new("env");
-        command.args(wrapper).arg(if own.exists() { &own } else { Path::new("python3") }).arg(flag).args(args);
+        command
+            .args(wrapper)
+            .arg(if own.exists() { &own } else { Path::new("python3") })
+            .arg(flag)
+            .args(args);
         command.env("PYTHONPATH", &package).env("LAMMA", env!("CARGO_BIN_EXE_lamma"));
         command.env("PYTHONDONTWRITEBYTECODE", "1").env("ROS_AUTOMATIC_DISCOVERY_RANGE", "LOCALHOST");
         command.current_dir(package.join("tests")).stdout(Stdio::piped()).stderr(Stdio::piped());
         let output = finish(command.spawn().unwrap(), HANG);
-        (output.status.success(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
+        (
+            output.status.success(),
+            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
+        )
     };
     if let (false, why) = run("-c", &[&format!("import {needed}")]) {
         return missing(&format!("Python with {needed}: {why}"));

@@ -7,14 +7,13 @@ lamma submit "Put the apple on the desk" --wait
 
 import sys
 
+from lamma import Executor, Failed, Step
 from pyrobosim.core import Robot, World
 from pyrobosim.navigation.execution import ConstantVelocityExecutor
 from pyrobosim.navigation.world_graph import WorldGraphPlanner
 from pyrobosim.planning.actions import ExecutionOptions, TaskAction
 from pyrobosim.utils.general import get_data_folder
 from pyrobosim.utils.pose import Pose
-
-from lamma import Executor, Failed, Step
 
 # Each room has a location with an item on it.
 ROOMS = [

@@ -9,10 +9,9 @@ from typing import Any
 
 import rclpy
 from action_msgs.msg import GoalStatus
+from lamma import Executor, Failed, Step, Unknown
 from rclpy.action import ActionClient
 from unique_identifier_msgs.msg import UUID
-
-from lamma import Executor, Failed, Step, Unknown
 
 # How long a server may take to appear, and to accept a goal.
 TIMEOUT_SECONDS = 10.0
