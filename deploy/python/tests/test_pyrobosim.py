@@ -9,7 +9,7 @@ import time
 from collections import Counter, deque
 
 from lamma import Mission
-from support import HANG, PACKAGE, InFolder, kill_at_random
+from support import HANG, PACKAGE, InFolder, crash_and_resume, kill_at_random
 
 EXAMPLE = PACKAGE / "examples/pyrobosim"
 MISSIONS = int(os.environ.get("LAMMA_MISSIONS", "12"))
@@ -37,7 +37,10 @@ class Pyrobosim(InFolder):
         states: Counter[str] = Counter()
         killed: Counter[str] = Counter()
         while pending:
-            if states.total() % 2 == 0:
+            if states.total() == MISSIONS // 2:
+                crash_and_resume(team)
+                killed["team"] += 1
+            elif states.total() % 2 == 0:
                 time.sleep(rng.random() / 5)
                 killed[kill_at_random(team, rng)] += 1
             mission, item, target = pending.popleft()

@@ -5,6 +5,7 @@ lamma up --world world --executor unix:/tmp/flat.sock
 lamma submit "Put the apple on the desk" --wait
 """
 
+import math
 import sys
 
 from lamma import Executor, Failed, Step
@@ -30,7 +31,8 @@ def build_world() -> World:
     square = [(-1.7, -1.7), (1.7, -1.7), (1.7, 1.7), (-1.7, 1.7)]
     for room, x, y, location, item in ROOMS:
         world.add_room(name=room, pose=Pose(x=x, y=y), footprint=square)
-        table = world.add_location(name=location, category="table", parent=room, pose=Pose(x=1.3 * x, y=1.45 * y))
+        pose = Pose(x=x, y=1.55 * y, yaw=math.pi / 2)
+        table = world.add_location(name=location, category="table", parent=room, pose=pose)
         world.add_object(name=item, category=item, parent=table)
     for index, (room, *_) in enumerate(ROOMS):
         world.add_hallway(room_start=room, room_end=ROOMS[index - 1][0], width=0.9)
