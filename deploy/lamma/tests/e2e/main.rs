@@ -31,6 +31,7 @@ mod report;
 mod resuming;
 mod runs;
 mod scale;
+mod standing;
 mod storm;
 mod team_tasks;
 mod temporal;
