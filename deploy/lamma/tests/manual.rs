@@ -75,7 +75,13 @@ fn run(folder: &Path, text: &str) -> Output {
     );
     // The commands are the project's own, and quote and redirect as a shell does.
     let text = format!("timeout 120 {text}");
-    Command::new("sh").args(["-c", &text]).current_dir(folder).env("PATH", path).output().unwrap()
+    Command::new("sh")
+        .args(["-c", &text])
+        .current_dir(folder)
+        .env("PATH", path)
+        .env("PYTHONPATH", root().join("deploy/python"))
+        .output()
+        .unwrap()
 }
 
 #[test]
@@ -107,6 +113,12 @@ fn run_pages(pages: impl IntoIterator<Item = PathBuf>) {
         // Files that the manual speaks of are named from the project's root. The README needs none.
         for shown in ["deploy", "domains", "tests"].into_iter().filter(|_| name != "README") {
             std::os::unix::fs::symlink(root().join(shown), folder.join(shown)).unwrap();
+        }
+        // Tutorials ask the reader to save their first Python listing under this name.
+        if let Some(listing) =
+            fs::read_to_string(&page).unwrap().split("```").find_map(|b| b.strip_prefix("python\n"))
+        {
+            fs::write(folder.join("robot.py"), listing).unwrap();
         }
         for line in lines(&page).into_iter().filter(|line| line.runs) {
             let Some(arguments) = arguments(&line.text) else { continue };
