@@ -20,7 +20,7 @@ use lamma_team::run::world::World;
 /// which the processes of the run made it.
 pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> {
     let spec = RunSpec::read(folder)?;
-    let mut timing = spec.source.timing()?;
+    let mut timing = spec.timing()?;
     let mut mission = artefacts::mission(folder);
     let (mut domain, objects, init, mut goal, metric) = match spec.world()? {
         World::Household(world) => {

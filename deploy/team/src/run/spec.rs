@@ -187,6 +187,13 @@ impl RunSpec {
         Ok(world)
     }
 
+    /// The durative actions and timed literals that belong to [`RunSpec::world`].
+    pub fn timing(&self) -> Result<lamma_pddl::Timing, Failure> {
+        let mut timing = self.source.timing()?;
+        capability::guard_durative(&mut timing, &self.injected()?);
+        Ok(timing)
+    }
+
     /// How many robots the team has.
     pub fn team_size(&self) -> u16 {
         u16::try_from(self.source.names().len()).unwrap_or(u16::MAX)

@@ -134,7 +134,7 @@ pub fn arbiter_parts(
 
     let endpoints = spec.endpoints()?;
     let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
-    let options = WorldOptions::default().with_timing(spec.source.timing()?).with_executors(real);
+    let options = WorldOptions::default().with_timing(spec.timing()?).with_executors(real);
     let machine = Arbiter::with_options(config, options).and_then(|arbiter| match kept {
         Some(kept) => arbiter.replay(kept.lines()),
         None => Ok(arbiter),
@@ -281,7 +281,7 @@ pub fn coordinator_parts(
     let machine = Responsive(match spec.source {
         // The agents tell theirs.
         WorldSource::Factored(_) => machine,
-        _ => machine.with_timing(spec.source.timing()?),
+        _ => machine.with_timing(spec.timing()?),
     });
     // Who has nothing to read does not learn the words either.
     let reading = match spec.instruction() {
