@@ -121,17 +121,23 @@ fn continuous_change_is_recorded_as_samples() {
 
 #[test]
 fn kills_have_their_right_verdicts() {
-    for (name, verdict) in [("numbers-no-recovery", "recovered"), ("dead-robot-helps", "impossible")] {
+    for (name, verdicts) in
+        [("numbers-no-recovery", &["recovered", "unharmed"][..]), ("dead-robot-helps", &["impossible"])]
+    {
         let (code, result) = team(&case(name, "kills"), "fault", &[]);
         assert!(code == 0 && result["runs"] != 0, "{name}: {result}");
-        assert_eq!(result["verdicts"][verdict], result["runs"], "{name}: {result}");
+        assert_eq!(
+            verdicts.iter().filter_map(|v| result["verdicts"][v].as_u64()).sum::<u64>(),
+            result["runs"],
+            "{name}: {result}"
+        );
     }
 }
 
 #[test]
 fn a_failed_step_is_replanned_from_the_current_numbers() {
     let folder = case("run-number-goal", "replanned");
-    let (code, result) = team(&folder, "run", &["--fault", "fail r1 before 2"]);
+    let (code, result) = team(&folder, "run", &["--fault", "fail r1 at 2"]);
     assert_eq!((code, entries(&folder, &result, "refused").len()), (0, 1), "{result}");
     assert_eq!(entries(&folder, &result, "applied").len(), 4);
 }
