@@ -184,7 +184,7 @@ fn durations_may_be_ranges_and_parts_may_be_quantified() {
            :condition (and (at start (q)) (forall (?x) (over all (p ?x))))
            :effect (and (at start (not (q))) (at end (q)) (forall (?x) (when (at start (p ?x)) (at end (not (p ?x))))))))",
     );
-    assert_eq!(codes(&warnings), ["pddl::duration-range"]);
+    assert!(codes(&warnings).is_empty(), "the planner chooses a duration within the range");
     let action = &domain.actions[0];
     assert_eq!(action.precondition.to_string(), "(and (q) (forall (?x) (p ?x)))");
     assert_eq!(action.effect.to_string(), "(and (not (q)) (q) (forall (?x) (when (p ?x) (not (p ?x)))))");
