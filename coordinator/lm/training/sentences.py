@@ -6,10 +6,11 @@ import gzip
 import json
 import random
 import re
-import tomllib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
+
+import tomllib
 
 # States that exclude each other stand together. `first …` held on the way and was undone; `never …` must not happen.
 GROUPS: list[tuple[str, ...]] = [
