@@ -229,3 +229,32 @@ fn a_chat_model_gets_a_short_prompt_for_a_large_world_and_diagnostics_for_repair
         assert!(sent.contains(wanted), "{wanted}: {sent}");
     }
 }
+
+/// Worlds and commands by another writer, who knew nothing of the matcher.
+const HELD_OUT: [&str; 2] = ["airport", "observatory"];
+
+fn held_out(model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {
+    let scores = HELD_OUT.map(|name| World::load(name, []).score(model, stride));
+    println!("right, not acted on, silently wrong in {HELD_OUT:?}: {scores:?}");
+    [0, 1, 2].map(|at| scores.iter().map(|score| score[at]).sum())
+}
+
+#[test]
+fn held_out_commands_score_no_worse_than_documented() {
+    let [right, _, wrong] = held_out(&mut offline(), 1);
+    assert!(right >= 79 && wrong <= 5);
+}
+
+#[test]
+#[ignore = "needs the server of tests/chat/server.py"]
+fn a_local_chat_model_reads_every_fifth_command() {
+    let options = lamma_lm::Options {
+        base_url: Some("http://127.0.0.1:18080/v1".into()),
+        model: Some("local".into()),
+        fallback: false,
+        longest: 300,
+        ..Default::default()
+    };
+    let mut model = lamma_lm::from_spec("openai", &options).expect("valid options");
+    assert!(held_out(model.as_mut(), 5)[1] < 20, "the model has answered nothing");
+}

@@ -81,3 +81,12 @@ fn replaces<'a>(domain: &'a Domain, new: Slot<'a>, old: Slot<'a>) -> bool {
     }
     seen.contains(&old)
 }
+
+/// Whether an action trades one atom of the predicate for another, as driving does with a robot's position.
+pub fn is_position(domain: &Domain, predicate: &Name) -> bool {
+    domain.actions.iter().map(|action| effects(&action.effect)).any(|all| {
+        [true, false]
+            .iter()
+            .all(|value| all.iter().any(|(atom, set)| atom.predicate == *predicate && set == value))
+    })
+}

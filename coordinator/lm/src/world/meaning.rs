@@ -6,7 +6,7 @@ use std::time::Duration;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term};
 
-use super::effects::{effects, literals, undoes};
+use super::effects::{Literal, effects, is_position, literals, undoes};
 use super::vocabulary::Vocabulary;
 use crate::answer::{Clarification, LEFT_OUT};
 
@@ -106,10 +106,28 @@ impl Draft {
             // Without a stated order, two totes wanted in one slot are a conflict for the planner to report.
             let shared = if at < self.previous.end { usize::MAX } else { 1 };
             let same_object = |old| new.iter().any(|new| undoes(&vocabulary.domain, *new, old, shared));
-            let is_held = matches!(step.goal, Condition::Exists(..)) && step.text != text;
-            let released =
-                |old| is_held && new.iter().any(|new| undoes(&vocabulary.domain, *new, old, usize::MAX));
-            if literals(&step.goal).into_iter().any(|old| same_object(old) || released(old)) {
+            let by_anyone = matches!(step.goal, Condition::Exists(..)) && step.text != text;
+            let is_held = |(old, _): Literal<'_>| {
+                step.text != text
+                    && !is_position(&vocabulary.domain, &old.predicate)
+                    && matches!(old.args.first(), Some(Term::Constant(name)) if vocabulary.robots.contains(name))
+            };
+            let released = |old| {
+                (by_anyone || is_held(old))
+                    && new.iter().any(|new| undoes(&vocabulary.domain, *new, old, usize::MAX))
+            };
+            // A robot that is sent somewhere and then given work need not return.
+            let is_worker = |term: &Term| matches!(term, Term::Constant(name) if robots.contains(name));
+            let moves_on = |(old, set): Literal<'_>| {
+                set && old
+                    .args
+                    .first()
+                    .is_some_and(|who| is_worker(who) || by_anyone && matches!(who, Term::Variable(_)))
+                    && !new.iter().any(|(atom, _)| atom.args.iter().any(is_worker))
+                    && is_position(&vocabulary.domain, &old.predicate)
+            };
+            if literals(&step.goal).into_iter().any(|old| same_object(old) || released(old) || moves_on(old))
+            {
                 step.lasting = false;
                 after.extend((at >= self.previous.end).then_some(at));
             }

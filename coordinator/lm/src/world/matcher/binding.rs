@@ -71,16 +71,21 @@ fn goal(
         if vague || !achievable(&vocabulary.domain, &atom.predicate, value) {
             return None;
         }
+        let only = |at: usize| {
+            vocabulary.values(&params[at]).next().filter(|_| vocabulary.values(&params[at]).count() == 1)
+        };
         let term = |term: &Term| {
             let at = params.iter().position(|p| matches!(term, Term::Variable(name) if *name == p.name));
-            at.and_then(|at| values[at]).map_or(term.clone(), |object| Term::Constant(object.clone()))
+            at.and_then(|at| values[at].or_else(|| only(at)))
+                .map_or(term.clone(), |object| Term::Constant(object.clone()))
         };
         let atom = Condition::Atom(Atom {
             predicate: atom.predicate.clone(),
             args: atom.args.iter().map(term).collect(),
         });
         let literal = if value { atom } else { Condition::Not(Box::new(atom)) };
-        let variables: Vec<_> = open.into_iter().map(|at| params[at].clone()).collect();
+        let variables: Vec<_> =
+            open.into_iter().filter(|at| only(*at).is_none()).map(|at| params[at].clone()).collect();
         parts.push(if variables.is_empty() {
             literal
         } else {

@@ -20,6 +20,7 @@ pub const FILLERS: &str = "please kindly now first also too again back over the 
 pub struct Argument {
     pub mention: Mention,
     pub preposition: String,
+    /// The first stem of its name; empty for a pronoun.
     pub head: String,
 }
 
@@ -70,6 +71,14 @@ fn join_lists(items: &[Item], is_robot: &dyn Fn(&Mention) -> bool) -> Vec<Item> 
             }
         }
         joined.push(item.clone());
+    }
+    while let Some(at) = joined
+        .windows(3)
+        .position(|three| three[1].0.is("except") && three[0].1.is_some() && three[2].1.is_some())
+    {
+        let excepted: Vec<Name> =
+            joined.drain(at + 1..at + 3).filter_map(|item| item.1).flat_map(|m| m.objects).collect();
+        joined[at].1.iter_mut().for_each(|all| all.objects.retain(|object| !excepted.contains(object)));
     }
     joined
 }
@@ -148,7 +157,7 @@ fn read(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Mention) -
                 });
             }
         } else if let Some((argument, preposition)) = referent {
-            let mut argument = Argument { preposition, ..argument.clone() };
+            let mut argument = Argument { preposition, head: String::new(), ..argument.clone() };
             argument.mention.quantity = match argument.mention.quantity {
                 Quantity::Any(count) => Quantity::Same(count),
                 Quantity::Another => Quantity::Same(1),
@@ -158,6 +167,7 @@ fn read(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Mention) -
             clause.arguments.push(argument);
         } else if word.is(NEGATIONS) && !clause.negated {
             clause.negated = true;
+            clause.words.extend(word.is("avoid").then(|| Word { text: "the".into(), ..word.clone() }));
         } else {
             clause.words.push(word.clone());
         }

@@ -27,11 +27,11 @@ const SENSES: [(&str, &str); 9] = [
 
 /// A word's synonym class, and false if it is the opposite.
 fn sense(word: &Word) -> (String, bool) {
+    let is_base = |known: &str| {
+        known.get(..2) == word.stem.get(..2) && !known.ends_with("ing") && !known.ends_with("ed")
+    };
     let has = |list: &str| {
-        list.split(' ').any(|known| {
-            known == word.text
-                || !known.ends_with("ing") && !known.ends_with("ed") && stem(known) == word.stem
-        })
+        list.split(' ').any(|known| known == word.text || is_base(known) && stem(known) == word.stem)
     };
     if let Some((class, _)) = SENSES.iter().find(|(same, opposite)| has(same) || has(opposite)) {
         return ((*class).to_owned(), has(class));
@@ -54,6 +54,7 @@ pub enum Source {
     Location,
     Action,
     Relation,
+    Comment,
 }
 
 pub struct Frame {
@@ -124,7 +125,16 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
         let is_bound =
             |term: &Term| !matches!(term, Term::Variable(v) if action.params.iter().all(|p| p.name != *v));
         let literals = effects(&action.effect).into_iter().filter(|(atom, _)| atom.args.iter().all(is_bound));
-        let literals = literals.map(|(atom, set)| (atom.clone(), set)).collect();
+        let literals: Vec<_> = literals.map(|(atom, set)| (atom.clone(), set)).collect();
+        // A comment such as "Irrigate one plant" begins with another verb for the action.
+        let comment = vocabulary.comments.get(&action.name).map(|comment| words(comment)).unwrap_or_default();
+        if let [verb, article, ..] = &comment[..]
+            && article.is("a an the 1")
+            && is_content(verb)
+            && !is_common(verb)
+        {
+            all.push(frame(Source::Comment, &action.name, &verb.text, &action.params, literals.clone()));
+        }
         all.push(frame(Source::Action, &action.name, action.name.as_str(), &action.params, literals));
     }
     all
@@ -148,7 +158,7 @@ impl Frame {
                 .arguments
                 .last()
                 .is_some_and(|last| listed("to into onto in on at inside through aboard", &last.preposition));
-            let enters = clause.words.iter().any(|word| listed("enter visit", &word.stem));
+            let enters = clause.words.iter().any(|word| listed("enter visit avoid", &word.stem));
             let carries = |word: &Word| {
                 is_motion(word)
                     || word.is("up down out off")

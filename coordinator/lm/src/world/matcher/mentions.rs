@@ -157,7 +157,11 @@ impl Index {
             let found = self
                 .longest(&[], &words[at..])
                 .filter(|(length, (rank, _))| !verbal || *length > 1 && *rank == Rank::Name);
-            let Some((length, (rank, objects))) = found else {
+            // "The north and south fields" share their last word.
+            let shared =
+                words.get(at + 1..at + 4).filter(|rest| rest[0].is("and") && rest[2].is_plural() && !verbal);
+            let shared = shared.and_then(|rest| self.longest(&words[at..=at], &rest[2..]));
+            let Some((length, (rank, objects))) = shared.or(found) else {
                 items.push((word.clone(), None));
                 at += 1;
                 continue;
@@ -184,13 +188,15 @@ impl Index {
     /// Continues "shelves 1" with ", 2 and 4" or "to 5". Returns the number of words used.
     fn list(&self, name: &[Word], rest: &[Word], objects: &mut Vec<Name>) -> usize {
         let (prefix, last) = (&name[..name.len() - 1], &name[name.len() - 1]);
-        if let (Some(from), [joint, to, ..]) = (last.number(), rest)
-            && (joint.is("through") || joint.is("to") && name.iter().any(Word::is_plural))
-            && let Some(to) = to.number().filter(|to| *to > from)
+        // A hyphen leaves no word: "shelves 1-3".
+        let joint = usize::from(rest.first().is_some_and(|word| word.is("to through")));
+        if let (Some(from), Some(to)) = (last.number(), rest.get(joint).and_then(Word::number))
+            && to > from
+            && (rest[0].is("through") || name.iter().any(Word::is_plural))
             && let Some(range) = (from + 1..=to).map(|n| self.numbered(prefix, n)).collect::<Option<Vec<_>>>()
         {
             objects.extend(range);
-            return 2;
+            return joint + 1;
         }
         let mut used = 0;
         loop {

@@ -71,6 +71,14 @@ impl<'a> Matcher<'a> {
         let (mut draft, mut topic, mut named) = (Draft::default(), Vec::new(), BTreeSet::new());
         let mut words = words(text);
         words.retain(|word| !word.is("number"));
+        for at in 1..words.len() {
+            // "Shut down" and "power up" mean off and on.
+            if words[at - 1].is("shut power") && words[at].is("up down off") {
+                for (at, plain) in [(at - 1, "turn"), (at, if words[at].is("up") { "on" } else { "off" })] {
+                    (words[at].text, words[at].stem) = (plain.to_owned(), plain.to_owned());
+                }
+            }
+        }
         for sentence in words.split_inclusive(|word| word.is(". ; ! ? \n")) {
             let has = |list: &str| sentence.iter().any(|word| word.is(list));
             let tells = has("is are been") && !has("sure ensure once after") || sentence[0].is("is are has");
@@ -171,7 +179,13 @@ impl<'a> Matcher<'a> {
             .transpose()?
             .unwrap_or_default();
         let count = lists.iter().map(Vec::len).max().unwrap_or(1);
-        if lists.iter().filter(|list| list.len() > 1).count() > 1 || count * robots.len().max(1) > MOST_GOALS
+        let two_places = lists.len() == 2
+            && lists[1].len() > 1
+            && clause.arguments[1].preposition != "with"
+            && fitting.iter().any(|(frame, _)| frame.is_place());
+        if lists.iter().filter(|list| list.len() > 1).count() > 1
+            || two_places
+            || count * robots.len().max(1) > MOST_GOALS
         {
             return Err("say which object goes with which".to_owned());
         }
@@ -252,6 +266,13 @@ fn completions(all: &[Clause], at: usize) -> Vec<Clause> {
         }
     }
     found.push(clause.clone());
+    if let ([pronoun], Some(place)) =
+        (&clause.arguments[..], all[..at].last().and_then(|last| last.arguments.last()))
+        && pronoun.head.is_empty()
+    {
+        // "take tote 1 to bay 7 and sweep it"
+        found.push(Clause { arguments: vec![place.clone()], ..clause.clone() });
+    }
     if let Some(next) =
         all[at..].iter().find(|next| !next.arguments.is_empty()).filter(|_| clause.arguments.is_empty())
     {
