@@ -33,10 +33,18 @@ pub(crate) fn lifts(robot: &Robot, thing: &Thing) -> bool {
 
 /// Every crew of the team that can lift something.
 pub(crate) fn crews(things: &[Thing], team: &[Robot]) -> Vec<Crew> {
+    let loads = things.iter().filter(|t| t.can("pickupable")).map(|t| (t.name.as_str(), t.mass_kg));
+    let capacities: Vec<_> =
+        team.iter().map(|robot| robot.has("PickupObject").then_some(robot.capacity_kg)).collect();
+    for_loads(loads, &capacities)
+}
+
+/// The crews for objects given by name and mass. `team` has each robot's capacity, or `None` if it cannot carry.
+pub fn for_loads<'a>(loads: impl Iterator<Item = (&'a str, f64)>, team: &[Option<f64>]) -> Vec<Crew> {
     let mut found: BTreeMap<Vec<usize>, Vec<String>> = BTreeMap::new();
-    for thing in things.iter().filter(|t| t.can("pickupable")) {
-        for members in minimal_crews(thing, team) {
-            found.entry(members).or_default().push(thing.name.clone());
+    for (name, mass_kg) in loads {
+        for members in minimal_crews(mass_kg, team) {
+            found.entry(members).or_default().push(name.to_owned());
         }
     }
     let crew = |(index, (members, lifts))| Crew { name: format!("crew_{}", index + 1), members, lifts };
@@ -44,27 +52,27 @@ pub(crate) fn crews(things: &[Thing], team: &[Robot]) -> Vec<Crew> {
 }
 
 /// The sets of robots, none of which could be left out, whose capacities together are enough for the thing.
-fn minimal_crews(thing: &Thing, team: &[Robot]) -> Vec<Vec<usize>> {
+fn minimal_crews(mass_kg: f64, team: &[Option<f64>]) -> Vec<Vec<usize>> {
     let mut weak: Vec<usize> =
-        (0..team.len()).filter(|&r| team[r].has("PickupObject") && !lifts(&team[r], thing)).collect();
+        (0..team.len()).filter(|&r| team[r].is_some_and(|kg| mass_kg > kg + SLACK_KG)).collect();
+    let team: Vec<f64> = team.iter().map(|kg| kg.unwrap_or(0.0)).collect();
     // From strong to weak: then a set is minimal if it is enough with its last and was not without it.
-    weak.sort_by(|&a, &b| team[b].capacity_kg.total_cmp(&team[a].capacity_kg).then(a.cmp(&b)));
+    weak.sort_by(|&a, &b| team[b].total_cmp(&team[a]).then(a.cmp(&b)));
     let mut found = Vec::new();
-    extend(thing.mass_kg - SLACK_KG, team, &weak, &mut Vec::new(), &mut found);
+    extend(mass_kg - SLACK_KG, &team, &weak, &mut Vec::new(), &mut found);
     found
 }
 
 /// Adds the crews that begin with `crew` and go on with some of `rest`; `missing` is what they still lack.
-fn extend(missing: f64, team: &[Robot], rest: &[usize], crew: &mut Vec<usize>, found: &mut Vec<Vec<usize>>) {
+fn extend(missing: f64, team: &[f64], rest: &[usize], crew: &mut Vec<usize>, found: &mut Vec<Vec<usize>>) {
     for (index, &robot) in rest.iter().enumerate() {
-        let strongest: f64 =
-            rest[index..].iter().take(MAX_CREW - crew.len()).map(|&r| team[r].capacity_kg).sum();
+        let strongest: f64 = rest[index..].iter().take(MAX_CREW - crew.len()).map(|&r| team[r]).sum();
         if found.len() >= MAX_CREWS || strongest < missing {
             // The robots that follow are weaker still.
             return;
         }
         crew.push(robot);
-        let missing = missing - team[robot].capacity_kg;
+        let missing = missing - team[robot];
         if missing <= 0.0 {
             let mut members = crew.clone();
             members.sort_unstable();

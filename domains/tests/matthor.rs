@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use lamma_domains::matthor::{Import, RobotIds, import};
 
 fn folder(name: &str) -> Option<PathBuf> {
-    let root = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data").join(name);
+    let beside = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
+    let root = std::env::var_os("LAMMA_SHARED").map_or_else(beside, PathBuf::from).join(name);
     if root.is_dir() {
         return Some(root);
     }

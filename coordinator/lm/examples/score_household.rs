@@ -36,6 +36,10 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
             share(&|o| !o.asked && !o.good)
         );
     }
+    for (name, doable) in [("doable instructions", true), ("others", false)] {
+        let all = || outcomes.iter().filter(|o| (o.kind != judge::Kind::Asks) == doable);
+        println!("asked about {} of {} {name}", all().filter(|o| o.asked).count(), all().count());
+    }
     let answered = outcomes.iter().filter(|o| !o.asked).count();
     let wrong = outcomes.iter().filter(|o| !o.asked && !o.good).count();
     println!("of {answered} answers {:.3} are wrong", wrong as f64 / answered.max(1) as f64);

@@ -142,6 +142,8 @@ pub struct Replay {
     lines: BTreeMap<String, Vec<Result<Reply, TransportError>>>,
     asked: Asked,
     model: Option<String>,
+    /// Its last schema was not strict, as up to version 3 of the prompts.
+    pub(crate) lenient: bool,
     prompts: Option<String>,
 }
 
@@ -157,7 +159,7 @@ impl Replay {
         let bytes = unpacked(path).map_err(|error| unread(&error.to_string()))?;
         let text = decode(&bytes).map_err(|what| unread(&what))?;
         let mut lines: BTreeMap<String, Vec<_>> = BTreeMap::new();
-        let (mut model, mut prompts) = (None, None);
+        let (mut model, mut prompts, mut lenient) = (None, None, false);
         for record in records(&text) {
             let line: Line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
             let result = match (line.reply, line.error) {
@@ -168,13 +170,16 @@ impl Replay {
                     return Err(unread(&what));
                 }
             };
+            lenient = line.request["response_format"]["json_schema"]["strict"]
+                .as_bool()
+                .map_or(lenient, |strict| !strict);
             prompts = line.prompts.or(prompts);
             model = line.request["model"].as_str().map(str::to_owned).or(model);
             let answers = lines.entry(line.key).or_default();
             answers.truncate(line.again.unwrap_or(0) as usize);
             answers.push(result);
         }
-        Ok(Self { path: path.to_owned(), lines, asked: Asked::default(), model, prompts })
+        Ok(Self { path: path.to_owned(), lines, asked: Asked::default(), model, lenient, prompts })
     }
 
     /// The version of the questions that were recorded; none where an earlier release has recorded its one.

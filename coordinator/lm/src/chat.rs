@@ -164,16 +164,28 @@ impl<T: Transport> ChatModel<T> {
         &mut self,
         messages: &[Value],
         schema: &Schema,
-        tokens: u32,
+        mut tokens: u32,
         deadline: Instant,
         cancel: &AtomicBool,
     ) -> Result<Reply, TransportError> {
-        let firmest = self.form;
+        let (firmest, granted) = (self.form, tokens);
         // Whether the server has said, or shown, that it was the form that it did not take.
         let mut about_the_form = true;
         loop {
             let body = self.body(messages, schema, tokens);
             let result = self.transport.send(&body, deadline, cancel);
+            // vLLM counts the allowance for the answer against the context.
+            if let Err(TransportError::Status { body, .. }) = &result
+                && self.is_current()
+                && is_too_long(body)
+                && tokens / 2 >= SHORTEST
+            {
+                tokens /= 2;
+                continue;
+            }
+            if result.is_ok() && tokens < granted {
+                self.longest = tokens;
+            }
             if let Err(TransportError::Status { status, body }) = &result
                 && self.give_way(*status, body)
             {
@@ -185,6 +197,11 @@ impl<T: Transport> ChatModel<T> {
             }
             return result;
         }
+    }
+
+    /// False while requests must match the cassettes of earlier releases.
+    fn is_current(&self) -> bool {
+        self.prompts.as_ref().is_some_and(|prompts| !prompts.v3)
     }
 
     fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
@@ -202,7 +219,9 @@ impl<T: Transport> ChatModel<T> {
         }
         match self.form {
             Form::Schema => {
-                let schema = json!({"name": schema.0, "strict": false, "schema": schema.1});
+                let strict = self.is_current();
+                let form = if strict { crate::schema::strict(schema.1.clone()) } else { schema.1.clone() };
+                let schema = json!({"name": schema.0, "strict": strict, "schema": form});
                 body["response_format"] = json!({"type": "json_schema", "json_schema": schema});
             }
             Form::JsonObject => body["response_format"] = json!({"type": "json_object"}),
@@ -364,7 +383,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     ) -> Result<Script, LmError> {
         let (first, schema) = match &self.prompts {
             Some(prompts) => {
-                (script::messages(asked, &self.wording, prompts), script::schema(&asked.request))
+                (script::messages(asked, &self.wording, prompts), script::schema(&asked.request, prompts.v3))
             }
             None => (script::earlier_messages(asked, &self.wording), script::earlier_schema()),
         };
@@ -445,7 +464,7 @@ fn public(error: TransportError, deadline: Deadline) -> LmError {
         )),
         TransportError::Status { body, .. } if is_too_long(&body) => LmError::Endpoint(format!(
             "the question does not fit into the model's context: raise it at the server (Ollama: \
-             OLLAMA_CONTEXT_LENGTH, llama.cpp: -c, vLLM: --max-model-len) ({body})"
+             OLLAMA_CONTEXT_LENGTH, llama.cpp: -c, vLLM: --max-model-len) or lower --lm-max-tokens ({body})"
         )),
         other => LmError::Endpoint(other.to_string()),
     }

@@ -77,6 +77,9 @@ pub(crate) fn messages(asked: &ScriptRequest, wording: &prompt::Wording, prompts
     for (action, parameters) in actions(&asked.request) {
         let _ = write!(known, "\n{action} {}", parameters.join(" "));
     }
+    if !prompts.v3 && !wording.bare {
+        known.push_str(&rules(&asked.request));
+    }
     let mut said = asked.request.instruction.clone();
     for (number, part) in (1..).zip(&asked.parts) {
         let who = if part.robots.is_empty() { "whoever can".to_string() } else { part.robots.join(", ") };
@@ -85,6 +88,45 @@ pub(crate) fn messages(asked: &ScriptRequest, wording: &prompt::Wording, prompts
     let mut told = vec![("objects", objects.as_str()), ("team", &team), ("actions", &known)];
     told.extend(scene::cast(&asked.request));
     prompts.messages(Question::Steps, &told, |_| true, &said)
+}
+
+/// What the planner knows and `steps.txt` cannot tell: preconditions, what fits where, masses and crews.
+fn rules(request: &Request) -> String {
+    let (mut text, known) = (String::from("\nTheir preconditions (PDDL):"), actions(request));
+    for action in union_domain().actions.iter().filter(|action| known.contains_key(action.name.as_str())) {
+        let _ = write!(text, "\n{}: {}", action.name, action.precondition);
+    }
+    let room = crate::offline::room::Room::new(&request.objects);
+    for place in room.kinds().filter(|kind| room.affords(kind, "receptacle")) {
+        let (taken, refused): (Vec<_>, Vec<_>) = room
+            .kinds()
+            .filter(|kind| room.affords(kind, "pickupable"))
+            .partition(|kind| room.accepts(place, kind));
+        let _ = match (taken.len(), refused.len()) {
+            (_, 0) => write!(text, "\n{place} accepts everything"),
+            (0, _) => write!(text, "\n{place} accepts nothing"),
+            (yes, no) if yes > no => write!(text, "\n{place} accepts all but {}", refused.join(", ")),
+            _ => write!(text, "\n{place} accepts {}", taken.join(", ")),
+        };
+    }
+    let loads = request
+        .objects
+        .iter()
+        .filter(|o| room.affords(&o.name, "pickupable"))
+        .map(|o| (o.name.as_str(), o.mass_kg));
+    let team: Vec<_> = request
+        .robots
+        .iter()
+        .map(|r| r.skills.iter().any(|s| s == "PickupObject").then_some(r.capacity_kg))
+        .collect();
+    for (name, kg) in loads.clone().filter(|(_, kg)| team.iter().flatten().any(|most| most < kg)) {
+        let _ = write!(text, "\n{name} weighs {kg} kg");
+    }
+    for crew in lamma_domains::crews::for_loads(loads, &team) {
+        let members: Vec<&str> = crew.members.iter().map(|&at| request.robots[at].name.as_str()).collect();
+        let _ = write!(text, "\n{} is {} and lifts {}", crew.name, members.join(", "), crew.lifts.join(", "));
+    }
+    text
 }
 
 /// The messages of earlier releases.
@@ -133,9 +175,16 @@ fn is_object(parameter: &str) -> bool {
 }
 
 /// The JSON schema of an answer, with the names that there are.
-pub(crate) fn schema(request: &Request) -> Value {
+pub(crate) fn schema(request: &Request, v3: bool) -> Value {
     let mut schema = earlier_schema();
     let robots: Vec<&String> = request.robots.iter().map(|robot| &robot.name).collect();
+    if !v3 {
+        // Strict mode allows no alternatives that begin with the same key.
+        let step = &mut schema["properties"]["steps"]["items"]["properties"];
+        step["robot"] = json!({"enum": robots});
+        step["action"] = json!({"enum": actions(request).into_keys().collect::<Vec<_>>()});
+        return schema;
+    }
     let mut alike: BTreeMap<(usize, bool), Vec<&str>> = BTreeMap::new();
     for (action, parameters) in actions(request) {
         alike.entry((parameters.len(), parameters.iter().all(|p| is_object(p)))).or_default().push(action);
@@ -302,6 +351,7 @@ mod tests {
             assert!(text.contains("1. store the apple (robot1)"), "{text}");
             assert!(text.contains("PutObject item:x thing:c") && !text.contains("OpenObject"), "{text}");
         }
+        assert!(told(false).contains("(can-lift ?r ?x)") && told(false).contains("needs a knife"));
         assert!(told(false).contains("isOpen") && !told(true).contains("isOpen"));
     }
 }

@@ -92,10 +92,10 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
                 .map_err(|error| LmError::Configuration(format!("--lm replay: {error}")))?;
             let recorded = replay.model().map(str::to_owned);
             let options = Options { model: options.model.clone().or(recorded), ..options.clone() };
-            let by_modules = replay.prompts().is_some();
+            let (by_modules, v3) = (replay.prompts().is_some(), replay.lenient);
             let mut model = chat(replay, &options)?;
             if by_modules {
-                model = model.with_prompts(prompts(&options)?);
+                model = model.with_prompts(prompts_of_version(&options, v3)?);
             }
             Ok(backed(model, offline, &options))
         }
@@ -107,7 +107,11 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
 
 /// The questions, with the user's own in place of the built-in ones.
 pub(crate) fn prompts(options: &Options) -> Result<Prompts, LmError> {
-    let prompts = Prompts::built_in();
+    prompts_of_version(options, false)
+}
+
+fn prompts_of_version(options: &Options, v3: bool) -> Result<Prompts, LmError> {
+    let prompts = Prompts::of_version(v3);
     let prompts = match &options.prompts {
         Some(folder) => prompts.and_then(|prompts| prompts.with_folder(folder)),
         None => prompts,

@@ -257,3 +257,36 @@ fn wrong_settings_say_what_to_do() {
     }
     assert_eq!(from_spec("offline", &Options::default()).unwrap().name(), "offline");
 }
+
+#[test]
+fn a_small_context_gets_a_smaller_allowance_for_the_answer() {
+    let server =
+        Server::start(Box::new(|_, body| match body["response_format"]["json_schema"]["name"].as_str() {
+            _ if body["max_tokens"].as_u64() > Some(2000) => {
+                refuses(400, "This model's maximum context length is 4096 tokens")
+            }
+            Some("parts") => says(r#"{"parts": [{"text": "apple"}]}"#),
+            _ => says(r#"{"1": [{"put": "Apple", "in": "Fridge"}]}"#),
+        }));
+    let answer =
+        ask(&mut server.model(0).with_prompts(lamma_lm::Prompts::built_in().expect("they are built in")));
+    assert!(matches!(answer, Ok(Answer::Understood(_))), "{answer:?}");
+    let allowed: Vec<_> = server.requests().iter().map(|(_, body)| body["max_tokens"].clone()).collect();
+    assert_eq!(allowed, [4096, 2048, 1024, 1024]);
+}
+
+#[test]
+fn an_azure_deployment_gets_its_query_and_key_and_a_filtered_prompt_is_sent_once() {
+    let server = Server::start(Box::new(|_, _| {
+        Act::Answer(400, Vec::new(), br#"{"error": {"code": "content_filter"}}"#.into())
+    }));
+    let http =
+        lamma_lm::http::Http::new(&format!("{}?api-version=1", server.url), Some("secret".into()), 2, 1);
+    let answer = ask(&mut ChatModel::new(http, "tiny".into(), 2, 1));
+    assert!(matches!(answer, Ok(Answer::Clarify(_))), "{answer:?}");
+    let [(head, _)] = &server.requests()[..] else { panic!("one request") };
+    assert!(
+        head.contains("/v1/chat/completions?api-version=1 ") && head.contains("api-key: secret"),
+        "{head}"
+    );
+}

@@ -8,7 +8,7 @@ use judge::Kind;
 use lamma_lm::Offline;
 
 /// Sentences, and which part of them at least must be read as they are meant.
-const FILES: [(&str, &[(Kind, f64)]); 10] = [
+const FILES: [(&str, &[(Kind, f64)]); 11] = [
     (include_str!("data/tenants.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
     (include_str!("data/researchers.txt"), &[(Kind::Plain, 0.85)]),
     (include_str!("data/lodgers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.7)]),
@@ -19,6 +19,7 @@ const FILES: [(&str, &[(Kind, f64)]); 10] = [
     (include_str!("data/visitors.txt"), &[(Kind::Plain, 0.83), (Kind::Vague, 0.65)]),
     (include_str!("data/plain.txt"), &[(Kind::Plain, 0.88)]),
     (include_str!("data/household.txt"), &[(Kind::Plain, 0.86), (Kind::Vague, 0.68)]),
+    (include_str!("data/coverage.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.88)]),
 ];
 
 #[test]

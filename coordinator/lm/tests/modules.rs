@@ -107,8 +107,8 @@ fn an_instruction_is_divided_and_each_part_becomes_facts() {
     }
     let schema = asked[1].1["response_format"]["json_schema"]["schema"].to_string();
     assert!(
-        schema.contains(r#""put":{"enum":["Apple"]}"#)
-            && schema.contains(r#""make":{"enum":["LightSwitch"]}"#)
+        schema.contains(r#""put":{"enum":["Apple_1","Apple_2","Apple"],"type":"string"}"#)
+            && schema.contains(r#""in":{"enum":["CounterTop","Fridge"],"type":"string"}"#)
     );
 }
 

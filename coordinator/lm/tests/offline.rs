@@ -243,3 +243,27 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_destination_is_not_taken_for_a_source() {
+    let said = "Wash the fork and the spoon and put everything on the side table to dry";
+    let told = format!("{:?}", answer(said, room("FloorPlan3"), true));
+    assert!(told.contains("SideTable") && !told.contains("Lettuce"), "{told}");
+}
+
+#[test]
+#[allow(deprecated)]
+fn the_look_ups_of_the_first_release_work() {
+    let (offline, said) = (Offline::new().expect("it is built in"), "Wash the cup and open the refrigerator");
+    let gloss = offline.gloss(said);
+    assert!(gloss.types.contains("Fridge") && gloss.properties.iter().eq(["isDirty", "isOpen"]), "{gloss:?}");
+    let request = Request {
+        instruction: said.into(),
+        objects: room("FloorPlan6"),
+        robots: Vec::new(),
+        assume: false,
+        deadline: Duration::ZERO,
+    };
+    let [cup] = &offline.loose_nouns(&request)[..] else { panic!("only the cup is ambiguous") };
+    assert!(cup.kinds[..2] == ["Cup", "Mug"] && cup.clues.before.contains("wash"), "{cup:?}");
+}

@@ -90,48 +90,45 @@ const COMPLAINTS: [&str; 12] = [
     "never put X P",
 ];
 
-/// What of the goal of a sentence has a property with a value.
-fn brought_about(
-    offline: &Offline,
-    text: &str,
-    objects: &[ObjectView],
-    state: (&str, bool),
-) -> BTreeSet<String> {
+/// The values that the goal of a sentence gives a property.
+fn values(offline: &Offline, text: &str, objects: &[ObjectView], property: &str) -> Vec<PropertyValue> {
     let answer = offline.read(&Request {
         instruction: text.to_owned(),
         objects: objects.to_vec(),
         robots: Vec::new(),
-        assume: false,
+        assume: true,
         deadline: Duration::from_secs(5),
     });
-    let Answer::Understood(decomposition) = answer else { return BTreeSet::new() };
-    let (property, value) = state;
-    let goals = decomposition.subtasks.into_iter().filter(|subtask| subtask.lasting).flat_map(|s| s.goal);
-    goals
-        .filter(|entry| entry.is.get(property) == Some(&PropertyValue::Flag(value)))
-        .map(|entry| entry.object)
-        .collect()
+    let Answer::Understood(decomposition) = answer else { return Vec::new() };
+    let is_sure = decomposition.confidence >= 0.5;
+    let goals =
+        decomposition.subtasks.into_iter().filter(|subtask| is_sure && subtask.lasting).flat_map(|s| s.goal);
+    goals.filter_map(|mut entry| entry.is.remove(property)).collect()
 }
 
-fn never_the_opposite(things: &[&str], said: &[&str], opposite: (&str, bool)) {
+/// Most sentences give the state in a scene that has the object, and at most one the opposite: "turn on nothing and
+/// leave the candle off" is misread.
+fn never_the_opposite(things: &[&str], said: &[&str], (property, opposite): (&str, bool)) {
     let offline = Offline::new().expect("what was learned is built in");
-    let mut wrong = String::new();
+    let (mut wrong, mut right) = (Vec::new(), BTreeSet::new());
     for scene in SCENES {
         let world = lamma_domains::world::setup(scene, &[], None, 0).expect("the scene is built in");
         let objects = lamma_domains::view::views(&world, world.facts());
-        for thing in things {
-            for said in said {
-                let text = said.replace('X', thing);
-                let of = brought_about(&offline, &text, &objects, opposite);
-                if !of.is_empty() {
-                    wrong.push_str(&format!("{scene}: \"{text}\" makes {opposite:?} of {of:?}\n"));
-                }
+        for text in things.iter().flat_map(|thing| said.iter().map(|said| said.replace('X', thing))) {
+            let values = values(&offline, &text, &objects, property);
+            if values.contains(&PropertyValue::Flag(opposite)) {
+                wrong.push((scene, text));
+            } else if !values.is_empty() {
+                right.insert(text);
             }
         }
     }
-    // A few of the oddest ways of saying it are still misread.
-    let said = SCENES.len() * things.len() * said.len();
-    assert!(wrong.lines().count() * 200 <= said, "of {said}:\n{wrong}");
+    let all = things.len() * said.len();
+    assert!(
+        wrong.len() <= 1 && right.len() * 2 > all,
+        "{} of {all} are understood; opposites: {wrong:?}",
+        right.len()
+    );
 }
 
 #[test]

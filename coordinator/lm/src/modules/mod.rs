@@ -17,6 +17,7 @@ pub(crate) mod parts;
 pub(crate) mod prompts;
 mod robots;
 pub(crate) mod scene;
+mod v3;
 
 pub use prompts::{Prompts, Question};
 
@@ -25,6 +26,7 @@ use std::sync::atomic::AtomicBool;
 use crate::chat::{Deadline, Said, Transport};
 use crate::offline::answer::answer;
 use crate::offline::room::Room;
+use crate::offline::states::{FURTHER_STATES, STATES};
 use crate::{Answer, ChatModel, Clarification, LmError, Request, decode};
 use numbers::{numbered, object};
 use parts::Part;
@@ -45,7 +47,7 @@ fn told<A>(
 ) -> Result<Told<A>, Vec<String>> {
     match decode::decode(text, request) {
         Ok(answer) => Ok(Told::All(answer)),
-        Err(_) => match facts::question(object(text)?) {
+        Err(_) => match facts::question(object(text)?).filter(|_| !request.assume) {
             Some(question) => Ok(Told::All(Answer::Clarify(Clarification {
                 question,
                 not_understood: vec![request.instruction.clone()],
@@ -67,7 +69,12 @@ impl<T: Transport> ChatModel<T> {
     ) -> Result<Said<Answer>, LmError> {
         let room = Room::new(&request.objects);
         let here = |kind: &str| !room.all(kind).is_empty();
-        let (things, states) = (scene::room(request, self.wording.bare), scene::states(request));
+        let (mut things, mut states) =
+            (scene::room(request, self.wording.bare), scene::states(request, &STATES));
+        if !prompts.v3 && !self.wording.bare {
+            things.push_str(&scene::details(request));
+            states = scene::states(request, &[&STATES[..], &FURTHER_STATES[..1]].concat());
+        }
         let known = [("room", things.as_str()), ("states", if self.wording.bare { "" } else { &states })];
 
         if self.divided.take_if(|(before, _)| *before != request.instruction).is_some() {
@@ -80,7 +87,13 @@ impl<T: Transport> ChatModel<T> {
         } else {
             let first = prompts.messages(Question::Parts, &known, here, &request.instruction);
             let read = |text: &str| told(text, request, |body| parts::read(body, request));
-            match self.insist(&first, &("parts", parts::schema(request)), deadline, cancel, &read)? {
+            match self.insist(
+                &first,
+                &("parts", parts::schema(request, prompts.v3)),
+                deadline,
+                cancel,
+                &read,
+            )? {
                 Said::Answer(Told::This(parts)) => parts,
                 Said::Answer(Told::All(answer)) => return Ok(Said::Answer(answer)),
                 Said::No(words) => return Ok(Said::No(words)),
@@ -89,13 +102,17 @@ impl<T: Transport> ChatModel<T> {
         self.divided = Some((request.instruction.clone(), parts.clone()));
 
         let mut said = numbered(parts.iter().map(|part| part.text.as_str()));
+        if !prompts.v3 && parts.len() > 1 {
+            said = format!("The whole instruction: {}\n{said}", request.instruction);
+        }
         for why in &self.objections {
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");
             said.push_str(why);
         }
         let first = prompts.messages(Question::Facts, &known, here, &said);
-        let read = |text: &str| told(text, request, |body| facts::read(body, &parts, request));
-        let schema = ("facts", facts::schema(request, parts.len()));
+        let read = |text: &str| told(text, request, |body| facts::read(body, &parts, request, prompts.v3));
+        let schema = if prompts.v3 { v3::facts_schema } else { facts::schema };
+        let schema = ("facts", schema(request, parts.len()));
         let reading = match self.insist(&first, &schema, deadline, cancel, &read)? {
             Said::Answer(Told::This(reading)) => reading,
             Said::Answer(Told::All(answer)) => return Ok(Said::Answer(answer)),
@@ -107,7 +124,7 @@ impl<T: Transport> ChatModel<T> {
         if let (true, Answer::Understood(told)) = (self.wording.allocate, &mut answer) {
             let first = robots::messages(&told.subtasks, request, prompts);
             let read = |text: &str| robots::read(object(text)?, &told.subtasks, request);
-            let schema = ("robots", robots::schema(&told.subtasks, request));
+            let schema = ("robots", robots::schema(&told.subtasks, request, prompts.v3));
             match self.insist(&first, &schema, deadline, cancel, &read)? {
                 Said::Answer(robots) => {
                     told.subtasks

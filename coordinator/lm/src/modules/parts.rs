@@ -16,6 +16,8 @@ pub struct Part {
     pub text: String,
     /// It waits for those before it.
     pub then: bool,
+    /// Indices of single earlier parts that it waits for.
+    pub after: Vec<usize>,
     /// Robots that are named for it, by their place in the team.
     pub robots: Vec<usize>,
     /// Where in the instruction it stands.
@@ -36,6 +38,8 @@ struct WirePart {
     then: bool,
     #[serde(default)]
     robots: Vec<String>,
+    #[serde(default)]
+    after: Vec<usize>,
 }
 
 /// The robots of the team that an instruction names, by their place in the team.
@@ -45,10 +49,13 @@ fn named(request: &Request) -> Vec<usize> {
 }
 
 /// The schema of an answer. Who does a part is asked only where somebody is named.
-pub fn schema(request: &Request) -> Value {
+pub fn schema(request: &Request, v3: bool) -> Value {
     let mut properties = json!({"text": {"type": "string"}, "then": {"type": "boolean"}});
     let named: Vec<&str> =
         named(request).into_iter().map(|robot| request.robots[robot].name.as_str()).collect();
+    if !v3 {
+        properties["after"] = json!({"type": "array", "items": {"type": "integer"}});
+    }
     if !named.is_empty() {
         properties["robots"] = json!({"type": "array", "items": {"enum": named}});
     }
@@ -68,6 +75,10 @@ pub fn read(body: &str, request: &Request) -> Result<Vec<Part>, Vec<String>> {
     if wire.parts.is_empty() || wire.parts.len() > MOST {
         return Err(vec![format!("parts: {} of them; give 1 to {MOST}", wire.parts.len())]);
     }
+    if (1..).zip(&wire.parts).any(|(own, part)| part.after.iter().any(|earlier| !(1..own).contains(earlier)))
+    {
+        return Err(vec!["after: give numbers of earlier parts, counted from 1".to_owned()]);
+    }
     let mut from = 0;
     let part = |part: WirePart| {
         // As a rule the model repeats the person's words.
@@ -78,7 +89,13 @@ pub fn read(body: &str, request: &Request) -> Result<Vec<Part>, Vec<String>> {
             part.robots.iter().any(|name| lamma_domains::nearest::same(name, &request.robots[robot].name))
         };
         let robots = named(request).into_iter().filter(is_named).collect();
-        Part { text: part.text.trim().to_owned(), then: part.then, robots, at }
+        Part {
+            text: part.text.trim().to_owned(),
+            then: part.then,
+            after: part.after.iter().map(|number| number - 1).collect(),
+            robots,
+            at,
+        }
     };
     Ok(wire.parts.into_iter().map(part).collect())
 }
@@ -89,7 +106,7 @@ impl Part {
         let mut robots = named(request);
         // Of several robots nobody knows who is meant for what.
         robots.truncate(if robots.len() > 1 { 0 } else { 1 });
-        Self { text: request.instruction.trim().to_owned(), then: false, robots, at: 0 }
+        Self { text: request.instruction.trim().to_owned(), then: false, after: Vec::new(), robots, at: 0 }
     }
 
     /// Where in the instruction it speaks of a type of thing: at its name, else where the part begins.

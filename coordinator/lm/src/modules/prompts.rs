@@ -1,7 +1,7 @@
 //! What a chat model is told: a file for each of its questions, which a user may replace.
 //!
 //! ```text
-//! version 3
+//! version 4
 //! --- system
 //! {room}
 //! You divide what a person says …
@@ -63,15 +63,27 @@ struct Prompt {
 
 /// The texts of all questions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Prompts(BTreeMap<Question, Prompt>);
+pub struct Prompts {
+    texts: BTreeMap<Question, Prompt>,
+    /// Requests are built as in version 3, to replay a cassette.
+    pub(crate) v3: bool,
+}
 
 impl Prompts {
     /// Those of this program.
     pub fn built_in() -> Result<Self, String> {
+        Self::of_version(false)
+    }
+
+    pub(crate) fn of_version(v3: bool) -> Result<Self, String> {
         let read = |&(question, name, text): &(Question, &str, &str)| {
+            let text = super::v3::PROMPTS
+                .iter()
+                .find(|(known, _)| v3 && *known == name)
+                .map_or(text, |(_, old)| old);
             Ok((question, Prompt::read(text).map_err(|why| format!("the prompt {name}: {why}"))?))
         };
-        BUILT_IN.iter().map(read).collect::<Result<_, String>>().map(Self)
+        BUILT_IN.iter().map(read).collect::<Result<_, String>>().map(|texts| Self { texts, v3 })
     }
 
     /// The same with the files of a folder in place of those of the same name.
@@ -93,7 +105,7 @@ impl Prompts {
                 .map_err(|why| why.to_string())
                 .and_then(|bytes| lamma_domains::records::decode(&bytes));
             let prompt = text.and_then(|text| Prompt::read(&text)).map_err(|why| cannot(&path, why))?;
-            self.0.insert(*question, prompt);
+            self.texts.insert(*question, prompt);
         }
         Ok(self)
     }
@@ -103,9 +115,9 @@ impl Prompts {
         BUILT_IN.iter().map(|(_, name, text)| (format!("{name}{ENDING}"), *text))
     }
 
-    /// What a record of answers calls them: `3`, or each that has another version.
+    /// What a record of answers calls them: `4`, or each that has another version.
     pub fn version(&self) -> String {
-        let mut versions: Vec<&str> = self.0.values().map(|prompt| prompt.version.as_str()).collect();
+        let mut versions: Vec<&str> = self.texts.values().map(|prompt| prompt.version.as_str()).collect();
         versions.sort_unstable();
         versions.dedup();
         versions.join(", ")
@@ -120,7 +132,7 @@ impl Prompts {
         here: impl Fn(&str) -> bool,
         said: &str,
     ) -> Vec<Value> {
-        let Some(prompt) = self.0.get(&question) else { return Vec::new() };
+        let Some(prompt) = self.texts.get(&question) else { return Vec::new() };
         let filled = |text: &String| {
             told.iter().fold(text.clone(), |text, (name, value)| text.replace(&format!("{{{name}}}"), value))
         };
@@ -181,7 +193,7 @@ mod tests {
     fn a_prompt_is_filled_in_and_its_examples_speak_of_the_room() {
         let text = "version 7\n\n--- system\nHere: {room}.\n--- user\ncut it\n--- assistant\n{\"make\": \"Apple\"}\n\
                     --- user\ncool it\n--- assistant\n{\"put\": \"Egg\"}";
-        let prompts = Prompts([(Facts, Prompt::read(text).expect("it is one"))].into());
+        let prompts = Prompts { texts: [(Facts, Prompt::read(text).expect("it is one"))].into(), v3: false };
         let messages = prompts.messages(Facts, &[("room", "a mug")], |kind| kind == "Egg", "wash it");
         let said: Vec<&str> = messages.iter().filter_map(|m| m["content"].as_str()).collect();
         assert_eq!(said, ["Here: a mug.", "cool it", "{\"put\": \"Egg\"}", "wash it"]);
@@ -204,7 +216,7 @@ mod tests {
         std::fs::write(folder.join("Facts.txt"), "version mine\n--- system\nSay it.").expect("a file");
         let built_in = Prompts::built_in().expect("they can be read");
         let prompts = built_in.clone().with_folder(&folder).expect("it is one");
-        assert_eq!(prompts.version(), "3, mine");
+        assert_eq!(prompts.version(), "4, mine");
         std::fs::write(folder.join("fact.txt"), "version 1\n--- system\n").expect("a file");
         let error = built_in.with_folder(&folder).expect_err("there is no such question");
         assert!(error.contains("parts, facts, robots, order, steps"), "{error}");

@@ -28,12 +28,15 @@ pub fn messages(subtasks: &[Subtask], request: &Request, prompts: &Prompts) -> V
 }
 
 /// The schema of its answer: for each part a closed list of those who can do it.
-pub fn schema(subtasks: &[Subtask], request: &Request) -> Value {
+pub fn schema(subtasks: &[Subtask], request: &Request, v3: bool) -> Value {
     let of = |subtask: &Subtask| {
         let crews = crews(&to_be_had(subtask, request), &request.robots);
         let alone: Vec<&str> = crews.iter().filter(|crew| crew.len() == 1).flatten().copied().collect();
         match alone.len() {
-            0 => json!({"enum": crews}),
+            0 if v3 => json!({"enum": crews}),
+            0 => {
+                json!({"type": "array", "minItems": 1, "items": {"enum": crews.iter().flatten().collect::<BTreeSet<_>>()}})
+            }
             count => json!({"type": "array", "minItems": 1, "maxItems": count, "items": {"enum": alone}}),
         }
     };

@@ -4,20 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use crate::offline::room::Room;
+use crate::offline::states::{STATES, holds, states_of};
 use crate::{ObjectView, Request, RobotView};
-
-/// States that things can have, in the words of the questions, by the property they are of.
-pub const STATES: [(&str, &[&str]); 9] = [
-    ("isToggled", &["on", "off"]),
-    ("isOpen", &["open", "closed"]),
-    ("isDirty", &["clean", "dirty"]),
-    ("isSliced", &["sliced"]),
-    ("isCooked", &["cooked"]),
-    ("temperature", &["hot", "cold"]),
-    ("isFilledWithLiquid", &["full of water", "full of coffee", "full of wine", "empty"]),
-    ("isBroken", &["broken"]),
-    ("isPickedUp", &["held"]),
-];
 
 /// What is worth saying of how things are now. Most things are closed, whole, clean and off.
 const NOW: [(&str, &str); 5] = [
@@ -61,11 +49,44 @@ pub fn room(request: &Request, bare: bool) -> String {
     text
 }
 
+/// What [`room`] leaves out: the single objects of types that have several, the remaining states, and the team.
+pub fn details(request: &Request) -> String {
+    let (room, mut text) = (Room::new(&request.objects), String::new());
+    let words = || {
+        STATES
+            .iter()
+            .flat_map(|(_, words)| *words)
+            .filter(|word| !["off", "closed", "clean", "empty"].contains(word))
+    };
+    let describe = |object: &&ObjectView| {
+        let states = words().filter(|word| holds(object, &states_of(word))).map(|word| &word[..]);
+        let place = object.parents.first().filter(|_| room.affords(&object.kind, "pickupable"));
+        let about = listed(place.map(String::as_str).into_iter().chain(states));
+        if about.is_empty() { object.name.clone() } else { format!("{} ({about})", object.name) }
+    };
+    for all in room.kinds().map(|kind| room.all(kind)) {
+        if all.len() > 1 || all[0].states.iter().any(|state| NOW.iter().all(|(told, _)| told != state)) {
+            let _ = write!(
+                text,
+                "\n{} {}: {}.",
+                all.len(),
+                all[0].kind,
+                all.iter().map(describe).collect::<Vec<_>>().join(", ")
+            );
+        }
+    }
+    let more = if request.robots.len() > 20 { ", …" } else { "." };
+    format!(
+        "{text}\nRobots: {}{more}",
+        listed(request.robots.iter().take(20).map(|robot| robot.name.as_str()))
+    )
+}
+
 /// Which states things can have.
-pub fn states(request: &Request) -> String {
+pub fn states(request: &Request, states: &[(&str, &[&str])]) -> String {
     let room = Room::new(&request.objects);
     let mut text = String::from("States, and what can have them:");
-    for (property, words) in STATES {
+    for (property, words) in states {
         let kinds: Vec<&str> = room.kinds().filter(|kind| room.has(kind, property)).collect();
         if !kinds.is_empty() {
             let _ = write!(text, "\n{}: {}", words.join(", "), listed(kinds));

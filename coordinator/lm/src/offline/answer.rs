@@ -6,6 +6,7 @@ use super::reading::{Reading, THRESHOLD, Wish};
 use super::room::{Room, spaced};
 use super::subtasks::{in_short, subtasks};
 use super::text::shortened;
+use crate::answer::LEFT_OUT;
 use crate::{Answer, Clarification, Decomposition, Request};
 
 /// The answer that a reading makes. `notes` are assumptions already made, `called` the robots that are named.
@@ -17,13 +18,27 @@ pub fn answer(
     room: &Room<'_>,
 ) -> Answer {
     let others = std::mem::take(&mut reading.others);
+    let mut gaps = std::mem::take(&mut reading.gaps);
+    gaps.dedup();
     let decomposed = |reading: Reading| decomposed(reading, notes.clone(), request, called, room);
-    let best = decomposed(reading);
-    if !best.subtasks.is_empty() && (best.confidence >= THRESHOLD || request.assume) {
+    let mut best = decomposed(reading);
+    if let Some(other) =
+        others.first().filter(|_| request.assume && best.subtasks.is_empty() && gaps.is_empty())
+    {
+        best = decomposed(Reading { hint: true, ..other.clone() });
+    }
+    best.assumptions.extend(gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
+    if !best.subtasks.is_empty() && (best.confidence >= THRESHOLD && gaps.is_empty() || request.assume) {
         return Answer::Understood(best);
     }
     let said = shortened(&request.instruction);
     let understood = best.subtasks.iter().map(|subtask| subtask.text.clone()).collect();
+    if !gaps.is_empty() {
+        let readings = if best.subtasks.is_empty() { Vec::new() } else { vec![best] };
+        let advice = if readings.is_empty() { "" } else { " With --assume the rest is carried out." };
+        let question = format!("I cannot act on {}. What shall be done?{advice}", gaps.join("; "));
+        return Answer::Clarify(Clarification { question, understood, not_understood: gaps, readings });
+    }
     let readings: Vec<Decomposition> = std::iter::once(best)
         .chain(others.into_iter().map(decomposed))
         .filter(|r| !r.subtasks.is_empty())
@@ -50,11 +65,12 @@ fn decomposed(
     called: &[String],
     room: &Room<'_>,
 ) -> Decomposition {
+    super::instruments::enforce(&mut reading, room);
     reading.bans.sort();
     reading.bans.dedup();
     let mut assumptions = notes;
     assumptions.append(&mut reading.notes);
-    let left = left_alone(&request.instruction, &reading, room);
+    let left = if reading.plain { Vec::new() } else { left_alone(&request.instruction, &reading, room) };
     let mut subtasks = subtasks(&reading, &request.instruction, called, room);
     for subtask in &mut subtasks {
         let there =
@@ -94,8 +110,10 @@ fn names_machine(said: &str, kind: &str) -> bool {
 /// Things that are spoken of and that no wish is about: whoever meant something by it can see that it was passed over.
 fn left_alone(said: &str, reading: &Reading, room: &Room<'_>) -> Vec<String> {
     let is_used = |kind: &str| {
-        let in_wish = |wish: &Wish| wish.kind == kind || wish.place.as_deref() == Some(kind);
-        reading.wishes.iter().any(in_wish) || reading.bans.iter().any(|ban| ban.object == kind)
+        let in_wish = |wish: &Wish| {
+            wish.place.iter().chain(&wish.tool).chain([&wish.kind]).any(|name| room.kind_of(name) == kind)
+        };
+        reading.wishes.iter().any(in_wish) || reading.bans.iter().any(|ban| room.kind_of(&ban.object) == kind)
     };
     // What a used thing is called besides: the mug of "coffee mug", the table of "coffee table".
     let is_part = |kind: &str| {

@@ -10,7 +10,8 @@ const FROM: &str = "from|out of|off|of";
 const AT: &str = "in|on|inside";
 /// "Put everything in the box" says where things go. It says where they are after a verb that needs no place, or before another place.
 const NO_PLACE: &str = "wash|clean|rinse|slice|chop|break|bin|trash|discard";
-const ONWARD: &str = "to|into|onto|in|on|goes|should|must|needs|belongs";
+const ONWARD: &str = "to|into|onto|in|on";
+const PREDICATE: &str = "goes|should|must|needs|belongs";
 /// Only some are meant, and the network has to tell which.
 const SOME: &str = "that|which|you|except|but|apart|other than";
 
@@ -47,7 +48,18 @@ fn contents(said: &[String], first: usize, room: &Room<'_>) -> Option<(String, u
     let places = room.kinds().filter_map(|kind| Some((kind, past(&called(kind), name)?)));
     let filled: Vec<_> = places.filter(|(place, _)| inside(place, room).next().is_some()).collect();
     let [(place, end)] = filled[..] else { return None };
-    let is_source = surely.or_else(|| past(ONWARD, end)).or_else(|| past(NO_PLACE, first.checked_sub(1)?));
+    // "In the fridge to keep it cool" and "in the box on the desk" name no second destination.
+    let onward = past(ONWARD, end).and_then(|at| past("the|a|an|my|our", at)).filter(|&at| {
+        let stands_on = |kind: &str| {
+            past(&called(kind), at).is_some() && room.all(place).iter().any(|it| room.lies_in(it, kind))
+        };
+        let is_place = super::nouns::nouns(&said[at..said.len().min(at + 3)].join(" "))
+            .iter()
+            .any(|noun| !noun.candidates(room).is_empty());
+        is_place && (past(AT, end).is_none() || !room.kinds().any(stands_on))
+    });
+    let is_source =
+        surely.or(onward).or_else(|| past(PREDICATE, end)).or_else(|| past(NO_PLACE, first.checked_sub(1)?));
     is_source.filter(|_| past(SOME, end).is_none())?;
     // A goal speaks of types: it cannot tell this book from one that lies elsewhere.
     let name = |kind: &str| match room.all(kind) {

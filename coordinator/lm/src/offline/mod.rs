@@ -1,22 +1,33 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
-//! The way of a sentence: [`robots`], [`lexicon`] and [`contents`] put plain words for what the network cannot know; [`windows`] cuts
-//! what is longer than is read at once; [`tokens`], [`weights`], [`algebra`] and [`network`] score every state and place
-//! of every thing; [`reading`] takes the likeliest that the room allows, with its [`counts`]; [`subtasks`] makes goals of it; [`answer`] acts
-//! on it or asks. The network is taught by the programs in `training/`. Everything is deterministic.
+//! `robots`, `lexicon` and `contents` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
+//! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
+//! compares the result with what the `tagger` says was requested. `subtasks` makes goals of it, and `answer` acts or asks.
+//! The programs in `training/` make the weights. Everything is deterministic.
 
 mod algebra;
 pub(crate) mod answer;
+mod clauses;
+pub(crate) mod commands;
+mod conditions;
 mod contents;
 mod counts;
+mod coverage;
+mod gloss;
+mod instances;
+pub(crate) mod instruments;
 mod lexicon;
 mod network;
+mod nouns;
+mod pipeline;
 pub(crate) mod reading;
 pub(crate) mod robots;
 pub(crate) mod room;
+pub(crate) mod sequence;
 mod situation;
 pub(crate) mod states;
 mod subtasks;
+mod tagger;
 mod text;
 mod tokens;
 mod weights;
@@ -27,6 +38,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::{Answer, LanguageModel, LmError, Request, language};
+pub use gloss::{Clues, Gloss, LooseNoun};
 use lexicon::Lexicon;
 use reading::Reading;
 use room::{Room, spaced};
@@ -46,6 +58,7 @@ pub struct Offline {
 /// The weights, and what its labels mean to this program.
 struct Network {
     weights: Weights,
+    tagger: tagger::Tagger,
     labels: Vec<Option<Label>>,
 }
 
@@ -56,7 +69,7 @@ impl Network {
         let read = || {
             let weights = Weights::read(LEARNED)?;
             let labels = weights.labels.iter().map(|label| Label::parse(label)).collect();
-            Ok(Network { weights, labels })
+            Ok(Network { weights, tagger: tagger::Tagger::new()?, labels })
         };
         NETWORK
             .get_or_init(read)
@@ -98,6 +111,12 @@ impl Offline {
 
     /// What it makes of an instruction.
     pub fn read(&self, request: &Request) -> Answer {
+        if request.instruction.contains(text::is_invisible) {
+            return self.read(&Request {
+                instruction: request.instruction.replace(text::is_invisible, ""),
+                ..request.clone()
+            });
+        }
         let said = request.instruction.as_str();
         if let Some(refusal) = crate::answer::too_long(said) {
             return Answer::Clarify(refusal);
@@ -110,12 +129,32 @@ impl Offline {
         let (plain, mut notes) = self.lexicon.reworded(&called.text, &room);
         let (named, lying) = contents::reworded(&plain.text, &room);
         notes.extend(lying);
-        let mut reading =
-            self.situations(&plain.text, &room).unwrap_or_else(|| self.read_text(&named.text, &room));
+        let pipeline = pipeline::Pipeline {
+            room: &room,
+            robots: &names,
+            network: &|text| self.read_text(text, &room),
+            tagger: &|text| self.network.tagger.tags(text, &self.network.weights),
+        };
+        let mut reading = self.situations(&plain.text, &room).unwrap_or_else(|| pipeline.read(&named.text));
+        for (called, name) in robots::CALLED.iter().zip(&names) {
+            reading.gaps.iter_mut().for_each(|gap| *gap = gap.replace(called, name));
+        }
         for wish in &mut reading.wishes {
             wish.said.iter_mut().for_each(|at| *at = called.original(plain.original(named.original(*at))));
         }
         answer::answer(reading, notes, request, &names, &room)
+    }
+
+    /// The object types and properties that the words of a text may stand for.
+    #[deprecated(note = "a dictionary look-up that does not decide what is understood; use `Offline::read`")]
+    pub fn gloss(&self, instruction: &str) -> Gloss {
+        gloss::gloss(&self.lexicon.reworded(instruction, &Room::new(&[])).0.text)
+    }
+
+    /// The nouns of an instruction that may mean several types of the scene.
+    #[deprecated(note = "a dictionary look-up that does not decide what is understood; use `Offline::read`")]
+    pub fn loose_nouns(&self, request: &Request) -> Vec<LooseNoun> {
+        gloss::loose_nouns(&request.instruction, &Room::new(&request.objects))
     }
 
     /// What a situation of the user's own asks for, if the words fit one.
@@ -128,7 +167,7 @@ impl Offline {
     }
 
     fn read_text(&self, text: &str, room: &Room<'_>) -> Reading {
-        let Network { weights, labels } = self.network;
+        let Network { weights, labels, .. } = self.network;
         let kinds: Vec<&str> = room.kinds().collect();
         let mut things: Vec<Vec<f32>> = kinds.iter().map(|kind| weights.thing(kind, &spaced(kind))).collect();
         let robots = robots::CALLED.iter().take_while(|robot| text.contains(*robot));
@@ -256,18 +295,33 @@ mod tests {
                 let room = Room::new(&request.objects);
                 let (called, names) = robots::reworded(&request.instruction, &request.robots);
                 let kinds: Vec<&str> = room.kinds().collect();
-                let mut reading = Reading::default();
-                for window in windows::windows(&called.text, &network.weights.vocabulary) {
-                    let things = kinds.len() + names.len();
-                    let scores =
-                        random.scores(&called.text[window.letters.clone()], things, network.labels.len());
-                    reading.go_on(
-                        reading::decide(&scores, &kinds, &network.labels, &room),
-                        window.then,
-                        &room,
-                    );
-                }
-                counts::count(&mut reading, &called.text, &room);
+                let random = std::cell::RefCell::new(&mut random);
+                let guess = |text: &str| {
+                    let mut reading = Reading::default();
+                    for window in windows::windows(text, &network.weights.vocabulary) {
+                        let scores = random.borrow_mut().scores(
+                            &text[window.letters],
+                            kinds.len() + names.len(),
+                            network.labels.len(),
+                        );
+                        reading.go_on(
+                            reading::decide(&scores, &kinds, &network.labels, &room),
+                            window.then,
+                            &room,
+                        );
+                    }
+                    counts::count(&mut reading, text, &room);
+                    reading
+                };
+                let tag = |(from, to)| {
+                    let [requested, unknown, impossible] =
+                        [(); 3].map(|()| random.borrow_mut().score().max(0.0));
+                    tagger::Tag { span: from..to, requested, unknown, impossible }
+                };
+                let tagger = |text: &str| text::words(text).into_iter().map(tag).collect();
+                let mut reading =
+                    pipeline::Pipeline { room: &room, robots: &names, network: &guess, tagger: &tagger }
+                        .read(&called.text);
                 contents::reworded(&called.text, &room);
                 for wish in &mut reading.wishes {
                     wish.said.iter_mut().for_each(|at| *at = called.original(*at));

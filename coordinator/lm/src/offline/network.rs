@@ -72,7 +72,8 @@ impl Weights {
         (0..WIDTH).map(|i| x.iter().skip(i).step_by(WIDTH).sum::<f32>() / count).collect()
     }
 
-    fn alone(&self, ids: &[usize]) -> Vec<f32> {
+    /// The token vectors of the lower layers.
+    pub fn alone(&self, ids: &[usize]) -> Vec<f32> {
         let both =
             |(at, &id): (usize, &usize)| self.tokens.row(id).zip(self.places.row(at)).map(|(a, b)| a + b);
         let mut x: Vec<f32> = ids.iter().enumerate().flat_map(both).collect();

@@ -1,6 +1,6 @@
 //! From the network's scores to what is wanted: the likeliest of what is possible in the room.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::algebra::{exp, sigmoid};
@@ -48,7 +48,7 @@ pub enum Count {
 /// What is wanted of things of one type.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Wish {
-    /// The type.
+    /// The type, or one object.
     pub kind: String,
     /// How many.
     pub count: Count,
@@ -62,6 +62,12 @@ pub struct Wish {
     pub robots: Vec<usize>,
     /// Where the words begin that speak of it, in bytes of the text; most of all the first.
     pub said: Vec<usize>,
+    /// Of its type and its place, those for which other objects are meant than before.
+    pub others: Vec<String>,
+    /// The instrument that was named.
+    pub tool: Option<String>,
+    /// A later wish undoes it.
+    pub intermediate: bool,
 }
 
 impl Wish {
@@ -75,6 +81,9 @@ impl Wish {
             place: None,
             robots: Vec::new(),
             said: Vec::new(),
+            others: Vec::new(),
+            tool: None,
+            intermediate: false,
         }
     }
 
@@ -99,8 +108,12 @@ pub struct Reading {
     pub sure: f32,
     /// That nobody said what to do.
     pub hint: bool,
+    /// It is made of plain commands, which account for every word.
+    pub plain: bool,
     /// What was taken for granted.
     pub notes: Vec<String>,
+    /// Parts of the text that led to nothing, each with the reason.
+    pub gaps: Vec<String>,
     /// What else it may be, the likeliest first.
     pub others: Vec<Reading>,
 }
@@ -296,6 +309,24 @@ impl Reading {
     /// [`THRESHOLD`], one in ten is wrong, and asking more often would cost more right answers than wrong ones.
     pub fn confidence(&self) -> f64 {
         f64::from(sigmoid(2.5 * self.sure + 3.15))
+    }
+
+    /// Carries the order over after wishes were split or removed. `origins` has each wish's former index, ascending.
+    pub fn renumber(&mut self, origins: &[usize]) {
+        let now =
+            |old: usize| origins.partition_point(|at| *at < old)..origins.partition_point(|at| *at <= old);
+        let mut order: BTreeSet<(usize, usize)> = self.order.drain(..).collect();
+        for gone in
+            order.iter().map(|pair| pair.1).filter(|old| now(*old).is_empty()).collect::<BTreeSet<_>>()
+        {
+            let before = order.iter().filter(|pair| pair.1 == gone);
+            let bridges: Vec<_> =
+                before.flat_map(|a| order.range((gone, 0)..(gone + 1, 0)).map(|b| (a.0, b.1))).collect();
+            order.extend(bridges);
+        }
+        self.order.extend(
+            order.into_iter().flat_map(|(a, b)| now(a).flat_map(move |a| now(b).map(move |b| (a, b)))),
+        );
     }
 
     /// Goes on with what comes later in the text, and waits for what came before if `then`. Of one thing the last word counts;

@@ -16,8 +16,11 @@ pub fn reworded(text: &str, team: &[RobotView]) -> (Reworded, Vec<String>) {
     let (mut new, mut named, mut done) = (Reworded::default(), Vec::new(), 0);
     let words = words(text);
     let mut at = 0;
+    let nouns = super::nouns::nouns(text);
     while at < words.len() {
-        let Some((name, length)) = robot(&words[at..], text, team) else {
+        // "Drawer number 2" and "shelving unit 1" are no robots.
+        let in_noun = nouns.iter().any(|noun| noun.span.start < words[at].0 && words[at].0 < noun.span.end);
+        let Some((name, length)) = robot(&words[at..], text, team).filter(|_| !in_noun) else {
             at += 1;
             continue;
         };

@@ -30,15 +30,31 @@ impl<'a> Room<'a> {
         self.kinds.keys().copied()
     }
 
-    /// The objects of a type.
-    pub fn all(&self, kind: &str) -> &[&'a ObjectView] {
-        self.kinds.get(kind).map(Vec::as_slice).unwrap_or_default()
+    /// The objects of a type, or the one of that name.
+    pub fn all(&self, name: &str) -> &[&'a ObjectView] {
+        let named = || {
+            self.kinds
+                .get(name.rsplit_once('_')?.0)?
+                .iter()
+                .find(|object| object.name == name)
+                .map(std::slice::from_ref)
+        };
+        self.kinds.get(name).map(Vec::as_slice).or_else(named).unwrap_or_default()
+    }
+
+    /// The type of an object; a type's own name.
+    pub fn kind_of<'n>(&'n self, name: &'n str) -> &'n str {
+        self.all(name).first().map_or(name, |object| &object.kind)
     }
 
     /// Whether things of a type can be in some state of this property.
     pub fn has(&self, kind: &str, property: &str) -> bool {
         let can = |what: &str| self.affords(kind, what);
-        Property::parse(property).is_ok_and(|property| property.applies(kind, can))
+        match property {
+            "isReached" => true,
+            "isMoved" => can("pickupable") || can("moveable"),
+            _ => Property::parse(property).is_ok_and(|property| property.applies(self.kind_of(kind), can)),
+        }
     }
 
     /// Whether a thing of a type affords something.
@@ -54,6 +70,7 @@ impl<'a> Room<'a> {
 
     /// Whether a type holds a type, whole or sliced. Of what nothing is known, it may.
     pub fn accepts(&self, place: &str, kind: &str) -> bool {
+        let kind = self.kind_of(kind);
         let takes = |accepted: &String| {
             accepted.strip_prefix(kind).is_some_and(|rest| ["", "Sliced"].contains(&rest))
         };

@@ -7,6 +7,47 @@ use lamma_domains::goal::PropertyValue;
 /// Properties and their values.
 pub type States = BTreeMap<String, PropertyValue>;
 
+/// States that things can have, in the words of the questions, by the property they are of.
+pub const STATES: [(&str, &[&str]); 9] = [
+    ("isToggled", &["on", "off"]),
+    ("isOpen", &["open", "closed"]),
+    ("isDirty", &["clean", "dirty"]),
+    ("isSliced", &["sliced"]),
+    ("isCooked", &["cooked"]),
+    ("temperature", &["hot", "cold"]),
+    ("isFilledWithLiquid", &["full of water", "full of coffee", "full of wine", "empty"]),
+    ("isBroken", &["broken"]),
+    ("isPickedUp", &["held"]),
+];
+
+/// The goal property for going somewhere.
+pub const REACHED: &str = "isReached";
+
+/// Goals that the network has no label for.
+pub const FURTHER_STATES: [(&str, &[&str]); 3] =
+    [("isUsedUp", &["used up"]), ("isMoved", &["moved"]), (REACHED, &["reached"])];
+
+/// The properties that a word sets: two for "full of water", none for an unknown word.
+pub fn states_of(word: &str) -> States {
+    word.split(" of ").filter_map(state_of).map(|(property, value)| (property.to_owned(), value)).collect()
+}
+
+/// A property's value in plain words.
+pub fn in_words(property: &str, value: &PropertyValue) -> String {
+    let mut words = STATES
+        .iter()
+        .chain(&FURTHER_STATES)
+        .flat_map(|(_, words)| *words)
+        .flat_map(|word| word.split(" of "));
+    match value {
+        PropertyValue::Word(robot) if property == REACHED => format!("reached by {robot}"),
+        PropertyValue::Word(liquid) if property == "fillLiquid" => format!("filled with {liquid}"),
+        _ => {
+            words.find(|word| states_of(word).get(property) == Some(value)).unwrap_or("as it was").to_owned()
+        }
+    }
+}
+
 /// What a label of the network means.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Label {
@@ -94,6 +135,9 @@ fn state_of(word: &str) -> Option<(&'static str, PropertyValue)> {
         "cooked" => flag("isCooked", true),
         "broken" => flag("isBroken", true),
         "held" => flag("isPickedUp", true),
+        "used up" => flag("isUsedUp", true),
+        "moved" => flag("isMoved", true),
+        "reached" => flag(REACHED, true),
         "hot" => named("temperature", "Hot"),
         "cold" => named("temperature", "Cold"),
         "water" | "coffee" | "wine" => named("fillLiquid", word),

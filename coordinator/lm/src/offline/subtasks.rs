@@ -6,7 +6,7 @@ use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 
 use super::reading::{Count, Reading, Wish};
 use super::room::Room;
-use super::states::{States, holds};
+use super::states::{States, holds, in_words};
 use super::text::words;
 use crate::{ObjectView, Subtask};
 
@@ -29,7 +29,15 @@ struct Part {
 pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>) -> Vec<Subtask> {
     let wishes = &reading.wishes;
     let ranks = ranks(wishes.len(), &reading.order);
-    let parts = parts(wishes, &ranks, room);
+    let mut parts = parts(wishes, &ranks, room);
+    // Plain commands keep the order in which they were given, if none then waits for a later one.
+    let last: Vec<_> =
+        (0..wishes.len()).map(|wish| parts.iter().rposition(|part| part.wishes.contains(&wish))).collect();
+    let first: Vec<_> =
+        (0..wishes.len()).map(|wish| parts.iter().position(|part| part.wishes.contains(&wish))).collect();
+    if !reading.plain || reading.order.iter().any(|&(earlier, later)| last[earlier] >= first[later]) {
+        parts.sort_by_key(|part| part.rank);
+    }
     let begins: Vec<usize> = parts.iter().map(|part| begin(text, wishes, part)).collect();
     let part_of = |wish: usize| parts.iter().rposition(|part| part.wishes.contains(&wish));
     let mut subtasks: Vec<Subtask> = Vec::new();
@@ -55,7 +63,7 @@ pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>
                 .iter()
                 .filter_map(|&robot| names.get(robot).cloned())
                 .collect(),
-            lasting: !part.passing,
+            lasting: !part.passing && !wishes[part.wishes[0]].intermediate,
             words: spoken(text, part.wishes.iter().flat_map(|&wish| &wishes[wish].said)),
         });
     }
@@ -66,10 +74,14 @@ pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>
 fn ranks(count: usize, order: &[(usize, usize)]) -> Vec<usize> {
     let mut ranks = vec![0; count];
     for _ in 0..count {
+        let before = ranks.clone();
         for &(one, other) in order {
             if ranks[other] <= ranks[one] && ranks[one] + 1 < count {
                 ranks[other] = ranks[one] + 1;
             }
+        }
+        if ranks == before {
+            break;
         }
     }
     ranks
@@ -88,14 +100,17 @@ fn parts(wishes: &[Wish], ranks: &[usize], room: &Room<'_>) -> Vec<Part> {
             let alike = wish.place.is_some() && wish.place == other.place
                 || wish.place.is_none() && other.place.is_none() && wish.states == other.states
                 || part.wishes.iter().any(|&w| about(wish, &wishes[w]) || about(&wishes[w], wish));
-            !part.passing && part.rank == ranks[number] && wish.robots == other.robots && alike
+            !part.passing
+                && wish.intermediate == other.intermediate
+                && part.rank == ranks[number]
+                && wish.robots == other.robots
+                && alike
         };
         match parts.iter_mut().find(goes_with) {
             Some(part) => part.wishes.push(number),
             None => parts.push(Part { rank: ranks[number], wishes: vec![number], passing: false }),
         }
     }
-    parts.sort_by_key(|part| part.rank);
     parts
 }
 
@@ -264,11 +279,11 @@ pub fn in_short(subtasks: &[Subtask]) -> String {
 }
 
 fn entry_in_short(entry: &GoalEntry) -> String {
-    let states = entry.is.iter().map(|(property, value)| match value {
-        PropertyValue::Flag(true) => property.trim_start_matches("is").to_lowercase(),
-        PropertyValue::Flag(false) => format!("not {}", property.trim_start_matches("is").to_lowercase()),
-        PropertyValue::Word(word) => word.to_lowercase(),
-    });
+    let shown = entry
+        .is
+        .iter()
+        .filter(|(property, _)| *property != "isFilledWithLiquid" || !entry.is.contains_key("fillLiquid"));
+    let states = shown.map(|(property, value)| in_words(property, value));
     let mut parts: Vec<String> = states.collect();
     let inside: BTreeMap<String, usize> =
         entry.contains.iter().fold(BTreeMap::new(), |mut found, content| {

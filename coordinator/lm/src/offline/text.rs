@@ -72,3 +72,24 @@ pub fn shortened(said: &str) -> String {
         None => said.to_owned(),
     }
 }
+
+/// Whether a word is in a space-separated list.
+pub fn listed(list: &str, word: &str) -> bool {
+    list.split(' ').any(|known| known == word)
+}
+
+/// Whether the last word before a position, articles apart, is in a list.
+pub fn follows(text: &str, at: usize, list: &str) -> bool {
+    let mut before = text[..at].split_whitespace().rev().map(str::to_lowercase);
+    before.find(|word| !listed("the a an my our", word)).is_some_and(|word| listed(list, &word))
+}
+
+/// Replaces a part by spaces, so that all positions stay valid.
+pub fn blank(text: &mut String, span: &std::ops::Range<usize>) {
+    text.replace_range(span.clone(), &" ".repeat(span.len()));
+}
+
+/// Format characters and combining accents, which BERT's tokenizer removes.
+pub fn is_invisible(c: char) -> bool {
+    matches!(c, '\u{ad}' | '\u{300}'..='\u{36f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' | '\u{fffd}')
+}

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use super::text::is_invisible;
+
 /// A token and the letters of the text that it stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
@@ -40,7 +42,7 @@ impl<'v> Vocabulary<'v> {
     pub fn tokens(&self, text: &str) -> Vec<Token> {
         let mut found = Vec::new();
         let (mut word, mut letters): (String, Vec<Range<usize>>) = Default::default();
-        for (at, c) in text.char_indices() {
+        for (at, c) in text.char_indices().filter(|(_, c)| !is_invisible(*c)) {
             let plain = plain(c);
             if plain.is_alphanumeric() {
                 word.extend(plain.to_lowercase());
@@ -140,5 +142,7 @@ mod tests {
             ("[UNK]", "zzz"),
         ];
         assert_eq!(told, expected);
+        let ids = |text: &str| vocabulary.framed(&vocabulary.tokens(text));
+        assert_eq!(ids("\u{feff}wa\u{ad}sh fo\u{200b}rk cafe\u{301}"), ids("wash fork cafe"));
     }
 }

@@ -72,7 +72,7 @@ pub struct Weights {
 }
 
 /// Reads a file's parts one after the other.
-struct Parts(&'static [u8]);
+pub struct Parts(pub &'static [u8]);
 
 impl Parts {
     fn take(&mut self, count: usize) -> Result<&'static [u8], String> {
@@ -86,7 +86,7 @@ impl Parts {
         Ok(bytes.map(|b| f32::from_le_bytes([b[0], b[1], b[2], b[3]])).collect())
     }
 
-    fn matrix(&mut self, rows: usize, columns: usize) -> Result<Matrix, String> {
+    pub fn matrix(&mut self, rows: usize, columns: usize) -> Result<Matrix, String> {
         let (factors, bias) = (self.numbers(rows)?, self.numbers(rows)?);
         Ok(Matrix { columns, weights: self.take(rows * columns)?, factors, bias })
     }

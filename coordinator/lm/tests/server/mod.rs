@@ -24,7 +24,7 @@ pub enum Act {
 }
 
 pub struct Server {
-    url: String,
+    pub url: String,
     /// Each request: its head and body as text, and the body read.
     seen: Arc<Mutex<Vec<(String, Value)>>>,
 }

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::endpoint::model;
+use crate::endpoint::{endpoint, last_said, model, response};
 use crate::methods::{SUBTASKS, TASK};
 use crate::tools::{Folder, json, output};
 
@@ -96,7 +96,7 @@ fn questions_can_be_replaced_and_their_version_is_recorded() {
     let file = folder.0.join("questions/parts.txt");
     let text = std::fs::read_to_string(&file)
         .unwrap()
-        .replace("version 3", "version mine")
+        .replace("version 4", "version mine")
         .replace("Divide it", "Cut it up");
     std::fs::write(&file, text).unwrap();
     let url = model(|asked, body| match asked {
@@ -106,7 +106,7 @@ fn questions_can_be_replaced_and_their_version_is_recorded() {
     });
     let recorded = bench(&folder, TWO, &url, &["--lm-prompts", &at, "--lm", "record:c.jsonl"]);
     assert_eq!(recorded["table"]["all"]["sr"], 1.0, "{recorded:#}");
-    assert!(std::fs::read_to_string(folder.0.join("c.jsonl")).unwrap().contains(r#""prompts":"3, mine""#));
+    assert!(std::fs::read_to_string(folder.0.join("c.jsonl")).unwrap().contains(r#""prompts":"4, mine""#));
     bench(&folder, TWO, &url, &["--lm-prompts", &at, "--lm", "record:c.jsonl.gz"]);
     let size = |name: &str| std::fs::metadata(folder.0.join(name)).unwrap().len();
     assert!(size("c.jsonl.gz") * 2 < size("c.jsonl"));
@@ -197,4 +197,131 @@ fn cassettes_replay_both_tables_to_the_byte() {
             assert_eq!(replayed, recorded, "{table}.{form}");
         }
     }
+}
+
+/// A task's own goal, in the format that a chat model answers in.
+fn facts_of(goal: &Value) -> Vec<Value> {
+    let mut facts = Vec::new();
+    for entry in goal.as_array().unwrap() {
+        let (object, many) = (&entry["object"], if entry["all"] == true { "all" } else { "1" });
+        for (at, item) in entry["contains"].as_array().into_iter().flatten().enumerate() {
+            let other = at > 0 && entry["contains"][at - 1] == *item;
+            facts.extend(facts_of(&json!([item])));
+            let item = item.get("object").unwrap_or(item);
+            facts.push(json!({"put": item, "in": object, "many": many, "other": other}));
+        }
+        for (property, value) in entry["is"].as_object().into_iter().flatten() {
+            let state = match (property.as_str(), value.as_str()) {
+                ("fillLiquid", Some(liquid)) => format!("full of {liquid}"),
+                (_, Some(temperature)) => temperature.to_lowercase(),
+                ("isToggled", _) => if value == true { "on" } else { "off" }.to_owned(),
+                ("isOpen", _) if value == false => "closed".to_owned(),
+                _ => property["is".len()..].to_lowercase(),
+            };
+            facts.push(json!({"make": object, "be": state, "many": many, "other": false, "using": null}));
+        }
+    }
+    facts
+}
+
+/// Whether a value satisfies a schema. Panics on an object schema that strict mode would reject.
+fn conforms(value: &Value, schema: &Value, root: &Value) -> bool {
+    if let Some(path) = schema["$ref"].as_str() {
+        return conforms(value, root.pointer(&path[1..]).unwrap(), root);
+    }
+    if let Some(choices) = schema["anyOf"].as_array() {
+        return choices.iter().any(|choice| conforms(value, choice, root));
+    }
+    match (schema["type"].as_str().unwrap(), value) {
+        ("object", Value::Object(given)) => {
+            let keys = schema["properties"].as_object().unwrap();
+            assert!(
+                schema["additionalProperties"] == false
+                    && schema["required"].as_array().unwrap().len() == keys.len()
+            );
+            given.len() == keys.len()
+                && keys.iter().all(|(key, of)| given.get(key).is_some_and(|v| conforms(v, of, root)))
+        }
+        ("array", Value::Array(items)) => items.iter().all(|item| conforms(item, &schema["items"], root)),
+        ("string", Value::String(_)) => schema["enum"].as_array().is_none_or(|all| all.contains(value)),
+        ("boolean", Value::Bool(_)) | ("null", Value::Null) => true,
+        _ => false,
+    }
+}
+
+#[test]
+fn correct_answers_solve_all_70_tasks_with_and_without_a_schema() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/mat-thor.jsonl");
+    for enforces in [true, false] {
+        let folder = Folder::new("correct-answers");
+        // Some instructions occur in several scenes, so the endpoint is given each task's id in their place.
+        let mut tasks: Vec<Value> = std::fs::read_to_string(file)
+            .unwrap()
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect();
+        tasks.iter_mut().for_each(|task| task["instruction"] = task["id"].clone());
+        let file =
+            folder.file("tasks.jsonl", &tasks.iter().map(Value::to_string).collect::<Vec<_>>().join("\n"));
+        let url = endpoint(move |_, body| {
+            if !enforces && body.get("response_format").is_some() {
+                return response("400 Bad Request", &json!({"error": "response_format is not supported"}));
+            }
+            let said = last_said(body);
+            let task = tasks.iter().find(|task| said.contains(task["id"].as_str().unwrap())).expect(said);
+            let answer = if said.contains("1. ") {
+                json!({"1": facts_of(&task["goal"])})
+            } else {
+                json!({"parts": [{"text": task["id"], "then": false, "after": []}]})
+            };
+            let format = &body["response_format"]["json_schema"];
+            assert!(
+                !enforces
+                    || format["strict"] == true && conforms(&answer, &format["schema"], &format["schema"]),
+                "{answer}"
+            );
+            response("200 OK", &json!({"choices": [{"message": {"content": answer.to_string()}}]}))
+        });
+        let args = [
+            "bench",
+            "--tasks",
+            &file,
+            "--lm-url",
+            &url,
+            "--lm-model",
+            "tiny",
+            "--bus",
+            "inproc",
+            "--makespan-limit",
+            "0.01",
+            "--format",
+            "json",
+        ];
+        let (_, result) = json(&output(&folder, &args));
+        let failed: Vec<_> =
+            result["tasks"].as_array().unwrap().iter().filter(|task| task["outcome"] != "success").collect();
+        assert!(result["table"]["all"]["sr"] == 1.0 && result["model"]["answered"] == 70, "{failed:?}");
+    }
+}
+
+#[test]
+fn the_built_in_model_reports_what_it_leaves_out_and_keeps_to_a_named_instrument() {
+    let folder = Folder::new("left-out");
+    let run = |said: &str, more: &[&str]| {
+        json(&output(
+            &folder,
+            &[&["run", said, "--scene", "FloorPlan6", "--bus", "inproc", "--format", "json"], more].concat(),
+        ))
+    };
+    let said = "Slice the tomato and mop the floor";
+    assert_eq!(run(said, &["--team", "robot1"]).0, 12);
+    let (code, result) = run(said, &["--team", "robot1", "--assume"]);
+    assert!(
+        code == 0 && result["understood"]["ignored"][0].as_str().unwrap().contains("mop the floor"),
+        "{result}"
+    );
+    let said = "Heat the potato in the microwave";
+    assert_eq!(run(said, &["--team", "robot13"]).1["outcome"], "infeasible");
+    assert_eq!(run(said, &["--team", "robot1"]).0, 0);
+    assert_eq!(run("robot2, go to the fridge", &["--team", "robot1,robot2"]).0, 0);
 }

@@ -1,0 +1,182 @@
+//! Finds what an instruction asks for and its reading lacks: impossible clauses, absent objects, dropped objects.
+
+use std::ops::Range;
+
+use super::clauses::{PREPOSITIONS, is_remark, segments};
+use super::nouns::{Noun, nouns};
+use super::reading::{Reading, Wish};
+use super::room::{Room, spaced};
+use super::tagger::Tag;
+use super::text::{follows, listed, words};
+
+// The probabilities above which something is asked about.
+const IMPOSSIBLE: f32 = 0.25;
+const UNKNOWN: f32 = 0.3;
+const ABSENT: f32 = 0.3;
+const DROPPED: f32 = 0.98;
+const IN_CONTEXT: f32 = 0.995;
+
+fn mean(tags: &[Tag], span: &Range<usize>, of: fn(&Tag) -> f32) -> f32 {
+    let inside = || tags.iter().filter(|tag| span.contains(&tag.span.start));
+    inside().map(of).sum::<f32>() / inside().count().max(1) as f32
+}
+
+/// Whether a word belongs to the story around the commands: a remark, a reason, or a sentence that so far has neither a
+/// goal nor the form of a request.
+fn is_context(text: &str, at: usize, reading: &Reading) -> bool {
+    let start = text[..at].rfind(['.', '!', '?', ';', ':']).map_or(0, |end| end + 1);
+    let so_far: Vec<_> =
+        segments(text).into_iter().filter(|span| (start..=at).contains(&span.start)).collect();
+    let Some(own) = so_far.last() else { return true };
+    let said = |span: Range<usize>| text[span].split_whitespace().map(str::to_lowercase).collect::<Vec<_>>();
+    let requests = |span: &Range<usize>| {
+        let said = said(span.clone());
+        let is_imperative = said.get(1).is_some_and(|word| {
+            listed("the a an my our me us some it them all on off up out away down", word)
+        });
+        reading.wishes.iter().any(|wish| wish.said.first().is_some_and(|at| span.contains(at)))
+            || is_imperative && !is_remark(&text[span.clone()])
+            || said
+                .iter()
+                .any(|word| listed("please you also too want like need needs should must goes", word))
+    };
+    reading.hint
+        || is_remark(&text[own.clone()])
+        || !so_far.iter().any(requests)
+        || said(own.start..at).iter().skip(1).any(|word| listed("for because since so while", word))
+}
+
+/// Where the network has found a goal, or the words are only context, more evidence is needed against it.
+fn threshold(usual: f32, text: &str, span: &Range<usize>, reading: &Reading) -> f32 {
+    let has_goal = reading.wishes.iter().any(|wish| wish.said.first().is_some_and(|at| span.contains(at)));
+    if is_context(text, span.start, reading) {
+        IN_CONTEXT
+    } else if has_goal {
+        3.0 * usual
+    } else {
+        usual
+    }
+}
+
+/// The clauses that ask for what no skill does.
+pub fn impossible(text: &str, tags: &[Tag], reading: &Reading) -> Vec<Range<usize>> {
+    let is_impossible = |span: &Range<usize>| {
+        let inside: Vec<f32> =
+            tags.iter().filter(|tag| span.contains(&tag.span.start)).map(|tag| tag.impossible).collect();
+        if inside.iter().all(|share| *share <= IMPOSSIBLE) {
+            return false;
+        }
+        let least = threshold(IMPOSSIBLE, text, span, reading);
+        inside.windows(inside.len().clamp(2, 3)).any(|run| run.iter().sum::<f32>() > least * run.len() as f32)
+    };
+    segments(text).into_iter().filter(is_impossible).collect()
+}
+
+/// Records the requested objects that are in no goal, and removes the goals that the network has made up for them.
+pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Room<'_>) {
+    let (nouns, segments) = (nouns(text), segments(text));
+    let clause =
+        |at: usize| segments.iter().find(|span| span.contains(&at)).map_or("", |span| &text[span.clone()]);
+    let mut absent: Vec<Range<usize>> = Vec::new();
+    for span in words(text).into_iter().map(|(from, to)| from..to) {
+        let is_lacking = match nouns.iter().find(|noun| noun.span.contains(&span.start)) {
+            // Parts and portions are no objects of their own.
+            _ if listed(
+                "lid door doors roll rolls slice slices piece pieces water coffee",
+                &text[span.clone()],
+            ) =>
+            {
+                false
+            }
+            Some(noun) if !noun.numbers.is_empty() => noun
+                .kind(room)
+                .is_none_or(|kind| noun.numbers.iter().any(|n| room.all(&format!("{kind}_{n}")).is_empty())),
+            Some(noun) => {
+                noun.candidates(room).is_empty()
+                    && !is_context(text, span.start, reading)
+                    && mean(tags, &noun.span, |tag| 1.0f32.min(tag.requested + tag.unknown)) > ABSENT
+            }
+            None => {
+                let unknown = mean(tags, &span, |tag| tag.unknown);
+                unknown > UNKNOWN && unknown > threshold(UNKNOWN, text, &span, reading)
+            }
+        };
+        match absent.last_mut() {
+            Some(last) if is_lacking && last.end + 1 == span.start => last.end = span.end,
+            _ => absent.extend(is_lacking.then_some(span)),
+        }
+    }
+    for span in &absent {
+        reading.gaps.push(format!("\"{}\" (there is no {} here)", clause(span.start), &text[span.clone()]));
+    }
+    for noun in nouns
+        .iter()
+        .filter(|noun| {
+            absent.is_empty()
+                && !reading.hint
+                && !reading.wishes.is_empty()
+                && !noun.candidates(room).is_empty()
+        })
+        .collect::<Vec<_>>()
+    {
+        if mean(tags, &noun.span, |tag| tag.requested + tag.unknown) > DROPPED
+            && !is_covered(noun, reading, room)
+            && !clause(noun.span.start).contains(" or ")
+        {
+            reading.gaps.push(format!(
+                "\"{}\" (I cannot tell what to do with the {})",
+                clause(noun.span.start),
+                &text[noun.span.clone()]
+            ));
+        }
+    }
+
+    let is_named = |name: &str| nouns.iter().any(|noun| noun.candidates(room).contains(&room.kind_of(name)));
+    let lacks_place = absent.iter().any(|span| follows(text, span.start, PREPOSITIONS));
+    let mut origins = Vec::new();
+    for (at, mut wish) in std::mem::take(&mut reading.wishes).into_iter().enumerate() {
+        let substitutes = !is_named(&wish.kind)
+            && absent.iter().any(|span| wish.said.first().is_none_or(|at| clause(*at) == clause(span.start)));
+        wish.place.take_if(|place| lacks_place && !is_named(place));
+        if !substitutes && (wish.place.is_some() || !wish.states.is_empty() || !wish.first.is_empty()) {
+            drop_inapplicable(&mut wish, &mut reading.gaps, &clause, room);
+            if wish.place.is_some() || !wish.states.is_empty() || !wish.first.is_empty() {
+                reading.wishes.push(wish);
+                origins.push(at);
+            }
+        }
+    }
+    reading.renumber(&origins);
+}
+
+fn drop_inapplicable<'t>(
+    wish: &mut Wish,
+    gaps: &mut Vec<String>,
+    clause: &dyn Fn(usize) -> &'t str,
+    room: &Room<'_>,
+) {
+    let said = clause(wish.said.first().copied().unwrap_or(0));
+    wish.states.retain(|property, value| {
+        let applies = room.has(&wish.kind, property);
+        if !applies && property != "fillLiquid" {
+            gaps.push(format!(
+                "\"{said}\" (a {} cannot be {})",
+                spaced(room.kind_of(&wish.kind)),
+                super::states::in_words(property, value)
+            ));
+        }
+        applies
+    });
+}
+
+fn is_covered(noun: &Noun, reading: &Reading, room: &Room<'_>) -> bool {
+    let candidates = noun.candidates(room);
+    let is_it = |name: &String| candidates.iter().chain(noun.kinds).any(|kind| *kind == room.kind_of(name));
+    let uses = |wish: &Wish| {
+        let is_source = room.all(&wish.kind).iter().any(|object| object.parents.iter().any(is_it));
+        is_source
+            || wish.place.iter().chain(&wish.tool).chain([&wish.kind]).any(is_it)
+            || wish.said.first().is_some_and(|at| noun.span.contains(at))
+    };
+    reading.wishes.iter().any(uses) || reading.bans.iter().any(|ban| is_it(&ban.object))
+}

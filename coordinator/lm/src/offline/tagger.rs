@@ -1,0 +1,58 @@
+//! A small head on the frozen encoder that tags each token by what the instruction wants of it, independently of the
+//! scene. `training/tagger.py` trains it.
+
+use std::ops::Range;
+
+use super::algebra::softmax;
+use super::network::MOST_TOKENS;
+use super::weights::{Matrix, Parts, WIDTH, Weights};
+use super::windows::windows;
+
+const HIDDEN: usize = 96;
+/// The convolution sees this many tokens on each side.
+const REACH: usize = 3;
+const WINDOW: usize = (2 * REACH + 1) * HIDDEN;
+
+/// A token's probabilities.
+pub struct Tag {
+    pub span: Range<usize>,
+    /// It names a household object that something is to be done with.
+    pub requested: f32,
+    /// The same for an object that no scene has.
+    pub unknown: f32,
+    /// It is part of a request that no skill fulfils.
+    pub impossible: f32,
+}
+
+pub struct Tagger([Matrix; 3]);
+
+impl Tagger {
+    pub fn new() -> Result<Self, String> {
+        let mut file = Parts(include_bytes!("../../tagger.bin"));
+        Ok(Self([file.matrix(HIDDEN, WIDTH)?, file.matrix(HIDDEN, WINDOW)?, file.matrix(4, HIDDEN)?]))
+    }
+
+    pub fn tags(&self, text: &str, weights: &Weights) -> Vec<Tag> {
+        let relu = |x: Vec<f32>| x.into_iter().map(|x| x.max(0.0)).collect::<Vec<_>>();
+        let ([project, convolve, classify], mut tags) = (&self.0, Vec::new());
+        for part in windows(text, &weights.vocabulary).into_iter().map(|window| window.letters) {
+            let mut tokens = weights.vocabulary.tokens(&text[part.clone()]);
+            tokens.truncate(MOST_TOKENS);
+            let padding = vec![0.0; REACH * HIDDEN];
+            let padded = [
+                padding.clone(),
+                relu(project.of(&weights.alone(&weights.vocabulary.framed(&tokens)))),
+                padding,
+            ]
+            .concat();
+            let stacked: Vec<f32> = padded.windows(WINDOW).step_by(HIDDEN).flatten().copied().collect();
+            let mut scores = classify.of(&relu(convolve.of(&stacked)));
+            for (token, shares) in tokens.iter().zip(scores.chunks_exact_mut(4).skip(1)) {
+                softmax(shares);
+                let span = part.start + token.letters.start..part.start + token.letters.end;
+                tags.push(Tag { span, requested: shares[1], unknown: shares[2], impossible: shares[3] });
+            }
+        }
+        tags
+    }
+}
