@@ -31,6 +31,7 @@ mod trace;
 
 use std::pin::Pin;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Mutex, PoisonError};
 use std::task::{Context, Poll, Waker};
 
 use lamma_protocol::message::PlanResult;
@@ -44,8 +45,11 @@ pub(crate) use request::{KeptStep, LeftOut, Planned, Request, Scope};
 /// An auction between two rounds.
 pub(crate) struct Auction<'a> {
     exchange: Exchange,
-    course: Pin<Box<dyn Future<Output = Result<Planned, NoAllocation>> + Send + 'a>>,
+    /// Never locked: the mutex makes the future, and so the coordinator, `Sync`.
+    course: Mutex<Course<'a>>,
 }
+
+type Course<'a> = Pin<Box<dyn Future<Output = Result<Planned, NoAllocation>> + Send + 'a>>;
 
 /// Where an auction has stopped.
 #[derive(Debug)]
@@ -64,13 +68,15 @@ impl<'a> Auction<'a> {
     ) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();
-        Auction { exchange, course: Box::pin(async move { pipeline::plan(&request, &inner, &cancel).await }) }
+        let course: Course<'a> = Box::pin(async move { pipeline::plan(&request, &inner, &cancel).await });
+        Auction { exchange, course: Mutex::new(course) }
     }
 
     /// Goes on with the answers to its last calls. This may take long.
     pub fn resume(mut self, bids: Vec<PlanResult>) -> Progress<'a> {
         self.exchange.replace(Some(Round::Bids(bids)));
-        if let Poll::Ready(result) = self.course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+        let course = self.course.get_mut().unwrap_or_else(PoisonError::into_inner);
+        if let Poll::Ready(result) = course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
             return Progress::Done(result.map(Box::new));
         }
         match self.exchange.replace(None) {
