@@ -84,6 +84,11 @@ impl Arbiter {
         }
         let running: Vec<_> =
             steps.iter().map(|&i| (&self.open[i].action, self.open[i].duration())).collect();
+        if !running.iter().any(|(action, _)| action.is_continuous()) {
+            let holds =
+                |&i: &usize| self.timed.invariant(&self.state, &self.open[i].action).map_err(|e| (i, e));
+            steps.iter().try_for_each(holds)?;
+        }
         let change = self.timed.advance(&mut self.state, &running, (to - from).units());
         let change = change.map_err(|(position, broken)| (steps[position], broken))?;
         steps.iter().for_each(|&i| self.open[i].begun.reached = to);
