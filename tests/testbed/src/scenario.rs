@@ -17,6 +17,7 @@ use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
 use crate::bugs::Bug;
 
 const MINI: &str = include_str!("../domains/mini.pddl");
+const WORKSHOP: &str = include_str!("../domains/workshop.pddl");
 
 /// A world, a team and a goal.
 pub struct Scenario {
@@ -31,10 +32,56 @@ pub struct Scenario {
     forbidden: GroundCondition,
 }
 
+/// The robots stand at these places in turn, with free hands.
+fn own_facts(robots: &[(&str, &[&str])], places: &[&str]) -> Vec<String> {
+    let placed = robots.iter().zip(places.iter().cycle());
+    placed
+        .flat_map(|((name, _), place)| [format!("(at {name} {place})"), format!("(hand-free {name})")])
+        .collect()
+}
+
 impl Scenario {
-    /// All of them.
+    /// All of them: two worlds, with two to eight robots. A seed draws one.
     pub fn all() -> Vec<Scenario> {
-        vec![Scenario::hand_over(), Scenario::chain()]
+        let workshops = [2, 3, 5, 8].map(Scenario::workshop);
+        [Scenario::hand_over(), Scenario::chain(), Scenario::cupboard(6)]
+            .into_iter()
+            .chain(workshops)
+            .collect()
+    }
+
+    /// Carts and painters take turns in the roster. Two parts are painted in the booth and brought to the dock, and then
+    /// a painter signs.
+    fn workshop(size: usize) -> Self {
+        let (cart, painter) = (["Drive", "Load", "Unload"], ["Drive", "Paint", "Sign"]);
+        let places = ["store", "booth", "dock"];
+        let names: Vec<String> =
+            (0..size).map(|at| format!("{}{}", ["cart", "painter"][at % 2], at / 2 + 1)).collect();
+        let robots = names.iter().zip([&cart[..], &painter[..]].into_iter().cycle());
+        let robots: Vec<(&str, &[&str])> = robots.map(|(name, skills)| (name.as_str(), skills)).collect();
+        let objects =
+            [&places.map(|place| (place, "place"))[..], &[("lid", "item"), ("door", "item")]].concat();
+        let own = own_facts(&robots, &places);
+        let mut init = vec!["(in lid store)", "(in door store)", "(booth booth)"];
+        init.extend(["(next store booth)", "(next booth store)", "(next booth dock)", "(next dock booth)"]);
+        init.extend(own.iter().map(String::as_str));
+        let subgoals = [
+            ("the lid painted and at the dock", "(and (painted lid) (in lid dock))", vec![]),
+            ("the door painted and at the dock", "(and (painted door) (in door dock))", vec![]),
+            ("signed", "(signed)", vec![0, 1]),
+        ];
+        let out_of_order = "(and (signed) (not (and (painted lid) (painted door))))";
+        Scenario::build(WORKSHOP, &robots, &objects, &init, &subgoals, out_of_order)
+    }
+
+    /// The task of [`Scenario::hand_over`] for a team in which every skill is there more than once.
+    fn cupboard(size: usize) -> Self {
+        let kinds: [&[&str]; 3] =
+            [&["Go", "Pick", "Put"], &["Go", "Open", "Darken"], &["Go", "Open", "Pick", "Put"]];
+        let names: Vec<String> = (1..=size).map(|number| format!("r{number}")).collect();
+        let robots: Vec<(&str, &[&str])> =
+            names.iter().map(String::as_str).zip(kinds.into_iter().cycle()).collect();
+        Scenario::two_into_the_cupboard(&robots, &own_facts(&robots, &["wall", "table", "floor"]))
     }
 
     /// Two things into a closed cupboard, then the light out. Nobody can do all of it: one opens, two
@@ -46,6 +93,10 @@ impl Scenario {
             ("right", &["Go", "Pick", "Put"]),
             ("switcher", &["Go", "Darken"]),
         ];
+        Scenario::two_into_the_cupboard(&robots, &own_facts(&robots, &["wall", "wall", "table", "floor"]))
+    }
+
+    fn two_into_the_cupboard(robots: &[(&str, &[&str])], own: &[String]) -> Self {
         let objects = [
             ("apple", "item"),
             ("pear", "item"),
@@ -53,27 +104,15 @@ impl Scenario {
             ("cupboard", "door-place"),
             ("wall", "place"),
         ];
-        let init = [
-            "(in apple table)",
-            "(in pear table)",
-            "(open table)",
-            "(open floor)",
-            "(at opener wall)",
-            "(at left wall)",
-            "(at right table)",
-            "(at switcher floor)",
-            "(hand-free opener)",
-            "(hand-free left)",
-            "(hand-free right)",
-            "(hand-free switcher)",
-        ];
+        let mut init = vec!["(in apple table)", "(in pear table)", "(open table)", "(open floor)"];
+        init.extend(own.iter().map(String::as_str));
         let subgoals = [
             ("the apple into the cupboard", "(in apple cupboard)", vec![]),
             ("the pear into the cupboard", "(in pear cupboard)", vec![]),
             ("the light out", "(dark)", vec![0, 1]),
         ];
         let out_of_order = "(and (dark) (or (not (in apple cupboard)) (not (in pear cupboard))))";
-        Scenario::build(&robots, &objects, &init, &subgoals, out_of_order)
+        Scenario::build(MINI, robots, &objects, &init, &subgoals, out_of_order)
     }
 
     /// One thing after the other, where the one in the middle needs nothing to be done: the order of the
@@ -96,7 +135,7 @@ impl Scenario {
             ("a free hand", "(hand-free switcher)", vec![0]),
             ("the light out", "(dark)", vec![1]),
         ];
-        Scenario::build(&robots, &objects, &init, &subgoals, "(and (dark) (not (in apple cupboard)))")
+        Scenario::build(MINI, &robots, &objects, &init, &subgoals, "(and (dark) (not (in apple cupboard)))")
     }
 
     /// Two or three carriers without a goal of their own, for a standing team. Only the first opens the cupboard.
@@ -104,12 +143,10 @@ impl Scenario {
         let skills = ["Go", "Pick", "Put", "Open"];
         let robots = &[("ann", &skills[..]), ("bo", &skills[..3]), ("cy", &skills[..3])][..count];
         let objects = [("apple", "item"), ("pear", "item"), ("table", "place"), ("cupboard", "door-place")];
-        let own =
-            robots.iter().flat_map(|(name, _)| [format!("(at {name} table)"), format!("(hand-free {name})")]);
-        let own: Vec<String> = own.collect();
+        let own = own_facts(robots, &["table"]);
         let mut init = vec!["(in apple table)", "(in pear table)", "(open table)", "(open floor)"];
         init.extend(own.iter().map(String::as_str));
-        Scenario::build(robots, &objects, &init, &[], "(dark)")
+        Scenario::build(MINI, robots, &objects, &init, &[], "(dark)")
     }
 
     pub(crate) fn interpreter(&self) -> &Interpreter {
@@ -122,13 +159,15 @@ impl Scenario {
     }
 
     fn build(
+        domain: &str,
         robots: &[(&str, &[&str])],
         objects: &[(&str, &str)],
         init: &[&str],
         subgoals: &[(&str, &str, Vec<usize>)],
         forbidden: &str,
     ) -> Self {
-        let world = parse_domain(&Source::new("mini.pddl", MINI)).expect("the domain parses").value;
+        let world =
+            parse_domain(&Source::new("the testbed's domain", domain)).expect("the domain parses").value;
         let project = |skills: &[&str]| {
             let mut domain = world.clone();
             domain.actions.retain(|a| skills.iter().any(|s| a.name == *s));

@@ -58,7 +58,7 @@ impl Summary {
     }
 }
 
-/// The worlds that runs take turns in.
+/// The world and team that a seed draws.
 pub fn scenario_of(scenarios: &[Scenario], seed: u64) -> usize {
     (seed % scenarios.len() as u64) as usize
 }
