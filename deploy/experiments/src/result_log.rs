@@ -55,7 +55,10 @@ pub struct ResultLog {
 pub fn world_identity(spec: &RunSpec) -> Result<String, Failure> {
     Ok(match spec.world()? {
         World::Household(_) => format!("{:?} {:?}", spec.source, spec.events),
-        World::Team(task) => format!("{}{}", task.domain, task.problem()),
+        World::Team(task) => {
+            let timing = spec.timing()?;
+            timing.domain_text(&task.domain) + &timing.problem_text(&task.problem())
+        }
     })
 }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::path::Path;
 
-use super::policy::Recovery;
+use lamma_coordinator::Recovery;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::sweep::{MOST_LINES, lists};
@@ -21,13 +21,19 @@ use crate::statistics::quantile;
 /// What is tried when nobody says otherwise: every single death.
 pub const EVERY_DEATH: &str = "kill each before every";
 
-/// The file. What is run is one of an instruction, a file of tasks, and PDDL.
+/// The file. What is run is a household task, a world, a file of tasks, or PDDL files.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Campaign {
-    /// An instruction, with a scene and a team.
+    /// An instruction, for a scene and a team or for a world.
     #[serde(default)]
     pub instruction: Option<String>,
+    /// A PDDL goal instead.
+    #[serde(default)]
+    pub goal: Option<String>,
+    /// A world's folder.
+    #[serde(default)]
+    pub world: Option<String>,
     /// See `instruction`.
     #[serde(default)]
     pub scene: Option<String>,
@@ -228,7 +234,7 @@ impl Campaign {
         let Tasks { subjects, bus, unread } = resolve(self)?;
         let mut policies = self.recovery.clone();
         if policies.is_empty() {
-            policies.push(Recovery::default());
+            policies.extend(subjects.first().map(|subject| subject.spec.options.recovery));
         }
         once_each("seeds", &mut seeds, |seed| *seed);
         once_each("faults", &mut arms, Clone::clone);
@@ -246,7 +252,8 @@ impl Campaign {
     fn text(&self, arms: &[Vec<String>], seeds: &[u64]) -> Result<String, Failure> {
         let faults = arms.iter().cloned().map(Arm::Together).collect();
         let mut file = Campaign { seeds: Seeds::These(seeds.to_vec()), faults, ..self.clone() };
-        for path in file.pddl.iter_mut().chain(&mut file.tasks).chain(&mut file.codmap) {
+        for path in file.pddl.iter_mut().chain(&mut file.tasks).chain(&mut file.codmap).chain(&mut file.world)
+        {
             if let Some(whole) = std::path::absolute(&*path).ok().filter(|whole| whole.exists()) {
                 *path = whole.display().to_string();
             }

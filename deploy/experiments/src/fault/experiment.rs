@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
-use super::policy::Recovery;
+use lamma_coordinator::Recovery;
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
@@ -175,8 +175,10 @@ impl Plan {
         Ok(())
     }
 
-    fn spec(&self, subject: usize, seed: u64, _: Recovery) -> RunSpec {
-        RunSpec { seed, ..self.subjects[subject].spec.clone() }
+    fn spec(&self, subject: usize, seed: u64, recovery: Recovery) -> RunSpec {
+        let mut spec = RunSpec { seed, ..self.subjects[subject].spec.clone() };
+        spec.options.recovery = recovery;
+        spec
     }
 
     /// Makes the clean runs; None if that is interrupted.

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use lamma_team::error::Failure;
+use lamma_world::Shipped;
 
 /// The faults of suite 1, each for itself: every single death, one fault of each other kind drawn by the
 /// seed, and bad links.
@@ -19,6 +20,76 @@ pub const FAULTS_1: [&str; 8] = [
 
 /// Suite 1: the tasks, as they were when it was frozen.
 const TASKS_1: &str = include_str!("suite-1.jsonl");
+
+/// The faults of suite 2, all at logical times. The lines of one entry happen in one run.
+pub const FAULTS_2: [&[&str]; 10] = [
+    &[KILL],
+    &[KILL, KILL],
+    &[FAIL],
+    &[FAIL, FAIL, FAIL],
+    &[DISTURB],
+    &[KILL, FAIL, DISTURB],
+    &["household: unable any PutObject at time random"],
+    &["warehouse: unable any load at time random"],
+    &["assembly: unable any drive at time random"],
+    &["hospital: disturb any at time random set (= (charge ?r) 25)"],
+];
+const KILL: &str = "kill any at time random";
+const FAIL: &str = "fail any at time random";
+const DISTURB: &str = "disturb any at time random";
+
+/// How many seeds suite 2 has. They draw the faults, and the household's objects.
+pub const SEEDS_2: u64 = 3;
+
+/// The tasks of suite 2.
+pub const TASKS_2: [FrozenTask; 9] = [
+    FrozenTask::Household(4),
+    FrozenTask::Household(8),
+    FrozenTask::World(Shipped::Warehouse, 4, 8),
+    FrozenTask::World(Shipped::Warehouse, 16, 32),
+    FrozenTask::World(Shipped::Warehouse, 100, 100),
+    FrozenTask::World(Shipped::Hospital, 4, 6),
+    FrozenTask::World(Shipped::Hospital, 12, 12),
+    FrozenTask::World(Shipped::Assembly, 10, 8),
+    FrozenTask::World(Shipped::Assembly, 30, 20),
+];
+const HOUSEHOLD_GOAL: &str = "(and (in Tomato_1 Fridge_1) (in Lettuce_1 Fridge_1) (in Mug_1 SinkBasin_1) (in Apple_1 DiningTable_1) (not (toggled LightSwitch_1)))";
+
+/// A task of suite 2.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum FrozenTask {
+    /// So many robots in a kitchen.
+    Household(usize),
+    /// A shipped world with so many robots and goals.
+    World(Shipped, usize, usize),
+}
+
+impl FrozenTask {
+    /// Its name in tables.
+    pub fn name(self) -> String {
+        match self {
+            FrozenTask::Household(robots) => format!("household-{robots}"),
+            FrozenTask::World(world, robots, _) => format!("{world}-{robots}"),
+        }
+    }
+
+    /// The task as arguments of `lamma run`. A world is written below `.lamma`, where a resumed run finds it again.
+    pub fn arguments(self) -> Result<Vec<String>, Failure> {
+        match self {
+            FrozenTask::Household(robots) => Ok(vec![
+                "--scene=FloorPlan6".into(),
+                format!("--team={robots}"),
+                format!("--goal={HOUSEHOLD_GOAL}"),
+            ]),
+            FrozenTask::World(world, robots, goals) => {
+                let folder = Path::new(".lamma/suite-2").join(self.name());
+                world.write(&folder, robots, goals, 0)?;
+                Ok(vec![format!("--world={}", folder.display())])
+            }
+        }
+    }
+}
 
 /// The tasks of a suite as a file, while this is kept.
 pub struct Unpacked(PathBuf);

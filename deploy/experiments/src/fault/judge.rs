@@ -124,7 +124,7 @@ impl Outlook {
                 format!("another policy completed the mission at time {}", witness.result.plan.makespan);
             return Ok(Outlook { missed, answer: Answer::Possible(shown), unreachable: 0 });
         }
-        let Trial { world, mission, audit, .. } = reference;
+        let Trial { spec, world, mission, audit, .. } = reference;
         if audit.parts.is_empty() {
             return Ok(Outlook {
                 missed,
@@ -132,7 +132,7 @@ impl Outlook {
                 unreachable: 0,
             });
         }
-        let remaining = Remaining::new(world, mission, &audit.after_faults)?;
+        let remaining = Remaining::new(world, &spec.timing()?, mission, &audit.after_faults)?;
         let unreachable: Vec<&str> = audit
             .parts
             .iter()

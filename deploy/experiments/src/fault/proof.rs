@@ -2,20 +2,22 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::bans::as_planned;
+use lamma_coordinator::bans::restrict;
 use lamma_coordinator::{Team, Understanding, house};
-use lamma_pddl::Name;
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
-use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, WorldState};
-use lamma_protocol::message::Act;
+use lamma_pddl::{Name, Timing};
+use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
+use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions};
 use lamma_team::error::Failure;
 use lamma_team::run::world::World;
 
 use super::monitor::milestones;
+use super::running::Snapshot;
 use crate::result_log::write_file;
 
 // No limit is a time, so that a verdict does not depend on the host's load.
@@ -23,6 +25,7 @@ const EXPANSIONS: u64 = 200_000;
 const GROUND_ACTIONS: usize = 500_000;
 /// Expansions times operators: large tasks get fewer expansions.
 const WORK: u64 = 200_000_000;
+const TEMPORAL_EXPANSIONS: u64 = 50_000;
 
 const LOST: &str = "robot-was-lost";
 
@@ -40,7 +43,7 @@ pub enum Answer {
 /// Where the last fault left a run.
 pub struct Situation {
     /// The world, after lost robots have released what they held.
-    pub state: WorldState,
+    pub snapshot: Snapshot,
     /// The milestones reached so far.
     pub reached: BTreeSet<usize>,
     /// The robots that are gone for good.
@@ -48,10 +51,12 @@ pub struct Situation {
 }
 
 /// See the module.
-pub struct Remaining<'a> {
-    mission: &'a Understanding,
+pub struct Remaining {
     domain: Domain,
+    timing: Timing,
+    /// Its initial state has only the facts that the snapshot lacks.
     problem: Problem,
+    snapshot: Snapshot,
 }
 
 fn reached(milestone: usize) -> Atom {
@@ -64,10 +69,15 @@ fn with_milestones(condition: &Condition, milestones: impl IntoIterator<Item = u
     )
 }
 
-impl<'a> Remaining<'a> {
-    /// Lost robots take part in no action, prohibitions remove the facts that the forbidden actions need, and each
-    /// milestone is an action that needs its goal and its predecessors.
-    pub fn new(world: &World, mission: &'a Understanding, situation: &Situation) -> Result<Self, Failure> {
+impl Remaining {
+    /// Lost robots take part in no action, forbidden actions are inapplicable, and each milestone is an action that
+    /// needs its goal and its predecessors.
+    pub fn new(
+        world: &World,
+        timing: &Timing,
+        mission: &Understanding,
+        situation: &Situation,
+    ) -> Result<Self, Failure> {
         let team = match world {
             World::Household(setup) => house::team(setup),
             World::Team(task) => {
@@ -76,8 +86,11 @@ impl<'a> Remaining<'a> {
         };
         let is_gone = |name: &Name| situation.gone.iter().any(|gone| *name == gone.as_str());
         let left: Vec<usize> = (0..team.members.len()).filter(|m| !is_gone(&team.members[*m].name)).collect();
-        let (mut domain, mut facts) = team.joint(&left);
-        facts.extend(as_planned(situation.state.facts.clone(), &mission.bans));
+        // Packed, the durative actions get the conditions that are added below.
+        let (mut packed, mut literals) = (Domain::clone(&team.domain), Vec::new());
+        timing.pack(&mut packed, &mut literals);
+        let packed = Arc::new(restrict(&packed, &mission.bans));
+        let (mut domain, mut facts) = Team { domain: packed, ..team.clone() }.joint(&left);
 
         let interpreter = team.interpreter().map_err(Failure::fault)?;
         domain.predicates.push(Signature {
@@ -98,10 +111,14 @@ impl<'a> Remaining<'a> {
             action.agent = None;
         }
 
+        let timing = Timing::unpack(&mut domain, &mut literals);
+
         let mut objects = team.objects.clone();
-        for (s, subgoal) in milestones(mission) {
-            // These actions name objects, which PDDL allows of constants only.
+        if !mission.bans.is_empty() || milestones(mission).next().is_some() {
+            // Prohibitions and milestones name objects, which PDDL allows of constants only.
             domain.constants.append(&mut objects);
+        }
+        for (s, subgoal) in milestones(mission) {
             let name = reached(s).predicate;
             facts.extend(
                 situation
@@ -122,38 +139,72 @@ impl<'a> Remaining<'a> {
         if !domain.requirements.iter().any(|known| *known == ":adl") {
             domain.requirements.push(":adl".into());
         }
-        let values = situation
-            .state
-            .values
-            .iter()
-            .map(|(function, value)| Init::Value(function.clone(), Decimal(value.to_string())));
         let problem = Problem {
             name: "after-the-faults".into(),
             domain: domain.name.clone(),
             objects,
-            init: facts.into_iter().map(Init::Fact).chain(values).collect(),
+            init: facts.into_iter().map(Init::Fact).collect(),
             goal: with_milestones(&mission.goal.joint(), milestones(mission).map(|(s, _)| s)),
             metric: None,
         };
-        Ok(Remaining { mission, domain, problem })
+        Ok(Remaining { domain, timing, problem, snapshot: situation.snapshot.clone() })
     }
 
     /// Whether the whole mission can be completed.
     pub fn whole(&self) -> Answer {
-        self.solve(&self.problem)
+        self.answer(&self.problem.goal)
     }
 
     /// Whether the condition can hold after these milestones.
     pub fn part(&self, condition: &Condition, milestones: &[usize]) -> Answer {
-        self.solve(&Problem {
-            goal: with_milestones(condition, milestones.iter().copied()),
-            ..self.problem.clone()
-        })
+        self.answer(&with_milestones(condition, milestones.iter().copied()))
     }
 
-    fn solve(&self, problem: &Problem) -> Answer {
+    fn answer(&self, goal: &Condition) -> Answer {
+        match self.solve(&self.snapshot, goal) {
+            Answer::Impossible(why) if !self.timing.literals.is_empty() => {
+                match self.solve(&self.snapshot.without_waiting(), goal) {
+                    Answer::Impossible(_) => Answer::Impossible(why),
+                    _ => Answer::Open(
+                        "there is no plan after the running steps, but may be one beside them".into(),
+                    ),
+                }
+            }
+            answer => answer,
+        }
+    }
+
+    /// The task from a snapshot, with its time counted from there.
+    fn task(&self, from: &Snapshot, goal: &Condition) -> (Problem, Timing) {
+        let value = |(function, value): (&GroundAtom, &f64)| {
+            Init::Value(function.clone(), Decimal(value.to_string()))
+        };
+        let mut problem = Problem { goal: goal.clone(), ..self.problem.clone() };
+        problem.init.extend(from.state.facts.iter().cloned().map(Init::Fact));
+        problem.init.extend(from.state.values.iter().map(value));
+        let mut timing = self.timing.clone();
+        timing.literals.retain(|literal| literal.time >= from.time);
+        timing.literals.iter_mut().for_each(|literal| literal.time -= from.time);
+        (problem, timing)
+    }
+
+    fn solve(&self, from: &Snapshot, goal: &Condition) -> Answer {
+        let ((problem, timing), cancel) = (self.task(from, goal), AtomicBool::new(false));
+        let possible = |steps: usize| Answer::Possible(format!("a plan of {steps} steps was left"));
+        if !timing.is_empty() {
+            let limits = Limits { expansions: Some(TEMPORAL_EXPANSIONS), ..Limits::default() };
+            return match TemporalPlanner::new(&self.domain, &problem, &timing).plan(&limits, &cancel) {
+                Ok(TemporalOutcome::Found(plan)) => {
+                    possible(plan.steps.iter().filter(|step| !step.act.args.is_empty()).count())
+                }
+                Ok(TemporalOutcome::Unsolvable(why)) => Answer::Impossible(why.to_string()),
+                Ok(TemporalOutcome::GaveUp(why)) => Answer::Open(why.to_string()),
+                Ok(TemporalOutcome::NotFound) => Answer::Open("the temporal search is incomplete".into()),
+                Err(error) => Answer::Open(error.to_string()),
+            };
+        }
         let size = GroundLimits { instances: GROUND_ACTIONS, ..GroundLimits::default() };
-        let task = match lamma_planner::ground(&self.domain, problem, &size) {
+        let task = match lamma_planner::ground(&self.domain, &problem, &size) {
             Ok(task) => task,
             Err(error) => return Answer::Open(error.to_string()),
         };
@@ -161,19 +212,8 @@ impl<'a> Remaining<'a> {
             expansions: Some(EXPANSIONS.min(WORK / task.operators.len().max(1) as u64)),
             ..Limits::default()
         };
-        match lamma_planner::solve(&task, &SearchOptions::default(), &limits, &AtomicBool::new(false)) {
-            Outcome::Found(plan) => {
-                let steps: Vec<Act> = plan
-                    .acts
-                    .iter()
-                    .filter(|act| !act.args.is_empty())
-                    .map(|act| Act::new(&act.action, &act.args))
-                    .collect();
-                match steps.iter().find(|act| self.mission.bans.iter().any(|ban| ban.forbids(act))) {
-                    Some(act) => Answer::Open(format!("the plan found has the prohibited step {act}")),
-                    None => Answer::Possible(format!("a plan of {} steps was left", steps.len())),
-                }
-            }
+        match lamma_planner::solve(&task, &SearchOptions::default(), &limits, &cancel) {
+            Outcome::Found(plan) => possible(plan.acts.iter().filter(|act| !act.args.is_empty()).count()),
             Outcome::Unsolvable(why) => Answer::Impossible(why.to_string()),
             Outcome::GaveUp(why) => Answer::Open(why.to_string()),
         }
@@ -181,7 +221,8 @@ impl<'a> Remaining<'a> {
 
     /// Writes the task as PDDL, for another planner to check.
     pub fn export(&self, folder: &Path) -> Result<(), Failure> {
-        write_file(folder, "domain.pddl", &self.domain.to_string())?;
-        write_file(folder, "problem.pddl", &self.problem.to_string())
+        let (problem, timing) = self.task(&self.snapshot.without_waiting(), &self.problem.goal);
+        write_file(folder, "domain.pddl", &timing.domain_text(&self.domain))?;
+        write_file(folder, "problem.pddl", &timing.problem_text(&problem))
     }
 }

@@ -10,19 +10,23 @@ use lamma_pddl::ast::{Domain, GroundAtom, Init, TypedName};
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
-use lamma_protocol::record::{Applied, Change, Entry, Line};
+use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::record::{Applied, Change, Entry, Happened, Line, StepEntry};
 use lamma_team::inject::disturbance;
 use lamma_team::inject::gaps::Unrecorded;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
+use super::running::{Running, Snapshot, impose};
+
 /// The world of a run, to be gone through again.
 pub struct Replay {
     interpreter: Interpreter,
+    running: Running,
     start: BTreeSet<GroundAtom>,
     state: WorldState,
     /// Actions and objects, for names that their owner shortens.
-    names: Vec<Name>,
+    names: BTreeSet<Name>,
     household: bool,
     /// The action of a robot whose process is gone.
     on_lost: Option<Name>,
@@ -44,13 +48,29 @@ impl Replay {
         let mut domain = domain.clone();
         disturbance::compile(spec, world, &mut domain).map_err(|failure| failure.text)?;
         let interpreter = Interpreter::new(&domain, objects).map_err(|e| e.to_string())?;
+        let timing = spec.timing().map_err(|failure| failure.text)?;
+        let timed = TimedInterpreter::new(&domain, objects, &timing).map_err(|e| e.to_string())?;
         let state = interpreter.initial(init).map_err(|e| e.to_string())?;
         let actions = domain.actions.iter().map(|action| action.name.clone());
-        let names = actions.chain(objects.iter().map(|object| object.name.clone())).collect();
-        let (lost, steps, unrecorded) = (BTreeSet::new(), BTreeMap::new(), unrecorded.clone());
-        let on_lost = if let World::Household(setup) = world { setup.on_lost.clone() } else { None };
-        let start = state.facts.clone();
-        Ok(Replay { interpreter, start, state, names, household, on_lost, epoch: 0, lost, steps, unrecorded })
+        let on_lost = match world {
+            World::Household(setup) => setup.on_lost.clone(),
+            World::Team(_) => {
+                spec.source.user_world().map_err(|failure| failure.text)?.and_then(|w| w.on_lost)
+            }
+        };
+        Ok(Replay {
+            interpreter,
+            running: Running::new(timed),
+            start: state.facts.clone(),
+            state,
+            names: actions.chain(objects.iter().map(|object| object.name.clone())).collect(),
+            household,
+            on_lost,
+            epoch: 0,
+            lost: BTreeSet::new(),
+            steps: BTreeMap::new(),
+            unrecorded: unrecorded.clone(),
+        })
     }
 
     /// What holds now.
@@ -63,19 +83,28 @@ impl Replay {
         &self.interpreter
     }
 
-    /// What holds once these robots are gone and have released what they held.
-    pub fn without<'a>(&self, gone: impl IntoIterator<Item = &'a String>) -> Result<WorldState, String> {
-        let mut state = self.state.clone();
-        let Some(action) = &self.on_lost else { return Ok(state) };
+    /// What holds once these robots are gone and have released what they held, and the other steps have ended.
+    pub fn without(&self, gone: &BTreeSet<String>) -> Result<Snapshot, String> {
+        let mut snapshot = self.running.drained(&self.state, gone);
+        self.release(&mut snapshot.state, gone)?;
+        Ok(snapshot)
+    }
+
+    fn release<'a>(
+        &self,
+        state: &mut WorldState,
+        gone: impl IntoIterator<Item = &'a String>,
+    ) -> Result<(), String> {
+        let Some(action) = &self.on_lost else { return Ok(()) };
         for robot in gone.into_iter().filter(|robot| !self.lost.contains(*robot)) {
-            match self.interpreter.instantiate(&GroundAct::new(action.clone(), [robot.as_str()])) {
+            match self.interpreter.instantiate_in(state, &GroundAct::new(action.clone(), [robot.as_str()])) {
                 // The action's precondition says whether there is anything to release.
-                Ok(act) => drop(self.interpreter.apply(&mut state, &act)),
+                Ok(act) => drop(self.interpreter.apply(state, &act)),
                 Err(ActError::WrongType { .. }) => {}
                 Err(error) => return Err(error.to_string()),
             }
         }
-        Ok(state)
+        Ok(())
     }
 
     /// One line further. Errors name the invariant that is broken.
@@ -84,39 +113,58 @@ impl Replay {
             return Ok(());
         }
         match &line.entry {
-            Entry::Applied(applied) => self.applied(applied),
+            Entry::Applied(applied) => match self.running.end(&mut self.state, applied) {
+                Some(ended) => ended.and_then(|()| self.is_consistent()),
+                None => self.step(applied, false),
+            },
             Entry::Epoch { epoch, lost } => {
                 if *epoch <= self.epoch {
                     return Err(format!("EPOCH-MONOTONE: epoch {epoch} follows {}", self.epoch));
                 }
                 self.epoch = *epoch;
                 if self.unrecorded.contains(&(String::new(), *epoch, 0)) {
-                    self.state = self.without(lost)?;
+                    let mut state = self.state.clone();
+                    self.release(&mut state, lost)?;
+                    self.state = state;
                 }
                 self.lost = lost.iter().cloned().collect();
                 self.steps.clear();
                 Ok(())
             }
-            Entry::Happened(happened) if happened.impossible.is_none() && happened.what != "fail" => {
-                let words = happened.what.trim_matches(|c| c == '(' || c == ')');
-                let mut words = words.split_whitespace();
-                let act = GroundAct::new(words.next().unwrap_or_default(), words);
-                self.act(&act)
-                    .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what))
-            }
+            Entry::Happened(happened) if happened.impossible.is_none() && happened.what != "fail" => self
+                .happened(happened)
+                .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what)),
             Entry::WorldEnd(change) => self.ends_as(change),
-            _ => Ok(()),
+            other => match other.as_extension() {
+                Some(StepEntry::Begun { step, .. }) => self.step(&step, true),
+                Some(StepEntry::Aborted { step, .. }) => self.running.abort(&mut self.state, &step),
+                Some(StepEntry::Observed { change, .. }) => impose(&mut self.state, &change),
+                Some(StepEntry::Numbers { time, values }) => {
+                    self.running.sample(&mut self.state, time, &values)
+                }
+                _ => Ok(()),
+            },
         }
     }
 
-    fn applied(&mut self, applied: &Applied) -> Result<(), String> {
+    fn happened(&mut self, happened: &Happened) -> Result<(), String> {
+        if happened.what.starts_with("at ") {
+            return self.running.next_literal(&mut self.state);
+        }
+        let mut words = happened.what.trim_matches(['(', ')']).split_whitespace();
+        self.act(&GroundAct::new(words.next().unwrap_or_default(), words))
+    }
+
+    /// A step that `begins` and ends later, or else one that is applied at once.
+    fn step(&mut self, applied: &Applied, begins: bool) -> Result<(), String> {
         let Applied { robot, epoch, step, action, args, .. } = applied;
         let what = format!("{robot} {action} {}", args.join(" "));
         if *epoch != self.epoch {
             return Err(format!("FENCE: {what} belongs to epoch {epoch} and was applied in {}", self.epoch));
         }
-        if self.lost.contains(robot) {
-            return Err(format!("FENCE: {what} was applied though {robot} is counted as lost"));
+        let is_lost = |name: &&String| self.lost.iter().any(|lost| lost.eq_ignore_ascii_case(name));
+        if let Some(lost) = std::iter::once(robot).chain(args).find(is_lost) {
+            return Err(format!("FENCE: {what} was applied though {lost} is counted as lost"));
         }
         let done = self.steps.entry(robot.clone()).or_default();
         if *step != *done + 1 {
@@ -127,7 +175,13 @@ impl Replay {
         let whole = |word: &String| self.whole(word, robot);
         let args: Vec<String> = std::iter::once(robot.clone()).chain(args.iter().map(whole)).collect();
         let act = GroundAct::new(whole(action).as_str(), args.iter().map(String::as_str));
-        match self.act(&act) {
+        let done = if begins {
+            self.running.begin(&mut self.state, &act, applied)
+        } else {
+            self.running.reach(&self.state, applied.start);
+            self.act(&act)
+        };
+        match done {
             // The journal has refused steps too, and does not tell them apart.
             Err(_) if unrecorded => {
                 self.steps.insert(robot.clone(), before);
@@ -139,7 +193,7 @@ impl Replay {
 
     /// A name as the world has it: what belongs to one agent is recorded in that agent's own words.
     fn whole(&self, word: &str, robot: &str) -> String {
-        if self.names.iter().any(|name| *name == *word) {
+        if self.names.contains(&Name::new(word)) {
             return word.into();
         }
         let owned = self.names.iter().find(|name| own_name(name.as_str(), robot).eq_ignore_ascii_case(word));
@@ -147,8 +201,12 @@ impl Replay {
     }
 
     fn act(&mut self, act: &GroundAct) -> Result<(), String> {
-        let action = self.interpreter.instantiate(act).map_err(|e| e.to_string())?;
+        let action = self.interpreter.instantiate_in(&self.state, act).map_err(|e| e.to_string())?;
         self.interpreter.apply(&mut self.state, &action).map_err(|e| e.to_string())?;
+        self.is_consistent()
+    }
+
+    fn is_consistent(&self) -> Result<(), String> {
         if self.household { one_place(&self.state.facts) } else { Ok(()) }
     }
 

@@ -1,6 +1,6 @@
 //! The tables of an experiment: a row for each line of faults and each recovery policy.
 
-use super::policy::Recovery;
+use lamma_coordinator::Recovery;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::is_drawn;
 use lamma_team::inject::story::Times;

@@ -184,8 +184,8 @@ fn audit(
     let violation = follow(&mut replay, &mut monitor, mission, before).err();
     let gone =
         evidence.iter().zip(faults).filter_map(|(one, fault)| one.gone(fault)).map(String::from).collect();
-    let state = replay.without(&gone).map_err(Failure::fault)?;
-    let after_faults = Situation { state, reached: monitor.reached.clone(), gone };
+    let snapshot = replay.without(&gone).map_err(Failure::fault)?;
+    let after_faults = Situation { snapshot, reached: monitor.reached.clone(), gone };
     let violation = violation.or_else(|| follow(&mut replay, &mut monitor, mission, after).err());
     let parts = monitor.parts(replay.interpreter(), replay.state()).map_err(Failure::fault)?;
     Ok(Audit { violation, parts, early: monitor.early, after_faults })

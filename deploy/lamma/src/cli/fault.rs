@@ -22,49 +22,62 @@ pub struct FaultArgs {
     #[command(subcommand)]
     pub what: Option<FaultCommand>,
     /// The instruction, in plain English.
-    #[arg(required_unless_present_any = ["pddl", "codmap", "tasks"], conflicts_with_all = ["pddl", "codmap", "tasks"])]
+    #[arg(required_unless_present_any = ["pddl", "codmap", "tasks", "world", "goal"], conflicts_with_all = ["codmap", "tasks", "goal"])]
     pub instruction: Option<String>,
-    /// The scene, such as FloorPlan6.
-    #[arg(long, requires = "instruction", required_unless_present_any = ["pddl", "codmap", "tasks"])]
+    /// Household scene, such as FloorPlan6.
+    #[arg(long, required_unless_present_any = ["pddl", "codmap", "tasks", "world"], conflicts_with_all = ["pddl", "codmap", "tasks", "world"])]
+    #[arg(help_heading = "Task")]
     pub scene: Option<String>,
-    /// The robots, as `lamma run` takes them.
+    /// The household robots, as for `lamma run`.
     #[arg(
         long,
         value_name = "ROBOTS",
-        requires = "instruction",
-        required_unless_present_any = ["pddl", "codmap", "tasks", "robot"]
+        requires = "scene",
+        required_unless_present_any = ["pddl", "codmap", "tasks", "world", "robot"],
+        help_heading = "Task"
     )]
     pub team: Vec<String>,
-    /// A robot that is not in the catalogue, as `lamma run` takes it.
-    #[arg(long, value_name = "ROBOT", requires = "instruction")]
+    /// A robot that is not in the catalogue, as for `lamma run`.
+    #[arg(long, value_name = "ROBOT", requires = "scene", help_heading = "Task")]
     pub robot: Vec<String>,
-    /// Instead of an instruction: a multi-agent PDDL task in one domain and one problem file.
-    #[arg(long, num_args = 2, value_names = ["DOMAIN", "PROBLEM"])]
+    /// Your own world; see `lamma new --world`.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["pddl", "codmap", "tasks"], help_heading = "Task")]
+    pub world: Option<PathBuf>,
+    /// A PDDL goal instead of an instruction or the problem's goal.
+    #[arg(long, value_name = "PDDL", conflicts_with_all = ["codmap", "tasks"], help_heading = "Task")]
+    pub goal: Option<String>,
+    /// The types whose objects are robots, separated by commas, or `auto` to infer them.
+    #[arg(long, value_name = "TYPES", value_delimiter = ',', conflicts_with_all = ["scene", "codmap", "tasks"])]
+    #[arg(help_heading = "Task")]
+    pub agent_type: Vec<String>,
+    /// A PDDL task. Without `:agent` in its actions it is a team of one, unless --agent-type is given.
+    #[arg(long, num_args = 2, value_names = ["DOMAIN", "PROBLEM"], help_heading = "Task")]
     pub pddl: Option<Vec<PathBuf>>,
-    /// Instead of an instruction: a folder with domain-AGENT.pddl and problem-AGENT.pddl for each agent.
-    #[arg(long, value_name = "DIR", conflicts_with = "pddl")]
+    /// A factored MA-PDDL task: a folder with domain-AGENT.pddl and problem-AGENT.pddl for each agent.
+    #[arg(long, value_name = "DIR", conflicts_with = "pddl", help_heading = "Task")]
     pub codmap: Option<PathBuf>,
-    /// See `lamma run --help`.
+    /// What the agents of a factored task disclose to the coordinator.
     #[arg(long, value_parser = values::privacy(), default_value = "trusted", requires = "codmap")]
+    #[arg(help_heading = "Task")]
     pub privacy: Privacy,
-    /// Instead of an instruction: all tasks of a file, one JSON object a line.
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["pddl", "codmap"])]
+    /// All household tasks of a file (JSON Lines).
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["pddl", "codmap"], help_heading = "Task")]
     pub tasks: Option<PathBuf>,
-    /// Plan for the tasks' own goals instead of understanding their sentences.
-    #[arg(long, requires = "tasks")]
+    /// Plan for the tasks' stored goals instead of their instructions.
+    #[arg(long, requires = "tasks", help_heading = "Task")]
     pub goals_given: bool,
     /// Only tasks whose id contains this.
-    #[arg(long, requires = "tasks")]
+    #[arg(long, requires = "tasks", help_heading = "Task")]
     pub only: Option<String>,
-    /// What is tried, each in a run of its own: lists, `each` robot and `every` step are tried one after the other
+    /// A fault to try; may be repeated. Lists, `each` robot and `every` step expand to one run each
     /// [default: "kill each before every"].
-    #[arg(long, value_name = "FAULT")]
+    #[arg(long, value_name = "FAULT", help_heading = "Faults and recovery")]
     pub fault: Vec<String>,
-    /// Runs at once [default: as many as there are processors, at most 4].
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
+    /// Parallel runs [default: one per processor, at most 4].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64), help_heading = "Execution")]
     pub jobs: Option<u16>,
-    /// Write tables, plots and what really happened to this folder.
-    #[arg(long, value_name = "DIR")]
+    /// Folder for tables, plots and evidence; an interrupted experiment resumes there.
+    #[arg(long, value_name = "DIR", help_heading = "Output")]
     pub out: Option<PathBuf>,
     /// Options shared with other commands.
     #[command(flatten)]
@@ -74,14 +87,14 @@ pub struct FaultArgs {
 // The kinds of experiments beyond one line.
 #[derive(Debug, Subcommand)]
 pub enum FaultCommand {
-    /// Carry out the campaign that a file describes.
+    /// Run the campaign that a file describes.
     Run(CampaignArgs),
-    /// Do one run of a campaign again, from its seed and the faults that really happened.
+    /// Repeat one run of a campaign, from its seed and faults.
     Replay(ReplayArgs),
-    /// The frozen suite of that number: the same tasks, faults and seeds for everybody.
+    /// Run a frozen suite: fixed tasks, faults and seeds.
     Suite(SuiteArgs),
-    /// Try drawn faults of every kind on all processes of a small team, in one process and under virtual time: thousands
-    /// of runs a minute, each repeated by its seed.
+    /// Deterministic simulation: random faults on all processes, in virtual time. The seed draws the world, the team size
+    /// and the faults.
     Sim(SimArgs),
 }
 
@@ -91,10 +104,10 @@ pub struct SimArgs {
     /// Which runs: FIRST..END, or one.
     #[arg(long, value_name = "SEEDS", default_value = "0..10000")]
     pub seeds: Seeds,
-    /// Tell each of them, line by line.
+    /// Print every event of each run.
     #[arg(long)]
     pub story: bool,
-    /// Runs at once [default: as many as there are processors].
+    /// Parallel runs [default: one per processor].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
     pub jobs: Option<u16>,
     /// Output format.
@@ -125,13 +138,13 @@ impl FromStr for Seeds {
 pub struct CampaignArgs {
     /// The campaign, a TOML file.
     pub file: PathBuf,
-    /// Where tables, plots and what really happened go.
+    /// Folder for tables, plots and evidence; an interrupted experiment resumes there.
     #[arg(long, value_name = "DIR", required_unless_present = "dry_run")]
     pub out: Option<PathBuf>,
-    /// Say how many runs that are and how long they will take, and whether every fault finds its target.
+    /// Print the number of runs, their estimated time, and the faults that cannot land.
     #[arg(long)]
     pub dry_run: bool,
-    /// Runs at once [default: as many as there are processors, at most 4].
+    /// Parallel runs [default: one per processor, at most 4].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
     /// Output format.
@@ -157,8 +170,9 @@ pub struct ReplayArgs {
 // See [`FaultCommand::Suite`].
 #[derive(Debug, Args)]
 pub struct SuiteArgs {
-    /// Which suite.
-    #[arg(value_parser = clap::value_parser!(u16).range(1..=1))]
+    /// 1: single faults on 70 household tasks. 2: logical-time faults in four worlds with 4 to 100 robots, under
+    /// each recovery policy.
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=2))]
     pub number: u16,
     /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).
     #[arg(long, value_parser = values::method(), default_value = "lamma-p")]
@@ -182,16 +196,16 @@ pub struct SuiteArgs {
     /// The transport between the processes.
     #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
     pub bus: Transport,
-    /// Only tasks whose id contains this: to try it out. The table says so.
+    /// Only tasks whose id contains this.
     #[arg(long)]
     pub only: Option<String>,
-    /// Where tables, plots and what really happened go.
+    /// Folder for tables, plots and evidence; an interrupted experiment resumes there.
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Runs at once [default: as many as there are processors, at most 4].
+    /// Parallel runs [default: one per processor, at most 4].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
-    /// Give a run up after this many seconds.
+    /// Time limit of one run, in seconds.
     #[arg(long, default_value_t = 60.0, value_parser = seconds)]
     pub time_limit: f64,
     /// Output format.

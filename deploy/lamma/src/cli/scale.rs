@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use lamma_experiments::scale::member::{RallyProcess, RallyRole};
 use lamma_team::Transport;
+use lamma_world::Shipped;
 
 use super::choice::{Format, List, seconds};
 use super::member::ChildArgs;
@@ -13,14 +14,29 @@ use super::values;
 
 // The arguments of `lamma scale`.
 #[derive(Debug, Args)]
-#[command(group = clap::ArgGroup::new("mission").args(["scene"]))]
+#[command(group = clap::ArgGroup::new("mission").args(["scene", "world", "example"]))]
 pub struct ScaleArgs {
     /// The instruction to carry out at each size. Without a task, only the transport is measured.
     #[arg(requires = "mission")]
     pub instruction: Option<String>,
-    /// The household scene of the instruction; the teams are those of `lamma run --team N`.
-    #[arg(long, requires = "instruction")]
+    /// A household scene; the teams are those of `lamma run --team N`.
+    #[arg(long)]
     pub scene: Option<String>,
+    /// A world's folder; the team of size N is its first N robots.
+    #[arg(long, value_name = "DIR")]
+    pub world: Option<PathBuf>,
+    /// A shipped world, generated for each size and seed: warehouse, hospital or assembly.
+    #[arg(long, value_name = "NAME")]
+    pub example: Option<Shipped>,
+    /// Goals of the shipped world for each robot.
+    #[arg(long, value_name = "N", default_value_t = 2, requires = "example", value_parser = clap::value_parser!(u16).range(1..=100))]
+    pub goals_per_robot: u16,
+    /// A PDDL goal instead of an instruction or the problem's goal.
+    #[arg(long, value_name = "PDDL", requires = "mission", conflicts_with = "instruction")]
+    pub goal: Option<String>,
+    /// The types whose objects are robots, separated by commas, or `auto` to infer them.
+    #[arg(long, value_name = "TYPES", requires = "world")]
+    pub agent_type: Option<String>,
     /// Runs of each size, with consecutive seeds.
     #[arg(long, default_value_t = 3, requires = "mission", value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub repeats: u16,
@@ -42,10 +58,10 @@ pub struct ScaleArgs {
     /// The seed of the first repeat.
     #[arg(long, default_value_t = 0)]
     pub seed: u64,
-    /// Give a team up after this many seconds.
+    /// Time limit of one run, in seconds.
     #[arg(long, default_value_t = 120.0, value_parser = seconds)]
     pub time_limit: f64,
-    /// Write no record.jsonl of what the robots do.
+    /// Write no event log (record.jsonl).
     #[arg(long)]
     pub no_record: bool,
     /// Write the plot to this file.

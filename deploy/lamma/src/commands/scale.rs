@@ -40,7 +40,11 @@ pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
         }
         Transport::Zenoh | Transport::Iceoryx2 => {}
     }
-    if args.scene.is_some() { missions(args) } else { transport(args) }
+    let folder = args.world.as_ref().map(|folder| folder.display().to_string());
+    match args.scene.clone().or(folder).or(args.example.map(|example| example.to_string())) {
+        Some(world) => missions(args, world),
+        None => transport(args),
+    }
 }
 
 /// The log of a measurement that will write these files and folders.
@@ -57,7 +61,7 @@ fn open_log(args: &ScaleArgs, task: &str, names: &[String]) -> Result<ResultLog,
 }
 
 /// The whole system on a mission.
-fn missions(args: &ScaleArgs) -> Result<u8, Failure> {
+fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let sizes: BTreeSet<u16> = args.agents.0.iter().map(|n| n.get()).collect();
     let seeds = || (0..u64::from(args.repeats)).map(|repeat| args.seed.wrapping_add(repeat));
     let runs: Vec<(u16, u64)> = sizes.iter().flat_map(|size| seeds().map(|seed| (*size, seed))).collect();
@@ -65,20 +69,27 @@ fn missions(args: &ScaleArgs) -> Result<u8, Failure> {
     // Every size is checked before the first runs.
     let mut identity = format!("{:?}", args.instruction);
     for size in &sizes {
-        identity += &world_identity(&request::scale::spec(args, *size, args.seed)?)?;
+        let scratch =
+            tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
+        identity += &world_identity(&request::scale::spec(args, *size, args.seed, scratch.path())?)?;
     }
     let log = open_log(args, &identity, &names)?;
     let work = |i: usize| {
         let folder = log.folder().join(&names[i]);
         fresh_run_folder(&folder)?;
-        mission::measure(request::scale::spec(args, runs[i].0, runs[i].1)?, args.bus, &folder)
+        mission::measure(
+            request::scale::spec(args, runs[i].0, runs[i].1, &folder.join("world"))?,
+            args.bus,
+            &folder,
+        )
     };
     let batch = batch::each(&log, "run", &names, 1, work, |i, run| {
         format!("{:<28} {} {}", names[i], run.outcome.name(), run.reason.as_deref().unwrap_or_default())
     })?;
     let samples: Vec<_> = batch.done.into_iter().map(|(_, sample)| sample).collect();
     let notice = partial(samples.len(), names.len());
-    let task = [&args.scene, &args.instruction].into_iter().flatten().cloned().collect::<Vec<_>>().join(": ");
+    let task =
+        args.instruction.iter().chain(&args.goal).fold(world, |world, wanted| format!("{world}: {wanted}"));
     let table = mission::table(
         &samples,
         notice.iter().fold(task.clone(), |task, notice| format!("{task}. {notice}")),

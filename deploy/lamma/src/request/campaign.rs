@@ -4,7 +4,7 @@ use clap::parser::ValueSource;
 use clap::{CommandFactory, Parser};
 use lamma_experiments::fault::campaign::{Campaign, EVERY_DEATH, Program, Seeds, Tasks};
 use lamma_experiments::fault::experiment::Subject;
-use lamma_experiments::fault::frozen::Unpacked;
+use lamma_experiments::fault::frozen::{TASKS_2, Unpacked};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::sweep::lists;
@@ -26,6 +26,8 @@ pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
     }
     let campaign = Campaign {
         instruction: args.instruction.clone(),
+        goal: args.goal.clone(),
+        world: args.world.as_ref().map(path),
         scene: args.scene.clone(),
         team: args.team.clone(),
         robot: args.robot.clone(),
@@ -44,49 +46,62 @@ pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
 /// The runs of a campaign, and their transport.
 pub fn resolve(campaign: &Campaign) -> Result<Tasks, Failure> {
     match &campaign.tasks {
+        Some(_) if campaign.instruction.is_some() || campaign.goal.is_some() || sources(campaign) > 0 => {
+            Err(Failure::bad_input(
+                "`tasks` stands for itself: leave `instruction`, `goal`, `scene`, `world`, `pddl` and `codmap` out",
+            ))
+        }
+        Some(tasks) if tasks == "suite-2" => suite_2(campaign),
         Some(tasks) => suite(campaign, tasks),
         None => single(campaign),
     }
 }
 
+/// How many of the keys are given that say where the task is.
+fn sources(campaign: &Campaign) -> usize {
+    [&campaign.scene, &campaign.world, &campaign.codmap].into_iter().flatten().count()
+        + usize::from(!campaign.pddl.is_empty())
+}
+
 fn single(campaign: &Campaign) -> Result<Tasks, Failure> {
-    let mut line = vec!["run".to_string()];
-    let given = [campaign.instruction.is_some(), !campaign.pddl.is_empty(), campaign.codmap.is_some()];
-    if given.iter().filter(|given| **given).count() != 1 {
+    if sources(campaign) != 1 {
         return Err(Failure::bad_input(
-            "what is to be run? give one of `instruction` (with `scene` and `team`), `tasks`, `pddl` and `codmap`",
+            "what is to be run? give one of `scene` (with `team` and `instruction`), `world`, `tasks`, `pddl` and `codmap`",
         ));
     }
-    if let Some(instruction) = &campaign.instruction {
-        let scene = campaign.scene.clone().unwrap_or_default();
-        line.extend(["--scene".into(), scene]);
-        line.extend(campaign.team.iter().flat_map(|team| ["--team".into(), team.clone()]));
-        line.extend(campaign.robot.iter().flat_map(|robot| ["--robot".into(), robot.clone()]));
-        line.extend(campaign.options.clone());
-        // Behind `--`, a sentence may begin with a dash.
-        line.extend(["--".into(), instruction.clone()]);
-    } else {
-        match &campaign.codmap {
-            Some(folder) => line.extend(["--codmap".into(), folder.clone()]),
-            None => line.extend(std::iter::once("--pddl".to_string()).chain(campaign.pddl.iter().cloned())),
-        }
-        line.extend(campaign.options.clone());
+    let Campaign { scene, world, codmap, goal, team, robot, pddl, .. } = campaign;
+    let mut line = vec!["run".to_string()];
+    for (flag, value) in [("scene", scene), ("world", world), ("codmap", codmap), ("goal", goal)] {
+        line.extend(value.iter().map(|value| format!("--{flag}={value}")));
     }
+    for (flag, values) in [("team", team), ("robot", robot)] {
+        line.extend(values.iter().map(|value| format!("--{flag}={value}")));
+    }
+    line.extend(pddl.first().map(|_| "--pddl".to_string()).into_iter().chain(pddl.iter().cloned()));
+    line.extend(campaign.options.clone());
+    // Behind `--`, a sentence may begin with a dash.
+    line.extend(campaign.instruction.iter().flat_map(|text| ["--".into(), text.clone()]));
     let (spec, bus) = run_of(&line)?;
-    let name = match (&campaign.scene, &campaign.codmap, campaign.pddl.last()) {
-        (Some(scene), ..) => scene.clone(),
-        (_, Some(path), _) | (_, _, Some(path)) => path.clone(),
-        _ => "the task".into(),
-    };
+    let name = [scene, world, codmap].into_iter().flatten().chain(pddl.last()).cloned().collect();
     Ok(Tasks { subjects: vec![Subject { name, spec }], bus, unread: Vec::new() })
 }
 
-fn suite(campaign: &Campaign, tasks: &str) -> Result<Tasks, Failure> {
-    if campaign.instruction.is_some() || campaign.codmap.is_some() || !campaign.pddl.is_empty() {
-        return Err(Failure::bad_input(
-            "`tasks` stands for itself: leave `instruction`, `pddl` and `codmap` out",
-        ));
+fn suite_2(campaign: &Campaign) -> Result<Tasks, Failure> {
+    let only = campaign.only.as_deref().unwrap_or_default();
+    let (mut subjects, mut bus) = (Vec::new(), None);
+    for task in TASKS_2.iter().filter(|task| task.name().contains(only)) {
+        let (spec, over) =
+            run_of(&[vec!["run".to_string()], task.arguments()?, campaign.options.clone()].concat())?;
+        subjects.push(Subject { name: task.name(), spec });
+        bus = Some(over);
     }
+    let names = TASKS_2.map(|task| task.name()).join(", ");
+    let bus = bus
+        .ok_or_else(|| Failure::bad_input(format!("no task of suite 2 has `{only}` in its name: {names}")))?;
+    Ok(Tasks { subjects, bus, unread: Vec::new() })
+}
+
+fn suite(campaign: &Campaign, tasks: &str) -> Result<Tasks, Failure> {
     let frozen = Unpacked::of(tasks)?;
     let file = frozen.as_ref().map_or(tasks.to_string(), |frozen| frozen.path().display().to_string());
     let mut line = vec!["bench".to_string(), "--tasks".into(), file];

@@ -2,9 +2,10 @@
 //!
 //! A suite is never changed. What should be different makes the next one.
 
+use lamma_coordinator::Recovery;
 use lamma_experiments::bench::method::MethodKind;
-use lamma_experiments::fault::campaign::{Campaign, Program};
-use lamma_experiments::fault::frozen::FAULTS_1;
+use lamma_experiments::fault::campaign::{Campaign, Program, Seeds};
+use lamma_experiments::fault::frozen::{FAULTS_1, FAULTS_2, SEEDS_2};
 use lamma_team::error::Failure;
 
 use super::campaign::resolve;
@@ -12,6 +13,28 @@ use crate::cli::SuiteArgs;
 
 /// The suite as a campaign.
 pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
+    if args.number == 1 { suite_1(args) } else { suite_2(args) }
+}
+
+fn suite_2(args: &SuiteArgs) -> Result<Program, Failure> {
+    if args.method != MethodKind::LammaP {
+        return Err(Failure::bad_input(
+            "suite 2 has PDDL goals and compares recovery policies: --method is for suite 1",
+        ));
+    }
+    let campaign = Campaign {
+        tasks: Some("suite-2".into()),
+        only: args.only.clone(),
+        seeds: Seeds::Count(SEEDS_2),
+        recovery: Recovery::ALL.into(),
+        options: vec![format!("--bus={}", args.bus.name()), format!("--time-limit={}", args.time_limit)],
+        ..Campaign::default()
+    };
+    let arms = FAULTS_2.iter().map(|lines| lines.iter().map(ToString::to_string).collect());
+    campaign.program(arms.collect(), resolve)
+}
+
+fn suite_1(args: &SuiteArgs) -> Result<Program, Failure> {
     let method = match args.method {
         MethodKind::LammaP => "lamma-p",
         MethodKind::SmartLlm => "smart-llm",
@@ -27,7 +50,7 @@ pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
     let options =
         options.into_iter().chain(model.into_iter().filter_map(|(flag, value)| Some((flag, value.clone()?))));
     let campaign = Campaign {
-        tasks: Some(format!("suite-{}", args.number)),
+        tasks: Some("suite-1".into()),
         // Other methods are about what a model makes of a sentence.
         goals_given: args.method == MethodKind::LammaP,
         only: args.only.clone(),

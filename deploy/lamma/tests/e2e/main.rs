@@ -40,5 +40,7 @@ mod timed_teams;
 mod tools;
 mod verdicts;
 mod watching;
+mod world_faults;
+mod worlds;
 #[cfg(feature = "zenoh")]
 mod zenoh;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_protocol::message::{Grant, Request};
-use lamma_protocol::record::{Applied, Entry, Line};
+use lamma_protocol::record::{Applied, Entry, Line, StepEntry};
 use serde::Deserialize;
 
 /// A line of the journal is a checksum and a blank before the record.
@@ -49,7 +49,8 @@ pub fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) 
                 let robot = team.get(usize::from(agent)).map(ToString::to_string).unwrap_or_default();
                 let (epoch, step) = (request.epoch.0, request.step.0 + 1);
                 let key = (robot.clone(), epoch, step);
-                let (action, args) = (request.act.action, request.act.args.into_iter().skip(1).collect());
+                let (action, args) =
+                    (request.act.action.clone(), request.act.plain().args.into_iter().skip(1).collect());
                 let applied = Applied { robot, epoch, step, action, args, ..Applied::default() };
                 (key, time(at), Entry::Applied(applied))
             }
@@ -76,6 +77,9 @@ fn key_of(entry: &Entry) -> Option<(String, u64, u32)> {
             Some((refused.robot.clone(), refused.epoch, refused.step))
         }
         Entry::Epoch { epoch, .. } => Some((String::new(), *epoch, 0)),
-        _ => None,
+        other => match other.as_extension()? {
+            StepEntry::Begun { step, .. } => Some((step.robot, step.epoch, step.step)),
+            _ => None,
+        },
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lamma_protocol::record::{Applied, Entry, Line};
+use lamma_protocol::record::{Applied, Entry, Line, StepEntry};
 use serde::{Deserialize, Serialize};
 
 use super::gaps::{self, Unrecorded};
@@ -32,11 +32,22 @@ pub struct Times {
     pub useful: Option<f64>,
 }
 
+/// A line, with a [`StepEntry`] kept as an extension.
+fn parse(text: &str) -> Option<Line> {
+    let mut line: Line = serde_json::from_str(text).ok()?;
+    if line.entry == Entry::Unknown
+        && let Ok(step) = serde_json::from_str::<StepEntry>(text)
+    {
+        line.entry = Entry::extension(&step);
+    }
+    Some(line)
+}
+
 impl Story {
     /// Reads the record; what cannot be read, because a process was killed while it wrote, is passed over.
     pub fn read(folder: &Path, team: &[&str]) -> std::io::Result<Story> {
         let text = std::fs::read_to_string(folder.join(FILE))?;
-        let mut lines: Vec<Line> = text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+        let mut lines: Vec<Line> = text.lines().filter_map(parse).collect();
         let clock = lines.iter().find_map(|line| match &line.entry {
             Entry::Begin(begin) => Some(begin.clock.clone()),
             _ => None,
