@@ -40,7 +40,7 @@ pub struct Cli {
     #[command(subcommand)]
     pub command: Command,
 
-    /// More in the logs: -v for info, -vv for debug, -vvv for trace.
+    /// Log verbosity: -v for info, -vv for debug, -vvv for trace.
     #[arg(short, long, global = true, action = clap::ArgAction::Count)]
     pub verbose: u8,
 }
@@ -59,7 +59,7 @@ pub enum Command {
     Client(ClientCommand),
     /// Solve one PDDL task and print the plan in the IPC format.
     Plan(PlanArgs),
-    /// Check a plan against its task: 0 valid, 1 not, with the failing step and the missing fact.
+    /// Validate a plan: exit 0 if valid, or 1 with the failing step and the missing fact.
     Validate(ValidateArgs),
     /// Run a suite of tasks and print the metric table.
     Bench(BenchArgs),
@@ -99,18 +99,18 @@ pub enum Command {
     Prepare(PrepareArgs),
     /// Start this host's processes of a prepared run.
     Host(HostArgs),
-    /// What carries between hosts (started by `lamma host`).
+    /// The bridge process between hosts (started by `lamma host`).
     #[command(hide = true)]
     Bridge(BridgeArgs),
     /// Generate starter files: a world (--world), TLS certificates (--secure) or prompts (--prompts).
     New(NewArgs),
     /// Start a Zenoh router for a team on several hosts.
     Router(RouterArgs),
-    /// A robot process (`lamma run` starts them; by hand with --bus zenoh).
+    /// A robot process (`lamma run` starts them; manually with --bus zenoh).
     Robot(ChildArgs),
-    /// The coordinator process (`lamma run` starts it; by hand with --bus zenoh it prints the outcome).
+    /// The coordinator process (`lamma run` starts it; manually with --bus zenoh it prints the outcome).
     Coordinator(CoordinatorArgs),
-    /// The simulator process (`lamma run` starts it; by hand with --bus zenoh).
+    /// The simulator process (`lamma run` starts it; manually with --bus zenoh).
     Simulator(ChildArgs),
     /// A process of `lamma scale`.
     #[command(hide = true)]

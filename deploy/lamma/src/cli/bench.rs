@@ -13,17 +13,17 @@ use super::values;
 // The arguments of `lamma bench`.
 #[derive(Debug, Args)]
 pub struct BenchArgs {
-    /// A task file: one JSON object for each task, one a line or in a list.
+    /// A task file: one JSON object per task, as JSON Lines or a list.
     #[arg(long, conflicts_with_all = ["mat_thor", "codmap"], required_unless_present_any = ["mat_thor", "generated", "codmap"])]
     pub tasks: Option<PathBuf>,
     /// A folder of multi-agent PDDL tasks, laid out as CoDMAP's: unfactored/DOMAIN/PROBLEM/ and
     /// factored/DOMAIN/PROBLEM/, with reference_values.json if there is one.
     #[arg(long, value_name = "DIR", conflicts_with = "mat_thor")]
     pub codmap: Option<PathBuf>,
-    /// Carry out the factored tasks, one process per agent, instead of solving the unfactored ones.
+    /// Execute the factored tasks, one process per agent, instead of solving the unfactored ones.
     #[arg(long, requires = "codmap")]
     pub factored: bool,
-    /// With --factored: see `lamma run --help`.
+    /// With --factored: what the agents disclose to the coordinator.
     #[arg(long, value_parser = values::privacy(), default_value = "trusted", requires = "factored")]
     pub privacy: Privacy,
     /// A folder of MAT-THOR or MAT2-THOR task files, read as they were released.
@@ -47,10 +47,10 @@ pub struct BenchArgs {
     /// Write results.json, results.csv, tables in Markdown and LaTeX (the same for the same seed) and timings.json to this folder.
     #[arg(long)]
     pub out: Option<PathBuf>,
-    /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).
+    /// Planning method: LaMMA-P, or a baseline, which needs a chat model (--lm).
     #[arg(long, value_parser = values::method(), default_value = "lamma-p")]
     pub method: MethodKind,
-    /// Run the suite again without some of LaMMA-P's modules, and print the table of the ablation: P (precondition
+    /// Ablation: rerun the suite without these LaMMA-P modules and print the comparison. P (precondition
     /// identifier), V (PDDL validator), G (problem generator), D (decomposition). `P,V` is two runs, `PV` one
     /// without both.
     #[arg(long, value_delimiter = ',', value_name = "MODULES")]
@@ -61,10 +61,10 @@ pub struct BenchArgs {
     /// Plan for the tasks' labelled goals and skip the language model.
     #[arg(long)]
     pub goals_given: bool,
-    /// Also print what the formulas of the released MAT-THOR evaluator give, for comparison only.
+    /// Also print the metrics of the released MAT-THOR evaluator, for comparison only.
     #[arg(long)]
     pub compat: bool,
-    /// Instead of a run: work out the best schedule and the proved bound of each task, and write them into the file.
+    /// Compute each task's reference schedule and lower bound and write them to the task file, instead of running.
     #[arg(long, requires = "tasks", conflicts_with_all = ["goals_given", "compat", "only"])]
     pub write_references: bool,
     /// Options shared with other commands.
@@ -75,13 +75,13 @@ pub struct BenchArgs {
 // The arguments of `lamma compare`.
 #[derive(Debug, Args)]
 pub struct CompareArgs {
-    /// Folders that `lamma bench --out` has written; the first is what the others are compared with.
+    /// Result folders of `lamma bench --out` or `lamma fault --out`; the first is the baseline.
     #[arg(required = true, value_name = "DIR")]
     pub results: Vec<PathBuf>,
-    /// Write the tables to this folder, too, as Markdown and LaTeX.
+    /// Also write the tables to this folder, as Markdown and LaTeX.
     #[arg(long)]
     pub out: Option<PathBuf>,
-    /// How to print them.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }

@@ -8,16 +8,16 @@ use clap::ValueEnum;
 /// Who combines the robots' plans.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum CombinerArg {
-    /// The combiner, for the shortest makespan.
+    /// Minimise the makespan.
     Shortest,
-    /// The language model says which plan waits for which, and that is checked.
+    /// The language model orders the plans; the result is validated.
     Lm,
 }
 
 /// Output formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// For people.
+    /// Human-readable text.
     Text,
     /// One JSON object on standard output.
     Json,

@@ -24,10 +24,10 @@ pub struct DoctorArgs {
     /// Model that receives a short test prompt [default: LAMMA_LM_MODEL, or the server's only model].
     #[arg(long, requires = "lm")]
     pub lm_model: Option<String>,
-    /// Timeout for its response.
+    /// Timeout for the test prompt.
     #[arg(long, value_name = "SECONDS", default_value_t = 60.0, value_parser = seconds)]
     pub lm_timeout: f64,
-    /// How to print the findings.
+    /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }

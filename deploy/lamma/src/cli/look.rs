@@ -26,7 +26,7 @@ pub enum ListWhat {
     Scenes,
     /// The robots of the catalogue, with skills and capacity.
     Robots,
-    /// The runs below the current folder, newest last, with how they ended.
+    /// The runs in .lamma/runs, newest last, with their outcomes.
     Runs,
 }
 
@@ -36,7 +36,7 @@ pub struct ShowArgs {
     /// A scene such as FloorPlan6, or a robot such as robot17, in any letter case.
     #[arg(required_unless_present = "world", conflicts_with = "world")]
     pub name: Option<String>,
-    /// A world's folder: its robots, what they can achieve, and goals that nobody can.
+    /// A world folder: show its robots, what they can achieve, and any unreachable goals.
     #[arg(long, value_name = "DIR")]
     pub world: Option<std::path::PathBuf>,
     /// A PDDL goal to check instead of the problem's.
@@ -45,7 +45,7 @@ pub struct ShowArgs {
     /// The types whose objects are robots, separated by commas.
     #[arg(long, value_name = "TYPES", value_delimiter = ',', conflicts_with = "name")]
     pub agent_type: Vec<String>,
-    /// Print the robot's own PDDL domain, or one domain for a whole world, instead; with `--format json`, too.
+    /// Print the robot's PDDL domain, or a world's merged domain, instead; also with `--format json`.
     #[arg(long)]
     pub domain: bool,
     /// Output format.
@@ -56,7 +56,7 @@ pub struct ShowArgs {
 // Which run is meant.
 #[derive(Clone, Debug, Args)]
 pub struct RunArg {
-    /// The run: its folder, or its id (or how that begins) below .lamma/runs [default: the newest].
+    /// Run folder, or a prefix of a run id in .lamma/runs [default: the newest].
     pub run: Option<String>,
 }
 
@@ -66,13 +66,13 @@ pub struct TopArgs {
     /// Which run; without one, the newest that is going on.
     #[command(flatten)]
     pub run: RunArg,
-    /// Print it once instead of watching to the end of the run.
+    /// Print one snapshot instead of refreshing until the run ends.
     #[arg(long)]
     pub once: bool,
     /// Refresh interval, in seconds.
     #[arg(long, default_value_t = 0.5, value_parser = seconds)]
     pub every: f64,
-    /// Output format. JSON is one object, or without --once one a line for each look.
+    /// Output format. JSON is one object per refresh, each on its own line.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -98,7 +98,7 @@ pub struct LogsArgs {
     /// Minimum severity.
     #[arg(long, value_parser = values::level(), default_value = "info")]
     pub level: Level,
-    /// How to print it: JSON is the lines of the record that the choice leaves.
+    /// Output format. JSON prints the matching lines of the event log.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -113,7 +113,7 @@ fn moment(text: &str) -> Result<Duration, String> {
         "" | "s" => 1.0,
         "m" | "min" => 60.0,
         "h" => 3600.0,
-        other => return Err(format!("`{other}` is no unit of time; write 200ms, 1.5s or 2m")),
+        other => return Err(format!("`{other}` is not a unit of time; write 200ms, 1.5s or 2m")),
     };
     let number = text[..text.len() - unit.len()].parse::<f64>();
     let number = number.map_err(|_| "a time is expected, such as 200ms, 1.5s or 2m".to_string())?;

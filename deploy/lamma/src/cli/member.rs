@@ -14,13 +14,13 @@ use super::values;
 // How a process finds its run.
 #[derive(Debug, Args)]
 pub struct ChildArgs {
-    /// The folder of the run.
+    /// Run folder.
     #[arg(long)]
     pub run_dir: PathBuf,
     /// The transport between the processes: iceoryx2 on one host, zenoh between hosts.
     #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
     pub bus: Transport,
-    /// The shared memory of the run, for iceoryx2.
+    /// The run's shared-memory scope, for iceoryx2; set by the launcher.
     #[arg(long, required_if_eq("bus", "iceoryx2"))]
     pub scope: Option<lamma_bus::iceoryx::Scope>,
     /// Where to join, for zenoh.
@@ -54,13 +54,13 @@ impl ChildArgs {
 // Where to join a run over a network.
 #[derive(Clone, Debug, Args)]
 pub struct NetworkArgs {
-    /// The router, as Zenoh writes endpoints: tcp/HOST:PORT, tls/HOST:PORT, unixsock-stream/PATH.
+    /// Zenoh endpoint of the router: tcp/HOST:PORT, tls/HOST:PORT, unixsock-stream/PATH.
     #[arg(long, value_name = "ENDPOINT", required_if_eq("bus", "zenoh"))]
     pub connect: Option<String>,
     /// The name of the run on the network [default: the id in the run's folder].
     #[arg(long, value_name = "ID")]
     pub run_id: Option<String>,
-    /// The folder of certificates and keys that `lamma new --secure` has made, for tls.
+    /// Folder of TLS certificates and keys from `lamma new --secure`.
     #[arg(long, value_name = "DIR")]
     pub identity: Option<PathBuf>,
     /// The name of the certificate in that folder [default: the process's own, such as robot-0].
@@ -77,10 +77,10 @@ pub struct CoordinatorArgs {
     /// As every process.
     #[command(flatten)]
     pub child: ChildArgs,
-    /// How to print the result, without a launcher.
+    /// Output format of the result, when started manually.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
-    /// Liveness timeout in seconds, without a launcher: a robot that is absent this long is marked lost.
+    /// Liveness timeout in seconds, when started manually: a robot that is absent this long is marked lost.
     #[arg(long, default_value_t = 15.0, value_parser = seconds)]
     pub lost_after: f64,
 }
@@ -91,7 +91,7 @@ pub struct PrepareArgs {
     /// As for a run.
     #[command(flatten)]
     pub run: RunArgs,
-    /// Robots that live on another host, for `lamma host`: HOST=ROBOT+ROBOT; may be repeated.
+    /// Robots that run on another host, for `lamma host`: HOST=ROBOT+ROBOT; may be repeated.
     #[arg(long, value_name = "HOST=ROBOTS")]
     pub away: Vec<String>,
 }
@@ -99,18 +99,18 @@ pub struct PrepareArgs {
 // The arguments of `lamma host`.
 #[derive(Debug, Args)]
 pub struct HostArgs {
-    /// Which host of the run: `hub`, or a name given to `lamma prepare --away`.
+    /// This host's name: `hub`, or a name given to `lamma prepare --away`.
     pub name: String,
-    /// The folder of the run.
+    /// Run folder.
     #[arg(long)]
     pub run_dir: PathBuf,
-    /// For the hub: where the others join it, such as tcp/0.0.0.0:7447.
+    /// On the hub: the endpoint to listen on, such as tcp/0.0.0.0:7447.
     #[arg(long, value_name = "ENDPOINT")]
     pub listen: Option<String>,
-    /// For the others: where the hub is, such as tcp/HUB:7447.
+    /// On other hosts: the hub's endpoint, such as tcp/HUB:7447.
     #[arg(long, value_name = "ENDPOINT", conflicts_with = "listen")]
     pub connect: Option<String>,
-    /// How the hub prints the result.
+    /// Output format of the result, on the hub.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
 }
@@ -118,7 +118,7 @@ pub struct HostArgs {
 // The arguments of `lamma bridge`.
 #[derive(Debug, Args)]
 pub struct BridgeArgs {
-    /// The folder of the run.
+    /// Run folder.
     #[arg(long)]
     pub run_dir: PathBuf,
     /// This host's shared memory.
@@ -127,10 +127,10 @@ pub struct BridgeArgs {
     /// This host's name.
     #[arg(long)]
     pub host: String,
-    /// Where the others join.
+    /// Endpoint to listen on.
     #[arg(long)]
     pub listen: Option<String>,
-    /// Where to join.
+    /// Endpoint to connect to.
     #[arg(long)]
     pub connect: Option<String>,
     /// Started by a launcher.
@@ -144,16 +144,16 @@ pub struct NewArgs {
     /// Write an example world to this folder, to run with --world and to edit.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["secure", "prompts", "agents"])]
     pub world: Option<PathBuf>,
-    /// Which world: warehouse, hospital or assembly.
+    /// Example world: warehouse, hospital or assembly.
     #[arg(long, value_name = "NAME", default_value = "warehouse", requires = "world")]
     pub example: lamma_world::Shipped,
-    /// Robots in the world.
+    /// Number of robots in the world.
     #[arg(long, value_name = "N", default_value_t = 4, requires = "world")]
     pub robots: usize,
-    /// Goals in the world [default: as many as robots].
+    /// Number of goals in the world [default: as many as robots].
     #[arg(long, value_name = "N", requires = "world")]
     pub goals: Option<usize>,
-    /// Seed of the positions in the world.
+    /// Random seed for positions in the world.
     #[arg(long, default_value_t = 0, requires = "world")]
     pub seed: u64,
     /// Write a certificate authority, a certificate per process and access rules to this folder.
@@ -162,10 +162,10 @@ pub struct NewArgs {
     /// Write the prompt templates to this folder, to edit and pass to --lm-prompts.
     #[arg(long, value_name = "DIR", conflicts_with = "secure")]
     pub prompts: Option<PathBuf>,
-    /// How many robots the team has.
+    /// With --secure: number of robots to issue certificates for.
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=4096))]
     pub agents: u16,
-    /// Names and addresses by which the router is reached; several with commas.
+    /// With --secure: the router's host names and addresses, separated by commas.
     #[arg(long, value_name = "NAME", value_delimiter = ',', default_value = "localhost,127.0.0.1")]
     pub host: Vec<String>,
     /// Validity of the certificates, in days.
@@ -176,13 +176,13 @@ pub struct NewArgs {
 // The arguments of `lamma router`.
 #[derive(Debug, Args)]
 pub struct RouterArgs {
-    /// Where others join it: tcp/0.0.0.0:7447, tls/0.0.0.0:7447, unixsock-stream/PATH; several with commas.
+    /// Endpoints to listen on, separated by commas: tcp/0.0.0.0:7447, tls/0.0.0.0:7447, unixsock-stream/PATH.
     #[arg(long, value_name = "ENDPOINT", value_delimiter = ',', required = true)]
     pub listen: Vec<String>,
-    /// Other routers to join.
+    /// Endpoints of other routers to connect to.
     #[arg(long, value_name = "ENDPOINT", value_delimiter = ',')]
     pub connect: Vec<String>,
-    /// The folder of certificates and keys that `lamma new --secure` has made, for tls.
+    /// Folder of TLS certificates and keys from `lamma new --secure`.
     #[arg(long, value_name = "DIR")]
     pub identity: Option<PathBuf>,
     /// Access rules in Zenoh's `access_control` format [default: `rules.json5` in the identity folder].

@@ -14,20 +14,20 @@ pub struct PlanArgs {
     pub domain: PathBuf,
     /// The problem file.
     pub problem: PathBuf,
-    /// The search: auto, anytime (better and better plans until the limit or Ctrl-C), or a name the planner
-    /// lists when it does not know one.
+    /// Search algorithm: auto, anytime (improves the plan until a limit or Ctrl-C), or a specific one such as
+    /// astar-lmcut. An unknown name prints the full list.
     #[arg(long, default_value = "auto")]
     pub search: String,
-    /// Give up after this many seconds.
+    /// Time limit, in seconds.
     #[arg(long, value_parser = seconds)]
     pub time_limit: Option<f64>,
-    /// Give up above this much memory, in MiB.
+    /// Memory limit, in MiB.
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory_limit: Option<u32>,
-    /// Write the plan to this file too; with `--search anytime` each better one when it is found.
+    /// Also write the plan to this file; `--search anytime` rewrites it on each improvement.
     #[arg(long)]
     pub plan_file: Option<PathBuf>,
-    /// Print the grounded task instead of planning.
+    /// Print the grounded task in Fast Downward's SAS format instead of planning.
     #[arg(long)]
     pub sas: bool,
     /// Output format.

@@ -12,10 +12,10 @@ pub struct ReportArgs {
     /// Which run; or a folder that `--out` of `bench` or `fault` has made.
     #[command(flatten)]
     pub run: RunArg,
-    /// Where to write the page [default: report.html in that folder].
+    /// Output file [default: report.html in that folder].
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Open it in the browser.
+    /// Open the report in a browser.
     #[arg(long)]
     pub open: bool,
 }

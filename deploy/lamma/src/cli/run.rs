@@ -135,17 +135,17 @@ pub struct CommonArgs {
     /// Keep the robots' own plans: the coordinator looks for no shorter one and no lower bound.
     #[arg(long, conflicts_with = "makespan_limit", help_heading = "Planning")]
     pub no_improve: bool,
-    /// Carry out the reachable part of a goal. After a fault this is the default.
+    /// Execute the reachable part of an infeasible goal. After a fault this is the default.
     #[arg(long, help_heading = "Planning")]
     pub best_effort: bool,
-    /// After a fault: none (drop the jobs concerned), retry (the same, but repeat a failed step), replan (auction
-    /// everything again) or repair (auction only the jobs concerned).
+    /// Recovery policy: none (drop the affected jobs), retry (the same, but repeat a failed step), replan
+    /// (reallocate all remaining jobs) or repair (reallocate only the affected jobs).
     #[arg(long, value_name = "POLICY", default_value = "repair", help_heading = "Faults and recovery")]
     pub recovery: lamma_coordinator::Recovery,
     /// Number of worker processes that host the robots [default: one per robot].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024), help_heading = "Execution")]
     pub workers: Option<u16>,
-    /// Program that carries out steps instead of the simulator: a shell command, started once for each robot, or
+    /// Program that executes steps instead of the simulator: a shell command, started once for each robot, or
     /// `unix:PATH` of a program that listens there. `ROBOT[,ROBOT]=` in front limits it to these robots. Repeatable.
     #[arg(long, value_name = "[ROBOT=]COMMAND", help_heading = "Execution")]
     pub executor: Vec<String>,

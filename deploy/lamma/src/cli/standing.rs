@@ -53,16 +53,16 @@ pub struct SubmitArgs {
     /// A PDDL goal instead of an instruction.
     #[arg(long)]
     pub goal: Option<String>,
-    /// The mission's id; the same id again returns the same mission [default: a random one].
+    /// Mission id; resubmitting an id returns the existing mission [default: a random one].
     #[arg(long)]
     pub id: Option<String>,
-    /// Greater is more urgent, and preempts less urgent missions between steps.
+    /// Priority: a higher value preempts lower-priority missions between steps.
     #[arg(long, value_name = "N", default_value_t = 0, allow_negative_numbers = true)]
     pub priority: i32,
     /// Wait for the outcome, and exit as `lamma run` would.
     #[arg(long)]
     pub wait: bool,
-    /// Take the best reading of the instruction instead of asking.
+    /// Use the most likely interpretation of an ambiguous instruction instead of asking.
     #[arg(long)]
     pub assume: bool,
     /// Fail the mission if it is not done this many seconds after its submission.
@@ -75,14 +75,14 @@ pub struct SubmitArgs {
 pub enum StepOutcome {
     /// The action had its effects.
     Done,
-    /// It had none.
+    /// The action had no effect.
     Failed,
 }
 
 // The commands that speak to a team that is up.
 #[derive(Debug, Subcommand)]
 pub enum ClientCommand {
-    /// Hand a mission to a standing team.
+    /// Submit a mission to a standing team.
     Submit {
         #[command(flatten)]
         mission: SubmitArgs,
@@ -96,14 +96,14 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
-    /// Withdraw a mission. This undoes nothing and is not an emergency stop.
+    /// Cancel a mission. This undoes nothing and is not an emergency stop.
     Cancel {
-        /// The mission.
+        /// Mission id.
         id: String,
         #[command(flatten)]
         client: ClientArgs,
     },
-    /// Tell a standing team what is so in the world.
+    /// Update a standing team's world state with observed facts.
     Observe {
         /// Such as "(door-open d1)", "(not (free lift))" or "(= (charge r1) 40)".
         #[arg(required = true)]
@@ -111,11 +111,11 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
-    /// Settle a step that is in doubt.
+    /// Record the outcome of a step that is in doubt.
     Resolve {
         /// The attempt, as `lamma status` names it.
         attempt: String,
-        /// What became of it.
+        /// The step's actual outcome.
         #[arg(value_enum, ignore_case = true)]
         outcome: StepOutcome,
         /// Corrections of the world state, as for `lamma observe`.
@@ -125,19 +125,19 @@ pub enum ClientCommand {
     },
     /// Take a robot off duty once it has done the steps it was given.
     Leave {
-        /// Its name.
+        /// The robot's name.
         robot: String,
         #[command(flatten)]
         client: ClientArgs,
     },
     /// Put a robot back on duty.
     Join {
-        /// Its name.
+        /// The robot's name.
         robot: String,
         #[command(flatten)]
         client: ClientArgs,
     },
-    /// End a standing team. Its open missions go on when it is resumed.
+    /// Shut down a standing team. Its open missions continue when it is resumed.
     Down {
         #[command(flatten)]
         client: ClientArgs,

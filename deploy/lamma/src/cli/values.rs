@@ -44,27 +44,23 @@ pub fn privacy() -> impl TypedValueParser<Value = Privacy> {
 pub fn level() -> impl TypedValueParser<Value = Level> {
     one_of(&[
         ("warn", Level::Warn, "Faults, refusals, losses, deaths"),
-        ("info", Level::Info, "What was understood, decided and done"),
+        ("info", Level::Info, "Sub-tasks, allocation and executed steps"),
         ("debug", Level::Debug, "Every directive, request and report"),
     ])
 }
 
 pub fn export() -> impl TypedValueParser<Value = ExportTo> {
     one_of(&[
-        ("perfetto", ExportTo::Perfetto, "A trace for ui.perfetto.dev: who did what when, in real time"),
+        ("perfetto", ExportTo::Perfetto, "A wall-clock trace for ui.perfetto.dev"),
         ("mcap", ExportTo::Mcap, "A recording for Foxglove, Lichtblick or PlotJuggler"),
-        ("dot", ExportTo::Dot, "A graph of the plan for Graphviz: what had to wait for what"),
+        ("dot", ExportTo::Dot, "The plan's precedence graph, for Graphviz"),
         (
             "ai2thor",
             ExportTo::Ai2thor,
-            "Python for AI2-THOR, in the shape of LaMMA-P's generated code: a thread for each robot",
+            "A Python script for LaMMA-P's AI2-THOR connector, with one thread per robot",
         ),
         ("bt", ExportTo::Bt, "A behaviour tree for BehaviorTree.CPP 4 and Groot2"),
-        (
-            "mapddl",
-            ExportTo::Mapddl,
-            "The task as multi-agent PDDL: a domain and a problem, which `lamma run --pddl` takes",
-        ),
+        ("mapddl", ExportTo::Mapddl, "The task as an MA-PDDL domain and problem, for `lamma run --pddl`"),
     ])
 }
 
@@ -73,14 +69,14 @@ pub fn method() -> impl TypedValueParser<Value = MethodKind> {
         (
             "lamma-p",
             MethodKind::LammaP,
-            "Sub-tasks by the language model, allocation, and a PDDL planner in every robot",
+            "The language model decomposes the task; sub-tasks are allocated, and each robot runs a PDDL planner",
         ),
         (
             "smart-llm",
             MethodKind::SmartLlm,
-            "Sub-tasks, allocation and steps by the language model; no planner (after SMART-LLM, 2023)",
+            "The language model decomposes, allocates and writes the steps; no planner (after SMART-LLM, 2023)",
         ),
-        ("cot", MethodKind::Cot, "The whole plan by the language model in one answer, thinking step by step"),
+        ("cot", MethodKind::Cot, "The language model writes the whole plan in one chain-of-thought response"),
     ])
 }
 
