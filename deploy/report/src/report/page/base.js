@@ -57,7 +57,7 @@ function table(caption, head, rows) {
 function command(text) {
   const button = h('button', { type: 'button', class: 'copy', click: copy }, 'Copy');
   function copy() {
-    const done = ok => { button.textContent = ok ? 'Copied' : 'Select it by hand'; };
+    const done = ok => { button.textContent = ok ? 'Copied' : 'Copy it manually'; };
     if (navigator.clipboard) navigator.clipboard.writeText(text).then(() => done(true), () => done(false));
     else done(false);
   }

@@ -11,8 +11,8 @@ const METRICS = {
   sr: ['SR', 'Success rate: 1 if every fact of the goal holds in the final world.'],
   gcr: ['GCR', 'Goal condition recall: the share of the goal’s facts that hold at the end.'],
   exe: ['Exe', 'Executability: the share of the requested actions that the simulator could apply.'],
-  ru: ['RU', 'Resource use: the work that the reference plan needs, divided by the work that was done. 1 is best.'],
-  eff: ['Eff', 'Efficiency: the length of the reference plan, divided by the length of this run. 1 is best.'],
+  ru: ['RU', 'Robot utilisation: the work that the reference plan needs, divided by the work that was done. 1 is best.'],
+  eff: ['Eff', 'Efficiency: the makespan of the reference plan, divided by that of this run. 1 is best.'],
 };
 
 function figures(run) {
@@ -20,11 +20,11 @@ function figures(run) {
   if (!outcome) return null;
   const cards = outcome.metrics.map(([key, value]) => [...(METRICS[key] || [key, '']), number(value)]);
   cards.push(['Makespan', 'How long the team took, in time steps: each action takes one unless its domain says otherwise.', number(outcome.makespan)]);
-  cards.push(['Bound', 'No plan of this team from this start can be shorter than this: it is proved.', number(outcome.bound)]);
+  cards.push(['Bound', 'Proved lower bound on the makespan for this team and initial state.', number(outcome.bound)]);
   const asked = run.of('model');
   const tokens = asked.reduce((sum, call) => sum + call.prompt_tokens + call.completion_tokens, 0);
-  if (tokens) cards.push(['Tokens', 'What was sent to the language model and received from it.', String(tokens)]);
-  return section('figures', 'Figures', 'Point at a name, or focus it, for its meaning.',
+  if (tokens) cards.push(['Tokens', 'Input and output tokens of the language model.', String(tokens)]);
+  return section('figures', 'Metrics', 'Hover over or focus a name for its definition.',
     h('dl', { class: 'cards' }, cards.map(([name, meaning, value]) =>
       h('div', {}, h('dt', {}, tip(name, meaning)), h('dd', {}, value)))), phases(run), asked.length > 0 && h('p', { class: 'soft' },
       asked.map(call => `${call.model} was asked to ${call.asked_to} and took ${time(call.us)}`).join('; ') + '.'));
@@ -41,7 +41,7 @@ function phases(run) {
   });
   const all = [...spent.values()].reduce((a, b) => a + b, 0) || 1;
   const parts = [...spent].filter(([, us]) => us > 0);
-  return h('div', {}, h('h3', {}, 'Where the time went'),
+  return h('div', {}, h('h3', {}, 'Time per phase'),
     h('div', { class: 'shares', 'aria-hidden': 'true' }, parts.map(([, us], i) =>
       h('span', { style: `flex-grow:${us / all};--c:var(--r${i % COLOURS})` }))),
     h('ul', { class: 'shares-key' }, parts.map(([name, us], i) =>

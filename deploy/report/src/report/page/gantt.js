@@ -22,7 +22,7 @@ function gantt(run) {
   const x = t => 8 + t * unit;
   const y = robot => TOP + rows.indexOf(robot) * ROW;
   const svg = s('svg', { width: x(end) + 26, height: TOP + rows.length * ROW + 6, role: 'group', class: 'gantt',
-    'aria-label': 'Timeline: one row a robot. Arrow keys move from step to step.' },
+    'aria-label': 'Timeline: one row per robot. Arrow keys move from step to step.' },
   s('defs', {}, s('marker', { id: 'arrow', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 7, markerHeight: 7,
     orient: 'auto-start-reverse' }, s('path', { d: 'M0 0 8 4 0 8z', class: 'head' }))));
   const every = Math.max(1, roundStep(46 / unit));
@@ -35,10 +35,10 @@ function gantt(run) {
     const kept = run.applied.some(done => done.epoch === step.epoch && done.robot === step.robot && done.step === step.step);
     svg.append(s('rect', { x: x(step.from) + 1, y: y(step.robot) + 19, width: Math.max(2, step.duration * unit - 3),
       height: 5, rx: 2.5, class: kept ? 'planned' : 'planned dropped' },
-    s('title', {}, `${kept ? 'Planned' : 'Planned, and not done'}: ${step.robot}, ${told(step)}`)));
+    s('title', {}, `${kept ? 'Planned' : 'Planned, not executed'}: ${step.robot}, ${told(step)}`)));
   }
   const panel = h('div', { class: 'panel', role: 'status' }, run.applied.length
-    ? 'Choose a step to see when it was done, for what, and what it changed.' : 'This is the plan; nothing was carried out.');
+    ? 'Select a step to see its time, sub-task and effects.' : 'This is the plan; nothing was executed.');
   const bars = run.applied.filter(step => rows.includes(step.robot)).map(step => bar(run, step, x, y, unit));
   waits(run, rows, x, y).forEach(mark => svg.append(mark));
   svg.append(...bars.map(({ element }) => element), ...arrows(run, rows, x, y), ...marks(run, rows, x, y, end));
@@ -50,8 +50,8 @@ function gantt(run) {
   walk(run, bars, panel);
   const legend = h('ul', { class: 'legend', 'aria-label': 'Legend' },
     ['planned', 'done', 'waits', 'hand-over', 'refused', 'lost'].map(kind => h('li', { class: `key ${kind}` }, kind)));
-  return section('timeline', 'Who did what when',
-    `${run.timed ? 'Bar lengths are durations.' : 'Columns are time steps.'} The thin line is the plan, the bars are what was done.`,
+  return section('timeline', 'Timeline',
+    `${run.timed ? 'Bar lengths are durations.' : 'Columns are time steps.'} The thin line is the plan, the bars are executed steps.`,
     h('div', { class: 'scroll chart', tabindex: -1 }, svg), panel, legend,
     run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
       h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(literal)))),
@@ -138,7 +138,7 @@ function walk(run, bars, panel) {
     panel.replaceChildren(h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`),
       ` in time step ${run.when(step)}, ${time(step.t)} after the start.`),
     goal.length ? h('p', {}, 'For: ', own(goal.map(subtask => subtask.text).join('; '))) : '',
-    h('p', {}, changed.length ? `It changed: ${changed.join('; ')}.` : 'It changed only where the robot stands.'));
+    h('p', {}, changed.length ? `It changed: ${changed.join('; ')}.` : 'It changed only the robot’s position.'));
     document.dispatchEvent(new CustomEvent('moment', { detail: step.end }));
   };
   const nearest = (from, key) => {
@@ -174,5 +174,5 @@ function every_step(run) {
     step.kind === 'applied' ? changes(run, step).join('; ') : step.reason,
   ]);
   return h('details', { id: 'steps' }, h('summary', {}, `All ${asked.length} steps as a table`),
-    table('All steps', ['Time step', 'After', 'Robot', 'Did', 'For', 'What changed, or why not'], rows));
+    table('All steps', ['Time step', 'After', 'Robot', 'Action', 'Sub-task', 'What changed, or why not'], rows));
 }

@@ -15,7 +15,7 @@ function numbers(run) {
   const end = Math.max(1, run.length, ...run.of('numbers').map(line => line.time));
   return section('numbers', 'Numeric values', 'Each fluent that changed, over the time of the plan.',
     h('div', { class: 'fluents' }, changing.slice(0, MOST_FLUENTS).map(([name, points]) => fluent(run, name, points, end))),
-    changing.length > MOST_FLUENTS && h('p', {}, `${changing.length - MOST_FLUENTS} more are in the record.`));
+    changing.length > MOST_FLUENTS && h('p', {}, `${changing.length - MOST_FLUENTS} more are in the event log.`));
 }
 
 function fluent(run, name, points, end) {

@@ -80,13 +80,13 @@ function room(run) {
       dots[index].lastChild.textContent = held.get(robot).join(', ');
     });
     const doing = history.filter(step => step.start < t && step.end >= t).map(step => `${step.robot}: ${told(step)}`);
-    now.textContent = t <= 0 ? 'Before the first step: everybody is in the middle of the room.'
-      : `Time step ${Math.ceil(t)}: ${doing.join('; ') || 'nobody acts'}.`;
+    now.textContent = t <= 0 ? 'Before the first step: all robots are in the middle of the room.'
+      : `Time step ${Math.ceil(t)}: ${doing.join('; ') || 'no robot acts'}.`;
     slider.value = t;
     slider.setAttribute('aria-valuetext', now.textContent);
   }
   const now = h('p', { id: 'room-now' });
-  const slider = h('input', { type: 'range', min: 0, max: run.length, step: 0.05, value: 0, id: 'moment', 'aria-label': 'Moment, in time steps', input: () => { stop(); moment(Number(slider.value)); } });
+  const slider = h('input', { type: 'range', min: 0, max: run.length, step: 0.05, value: 0, id: 'moment', 'aria-label': 'Time, in time steps', input: () => { stop(); moment(Number(slider.value)); } });
   let playing = null;
   const stop = () => { clearInterval(playing); playing = null; play.textContent = 'Play'; };
   const play = h('button', { type: 'button', click: () => {
@@ -97,7 +97,7 @@ function room(run) {
   } }, 'Play');
   document.addEventListener('moment', event => { stop(); moment(event.detail); });
   moment(0);
-  return section('room', 'The room from above', 'Drag the time, and the robots move.',
+  return section('room', 'Floor plan', 'Drag the slider to replay the robots’ movements.',
     h('div', { class: 'player' }, play, slider), now, h('div', { class: 'frame' }, svg));
 }
 

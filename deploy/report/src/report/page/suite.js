@@ -45,8 +45,8 @@ function of_suite(suite) {
   ...suite.summaries.filter(summary => summary.rows.length).map(({ title, lead, columns, rows }, index) =>
     section(`summary-${index}`, title, lead || null, table(title, columns, rows.map(row => row.map(cell => own(cell ?? '–')))))),
   ...(suite.plots || []).map(plot => points(suite, plot)),
-  section('rows', 'Each one', rows.some(row => row.link) ? 'A name leads to its own report.' : null, filter,
-    h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': 'Each one' }, h('table', { id: 'all' },
+  section('rows', 'All results', rows.some(row => row.link) ? 'Each name links to its report.' : null, filter,
+    h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': 'All results' }, h('table', { id: 'all' },
       h('caption', { class: 'unseen' }, suite.title), h('thead', {}, h('tr', {}, heads)), body)))];
 }
 
@@ -67,7 +67,7 @@ function bars(suite, kinds) {
       h('span', { class: 'stack', role: 'img', 'aria-label': parts.map(part => `${part.n} ${part.kind.replace(/_/g, ' ')}`).join(', ') },
         parts.map(part => h('span', { class: state(part.kind), style: `flex-grow:${part.n}`, title: `${part.n} ${part.kind.replace(/_/g, ' ')}` }, part.n))));
   });
-  return section('outcomes', 'How they came out', null, h('ul', { class: 'bars' }, rows),
+  return section('outcomes', 'Outcomes', null, h('ul', { class: 'bars' }, rows),
     h('ul', { class: 'legend', 'aria-hidden': 'true' }, kinds.map(kind => h('li', { class: `state ${state(kind)}` }, kind.replace(/_/g, ' ')))));
 }
 

@@ -11,13 +11,13 @@ function verdict(run) {
       : run.of('injected').some(l => l.landed) ? ', although faults were injected' : '';
   const done = run.missions.filter(mission => mission.state === 'done').length;
   const said = run.missions.length ? [`${done} of ${plural(run.missions.length, 'mission')} done.`, done === run.missions.length ? 'good' : 'ask'] : {
-    success: [run.applied.length || !run.plans.length ? `Done${steps}${although}.` : 'There is a plan.', 'good'],
-    goal_not_reached: ['The team has finished, and the goal is not reached.', 'bad'],
-    infeasible: ['This team cannot do it.', 'bad'],
+    success: [run.applied.length || !run.plans.length ? `Done${steps}${although}.` : 'A plan was found.', 'good'],
+    goal_not_reached: ['The team finished without reaching the goal.', 'bad'],
+    infeasible: ['The goal is infeasible for this team.', 'bad'],
     gave_up: ['The team gave up.', 'bad'],
-    needs_clarification: ['It was not clear what to do.', 'ask'],
+    needs_clarification: ['The instruction needs clarification.', 'ask'],
     error: ['The run has failed.', 'bad'],
-    'broke off': ['The run broke off: its record has no end.', 'bad'],
+    'broke off': ['The run did not finish: its event log has no end event.', 'bad'],
   }[kind] || [kind, 'bad'];
   const shortest = kind === 'success' && outcome && outcome.makespan > 0 && outcome.makespan <= outcome.bound;
   const facts = outcome && outcome.total
@@ -55,12 +55,12 @@ function troubles(run) {
     const meant = injected.find(one => one.landed && one.target === line.robot);
     const death = run.of('died').find(died => died.name === line.robot);
     const fault = meant || (run.task.command || []).includes('--fault') ? [] : ['--fault', `kill ${line.robot} before ${done + 1}`];
-    shown.push({ line, what: `${line.robot} ${line.why}`, how: [meant && `on purpose: ${meant.fault}`, death && `it ${death.how}`, done
+    shown.push({ line, what: `${line.robot} ${line.why}`, how: [meant && `injected: ${meant.fault}`, death && `it ${death.how}`, done
       ? `it had done ${plural(done, 'step')}` : 'it had done nothing yet'].filter(Boolean).join('; '), again: again(run, ...fault) });
   }
   for (const line of run.of('died').filter(died => !run.of('lost').some(lost => lost.robot === died.name))) {
     const back = run.of('started').find(started => started.name === line.name && started.restarts);
-    shown.push({ line, what: `${line.name} ${line.how}`, how: back ? 'it was started again' : '', again: again(run) });
+    shown.push({ line, what: `${line.name} ${line.how}`, how: back ? 'it was restarted' : '', again: again(run) });
   }
   for (const line of run.refused) {
     shown.push({ line, what: `${line.robot} could not ${told(line)}`, how: line.reason, again: again(run) });
@@ -70,7 +70,7 @@ function troubles(run) {
   }
   const missing = (run.outcome || {}).outcome === 'goal_not_reached' ? run.outcome.missing || [] : [];
   if (missing.length) {
-    shown.push({ line: run.outcome, what: 'At the end this does not hold', how: missing.join('; '), again: again(run) });
+    shown.push({ line: run.outcome, what: 'Unmet goal conditions', how: missing.join('; '), again: again(run) });
   }
   if (!shown.length) return null;
   shown.sort((a, b) => a.line.t - b.line.t);
@@ -79,6 +79,6 @@ function troubles(run) {
     h('p', { class: 'what' }, h('time', {}, time(line.t)), ' ', h('strong', {}, own(what))),
     how && h('p', {}, own(how)),
     line.kind !== 'outcome' && line.landed !== false && next(line) && h('p', { class: 'mended' }, `The team replanned: ${next(line).why}.`),
-    h('details', {}, h('summary', {}, 'See it again'), command(again))));
+    h('details', {}, h('summary', {}, 'Reproduce it'), command(again))));
   return section('trouble', 'What went wrong', null, h('ol', { class: 'trouble' }, items));
 }

@@ -33,9 +33,9 @@ function meaning(run) {
     h('p', {}, h('strong', {}, subtask.id), ' ', own(subtask.text),
       (subtask.after || []).length > 0 && h('span', { class: 'soft' }, ` after ${list(subtask.after)}`)),
     h('code', {}, subtask.goal)));
-  return section('meaning', run.task.instruction ? 'What was understood' : 'What was wanted', null, sentence,
+  return section('meaning', run.task.instruction ? 'What was understood' : 'Goal', null, sentence,
     h('ol', { class: 'subtasks' }, items),
-    assumptions.length > 0 && [h('h3', {}, 'What was assumed'), h('ul', {}, assumptions.map(text => h('li', {}, own(text))))],
+    assumptions.length > 0 && [h('h3', {}, 'Assumptions'), h('ul', {}, assumptions.map(text => h('li', {}, own(text))))],
     bans.length > 0 && [h('h3', {}, 'Prohibitions'), h('ul', {}, bans.map(text => h('li', {}, own(text))))]);
 }
 
@@ -55,7 +55,7 @@ function awards(run) {
     const unable = (award.unable || []).map(one => h('li', {}, `${one.robot}: ${one.lacks ? `no ${list(one.lacks, 'or')}` : one.why}`));
     const doing = does(run, award);
     const changed = doing.length && !doing.includes(award.winner)
-      ? ` In the plan ${list(doing)} ${doing.length > 1 ? 'do' : 'does'} it: the team is done sooner so.` : '';
+      ? ` In the plan ${list(doing)} ${doing.length > 1 ? 'do' : 'does'} it: the team finishes sooner that way.` : '';
     return [[own(subtask ? subtask.text : award.goal), h('code', { class: 'goal' }, award.goal)], h('strong', {}, award.winner), award.why.replace(/^./, c => c.toUpperCase()) + '.' + changed,
       others.join(', ') || 'nobody', unable.length ? h('ul', { class: 'plain' }, unable) : 'nobody'];
   };
@@ -64,9 +64,9 @@ function awards(run) {
   const since = award => anew.filter(line => line.t < award.t).length;
   const tables = [undefined, ...anew].map((line, turn) => {
     const rows = all.filter(award => since(award) === turn).map(row);
-    const caption = line ? `Replanned after ${time(line.t)}: ${line.why}` : 'Who could do each part';
+    const caption = line ? `Replanned after ${time(line.t)}: ${line.why}` : 'Bids for each sub-goal';
     return rows.length > 0 && [line && h('h3', {}, caption),
-      table(caption, ['Part', 'Given to', 'Why', 'Others who could', 'Who could not'], rows)];
+      table(caption, ['Sub-goal', 'Assigned to', 'Reason', 'Other bids', 'Unable'], rows)];
   });
-  return section('awards', 'Why this robot', 'A bid is the cost of a plan in the robot’s own domain.', tables);
+  return section('awards', 'Task allocation', 'A bid is the cost of a plan in the robot’s own domain.', tables);
 }
