@@ -51,20 +51,20 @@ impl Award {
 
     fn why(&self, name: impl Fn(usize) -> String) -> String {
         if self.named {
-            return "the instruction names who does it".into();
+            return "the instruction names this robot".into();
         }
         let Some(&(_, own)) = self.bids.iter().find(|(member, _)| *member == self.winner) else {
-            return "nobody can do it alone, and this is its part in the plan of the whole team".into();
+            return "no robot can do it alone; this is its part in the joint plan".into();
         };
         if own == 0 {
-            return "nothing has to be done for it, as things are by then".into();
+            return "the goal already holds by then, so no step is needed".into();
         }
         let steps = |n: u64| if n == 1 { "1 step".to_string() } else { format!("{n} steps") };
         let others = self.bids.iter().filter(|(member, _)| *member != self.winner);
         match others.min_by_key(|(_, cost)| *cost) {
-            None => "nobody else can do it".into(),
+            None => "no other robot can do it".into(),
             Some(&(next, cost)) if cost > own => {
-                format!("it needs {}, the next best, {}, needs {cost}", steps(own), name(next))
+                format!("it needs {}; the next best, {}, needs {cost}", steps(own), name(next))
             }
             Some(&(next, cost)) if cost == own => {
                 format!(

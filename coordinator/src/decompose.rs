@@ -152,7 +152,7 @@ pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Under
     for (i, subtask) in subtasks.iter().enumerate() {
         let after: Vec<usize> = subtask.after.iter().filter_map(|id| index(id)).collect();
         if after.iter().any(|&p| p >= i) {
-            return Err(format!("\"{}\" is to follow what comes after it", subtask.text));
+            return Err(format!("\"{}\" is ordered after a later sub-task", subtask.text));
         }
         let entries = with_tied(subtask, &subtasks[..i]);
         subgoals.push(Subgoal {

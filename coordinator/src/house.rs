@@ -93,7 +93,7 @@ fn too_heavy(world: &WorldSetup) -> Vec<Relaxation> {
 fn hands(world: &WorldSetup) -> Relaxation {
     let names: Vec<String> = world.members.iter().map(|m| format!("{} has {}", m.name, m.hands)).collect();
     Relaxation {
-        reason: format!("there is no free hand for it: of hands, {}", names.join(", ")),
+        reason: format!("there is no free hand for it (hands: {})", names.join(", ")),
         facts: Vec::new(),
         kept: vec![Name::new("hand-free")],
     }

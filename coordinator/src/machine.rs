@@ -268,7 +268,7 @@ impl Coordinator {
                     self.fleet.view.learn(&vocabulary.facts)
                 }
                 (topic, _) => {
-                    self.outbox.outputs.push_back(Output::Log(format!("nothing to do with {topic}")))
+                    self.outbox.outputs.push_back(Output::Log(format!("unexpected message on {topic}")))
                 }
             },
             Input::Frame(frame) => {

@@ -77,7 +77,7 @@ impl Merger {
         }
         if !interpreter.holds(&state, goal) {
             let act = acts.last().cloned().unwrap_or_else(|| GroundAct::new("nothing", [""; 0]));
-            return Err(Conflict { act, reason: "the package's goal is not reached".into() });
+            return Err(Conflict { act, reason: "the goal of the planning request is not reached".into() });
         }
         let start = self.steps.len();
         self.steps.extend(added);

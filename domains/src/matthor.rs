@@ -135,7 +135,7 @@ impl RobotIds {
             let index = if *id >= 1.0 && id.fract() == 0.0 { *id as usize - 1 } else { usize::MAX };
             let mut robot = self.0.get(index).cloned().ok_or_else(|| format!("there is no robot {id}"))?;
             if team.iter().any(|r| r.name == robot.name) {
-                repairs.push(format!("named the second `{}` of the team apart", robot.name));
+                repairs.push(format!("renamed the second `{}` of the team", robot.name));
                 robot.name = format!("{}-{}", robot.name, team.len() + 1);
             }
             team.push(robot);
@@ -206,25 +206,25 @@ fn in_order(mut entries: Vec<(String, Value)>) -> Vec<(String, Value)> {
 fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> Result<Imported, String> {
     let (value, mut repairs) = text::read(record)?;
     repairs.dedup();
-    let Value::Object(entries) = value else { return Err("is no object".to_string()) };
+    let Value::Object(entries) = value else { return Err("is not an object".to_string()) };
     let mut values = in_order(entries).into_iter().map(|(_, value)| value);
     let Some(Value::Text(instruction)) = values.next() else {
-        return Err("its first value is no sentence".to_string());
+        return Err("its first value is not an instruction".to_string());
     };
     task.instruction = instruction.trim().to_string();
     let ids = match values.next() {
         Some(Value::List(ids)) => ids,
-        _ => return Err("its second value is no list of robots".to_string()),
+        _ => return Err("its second value is not a list of robots".to_string()),
     };
     let ids: Vec<f64> = ids
         .iter()
-        .map(|id| id.number().ok_or_else(|| format!("`{id:?}` is no robot id")))
+        .map(|id| id.number().ok_or_else(|| format!("`{id:?}` is not a robot id")))
         .collect::<Result<_, _>>()?;
     task.team = robots.team(&ids, &mut repairs)?;
     let truth = match values.next() {
         Some(Value::List(entries)) => entries.iter().map(truth_entry).collect::<Result<Vec<_>, _>>()?,
         Some(Value::Object(_) | Value::Text(_) | Value::Number(_)) => {
-            return Err("its third value is no list of object states".to_string());
+            return Err("its third value is not a list of object states".to_string());
         }
         Some(Value::Null) | None => Vec::new(),
     };
@@ -253,7 +253,7 @@ fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> 
 
 /// An entry, and how many of its contents are asked for, if it says so.
 fn truth_entry(value: &Value) -> Result<(TruthEntry, Option<usize>), String> {
-    let Value::Object(entries) = value else { return Err("an object state is no object".to_string()) };
+    let Value::Object(entries) = value else { return Err("an object state is not an object".to_string()) };
     let get = |key: &str| entries.iter().find(|(k, _)| k.trim().eq_ignore_ascii_case(key)).map(|(_, v)| v);
     let count = match get("num_contains") {
         None | Some(Value::Null) => 0,
@@ -261,7 +261,7 @@ fn truth_entry(value: &Value) -> Result<(TruthEntry, Option<usize>), String> {
         Some(text @ Value::Text(_)) if text.word().is_none() => 0,
         Some(other) => {
             let typed = other.word().and_then(|word| word.parse().ok()).filter(|n| *n <= 100);
-            typed.ok_or("`num_contains` is no whole number up to 100")?
+            typed.ok_or("`num_contains` is not an integer up to 100")?
         }
     };
     let name = get("name").and_then(Value::word).ok_or("an object state names no object")?;

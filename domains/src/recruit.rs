@@ -78,7 +78,7 @@ pub fn who(count: usize) -> String {
         1 => "robot1 of the catalogue".to_string(),
         _ if count <= known => format!("robot1 to robot{count} of the catalogue"),
         _ => format!(
-            "robot1 to robot{known} of the catalogue, and robot{} to robot{count}, which are like them in turn (robot{} like robot1)",
+            "robot1 to robot{known} of the catalogue, and robot{} to robot{count} as copies of them (robot{} like robot1)",
             known + 1,
             known + 1
         ),

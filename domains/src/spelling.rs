@@ -68,8 +68,7 @@ pub fn in_number<'de, D: Deserializer<'de>, N: FromStr>(from: D) -> Result<N, D:
         Written::Text(text) => text.trim().to_string(),
         Written::Other(_) => return Err(D::Error::custom("invalid value: a number is expected")),
     };
-    text.parse()
-        .map_err(|_| D::Error::custom(format!("invalid value: `{text}` is no number that can stand here")))
+    text.parse().map_err(|_| D::Error::custom(format!("invalid value: `{text}` is not a valid number here")))
 }
 
 /// For a field that names a type or an object.

@@ -128,7 +128,7 @@ impl Rules {
             };
             if thing.can("pickupable") || thing.kind == "Floor" {
                 let what =
-                    format!("exclusive: `{name}` is no furniture or fixture; name one, such as Fridge");
+                    format!("exclusive: `{name}` is not furniture or a fixture; name one, such as Fridge");
                 return Err(HouseError::BadRule(what));
             }
         }
@@ -172,7 +172,7 @@ pub fn setup_with(
             || crews.iter().any(|c| c.name.eq_ignore_ascii_case(name))
     };
     if let Some(robot) = team.iter().find(|r| taken(&r.name)) {
-        let what = "a thing of the world has this name; choose another".to_string();
+        let what = "an object in the world has this name; choose another".to_string();
         return Err(HouseError::BadRobot { robot: robot.name.clone(), what });
     }
     let robot_objects = team.iter().map(|r| TypedName::new(&r.name, "robot"));
@@ -296,13 +296,13 @@ fn restate(things: &mut [Thing], spec: &ObjectSpec) -> Result<(), HouseError> {
     let there = things.iter().filter(|t| t.kind == spec.kind).count();
     if there == 0 {
         return Err(HouseError::BadObject(format!(
-            "this scene has no {}, and what cannot be picked up cannot be added",
+            "this scene has no {}, and fixed objects cannot be added",
             spec.kind
         )));
     }
     if spec.count as usize > there {
         return Err(HouseError::BadObject(format!(
-            "this scene has {there} × {}, not {}, and what cannot be picked up cannot be added",
+            "this scene has {there} × {}, not {}, and fixed objects cannot be added",
             spec.kind, spec.count
         )));
     }
@@ -339,7 +339,7 @@ fn no_ring(things: &[Thing]) -> Result<(), HouseError> {
             }
         }
         if parents.contains_key(at) {
-            return Err(HouseError::BadObject(format!("{} would lie in itself", thing.name)));
+            return Err(HouseError::BadObject(format!("{} would contain itself", thing.name)));
         }
     }
     Ok(())

@@ -390,7 +390,7 @@ fn robots_do_not_block_each_other_unless_the_task_says_so() {
 #[test]
 fn rules_speak_of_furniture_of_the_scene() {
     for (name, wanted) in
-        [("Frige", "did you mean `Fridge`"), ("Apple", "no furniture"), ("Floor", "no furniture")]
+        [("Frige", "did you mean `Fridge`"), ("Apple", "not furniture"), ("Floor", "not furniture")]
     {
         let rules = Rules { exclusive: vec![name.to_string()], ..Rules::default() };
         let error = setup_with("FloorPlan6", &able(1), None, 0, &rules).unwrap_err().to_string();

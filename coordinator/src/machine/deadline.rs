@@ -87,7 +87,7 @@ impl Coordinator {
             | Phase::Finished => return,
         };
         if late.is_empty() {
-            let reason = format!("nothing moves and nobody is late while {}", self.phase.label());
+            let reason = format!("no progress while {}, and no robot is overdue", self.phase.label());
             return self.finish(OutcomeKind::Error, Some(reason));
         }
         for agent in late {

@@ -122,7 +122,7 @@ impl Coordinator {
     }
 
     fn remember(&mut self, record: &str) -> Result<(), String> {
-        let misfit = |e| format!("its journal does not fit: {e}");
+        let misfit = |e| format!("the coordinator's journal does not match this run: {e}");
         let memory: Memory = serde_json::from_str(record).map_err(misfit)?;
         if !memory.shares.is_empty() {
             self.fleet.shares = memory.shares;
@@ -175,7 +175,7 @@ impl Coordinator {
         let acting = matches!(self.phase, Phase::Executing(_));
         if self.journal.resumed && (!acting || self.fleet.view.epoch() == self.fleet.epoch) {
             self.journal.resumed = false;
-            self.recovery("the coordinator was started again and goes on");
+            self.recovery("the coordinator was restarted and has resumed");
             self.journal.dirty = true;
         }
     }

@@ -65,7 +65,7 @@ impl Coordinator {
             .map(|item| format!("{} already", item.text));
         let on_the_way = on_the_way()
             .filter(|subgoal| self.reaches(&state, &subgoal.goal))
-            .map(|subgoal| format!("\"{}\" is so already", subgoal.text));
+            .map(|subgoal| format!("\"{}\" already holds", subgoal.text));
         lasting.chain(on_the_way).collect()
     }
 

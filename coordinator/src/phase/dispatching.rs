@@ -33,7 +33,7 @@ impl Coordinator {
         }
         let mut steps = plan.steps.iter().flatten();
         if let Some(step) = steps.find(|step| self.bans().iter().any(|ban| ban.forbids(&step.act))) {
-            let why = format!("the plan would do what is forbidden: {}", step.act);
+            let why = format!("the plan violates a prohibition: {}", step.act);
             return self.finish(OutcomeKind::Error, Some(why));
         }
         self.announce(allocation);

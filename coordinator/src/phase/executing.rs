@@ -109,7 +109,7 @@ impl Coordinator {
         if !self.mission.left_out.is_empty() && self.facts_reached(&state) >= self.mission.expected {
             return self.finish_in_part();
         }
-        self.fault("all steps are done and the goal does not hold: the world has changed meanwhile");
+        self.fault("all steps are done, but the goal does not hold: the world changed during execution");
         self.replan("the goal is not reached");
     }
 

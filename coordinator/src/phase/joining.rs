@@ -43,8 +43,8 @@ impl Coordinator {
         }
         for agent in self.fleet.roster.alive() {
             let share = self.fleet.roster.report(agent).and_then(|report| report.share.clone());
-            let share =
-                share.ok_or_else(|| format!("{} has told nothing of its task", self.name_of(agent)))?;
+            let share = share
+                .ok_or_else(|| format!("{} has not sent its domain and problem", self.name_of(agent)))?;
             self.fleet.shares.insert(agent, share);
         }
         self.learn_task()
@@ -118,7 +118,7 @@ impl Coordinator {
 
 fn crowd(robots: usize) -> String {
     match robots {
-        1 => "one robot is here".into(),
+        1 => "one robot has joined".into(),
         n => format!("{n} robots are here"),
     }
 }

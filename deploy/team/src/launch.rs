@@ -65,9 +65,7 @@ pub fn launch(
     put_aside(folder);
     let chronicle = Chronicle::begin(&spec, &world, bus.name(), folder);
     if spec.workers.is_some() && bus != Transport::Iceoryx2 {
-        return Err(Failure::bad_input(
-            "--workers is for --bus iceoryx2: the others host all robots their own way",
-        ));
+        return Err(Failure::bad_input("--workers needs --bus iceoryx2"));
     }
     let mut host: Box<dyn Host> = match bus {
         Transport::Inproc => Box::new(InprocHost::start(&spec, &world, folder)?),

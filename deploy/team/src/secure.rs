@@ -36,7 +36,9 @@ pub struct Order {
 pub fn write(folder: &Path, order: &Order) -> Result<(), Failure> {
     if folder.join("ca.pem").exists() {
         let path = folder.display();
-        return Err(Failure::bad_input(format!("{path} has an authority already: choose another folder")));
+        return Err(Failure::bad_input(format!(
+            "{path} already has a certificate authority: choose another folder"
+        )));
     }
     let made = DirBuilder::new().recursive(true).mode(0o700).create(folder);
     made.map_err(|e| Failure::bad_input(format!("cannot make {}: {e}", folder.display())))?;
@@ -250,7 +252,7 @@ mod tests {
         let router = router(&folder, &[]);
         let joined = Endpoint::open(&join(&router, identity(&folder, "robot-1")), Node::Robot(AgentId(1)));
         let error = joined.err().expect("it has expired").to_string();
-        assert!(error.contains("robot-1.pem holds from") && error.contains("set the clock"), "{error}");
+        assert!(error.contains("robot-1.pem is valid from") && error.contains("set the clock"), "{error}");
         drop(router);
         std::fs::remove_dir_all(&folder).unwrap();
     }

@@ -80,12 +80,13 @@ pub(super) fn judge(sentence: &str, goal: &[GoalEntry]) -> Agreement {
         });
         for name in std::iter::once(entry.object.as_str()).chain(contents) {
             if !named(name, &words) && !implied(name, &words) {
-                reasons.push(format!("the sentence does not speak of a {name}"));
+                reasons.push(format!("the instruction does not mention a {name}"));
             }
         }
         for (property, value) in &entry.is {
             if !asked(property, value, &words) {
-                reasons.push(format!("the sentence does not ask for `{property}` of the {}", entry.object));
+                reasons
+                    .push(format!("the instruction does not ask for `{property}` of the {}", entry.object));
             }
         }
     }

@@ -45,7 +45,7 @@ pub(super) fn type_name(given: &str) -> Result<(String, Option<String>), String>
     match near.as_slice() {
         [(_, name)] => note(name),
         [(best, name), (second, _), ..] if best < second => note(name),
-        _ => Err(format!("`{given}` is no object type")),
+        _ => Err(format!("`{given}` is not an object type")),
     }
 }
 
@@ -94,7 +94,7 @@ pub(super) fn goal_entry(
         if has(&entry.object, property) {
             entry.is.insert(property.name().to_string(), value);
         } else if !contains.is_empty() && contains.iter().all(|c| has(c, property)) {
-            notes.push(format!("`{word}`, said of the {}, is meant of what it contains", entry.object));
+            notes.push(format!("applied `{word}` to the contents of the {}", entry.object));
             of_contents.insert(property.name().to_string(), value);
         } else {
             return Err(format!("a {} cannot be {word}", entry.object));

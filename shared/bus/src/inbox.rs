@@ -58,7 +58,7 @@ impl Inbox {
         let reason = reason.to_string();
         // A peer that repeats itself must not fill the disk: the first and then every power of two.
         if self.stats.refused.is_power_of_two() {
-            tracing::warn!(%topic, refused = self.stats.refused, "dropped what arrived: {reason}");
+            tracing::warn!(%topic, refused = self.stats.refused, "dropped a received message: {reason}");
         }
         self.stats.last_refusal = Some((topic, reason));
         false

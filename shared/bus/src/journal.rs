@@ -35,7 +35,7 @@ pub struct Journal {
 #[derive(Debug, Error)]
 pub enum JournalError {
     /// It is not as it was written.
-    #[error("{path}: {damage}; what it says cannot be trusted: start the run anew, in another folder")]
+    #[error("{path}: {damage}; the journal cannot be trusted: start a new run in another folder")]
     Damaged {
         /// The file.
         path: PathBuf,

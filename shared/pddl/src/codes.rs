@@ -11,11 +11,11 @@ macro_rules! codes {
 
 codes! {
     TOO_LARGE = "pddl::too-large":
-        "The text is longer than 64 MiB or has more than 8 million words and parentheses. Nothing of it was read. \
-        Split the problem, or generate fewer facts: static facts that no action mentions can go."
+        "The text is longer than 64 MiB or has more than 8 million tokens, so it was not read. Split the \
+        problem, or generate fewer facts: static facts that no action mentions can be removed."
     TOO_DEEP = "pddl::too-deep":
-        "Parentheses are nested more than 256 deep. Formulas this deep are written by programs: make them flat, \
-        `(and a b c)` instead of `(and a (and b (and c)))`."
+        "Parentheses are nested more than 256 deep. Flatten the formula: `(and a b c)` instead of `(and a \
+        (and b (and c)))`."
     NAME_TOO_LONG = "pddl::name-too-long":
         "A name is longer than 1024 bytes. Usually a space or a parenthesis is missing somewhere in it."
     BAD_CHARACTER = "pddl::bad-character":
@@ -23,10 +23,10 @@ codes! {
         else is allowed in comments only, which run from `;` to the end of the line. Quotation marks and commas have \
         no meaning in PDDL."
     UNCLOSED = "pddl::unclosed-parenthesis":
-        "A parenthesis is opened and never closed. The place shown is where the next section begins or the text ends; \
-        the missing `)` belongs somewhere between the other place shown and there."
+        "A parenthesis is opened and never closed. The message points to where the next section begins or \
+        the text ends; the missing `)` belongs between the opening parenthesis and that point."
     STRAY = "pddl::stray-parenthesis":
-        "A `)` closes nothing. Often the parenthesis before it was one too many, and the sections after it are then \
+        "A `)` has no matching `(`. Often an earlier `)` was one too many, which leaves the later sections \
         outside the `(define ...)`."
     TRAILING = "pddl::trailing-text":
         "There is more text after the end of the `(define ...)`. A file holds one domain or one problem; only comments \
@@ -40,33 +40,33 @@ codes! {
         "This section is not part of PDDL. A domain has :requirements :types :constants :predicates :functions \
         :action :durative-action :derived; a problem has :domain :objects :init :goal :metric."
     DUPLICATE_SECTION = "pddl::duplicate-section":
-        "The section was written twice. Its parts were joined, as if it had been written once; other planners refuse \
-        this or take only the last."
+        "The section appears twice. Both parts were merged; other planners refuse this or use only the \
+        last."
     MISSING_SECTION = "pddl::missing-section":
-        "A section that is needed is not there: a problem without a goal says nothing to plan for."
+        "A required section is missing, such as the goal of a problem."
     UNSUPPORTED = "pddl::unsupported":
-        "This is PDDL, of a part that is not supported: preferences and trajectory constraints (PDDL 3), non-linear \
-        continuous effects, object fluents, probabilistic effects, and hierarchical tasks. Everything of \
-        PDDL 2.2 with linear continuous change, and MA-PDDL, is."
+        "This PDDL feature is not supported: preferences and trajectory constraints (PDDL 3), non-linear \
+        continuous effects, object fluents, probabilistic effects, and hierarchical tasks. PDDL 2.2 with \
+        linear continuous change and MA-PDDL are supported."
     BAD_NUMBER = "pddl::bad-number":
         "A number was expected, such as `3`, `0.5` or `-2`, and it must be finite."
     NEGATIVE_INIT = "pddl::negative-init":
-        "What `:init` does not name is false, so `(not ...)` there says nothing. It was ignored."
+        "Facts that `:init` does not list are false (closed-world assumption), so `(not ...)` has no effect there. It was ignored."
     DURATION_RANGE = "pddl::duration-range":
         "The duration is a range. The planner chooses a duration within it; a plan that gives none takes the shortest."
     DIGIT_NAME = "pddl::digit-name":
-        "PDDL names start with a letter. A name that starts with a digit is understood here, but not everywhere."
+        "PDDL names start with a letter. lamma accepts a name that starts with a digit, but other tools may not."
     UNKNOWN_REQUIREMENT = "pddl::unknown-requirement":
-        "This requirement is not one PDDL knows, so it says nothing. It was ignored."
+        "This is not a known PDDL requirement. It was ignored."
     UNDECLARED_REQUIREMENT = "pddl::undeclared-requirement":
-        "The domain uses a part of PDDL that its `:requirements` do not name. It is understood all the same; other \
+        "The domain uses a PDDL feature that its `:requirements` do not declare. lamma accepts this; other \
         planners and validators may refuse it. Add the requirement."
     UNKNOWN_TYPE = "pddl::unknown-type":
         "The type is not declared in `(:types ...)`. Without a declaration it has no objects. Declare it, or correct \
         the spelling."
     CYCLIC_TYPES = "pddl::cyclic-types":
-        "A type is a kind of itself. If it names itself that says nothing and was ignored; if it is one through other \
-        types, remove one of the links of the circle."
+        "The type hierarchy has a cycle. A type that names itself as its supertype is accepted, and that \
+        link is ignored; in a longer cycle, remove one of the links."
     UNKNOWN_PREDICATE = "pddl::unknown-predicate":
         "The predicate is not declared in `(:predicates ...)` of the domain. A condition on it could never hold unless an \
         effect or `:init` uses the same undeclared name; most often it is a misspelling or was forgotten. Declare it, \
@@ -81,7 +81,7 @@ codes! {
     UNKNOWN_ACTION = "pddl::unknown-action":
         "The plan names an action the domain does not have."
     WRONG_ARITY = "pddl::wrong-arity":
-        "A predicate, function or action has another number of arguments here than where it is declared."
+        "A predicate, function or action is used with a different number of arguments than it was declared with."
     WRONG_TYPE = "pddl::wrong-type":
         "An argument is of a type that the declaration does not allow in this place, so no object fits both. Where \
         some objects may fit and others not, it is a warning."
@@ -89,15 +89,15 @@ codes! {
         "The same name is declared twice. PDDL does not distinguish upper from lower case, so `Open` and `open` are \
         the same name."
     SHADOWED = "pddl::shadowed-variable":
-        "A `forall` or `exists` uses a variable name that already means something here. Inside, the inner one counts. \
-        Give it another name if that is not meant."
+        "A `forall` or `exists` variable shadows another variable of the same name. Inside the quantifier \
+        the inner one is used. Rename it if that is not intended."
     DERIVED_EFFECT = "pddl::derived-in-effect":
         "A predicate with a `(:derived ...)` rule follows from the other facts; actions and `:init` cannot set it."
     UNSTRATIFIED = "pddl::unstratified-axioms":
         "A derived predicate depends on its own negation, so there is no order in which the rules can be applied \
         (axioms must be stratified: Thiébaux, Hoffmann & Nebel, \"In defense of PDDL axioms\", 2005)."
     DOMAIN_MISMATCH = "pddl::domain-mismatch":
-        "The problem's `(:domain ...)` names another domain than the one given. It is used with the domain given."
+        "The problem's `(:domain ...)` differs from the name of the given domain. The given domain is used."
     PLAN_SYNTAX = "plan::syntax":
         "A plan has one action a line, `(action argument ...)`, with an optional time before it (`0.000:`) and an \
         optional duration after it (`[1.000]`). Comments run from `;` to the end of the line."

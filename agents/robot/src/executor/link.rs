@@ -181,7 +181,7 @@ impl Link {
         match message {
             FromExecutor::Hello(Hello { version: Some(other), .. }) if other != VERSION => {
                 self.broken =
-                    Some(format!("its executor speaks version {other}; this program speaks {VERSION}"));
+                    Some(format!("its executor uses protocol version {other}; this program uses {VERSION}"));
             }
             FromExecutor::Hello(hello) => connection.hello = hello,
             FromExecutor::Observe { observations } => {

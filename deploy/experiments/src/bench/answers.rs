@@ -11,7 +11,7 @@ use crate::table::Table;
 
 /// The questions by the names of their answers, in the order in which they are asked, and whose they are.
 const MODULES: [(&str, &str); 6] = [
-    ("decomposition", "the one question of an old cassette"),
+    ("decomposition", "single prompt (old cassette)"),
     ("parts", "Precondition Identifier"),
     ("facts", "Problem Generator"),
     ("robots", "Task Allocator"),
@@ -79,10 +79,10 @@ impl Answers {
             Some(std::iter::once((*module).to_string()).chain(figures).collect())
         };
         Table {
-            title: "What the model was asked".into(),
+            title: "Model usage by module".into(),
             heads: vec![
                 "module",
-                "questions",
+                "prompts",
                 "valid at once",
                 "answered",
                 "calls",
@@ -127,7 +127,7 @@ impl fmt::Display for Answers {
         match (self.asked - self.answered, self.fall_back) {
             (0, _) => Ok(()),
             (others, true) => {
-                write!(f, "; the other {others} were read by the embedded default (--fall-back)")
+                write!(f, "; the other {others} were handled by the built-in model (--fall-back)")
             }
             (others, false) => write!(f, "; the other {others} count as failures"),
         }

@@ -61,8 +61,8 @@ impl FromStr for Without {
         for letter in text.trim().chars() {
             modules.push(module(letter).ok_or_else(|| {
                 format!(
-                    "`{letter}` is no module: P (precondition identifier), V (PDDL validator), G (problem generator), \
-                     D (decomposition); P,V is two runs, PV one without both"
+                    "`{letter}` is not a module: P (precondition identifier), V (PDDL validator), G \
+                     (problem generator), D (decomposition); P,V is two runs, PV one without both"
                 )
             })?);
         }

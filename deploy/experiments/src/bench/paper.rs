@@ -92,8 +92,8 @@ fn metrics(all: &[Results]) -> Table {
         groups: categories.iter().map(|name| (plain(name), METRICS.len())).collect(),
         rows: all.iter().map(row).collect(),
         notes: vec![
-            "answered: tasks, by the model; valid at once: questions; RU and Eff are over successes, Exe over tasks in \
-             which somebody acted"
+            "answered: tasks, by the model; valid at once: prompts; RU and Eff are over successes, Exe \
+             over tasks in which somebody acted"
                 .into(),
         ],
     }

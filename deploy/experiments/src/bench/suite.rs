@@ -181,7 +181,7 @@ pub fn mat_thor(folder: &Path, robots: Option<&Path>) -> Result<Suite, Failure> 
     }
     let (all, aside) = (suite.entries.len(), suite.entries.iter().filter(|e| e.set_aside.is_some()).count());
     suite.notes.push(format!(
-        "{all} lines read, {} not read; {aside} set aside (goal impossible in the scene, or not what the sentence says)",
+        "{all} lines read, {} not read; {aside} set aside (goal impossible in the scene, or inconsistent with the instruction)",
         suite.unread.len()
     ));
     Ok(suite)

@@ -150,15 +150,16 @@ pub fn text(name: &str, rows: &[Row]) -> String {
 /// What RU and Eff were measured against.
 pub fn references(suite: &Suite, n: usize, travel: bool) -> String {
     if travel {
-        return "RU and Eff: against the run's own first plan, where that is proved to be the shortest or had to be given \
-                up (--travel: the references of files are in unit steps)"
+        return "RU and Eff: against the run's own first plan, if that is proved shortest or was replanned \
+                (--travel: the references in task files are in unit steps)"
             .into();
     }
     let known = || suite.entries.iter().filter_map(|e| e.task.reference);
     let tight = known().filter(|r| r.makespan == r.lower_bound).count();
     format!(
-        "RU and Eff: against the best schedule known: for {} of {n} tasks the file's (for {tight} of them proved to be \
-         the shortest), else the run's own first plan, where that is proved to be the shortest or had to be given up",
+        "RU and Eff: against the best schedule known: for {} of {n} tasks the file's (for {tight} of them \
+         proved to be the shortest), else the run's own first plan, if that is proved shortest or was \
+         replanned",
         known().count()
     )
 }

@@ -191,7 +191,7 @@ fn try_one(
     spec.lm.budget = budget;
     let world = Arc::new(spec.world()?);
     let World::Household(setup) = &*world else {
-        return Err(Failure::fault("a suite's task is a household's"));
+        return Err(Failure::fault("a benchmark task must be a household task"));
     };
     events::resolve(&spec.events, setup)?;
     std::fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))?;

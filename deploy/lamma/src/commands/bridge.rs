@@ -47,6 +47,6 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
     };
     let open = |node| Endpoint::open(&args.scope, node).map_err(|e| e.to_string());
     bridge.run(open, |host, bytes| wire.send(host, bytes)).map_err(Failure::fault)?;
-    tracing::info!("{} parcels were sent", bridge.sent());
+    tracing::info!("{} message batches were sent", bridge.sent());
     Ok(lamma_team::exit::SUCCESS)
 }

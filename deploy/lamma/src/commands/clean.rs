@@ -21,8 +21,8 @@ pub fn clean(args: &CleanArgs) -> Result<u8, Failure> {
     let removed = sweep_stale().map_err(Failure::fault)?;
     match removed.len() {
         0 => say("nothing to clean"),
-        1 => say(format_args!("removed what a crashed run has left: {}", removed.join(", "))),
-        n => say(format_args!("removed what {n} crashed runs have left: {}", removed.join(", "))),
+        1 => say(format_args!("removed the leftovers of a crashed run: {}", removed.join(", "))),
+        n => say(format_args!("removed the leftovers of {n} crashed runs: {}", removed.join(", "))),
     }
     Ok(exit::SUCCESS)
 }
@@ -32,7 +32,7 @@ pub fn clean(args: &CleanArgs) -> Result<u8, Failure> {
 pub fn after_memory_fault(format: Format) {
     let format = if format == Format::Json { "json" } else { "text" };
     if let Err(error) = become_on_memory_fault(&["lamma", "clean", "--memory-fault", "--format", format]) {
-        tracing::warn!("full shared memory will end this process without a word: {error}");
+        tracing::warn!("if shared memory fills up, this process will exit without an error message: {error}");
     }
 }
 

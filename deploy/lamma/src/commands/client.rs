@@ -54,7 +54,7 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     (submission.priority, submission.assume) = (args.priority, args.assume);
     submission.time_limit_ms = args.time_limit.map(|seconds| (seconds * 1e3) as u64);
     let accepted = client.call(&Request::Submit(submission)).map_err(ClientError::failure)?.missions.pop();
-    let mut mission = accepted.ok_or_else(|| Failure::fault("the team's answer names no mission"))?;
+    let mut mission = accepted.ok_or_else(|| Failure::fault("the team's response names no mission"))?;
     if mission.submission.objective != objective {
         eprintln!("note: the id {id} belongs to an earlier mission, so nothing new is started");
     }

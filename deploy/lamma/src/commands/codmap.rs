@@ -114,8 +114,8 @@ fn check(task: &TaskFolder, world: &World, result: &RunResult) -> Option<String>
         let classical = read_task(domain, problem).ok()?;
         match lamma_planner::validate(classical.domain(), &classical.problem, &classical_acts(result)) {
             Ok(verdict) if verdict.is_valid() => None,
-            Ok(verdict) => Some(format!("on the set's own compilation: {verdict}")),
-            Err(error) => Some(format!("on the set's own compilation: {error}")),
+            Ok(verdict) => Some(format!("on the benchmark's own classical compilation: {verdict}")),
+            Err(error) => Some(format!("on the benchmark's own classical compilation: {error}")),
         }
     })
 }

@@ -13,7 +13,7 @@ pub fn explain(code: &str) -> Result<u8, Failure> {
             Ok(exit::SUCCESS)
         }
         None => Err(Failure::bad_input(format!(
-            "no diagnostic has the code {code:?}; codes look like pddl::unknown-predicate and stand in brackets after a message"
+            "no diagnostic has the code {code:?}; codes look like pddl::unknown-predicate and appear in brackets after a message"
         ))),
     }
 }

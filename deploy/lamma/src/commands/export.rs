@@ -56,7 +56,7 @@ fn hint(to: ExportTo) -> &'static str {
         ExportTo::Perfetto => "open it at https://ui.perfetto.dev (it stays in your browser)",
         ExportTo::Mcap => "open it with Foxglove, Lichtblick or PlotJuggler",
         ExportTo::Dot => "draw it: dot -Tsvg plan.dot -o plan.svg",
-        ExportTo::Ai2thor => "run it behind LaMMA-P's connector to AI2-THOR",
+        ExportTo::Ai2thor => "append it to LaMMA-P's AI2-THOR connector and run that",
         ExportTo::Bt => "open it with Groot2, or load it with BehaviorTree.CPP 4.6 or later",
         ExportTo::Mapddl => "run it: lamma run --pddl domain.pddl problem.pddl",
     }

@@ -80,12 +80,10 @@ mod spread {
                     tries += 1;
                     // One that ends in order has heard that the run is over.
                     if how != Ending::Exited(0) && tries < TRIES {
-                        tracing::warn!("the bridge {how}: it is started again");
+                        tracing::warn!("the bridge {how}: restarting it");
                         supervisor.spawn(bridge.clone()).map_err(Failure::fault)?;
                     } else if how != Ending::Exited(0) {
-                        return Err(Failure::fault(format!(
-                            "the bridge {how}, again and again; see its log"
-                        )));
+                        return Err(Failure::fault(format!("the bridge {how} repeatedly; see its log")));
                     }
                 }
                 Event::Ended { name, how, .. } => {

@@ -33,14 +33,14 @@ fn prompts(folder: &Path) -> Result<u8, Failure> {
         if path.exists() {
             let path = path.display();
             return Err(Failure::bad_input(format!(
-                "{path} is there already: name another folder, or remove it"
+                "{path} already exists: name another folder, or remove it"
             )));
         }
         std::fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e))?;
     }
     let at = folder.display();
     say(format_args!(
-        "the questions are in {at}: change them, give each a version of its own, and run with --lm-prompts {at}"
+        "the prompt templates are in {at}: edit them, give each a new version, and run with --lm-prompts {at}"
     ));
     Ok(exit::SUCCESS)
 }
@@ -53,7 +53,9 @@ fn identities(_: &NewArgs) -> Result<u8, Failure> {
 /// The identities of a team on several hosts.
 #[cfg(feature = "zenoh")]
 fn identities(args: &NewArgs) -> Result<u8, Failure> {
-    let folder = args.secure.as_deref().ok_or_else(|| Failure::bad_input("say what: --secure DIR"))?;
+    let folder = args.secure.as_deref().ok_or_else(|| {
+        Failure::bad_input("specify what to generate: --world DIR, --secure DIR or --prompts DIR")
+    })?;
     let order = lamma_team::secure::Order { agents: args.agents, hosts: args.host.clone(), days: args.days };
     lamma_team::secure::write(folder, &order)?;
     let at = folder.display();

@@ -53,7 +53,7 @@ impl Search {
             "auto" => Ok(Search::Engine(Engine::default())),
             "anytime" => Ok(Search::Anytime),
             name => Engine::named(name).map(Search::Engine).ok_or_else(|| {
-                Failure::bad_input(format!("no search is called {name:?}: use auto, anytime, {}", known()))
+                Failure::bad_input(format!("unknown search {name:?}: use auto, anytime, {}", known()))
             }),
         }
     }
@@ -169,7 +169,7 @@ impl<'a> Work<'a> {
             Ok(TemporalOutcome::Found(_)) => self.told().done(false),
             Ok(TemporalOutcome::Unsolvable(reason)) => self.told().unsolvable(&reason.to_string()),
             Ok(TemporalOutcome::NotFound) => self.told().gave_up(
-                "no plan was found: no order of actions that was tried meets the conditions, durations and \
+                "no plan was found: no action ordering that was tried meets the conditions, durations and \
                  deadlines; that is no proof that there is none",
             ),
             Ok(TemporalOutcome::GaveUp(limit)) => self.told().gave_up(&limit.to_string()),
@@ -215,13 +215,12 @@ fn is_short(path: &Path) -> bool {
 
 fn print_sas(task: &Task) -> Result<u8, Failure> {
     if task.has_numbers() {
-        return Err(Failure::bad_input("the format of --sas has no numbers, and this task reads some"));
+        return Err(Failure::bad_input(
+            "the format of --sas has no numeric fluents, and this task reads some",
+        ));
     }
     if task.cost_scale() != 1.0 {
-        eprintln!(
-            "note: costs are written times {}, since the format has whole numbers only",
-            task.cost_scale()
-        );
+        eprintln!("note: costs are multiplied by {}, since the format has integers only", task.cost_scale());
     }
     say(write_sas(task).trim_end());
     Ok(exit::SUCCESS)

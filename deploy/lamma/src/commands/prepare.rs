@@ -56,13 +56,13 @@ fn away(args: &PrepareArgs, spec: &RunSpec) -> Result<BTreeMap<String, Vec<u16>>
         let (host, robots) = text.split_once('=').ok_or_else(|| fail("no `=`".into()))?;
         let fits = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
         if host.is_empty() || host == HUB || !host.chars().all(fits) {
-            return Err(fail(format!("{host:?} cannot name another host")));
+            return Err(fail(format!("{host:?} cannot be the name of a remote host")));
         }
         for robot in robots.split('+') {
             let agent = spec.source.names().into_iter().position(|name| name == robot);
             let agent = agent.ok_or_else(|| fail(format!("no {robot:?} in the team")))? as u16;
             if away.values().flatten().any(|a| *a == agent) {
-                return Err(fail(format!("{robot} lives elsewhere already")));
+                return Err(fail(format!("{robot} is already assigned to another host")));
             }
             away.entry(host.into()).or_default().push(agent);
         }

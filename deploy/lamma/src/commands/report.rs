@@ -31,7 +31,7 @@ fn open(file: &Path) {
     let mut command = Command::new(opener);
     command.arg(file).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     if !(desktop || cfg!(target_os = "macos")) {
-        eprintln!("there is no desktop here to open it: copy it to where there is a browser");
+        eprintln!("no desktop is available to open it: copy it to a machine with a browser");
     } else if let Err(error) = command.spawn() {
         eprintln!("cannot start {opener} ({error}): open it yourself");
     }

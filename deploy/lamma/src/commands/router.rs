@@ -19,7 +19,7 @@ pub fn router(args: &RouterArgs) -> Result<u8, Failure> {
     };
     let router = Router::open(&args.listen, &args.connect, identity.as_ref(), rules.as_deref());
     let router = router.map_err(Failure::bad_input)?;
-    say(format_args!("the router can be joined at {}", router.endpoints().join(", ")));
+    say(format_args!("the router is listening on {}", router.endpoints().join(", ")));
     // It has no children; what it hears of is Ctrl-C and its like.
     let (supervisor, events) = Supervisor::start(None).map_err(Failure::fault)?;
     let _ = events.recv();

@@ -76,7 +76,7 @@ fn show_robot(robot: &Robot, args: &ShowArgs) -> Result<u8, Failure> {
 fn scene_lines(room: &Inventory) -> Vec<String> {
     let how = match room.placed {
         Placed::Measured => "as measured in AI2-THOR",
-        Placed::Rule => "small things are placed by rule",
+        Placed::Rule => "small objects are placed by rule",
     };
     let movable = room.objects.iter().filter(|item| item.can("pickupable")).count();
     let head = format!(

@@ -97,7 +97,7 @@ fn print(summary: &Summary, seconds: f64) {
     let ends: Vec<String> = summary.ends.iter().map(|(end, count)| format!("{count} {end}")).collect();
     say(format_args!("{runs} schedules in {seconds:.1} s: {}", ends.join(", ")));
     say(format_args!(
-        "{restarts} processes started again, {inputs} inputs, longest run {:.1} s of its own time, hash {hash:016x}",
+        "{restarts} process restarts, {inputs} inputs, longest run {:.1} s of virtual time, hash {hash:016x}",
         *longest_us as f64 / 1e6
     ));
     for (seed, what) in summary.violations.iter().take(LISTED) {

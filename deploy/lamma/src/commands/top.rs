@@ -71,7 +71,7 @@ fn show(team: &Team, format: Format, height: &mut usize) -> bool {
     if lines.len() > rows {
         let left_out = lines.len() - rows + 1;
         lines.truncate(rows - 1);
-        lines.push(format!("{DIM}… {left_out} more in a higher window, or with --once | less{DIM:#}"));
+        lines.push(format!("{DIM}… {left_out} more: use a taller window, or --once | less{DIM:#}"));
     }
     let up = if *height > 0 { format!("\x1b[{height}A\r\x1b[J") } else { String::new() };
     *height = lines.len();

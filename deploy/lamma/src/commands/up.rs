@@ -69,7 +69,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
 fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
     if args.instruction.is_some() || args.goal.is_some() {
         return Err(Failure::bad_input(
-            "`lamma up` takes no mission: hand it in afterwards with `lamma submit`",
+            "`lamma up` takes no mission: submit it afterwards with `lamma submit`",
         ));
     }
     if args.codmap.is_some()

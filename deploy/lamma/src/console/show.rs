@@ -56,7 +56,7 @@ fn clarification(out: &mut String, ask: &serde_json::Value) -> std::fmt::Result 
         let texts: Vec<&str> = subtasks.filter_map(|s| s.get("text")?.as_str()).collect();
         writeln!(out, "  reading {}: {}", i + 1, texts.join("; "))?;
     }
-    writeln!(out, "  (say it in other words, or pass --assume to take the best reading)")
+    writeln!(out, "  (rephrase it, or pass --assume to use the most likely interpretation)")
 }
 
 /// One row per robot with its steps, counted from 1 as everywhere, and the time step where it has waited for one.
@@ -101,7 +101,7 @@ fn bound(result: &RunResult) -> String {
 fn against(reference: Reference) -> &'static str {
     match reference {
         Reference::BestKnown => " (against the best plan known for the task)",
-        Reference::ProvedShortest => " (against the shortest plan there is, proved)",
+        Reference::ProvedShortest => "(against the proved shortest plan)",
         Reference::FirstPlan => " (against this run's own first plan)",
     }
 }

@@ -33,7 +33,7 @@ fn shared_memory() -> Check {
     };
     let team = space.largest_team();
     let found = format!(
-        "{} of {} free in /dev/shm: room for {} robots",
+        "{} of {} free in /dev/shm: enough for {} robots",
         Mib(space.free),
         Mib(space.total),
         count(team)
@@ -49,7 +49,7 @@ fn shared_memory() -> Check {
 fn open_files() -> Check {
     let limit = open_files_limit();
     let team = lamma_bus::iceoryx::team_by_open_files(limit);
-    let check = Check::ok("open files", format!("{limit} at once: enough for {} robots", count(team)));
+    let check = Check::ok("open files", format!("limit {limit}: enough for {} robots", count(team)));
     let cure = "raise the limit (`ulimit -n`, or LimitNOFILE= of a systemd unit)";
     match team {
         team if team < SMALL => check.needs(Status::Problem, cure),
@@ -68,8 +68,8 @@ fn processes() -> Check {
         "raise the limit (`ulimit -u`, or `docker run --pids-limit`), or share processes with --workers";
     let team = limit / THREADS;
     let found = match limit {
-        u64::MAX => "no limit of their number".to_owned(),
-        _ => format!("{limit} with all their threads, at {THREADS} for a robot"),
+        u64::MAX => "no limit".to_owned(),
+        _ => format!("limit {limit}, threads included; a robot needs {THREADS}"),
     };
     let check = Check::ok("processes", found);
     match team {
@@ -83,9 +83,9 @@ fn leftovers() -> Check {
     const NAME: &str = "dead runs";
     let (runs, bytes) = stale().into_iter().fold((0, 0), |(runs, all), (_, bytes)| (runs + 1, all + bytes));
     match runs {
-        0 => Check::ok(NAME, "have left nothing"),
+        0 => Check::ok(NAME, "no leftovers"),
         _ => {
-            let found = format!("{runs} whose launcher was killed still hold {}", Mib(bytes));
+            let found = format!("{runs} with a killed launcher still hold {}", Mib(bytes));
             Check::ok(NAME, found).needs(Status::Warning, "remove it with `lamma clean`")
         }
     }
@@ -98,14 +98,13 @@ fn clock() -> Check {
     const NAME: &str = "clock";
     let made = std::env::current_exe().and_then(fs::metadata).and_then(|file| file.modified());
     let behind = made.is_ok_and(|made| made.duration_since(SystemTime::now()).is_ok_and(|by| by > DAY));
-    let set = "set it (`timedatectl set-ntp true`)";
+    let set = "synchronise it (`timedatectl set-ntp true`)";
     if behind {
-        let why =
-            "is behind the day this program was installed: certificates and restarts on several hosts fail";
+        let why = "is earlier than this program's installation date: certificates and restarts on several hosts will fail";
         return Check::ok(NAME, why).needs(Status::Problem, set);
     }
     match clock_is_synchronised() {
-        true => Check::ok(NAME, "is set over the network"),
-        false => Check::ok(NAME, "is not set over the network, which only a team on several hosts needs"),
+        true => Check::ok(NAME, "is synchronised"),
+        false => Check::ok(NAME, "is not synchronised, which matters only for a team on several hosts"),
     }
 }

@@ -13,7 +13,7 @@ pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Chec
     let (mut listed, mut models) = listed(&options);
     options.model = options.model_name().or_else(|| models.pop().filter(|_| models.is_empty()));
     let Some(name) = &options.model else {
-        listed.cure.get_or_insert_with(|| "name one with --lm-model to learn what it can do".into());
+        listed.cure.get_or_insert_with(|| "name one with --lm-model to test its capabilities".into());
         return vec![listed];
     };
     const NAME: &str = "its answers";
@@ -21,7 +21,7 @@ pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Chec
         Ok(can) if can.schemas == Schemas::Followed => Check::ok(NAME, described(name, &can)),
         Ok(can) => Check::ok(NAME, described(name, &can)).needs(
             Status::Warning,
-            "more answers will need repair: llama.cpp, Ollama and vLLM can hold a model to a schema",
+            "more responses will need repair: llama.cpp, Ollama and vLLM can enforce a JSON schema",
         ),
         Err(error) => Check::ok(NAME, plain(&format!("{name} gives none")))
             .needs(Status::Problem, plain(&error.to_string())),

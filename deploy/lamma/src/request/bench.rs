@@ -90,7 +90,7 @@ pub fn variants(args: &BenchArgs) -> Result<Vec<Variant>, Failure> {
     }
     if let Some(variant) = needs.filter(|_| args.goals_given) {
         return Err(Failure::bad_input(format!(
-            "{variant} is about what a model makes of a sentence: leave --goals-given out"
+            "{variant} evaluates how a model interprets instructions: leave --goals-given out"
         )));
     }
     if variants.iter().any(|v| *v != Variant::default()) && args.codmap.is_some() {

@@ -76,15 +76,14 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
         team: robots(&args.team.team, &args.team.robot)?,
         objects: None,
         rules: Rules { travel: args.common.travel, ..Rules::default() },
-        task: task
-            .ok_or_else(|| Failure::bad_input("say what the team shall do: an instruction, or --goal"))?,
+        task: task.ok_or_else(|| Failure::bad_input("no task is given: pass an instruction, or --goal"))?,
         score: None,
     }))
 }
 
 fn instruction(text: &str) -> Result<String, Failure> {
     match text.trim() {
-        "" => Err(Failure::bad_input("the instruction is empty; say what the team shall do")),
+        "" => Err(Failure::bad_input("the instruction is empty; describe the team's task")),
         text => Ok(text.to_string()),
     }
 }
@@ -136,7 +135,7 @@ pub fn script(common: &CommonArgs) -> Result<Vec<events::ScriptLine>, Failure> {
 pub fn check_lm(common: &CommonArgs) -> Result<(), Failure> {
     if let Some(seconds) = common.lm_timeout.filter(|seconds| *seconds >= common.time_limit) {
         return Err(Failure::bad_input(format!(
-            "--lm-timeout {seconds} leaves nothing of --time-limit {}, which is for the whole run: raise that too",
+            "--lm-timeout {seconds} uses up --time-limit {}, which covers the whole run: raise that too",
             common.time_limit
         )));
     }

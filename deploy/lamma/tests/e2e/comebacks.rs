@@ -65,7 +65,7 @@ fn a_killed_coordinator_goes_on_with_the_plan_it_had() {
         eventually(SOON, "the coordinator is back", || {
             let text = std::fs::read_to_string(&journal).unwrap_or_default();
             let last = text.lines().last().unwrap_or_default();
-            (last.matches("was started again").count() == returns).then_some(())
+            (last.matches("was restarted").count() == returns).then_some(())
         });
     }
     let (code, result) = json(&finish(child, SOON));

@@ -224,7 +224,7 @@ fn what_cannot_be_handed_on_is_told() {
     ));
     assert_eq!(code, 12, "{result:#}");
     for (args, says) in [
-        (&["export", "run", "--to", "dot"][..], "neither done nor planned"),
+        (&["export", "run", "--to", "dot"][..], "no executed or planned step"),
         (&["export", "run", "--to", "mapddl"], "no goal"),
         (&["export", "run", "--to", "mapddl", "--out", "-"], "no goal"),
         (&["export", "nowhere", "--to", "dot"], "nowhere"),

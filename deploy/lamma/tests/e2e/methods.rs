@@ -134,7 +134,7 @@ fn what_a_switch_cannot_do_is_said_before_anything_runs() {
         (&["--method", "cot"][..], "cot needs a chat model"),
         (&["--method", "smart-llm", "--without", "D"], "--method lamma-p"),
         (&["--without", "P"], "lamma-p-without-P needs a chat model"),
-        (&["--without", "X"], "`X` is no module"),
+        (&["--without", "X"], "`X` is not a module"),
         (&["--without", "D,D"], "named twice"),
         (&["--method", "cto"], "smart-llm"),
         (

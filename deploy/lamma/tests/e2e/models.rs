@@ -27,7 +27,7 @@ fn a_models_table_holds_the_models_answers_alone() {
     assert!(text.contains("lamma-p with tiny") && text.contains("answered by the model: 0 of 1"), "{text}");
     assert!(text.contains("the other 1 count as failures"), "{text}");
     let text = String::from_utf8(output(&folder, &[&args[..], &["--fall-back"]].concat()).stdout).unwrap();
-    assert!(text.contains("the other 1 were read by the embedded default (--fall-back)"), "{text}");
+    assert!(text.contains("the other 1 were handled by the built-in model (--fall-back)"), "{text}");
     assert!(text.lines().any(|line| line.starts_with("all ") && line.contains(" 1.00")), "{text}");
 }
 

@@ -112,11 +112,11 @@ fn limits_end_a_search_without_a_claim() {
     let time = output(&folder, &["plan", &domain, &problem, "--time-limit", "0.5"]);
     assert_eq!(time.status.code(), Some(11));
     let said = String::from_utf8_lossy(&time.stderr).into_owned();
-    assert!(said.contains("the time limit is used up"), "{said}");
+    assert!(said.contains("the time limit was reached"), "{said}");
     let memory = output(&folder, &["plan", &domain, &problem, "--memory-limit", "60", "--time-limit", "60"]);
     assert_eq!(memory.status.code(), Some(11));
     let said = String::from_utf8_lossy(&memory.stderr).into_owned();
-    assert!(said.contains("the memory limit is used up"), "{said}");
+    assert!(said.contains("the memory limit was reached"), "{said}");
 }
 
 /// Without limits nobody but the search itself looks for the signal.

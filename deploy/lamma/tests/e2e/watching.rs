@@ -53,7 +53,7 @@ fn a_run_is_watched_while_it_goes_on() {
     let followed = finish(follow, Duration::from_secs(20));
     assert!(String::from_utf8_lossy(&followed.stdout).contains("ended: success"));
     let out = output(&folder, &["top", "--once"]);
-    assert!(String::from_utf8_lossy(&out.stderr).contains("no run is going on"));
+    assert!(String::from_utf8_lossy(&out.stderr).contains("no run is active"));
     let runs = text(&folder, &["list", "runs"]);
     assert!(runs.contains("success") && runs.contains(README), "{runs}");
 }

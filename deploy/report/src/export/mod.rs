@@ -53,7 +53,7 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
         let course = Course::of(&lines);
         match course.steps.is_empty() {
             true => Err(Failure::bad_input(
-                "this run has neither done nor planned a step: there is nothing to export",
+                "this run has no executed or planned step: there is nothing to export",
             )),
             false => Ok(course),
         }

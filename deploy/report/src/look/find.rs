@@ -108,9 +108,10 @@ pub fn folder(run: Option<&str>) -> Result<PathBuf, Failure> {
                 "`{given}` is neither a folder nor the id of a run below {RUNS}{hint}; `lamma list runs` names them"
             )))
         }
-        many => {
-            Err(Failure::bad_input(format!("{} runs begin with `{given}`: say more of the id", many.len())))
-        }
+        many => Err(Failure::bad_input(format!(
+            "{} runs begin with `{given}`: give a longer prefix of the id",
+            many.len()
+        ))),
     }
 }
 
@@ -127,7 +128,7 @@ pub fn going_on(run: Option<&str>) -> Result<PathBuf, Failure> {
     };
     folders().into_iter().map(|(_, path)| path).rev().find(alive).ok_or_else(|| {
         Failure::bad_input(format!(
-            "no run is going on below {RUNS}: start one in this folder, or name one (`lamma list runs`)"
+            "no run is active below {RUNS}: start one in this folder, or name one (`lamma list runs`)"
         ))
     })
 }

@@ -45,7 +45,7 @@ impl Reader {
         if theirs > u64::from(VERSION) {
             let (path, program) = (path.display(), first["lamma"].as_str().unwrap_or("of that version"));
             return Err(Failure::bad_input(format!(
-                "{path} has version {theirs} of the format, and this program reads up to {VERSION}: take lamma {program} or later"
+                "{path} has version {theirs} of the format, and this program reads up to {VERSION}: use lamma {program} or later"
             )));
         }
         match serde_json::from_value(first) {
@@ -53,7 +53,7 @@ impl Reader {
             _ => {
                 let path = path.display();
                 return Err(Failure::bad_input(format!(
-                    "{path} is no record: its first line is not that of one"
+                    "{path} is not an event log: its first line is not a `begin` event"
                 )));
             }
         }
@@ -191,8 +191,8 @@ mod tests {
     #[test]
     fn what_is_no_record_is_refused_by_name() {
         for (name, text, says) in [
-            ("empty", String::new(), "is no record"),
-            ("other", "{\"t\":1}\n".into(), "is no record"),
+            ("empty", String::new(), "is not an event log"),
+            ("other", "{\"t\":1}\n".into(), "is not an event log"),
             ("newer", BEGIN.replace("\"record\":1", "\"record\":99") + "\n", "version 99"),
         ] {
             let folder = folder(name, &text);

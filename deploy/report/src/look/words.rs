@@ -38,17 +38,17 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
             (Level::Debug, format!("{name} started as process {pid}"))
         }
         Entry::Started { pid, restarts, name, .. } => {
-            (Level::Warn, format!("{name} started again as process {pid}, restart {restarts}"))
+            (Level::Warn, format!("{name} restarted as process {pid}, restart {restarts}"))
         }
         Entry::Died { name, how } => (Level::Warn, format!("{name} {how}")),
         Entry::Injected(Injected { fault, landed, evidence, .. }) => {
-            let landed = if *landed { "took effect" } else { "did not land" };
+            let landed = if *landed { "took effect" } else { "did not take effect" };
             (Level::Warn, format!("injected fault: {fault}: {landed}: {evidence}"))
         }
         Entry::World { facts, .. } => (Level::Debug, format!("{} facts hold at the start", facts.len())),
         Entry::WorldEnd(change) => {
             let (added, deleted) = (change.added.len(), change.deleted.len());
-            (Level::Debug, format!("{added} facts more hold at the end, and {deleted} no more"))
+            (Level::Debug, format!("{added} facts were added and {deleted} deleted over the run"))
         }
         Entry::Epoch { epoch, lost } if lost.is_empty() => (Level::Debug, format!("epoch {epoch} is open")),
         Entry::Epoch { epoch, lost } => {
@@ -57,8 +57,8 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
         Entry::Ordered { order, count, .. } => (
             Level::Debug,
             match order {
-                Ordered::Stand => "is told to stand".to_string(),
-                Ordered::Plan => format!("is told to plan {count} parts"),
+                Ordered::Stand => "is told to stop".to_string(),
+                Ordered::Plan => format!("is told to plan {count} sub-goals"),
                 Ordered::Execute => format!("is told to carry out {count} steps"),
                 Ordered::Leave => "is told to leave".to_string(),
             },
@@ -84,7 +84,7 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
         }
         Entry::Phase { phase } => (Level::Info, phase.clone()),
         Entry::Heard { robot, planned, done, .. } => {
-            (Level::Debug, format!("report from {robot}: {planned} parts planned, {done} steps done"))
+            (Level::Debug, format!("report from {robot}: {planned} sub-goals planned, {done} steps done"))
         }
         Entry::Note { text } => (Level::Info, text.clone()),
         Entry::Lost { robot, why } => (Level::Warn, format!("marks {robot} as lost: {why}")),

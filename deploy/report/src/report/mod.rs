@@ -54,7 +54,7 @@ pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
     } else {
         let (folder, record, suite) = (folder.display(), record::FILE, suite::FILE);
         return Err(Failure::bad_input(format!(
-            "{folder} is no folder of a run: it has neither {record} (a run) nor {suite} (`lamma bench --out`, `lamma fault --out`)"
+            "{folder} is not a result folder: it has neither {record} (a run) nor {suite} (`lamma bench --out`, `lamma fault --out`)"
         )));
     };
     std::fs::write(&file, html)

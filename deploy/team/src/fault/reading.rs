@@ -19,7 +19,7 @@ impl FromStr for Fault {
     fn from_str(text: &str) -> Result<Fault, Wrong> {
         let words = words(text)?;
         if let Some(list) = words.iter().find(|word| word.choices.len() > 1) {
-            let what = "one run has one fault here: `lamma fault run` tries the whole list".to_string();
+            let what = "only one fault is allowed here: `lamma fault run` tries the whole list".to_string();
             return Err(Wrong { text: text.into(), place: list.place.clone(), what });
         }
         parse(text, &words)
@@ -56,7 +56,7 @@ fn form(kind: &str) -> &'static str {
         "delay" => "write `delay 20ms`, with `of WHO`, `before 3`, `for 2s`",
         "fail" => "write `fail ROBOT at 3`",
         "disturb" => {
-            "write `disturb ROBOT before 3`, with `move THING to PLACE`, `close DOOR` or `set (FACT)`"
+            "write `disturb ROBOT before 3`, with `move OBJECT to PLACE`, `close DOOR` or `set (FACT)`"
         }
         "unable" => "write `unable ROBOT SKILL before 3`",
         "lm" => "write `lm timeout`, `lm nonsense` or `lm wrong-name`",
@@ -140,7 +140,7 @@ impl<'a> Reader<'a> {
             }
             "fail" | "disturb" | "unable" => self.mishap(kind),
             "lm" => {
-                let word = self.take("what befalls the language model")?;
+                let word = self.take("a language model fault")?;
                 let found = NONSENSE.iter().find(|(name, _)| *name == word);
                 let known = NONSENSE.map(|(name, _)| name);
                 let wrong = || self.at(self.next - 1, unknown(word, "fault of a language model", &known));
@@ -179,7 +179,7 @@ impl<'a> Reader<'a> {
         let whom = whom.or(clauses.of);
         let point = clauses.point.unwrap_or(Point::Start);
         if whom.is_none() && matches!(point, Point::Step(..)) {
-            return Err(self.here("whose step? name whom it befalls: `of robot2`, or `cut robot2`"));
+            return Err(self.here("whose step? name the target: `of robot2`, or `cut robot2`"));
         }
         Ok(Fault::Link(whom, weather, point, clauses.length))
     }
@@ -217,12 +217,12 @@ impl<'a> Reader<'a> {
     }
 
     fn whom(&mut self) -> Result<Whom, Wrong> {
-        Ok(match self.take("whom it befalls (a robot, `holder of THING`, coordinator or simulator)")? {
+        Ok(match self.take("the target (a robot, `holder of OBJECT`, coordinator or simulator)")? {
             "coordinator" => Whom::Coordinator,
             "simulator" => Whom::Simulator,
             "holder" => {
                 self.expect("of", "write `holder of Apple_1`")?;
-                Whom::Holder(self.take("the thing that is held")?.into())
+                Whom::Holder(self.take("the object that is held")?.into())
             }
             robot => Whom::Robot(robot.into()),
         })
@@ -253,7 +253,7 @@ impl<'a> Reader<'a> {
                 }
             };
             if twice {
-                return Err(self.at(begin, format!("`{word}` says again what was said before")));
+                return Err(self.at(begin, format!("`{word}` gives the same setting again")));
             }
         }
         Ok(clauses)
@@ -283,7 +283,9 @@ impl<'a> Reader<'a> {
     fn logical_time(&mut self) -> Result<u64, Wrong> {
         let word = self.take("the logical time")?;
         let what = || {
-            format!("`{word}` is no logical time: write a whole number from 0, in the unit of the makespan")
+            format!(
+                "`{word}` is not a logical time: write a whole number from 0, in the unit of the makespan"
+            )
         };
         word.parse().map_err(|_| self.at(self.next - 1, what()))
     }
@@ -291,7 +293,9 @@ impl<'a> Reader<'a> {
     fn step(&mut self) -> Result<u64, Wrong> {
         let word = self.take("a number from 1")?;
         let number = word.parse::<u64>().ok().filter(|n| (1..=1_000_000).contains(n));
-        number.ok_or_else(|| self.at(self.next - 1, format!("`{word}` is no step: they are counted from 1")))
+        number.ok_or_else(|| {
+            self.at(self.next - 1, format!("`{word}` is not a step number: steps are counted from 1"))
+        })
     }
 
     fn number(&mut self, least: f64, what: &str) -> Result<f64, Wrong> {
@@ -302,13 +306,14 @@ impl<'a> Reader<'a> {
 
     /// `30%` or `0.3`.
     fn share(&mut self) -> Result<f64, Wrong> {
-        let word = self.take("a share, such as 30%")?;
+        let word = self.take("a probability, such as 30%")?;
         let share = match word.strip_suffix('%') {
             Some(percent) => percent.parse::<f64>().map(|p| p / 100.0),
             None => word.parse(),
         };
         let share = share.ok().filter(|s| (0.0..=1.0).contains(s));
-        share.ok_or_else(|| self.at(self.next - 1, format!("`{word}` is no share: write 30% or 0.3")))
+        share
+            .ok_or_else(|| self.at(self.next - 1, format!("`{word}` is not a probability: write 30% or 0.3")))
     }
 
     /// `250us`, `20ms`, `1.5s`, `2min`.
@@ -325,7 +330,8 @@ impl<'a> Reader<'a> {
         };
         let seconds = number.parse::<f64>().ok().zip(scale).map(|(n, scale)| n * scale);
         let seconds = seconds.filter(|s| (0.0..=LONGEST).contains(s));
-        let wrong = || self.at(self.next - 1, format!("`{word}` is no time: write 20ms, 1.5s or 2min"));
+        let wrong =
+            || self.at(self.next - 1, format!("`{word}` is not a duration: write 20ms, 1.5s or 2min"));
         seconds.map(Duration::from_secs_f64).ok_or_else(wrong)
     }
 }
@@ -376,7 +382,7 @@ mod tests {
         for (text, at, says) in [
             ("", 0, "the fault is missing"),
             ("kil robot2 before 3", 0, "did you mean `kill`?"),
-            ("kill", 4, "whom it befalls"),
+            ("kill", 4, "the target"),
             ("kill robot2", 11, "when?"),
             ("kill robot2 before 0", 19, "counted from 1"),
             ("kill robot2 before 3 for 2s", 21, "back 1s"),

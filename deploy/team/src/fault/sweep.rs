@@ -71,7 +71,7 @@ pub fn lists(text: &str) -> Result<Vec<String>, Wrong> {
     let mut lines = vec![String::new()];
     for word in words(text)? {
         if lines.len() * word.choices.len() > MOST_LINES {
-            let what = format!("the lists stand for more than {MOST_LINES} faults: shorten them");
+            let what = format!("the lists expand to more than {MOST_LINES} faults: shorten them");
             return Err(Wrong { text: text.into(), place: word.place, what });
         }
         let with = |line: &String| -> Vec<String> {
@@ -117,7 +117,7 @@ fn widen(
         let fits = course.steps.iter().filter(|(_, steps)| !course.is_known() || *steps >= least);
         let mut names: Vec<String> = fits.map(|(name, _)| name.clone()).collect();
         if names.is_empty() {
-            let what = format!("nobody of the team takes {least} steps when nothing happens");
+            let what = format!("no robot takes {least} steps in the fault-free run");
             return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
         }
         if line[at].text() == "any" {
@@ -137,7 +137,7 @@ fn widen(
     let one = parse(text, &with(at, vec!["1".into()])[0])?;
     let steps = if course.is_known() { course.of(whose(&one)) } else { EARLY };
     if steps == 0 {
-        let what = format!("{} takes no step when nothing happens", whose(&one));
+        let what = format!("{} takes no step in the fault-free run", whose(&one));
         return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
     }
     let mut moments = match course.starts.get(whose(&one)) {
@@ -174,7 +174,7 @@ pub fn never(fault: &Fault, course: &Course) -> Option<String> {
     };
     let (who, steps) = (whose(fault), course.of(whose(fault)));
     (step > steps).then(|| match steps {
-        0 => format!("`{fault}` cannot land: {who} takes no step when nothing happens"),
-        _ => format!("`{fault}` cannot land: {who} takes {steps} steps when nothing happens"),
+        0 => format!("`{fault}` cannot take effect: {who} takes no step in the fault-free run"),
+        _ => format!("`{fault}` cannot take effect: {who} takes {steps} steps in the fault-free run"),
     })
 }

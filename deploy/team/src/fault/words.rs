@@ -73,7 +73,7 @@ pub fn words(text: &str) -> Result<Vec<Word>, Wrong> {
             }
         }
         match letter {
-            '[' if list.is_some() => return Err(wrong(at..at + 1, "a list stands in a list: one is enough")),
+            '[' if list.is_some() => return Err(wrong(at..at + 1, "lists cannot be nested")),
             '[' => list = Some((at, Vec::new())),
             ']' => match list.take() {
                 Some((from, choices)) if !choices.is_empty() => {
@@ -87,7 +87,7 @@ pub fn words(text: &str) -> Result<Vec<Word>, Wrong> {
             ',' if list.is_none() => {
                 return Err(wrong(
                     at..at + 1,
-                    "commas stand in lists only: [1, 4, 8]; give each fault a --fault of its own",
+                    "commas are only allowed in lists: [1, 4, 8]; give each fault its own --fault",
                 ));
             }
             _ => {}

@@ -42,7 +42,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         }
         if spec.workers.is_some() && matches!(fault, Fault::Process(..) | Fault::Link(Some(_), ..)) {
             return Err(Failure::bad_input(format!(
-                "`{fault}` is about one process, and with --workers robots share theirs: leave --workers out"
+                "`{fault}` targets one process, but with --workers robots share processes: leave --workers out"
             )));
         }
     }

@@ -71,9 +71,9 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
             });
         }
         if matches!(fault, Fault::Link(_, weather, ..) if weather.is_calm()) {
-            return Evidence { landed: true, ..not("nothing is done to the links".into()) };
+            return Evidence { landed: true, ..not("the links are not affected".into()) };
         }
-        let Some(landing) = board.landing(id) else { return not("its moment never came".into()) };
+        let Some(landing) = board.landing(id) else { return not("its trigger was never reached".into()) };
         let who = name(&landing.node);
         let seen = match fault {
             Fault::Process(_, Blow::Kill(_), _) => story.ending(&who).map(ToString::to_string),
@@ -81,7 +81,7 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
             Fault::Link(..) | Fault::World(..) | Fault::Model(_) => None,
         };
         let proof = match (fault, seen) {
-            (Fault::Link(..), _) => "statements were hit".into(),
+            (Fault::Link(..), _) => "messages were affected".into(),
             (Fault::Model(_), _) => landing.what.clone(),
             (Fault::Process(_, _, Point::Time(time)), _) => {
                 format!("{who} ends itself by SIGKILL at logical time {time}")
@@ -136,7 +136,7 @@ fn happened(
         Trigger::Time(time) => format!("a step from time {time} on"),
     };
     match (found, trigger) {
-        (None, _) => Err(format!("{robot} has not come to {step}")),
+        (None, _) => Err(format!("{robot} never reached {step}")),
         (Some((_, _, Some(why))), _) => Err(why.clone()),
         (Some((t, what, None)), _) if what == "fail" => {
             Ok((t, format!("the simulator refused {step} of {robot}")))

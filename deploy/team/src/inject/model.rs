@@ -30,7 +30,7 @@ impl Transport for Broken {
         let what = match self.harm {
             Nonsense::Timeout => "the language model did not answer",
             Nonsense::Garbage => "the language model answered with nonsense",
-            Nonsense::WrongName => "the language model spoke of what is not there",
+            Nonsense::WrongName => "the language model named an object that does not exist",
         };
         self.board.land(&Landing {
             fault: self.fault,

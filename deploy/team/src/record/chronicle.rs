@@ -74,7 +74,7 @@ impl Chronicle {
         let log = OpenOptions::new().create(true).append(true).open(log_file(&self.folder, name));
         // A log that cannot be written is no reason to end the run.
         if let Ok(mut log) = log {
-            let _ = writeln!(log, "{name} {how}; the last it did:");
+            let _ = writeln!(log, "{name} {how}; its last events:");
             last.iter().for_each(|line| drop(writeln!(log, "  {line}")));
         }
     }

@@ -55,7 +55,7 @@ impl Pen {
     /// that cannot be written.
     pub fn open(folder: &Path, run: &str) -> Option<Pen> {
         let pen = Pen::try_open(&folder.join(FILE), run);
-        pen.inspect_err(|e| tracing::warn!("this run has no record: {}: {e}", folder.join(FILE).display()))
+        pen.inspect_err(|e| tracing::warn!("this run has no event log: {}: {e}", folder.join(FILE).display()))
             .ok()
     }
 
@@ -92,7 +92,7 @@ impl Pen {
         // Not as a `Line`: a large team writes tens of thousands a second, and each entry would be copied.
         if let Err(error) = serde_json::to_writer(&mut *text, &Written { t, by, entry }) {
             text.truncate(start);
-            tracing::warn!("a line of the record is lost: {error}");
+            tracing::warn!("an event log line was lost: {error}");
             return;
         }
         tracing::info!("{}", String::from_utf8_lossy(&text[start..]));
@@ -112,7 +112,7 @@ impl Pen {
         if !self.failed.swap(written.is_err(), Ordering::Relaxed)
             && let Err(error) = written
         {
-            tracing::warn!("lines of the record are lost: {error}");
+            tracing::warn!("event log lines were lost: {error}");
         }
     }
 
@@ -172,6 +172,6 @@ fn beginning(path: &Path) -> io::Result<Begin> {
     BufReader::new(File::open(path)?).read_line(&mut first)?;
     match serde_json::from_str(&first) {
         Ok(Line { entry: Entry::Begin(begin), .. }) => Ok(begin),
-        _ => Err(io::Error::new(io::ErrorKind::InvalidData, "the first line is not that of a record")),
+        _ => Err(io::Error::new(io::ErrorKind::InvalidData, "the first line is not a `begin` event")),
     }
 }

@@ -14,7 +14,7 @@ pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Fa
         match faults.as_slice() {
             [one] => Ok(one.to_string()),
             _ => Err(Failure::bad_input(format!(
-                "`{line}` stands for many faults, and a run has one of them: `lamma fault` tries them all"
+                "`{line}` expands to several faults, but a run takes only one of them: `lamma fault` tries them all"
             ))),
         }
     };

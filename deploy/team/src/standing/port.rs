@@ -80,7 +80,7 @@ impl ControlPort {
         };
         let folder = self.team.path().display();
         Some(Err(Rejection::Storage(format!(
-            "the mission is not accepted: {folder}: {why}; make room and submit it again"
+            "the mission is not accepted: {folder}: {why}; free some disk space and submit it again"
         ))))
     }
 

@@ -63,7 +63,9 @@ pub fn decode_request(line: &[u8]) -> Result<Request, Rejection> {
     let mut fields: Map<String, Value> = serde_json::from_slice(line).map_err(malformed)?;
     fields.retain(|_, value| !value.is_null());
     if let Some(version) = fields.get("version").filter(|version| **version != VERSION) {
-        return Err(Rejection::BadRequest(format!("this team speaks version {VERSION}, not {version}")));
+        return Err(Rejection::BadRequest(format!(
+            "this team uses protocol version {VERSION}, not {version}"
+        )));
     }
     if fields.get("type").is_some_and(|kind| kind == "submit") {
         if fields.contains_key("goal") == fields.contains_key("instruction") {

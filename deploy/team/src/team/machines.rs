@@ -197,7 +197,7 @@ fn briefing(
         WorldSource::Household(household) => {
             let world = world()?;
             let World::Household(setup) = &*world else {
-                return Err(Failure::fault("a household's world is no PDDL task"));
+                return Err(Failure::fault("a household scene is not a PDDL task"));
             };
             let given = match &household.task {
                 Task::Goal(entries) => Some(given(setup, entries).map_err(Failure::bad_input)?),
@@ -217,7 +217,7 @@ fn briefing(
         WorldSource::Pddl(files) => {
             let world = world()?;
             let World::Team(task) = &*world else {
-                return Err(Failure::fault("a PDDL task's world is no household"));
+                return Err(Failure::fault("a PDDL task is not a household scene"));
             };
             if files.world.is_some() {
                 let given = spec.instruction().is_none().then(|| Understanding::of_parts(&task.goal));

@@ -165,7 +165,7 @@ impl ProcessHost {
                     let replaced = self.comebacks.standing && self.is_of_robots(&name);
                     if self.comebacks.ended(&name, how) && !replaced {
                         self.chronicle.died(&name, &how.to_string());
-                        tracing::warn!("the {name} {how}: it is started again");
+                        tracing::warn!("the {name} {how}: restarting it");
                         continue;
                     }
                     match self.nodes.get(&name) {

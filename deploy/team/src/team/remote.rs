@@ -99,7 +99,7 @@ impl Host for RemoteHost {
         let mut deaths: Vec<Death> = self.ended().into_iter().collect();
         for (node, time) in self.bus.absent() {
             if node != Node::Coordinator && time > self.lost_after && self.told.insert(node) {
-                let how = format!("not heard of for {:.0} s", time.as_secs_f64());
+                let how = format!("no message for {:.0} s", time.as_secs_f64());
                 deaths.push(Death { node, name: node.to_string(), how });
             }
         }

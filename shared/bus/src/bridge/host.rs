@@ -104,14 +104,14 @@ impl Bridge {
                 let open = &open;
                 let stand_in = move || {
                     if let Err(reason) = self.stand_in(*node, open) {
-                        self.lock().failed.get_or_insert(format!("cannot stand in for {node}: {reason}"));
+                        self.lock().failed.get_or_insert(format!("cannot act as proxy for {node}: {reason}"));
                         self.stop.stop();
                         self.changed.notify_all();
                     }
                 };
                 let name = format!("as-{node}");
                 if let Err(error) = std::thread::Builder::new().name(name).spawn_scoped(scope, stand_in) {
-                    self.lock().failed = Some(format!("no thread to stand in for {node}: {error}"));
+                    self.lock().failed = Some(format!("no thread for the proxy of {node}: {error}"));
                     self.stop.stop();
                 }
             }
@@ -162,7 +162,7 @@ impl Bridge {
             let inbox = self.lock().inboxes.remove(&node).unwrap_or_default();
             for (topic, content) in inbox {
                 if let Err(error) = content.publish(&mut bus, topic) {
-                    tracing::warn!(%topic, "not said for {node}: {error}");
+                    tracing::warn!(%topic, "not published for {node}: {error}");
                 }
                 self.heed(&content);
             }

@@ -38,13 +38,13 @@ pub struct Parcel {
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 pub enum ParcelError {
     /// The first bytes are not ours, or of another version.
-    #[error("not a parcel of this version: use the same build on all hosts")]
+    #[error("a bridge message has another version: use the same build on all hosts")]
     Foreign,
     /// The content ends early, is too long, or names no topic.
-    #[error("a parcel that is cut short or garbled")]
+    #[error("a bridge message is truncated or corrupt")]
     Malformed,
     /// Larger than [`MAX_PARCEL_BYTES`].
-    #[error("a parcel of {0} bytes exceeds the limit of {MAX_PARCEL_BYTES}")]
+    #[error("a bridge message of {0} bytes exceeds the limit of {MAX_PARCEL_BYTES}")]
     TooLarge(usize),
 }
 

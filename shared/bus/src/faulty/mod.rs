@@ -276,7 +276,7 @@ impl<B: Bus> Bus for FaultyBus<B> {
         loop {
             // A refusal now was told when the statement was made, or comes too late to be told.
             if let Err(error) = self.flush() {
-                tracing::debug!("what was held back is refused: {error}");
+                tracing::debug!("a delayed message could not be published: {error}");
             }
             let due = self.held.keys().next().map(|(due, _)| *due);
             let until = [end, due].into_iter().flatten().min();

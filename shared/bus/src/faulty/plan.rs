@@ -40,8 +40,9 @@ pub struct Partition {
 /// Text that is not a [`Plan`].
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 #[error(
-    "`{part}` is no fault of a bus ({reason}): write loss=0.1 (with burst=4), dup=0.1, reorder=0.1, corrupt=0.01 (shares), \
-     delay=20ms, partition=2s+5s or partition=robot-1@2s+5s, separated by commas"
+    "`{part}` is not a bus fault ({reason}): write loss=0.1 (with burst=4), dup=0.1, reorder=0.1, \
+     corrupt=0.01 (probabilities), delay=20ms, partition=2s+5s or partition=robot-1@2s+5s, separated by \
+     commas"
 )]
 pub struct PlanError {
     part: String,
@@ -58,7 +59,7 @@ impl FromStr for Plan {
             let (key, value) = part.split_once('=').ok_or_else(|| fail("no `=`"))?;
             let share = || {
                 let share = value.parse::<f64>().ok().filter(|s| (0.0..=1.0).contains(s));
-                share.ok_or_else(|| fail("a share from 0 to 1 is expected"))
+                share.ok_or_else(|| fail("a probability from 0 to 1 is expected"))
             };
             match key {
                 "loss" => plan.loss = share()?,

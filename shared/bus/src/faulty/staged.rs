@@ -403,7 +403,7 @@ impl<B: Bus> Bus for StagedBus<B> {
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {
         self.look(Point::Other);
         if matches!(self.state, State::Dead) {
-            return Err(WaitError { reason: "killed, as the experiment wants it".into() });
+            return Err(WaitError { reason: "killed by fault injection".into() });
         }
         let end = timeout.and_then(|timeout| Instant::now().checked_add(timeout));
         loop {

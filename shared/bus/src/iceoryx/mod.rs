@@ -92,7 +92,7 @@ pub enum OpenError {
         reason: String,
     },
     /// The run is over, or its owner has died.
-    #[error("run {tag} has ended: start a new one; `lamma clean` removes what an owner that died has left")]
+    #[error("run {tag} has ended: start a new one; `lamma clean` removes the leftovers of a crashed run")]
     Ended {
         /// Which run.
         tag: String,

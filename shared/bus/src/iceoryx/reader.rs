@@ -86,7 +86,7 @@ impl Reader {
             };
             let head = sample.user_header();
             let Some(topic) = head.topic(self.layout, self.line) else {
-                inbox.refuse(blame, &"a statement on a topic that this service does not carry");
+                inbox.refuse(blame, &"a message on a topic that this service does not carry");
                 continue;
             };
             if let Some(numbers) = &mut self.numbers

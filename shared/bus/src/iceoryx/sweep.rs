@@ -179,7 +179,7 @@ pub(super) fn remove_half_made(tag: &str) {
         lasting.retain(|file| now.contains(file));
     }
     for (path, _) in lasting {
-        tracing::debug!("removing {}: its maker has died", path.display());
+        tracing::debug!("removing {}: its owner has died", path.display());
         let _ = fs::remove_file(path);
     }
 }

@@ -17,7 +17,7 @@ pub struct RunId(String);
 
 /// Text that is not a [`RunId`].
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-#[error("`{0}` cannot name a run: 1 to 100 letters, digits, `-`, `_` or `.` are expected")]
+#[error("`{0}` is not a valid run id: use 1 to 100 letters, digits, `-`, `_` or `.`")]
 pub struct RunIdError(String);
 
 impl RunId {

@@ -159,7 +159,7 @@ impl Endpoint {
                 continue;
             }
             if let Err(error) = said.send(self.opened) {
-                tracing::debug!(%topic, "not said again: {error}");
+                tracing::debug!(%topic, "not republished: {error}");
             }
             said.pause = if welcome { FIRST_REPEAT } else { (said.pause * 2).min(LAST_REPEAT) };
             said.again = now + said.pause;
@@ -265,7 +265,7 @@ impl Bus for Endpoint {
                 Content::Refused(reason) => self.inbox.refuse(topic, &reason),
                 Content::Bytes(bytes) if topic == Topic::Frame => match words(&bytes) {
                     Some(words) => self.inbox.frame(&words, sink),
-                    None => self.inbox.refuse(topic, &"no whole number of words"),
+                    None => self.inbox.refuse(topic, &"the length is not a multiple of 8 bytes"),
                 },
                 Content::Bytes(bytes) => self.inbox.message(topic, &bytes, sink),
             };
@@ -330,7 +330,7 @@ impl Drop for Endpoint {
         for session in [Some(&self.session), self.large.as_ref()].into_iter().flatten() {
             let _ = sync(session, &self.keys, self.node, LAST_PATIENCE);
             if let Err(error) = session.close().wait() {
-                tracing::debug!("{} leaves without a word: {error}", self.node);
+                tracing::debug!("{} did not close its session cleanly: {error}", self.node);
             }
         }
     }

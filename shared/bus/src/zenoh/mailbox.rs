@@ -101,7 +101,7 @@ impl Mailbox {
             return;
         }
         slot.content = match stamp {
-            None => Content::Refused("no stamp of this software beside the bytes".into()),
+            None => Content::Refused("the sample has no lamma attachment".into()),
             Some(_) if len > codec::MAX_MESSAGE_BYTES => {
                 Content::Refused(codec::CodecError::TooLarge(len).to_string())
             }

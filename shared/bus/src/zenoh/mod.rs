@@ -40,9 +40,7 @@ pub enum OpenError {
         agents: u16,
     },
     /// A setting that Zenoh does not take.
-    #[error(
-        "Zenoh does not take the setting `{key}` ({reason}): check the endpoint and the identity's files"
-    )]
+    #[error("Zenoh rejects the setting `{key}` ({reason}): check the endpoint and the identity's files")]
     Setting {
         /// Which.
         key: String,
@@ -51,8 +49,8 @@ pub enum OpenError {
     },
     /// Others would refuse the certificate, or this end theirs.
     #[error(
-        "{file} holds from {from} to {to}, and the clock of this host says {now}: set the clock, or make new \
-         identities with `lamma new --secure`"
+        "{file} is valid from {from} to {to}, and the clock of this host says {now}: set the clock, or \
+         make new identities with `lamma new --secure`"
     )]
     Clock {
         /// The certificate.

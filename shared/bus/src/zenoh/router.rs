@@ -81,7 +81,7 @@ impl Router {
 impl Drop for Router {
     fn drop(&mut self) {
         if let Err(error) = self.session.close().wait() {
-            tracing::debug!("the router ends without a word: {error}");
+            tracing::debug!("the router did not shut down cleanly: {error}");
         }
         if let Some(claim) = &self.claim
             && let Err(error) = sweep(&claim.scope)

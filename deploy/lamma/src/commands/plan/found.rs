@@ -21,7 +21,7 @@ impl Found {
     pub fn new(task: &PddlTask, plan: &Plan) -> Result<Found, Failure> {
         match validate(task.domain(), &task.problem, &plan.acts).map_err(Failure::fault)? {
             Verdict::Valid { cost, .. } => Ok(Found::Sequence(Plan { acts: plan.acts.clone(), cost })),
-            wrong => Err(Failure::fault(format!("the planner found a wrong plan: {wrong}"))),
+            wrong => Err(Failure::fault(format!("the planner found an invalid plan: {wrong}"))),
         }
     }
 

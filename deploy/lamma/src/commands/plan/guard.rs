@@ -41,8 +41,8 @@ pub enum Stop {
 impl std::fmt::Display for Stop {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Stop::Time => "the time limit is used up",
-            Stop::Memory => "the memory limit is used up",
+            Stop::Time => "the time limit was reached",
+            Stop::Memory => "the memory limit was reached",
             Stop::Signal => "it was interrupted",
         })
     }

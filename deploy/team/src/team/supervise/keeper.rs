@@ -114,7 +114,7 @@ impl Keeper {
         let given_up = ladder.rung == Rung::Killed && ladder.until <= Instant::now();
         if given_up && !self.children.is_empty() {
             let names: Vec<_> = self.children.keys().collect();
-            tracing::error!("not even SIGKILL ends {names:?}: the kernel will, when it can");
+            tracing::error!("{names:?} did not exit after SIGKILL: the kernel will end them when it can");
         }
         self.children.is_empty() || given_up
     }

@@ -81,7 +81,7 @@ impl Supervisor {
         if let Some(keeper) = self.keeper.take()
             && keeper.join().is_err()
         {
-            tracing::error!("the keeper has panicked; the kernel has killed its children");
+            tracing::error!("the process monitor has panicked; the kernel has killed its children");
         }
     }
 }

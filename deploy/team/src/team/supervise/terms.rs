@@ -133,6 +133,6 @@ pub enum SuperviseError {
         name: String,
     },
     /// The run is ending.
-    #[error("the run is ending: nothing is started or signalled any more")]
+    #[error("the run is shutting down: no process is started or signalled")]
     Ending,
 }
