@@ -35,7 +35,7 @@ pub(crate) fn why_infeasible(
 ) -> Option<String> {
     let Obstacles { team, available } = obstacles;
     let skills = team.missing_skills(available).into_iter().map(|(skill, facts)| Relaxation {
-        reason: format!("no remaining robot has the skill {skill}"),
+        reason: format!("no available robot has the skill {skill}"),
         facts,
         kept: Vec::new(),
     });

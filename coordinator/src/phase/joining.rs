@@ -118,7 +118,7 @@ impl Coordinator {
 
 fn crowd(robots: usize) -> String {
     match robots {
-        1 => "one robot has joined".into(),
+        1 => "one robot is here".into(),
         n => format!("{n} robots are here"),
     }
 }

@@ -105,7 +105,7 @@ impl Results {
 
     /// Who has read the sentences, with the options that change what the figures mean.
     pub fn reader(&self) -> String {
-        let model = self.value["model"]["name"].as_str().unwrap_or("embedded reader");
+        let model = self.value["model"]["name"].as_str().unwrap_or("built-in model");
         let options = self.value["options"].as_array().into_iter().flatten().filter_map(Value::as_str);
         let partial = (self.value["partial"] == true).then_some("(PARTIAL)");
         std::iter::once(model).chain(options).chain(partial).collect::<Vec<_>>().join(" ")

@@ -45,7 +45,7 @@ fn a_run_is_watched_while_it_goes_on() {
     assert!(table.contains("WAITS FOR") && table.contains("robot24") && !table.contains('\u{1b}'), "{table}");
     let coloured = lamma(&folder, &["top", "--once"]).env("CLICOLOR_FORCE", "1").output().unwrap();
     picture("top", &String::from_utf8(coloured.stdout).unwrap());
-    assert!(text(&folder, &["list", "runs"]).contains("going on"));
+    assert!(text(&folder, &["list", "runs"]).contains("running"));
     // Who follows sees the end, and the run is none the worse for it.
     let follow = start(&folder, &["logs", "--follow"]);
     let (code, result) = json(&finish(run, Duration::from_secs(120)));

@@ -28,7 +28,7 @@ pub struct Run {
 
 impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}  {:16}  {}", self.run, self.outcome.as_deref().unwrap_or("going on"), self.task)
+        write!(f, "{}  {:16}  {}", self.run, self.outcome.as_deref().unwrap_or("running"), self.task)
     }
 }
 

@@ -200,7 +200,7 @@ impl<'a> Reader<'a> {
             ("fail", _) => Mishap::Fail,
             (_, Some(skill)) => Mishap::Unable(skill),
             _ if self.took("move") => {
-                let thing = self.take("the thing")?.to_string();
+                let thing = self.take("the object")?.to_string();
                 self.expect("to", form(kind))?;
                 Mishap::Move(thing, self.take("the place")?.to_string())
             }

@@ -42,7 +42,7 @@ impl Endpoint {
             return Err(OpenError::Ended { tag: scope.tag().to_owned() });
         }
         let handle = Handle::new(scope, party)?;
-        let bells = Arc::new(Bells::open(scope).map_err(|e| handle.error("the bells", e))?);
+        let bells = Arc::new(Bells::open(scope).map_err(|e| handle.error("the notifiers", e))?);
         let bell = Bell::new(Arc::clone(&bells), layout, party);
         let readers = layout.read_by(party).into_iter().map(|l| Reader::open(&handle, layout, l));
         let readers = readers.collect::<Result<_, _>>()?;

@@ -93,7 +93,7 @@ impl Services {
         let bytes = layout.lines().filter(|l| *l != Line::Frame).map(|l| handle.line(l, true));
         let bytes = bytes.collect::<Result<_, _>>()?;
         let words = handle.line(Line::Frame, true)?;
-        Bells::create(scope).map_err(|e| handle.error("the bells", e))?;
+        Bells::create(scope).map_err(|e| handle.error("the notifiers", e))?;
         Ok(Services { handle, _words: words, _bytes: bytes })
     }
 }
