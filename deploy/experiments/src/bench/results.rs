@@ -86,7 +86,7 @@ impl Results {
             let text = read_text(file).map_err(|failure| failure.text)?;
             match serde_json::from_str::<Value>(&text) {
                 Ok(value) if value["tasks"].is_array() => Ok(Results::new(value)),
-                Ok(_) => Err(format!("{}: it holds no tasks", file.display())),
+                Ok(_) => Err(format!("{}: it contains no tasks", file.display())),
                 Err(error) => Err(format!("{}: {error}", file.display())),
             }
         };
@@ -105,7 +105,7 @@ impl Results {
 
     /// Who has read the sentences, with the options that change what the figures mean.
     pub fn reader(&self) -> String {
-        let model = self.value["model"]["name"].as_str().unwrap_or("embedded reader");
+        let model = self.value["model"]["name"].as_str().unwrap_or("built-in model");
         let options = self.value["options"].as_array().into_iter().flatten().filter_map(Value::as_str);
         let partial = (self.value["partial"] == true).then_some("(PARTIAL)");
         std::iter::once(model).chain(options).chain(partial).collect::<Vec<_>>().join(" ")
