@@ -163,7 +163,7 @@ impl Market<'_> {
 
     /// Takes these acts if they are a shorter plan.
     fn consider(&self, best: &mut Scheduled, acts: &[GroundAct]) {
-        let draft = Draft::of(self.model, acts).map(|draft| self.without_needless_steps(draft));
+        let draft = Draft::of(self.model, acts).map(|draft| self.without_needless_errands(draft));
         let other = draft.and_then(|draft| self.schedule(draft, best.origin.max(Origin::Improved)).ok());
         if let Some(other) = other.filter(|other| other.plan.makespan < best.plan.makespan) {
             *best = other;

@@ -10,6 +10,7 @@ mod classes;
 mod coalition;
 mod distances;
 mod draft;
+mod eliminate;
 mod exchange;
 mod explain;
 mod factored;

@@ -14,9 +14,7 @@ use crate::result::Origin;
 use crate::timed::{self, ScheduleError};
 
 /// Up to so many steps, a plan is ordered by causal links and searched for needless steps. Both are quadratic.
-const SHORT: usize = 400;
-/// Up to so many, needless steps are also looked for in groups.
-const VERY_SHORT: usize = 40;
+pub(super) const SHORT: usize = 400;
 
 /// A plan that can be carried out.
 pub(super) struct Scheduled {
@@ -37,44 +35,10 @@ pub(super) struct Unscheduled {
 }
 
 impl Market<'_> {
-    fn reaches_all(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
+    pub fn reaches_all(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
         let holds = self.lasting().all(|lot| self.lots[lot].holds(self.model, end));
         let trace = holds.then(|| Trace::new(self.model, &self.request.subgoals, &self.lots, steps))?;
         self.wanted().all(|lot| trace.achievers[lot].is_some()).then_some(trace)
-    }
-
-    /// The plan without steps that it works without, such as the way to a door that another robot has opened (action
-    /// elimination: Nakhost & Müller, ICAPS 2010).
-    pub fn without_needless_steps(&self, draft: Draft) -> Draft {
-        let (mut steps, mut before, mut at) = (draft.steps.clone(), self.model.start.clone(), 0);
-        let apply = |state: &mut WorldState, step: &TeamStep| {
-            self.model.interpreter.apply(state, &step.action).is_ok()
-        };
-        let orderings = |trace: Trace| trace.orderings.len();
-        let mut ordered = None;
-        while at < steps.len() && steps.len() <= SHORT {
-            let (mut state, mut rest) = (before.clone(), steps[..at].to_vec());
-            let possible = steps[at + 1..].iter().all(|step| {
-                let applies = apply(&mut state, step);
-                rest.extend(applies.then(|| step.clone()));
-                applies || steps.len() <= VERY_SHORT
-            });
-            // Fewer orderings would mean that something is now reached before its turn.
-            let without = possible.then(|| self.reaches_all(&rest, &state)).flatten().map(orderings);
-            if without.is_some()
-                && without
-                    >= *ordered
-                        .get_or_insert_with(|| self.reaches_all(&draft.steps, &draft.state).map(orderings))
-            {
-                steps = rest;
-            } else {
-                apply(&mut before, &steps[at]);
-                at += 1;
-            }
-        }
-        let shorter = (steps.len() < draft.steps.len())
-            .then(|| Draft::of(self.model, steps.iter().map(|s| &s.action.act)));
-        shorter.flatten().unwrap_or(draft)
     }
 
     pub fn schedule(&self, draft: Draft, origin: Origin) -> Result<Scheduled, Unscheduled> {

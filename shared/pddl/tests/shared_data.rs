@@ -8,7 +8,7 @@ use lamma_pddl::{Report, Source, parse_domain, parse_problem};
 /// The folder of other people's files, which is not part of the project.
 fn data_folder() -> PathBuf {
     match std::env::var_os("LAMMA_SHARED") {
-        Some(folder) => PathBuf::from(folder).join("data"),
+        Some(folder) => PathBuf::from(folder),
         None => Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data"),
     }
 }

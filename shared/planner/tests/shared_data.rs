@@ -7,8 +7,8 @@ use lamma_pddl::{Source, parse_domain, parse_problem};
 use lamma_planner::{Limits, Outcome, Verdict, plan, validate};
 
 fn folder(name: &str) -> PathBuf {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
-    std::env::var_os("LAMMA_SHARED").map_or(beside, PathBuf::from).join("data").join(name)
+    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data");
+    std::env::var_os("LAMMA_SHARED").map_or(beside, PathBuf::from).join(name)
 }
 
 #[test]

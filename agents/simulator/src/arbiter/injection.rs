@@ -12,6 +12,11 @@ impl Arbiter {
         request.act.slot().map_or_else(|| self.clock.start(agent, &request.gates), |slot| slot.start.units())
     }
 
+    /// For a step of a temporal plan that keeps to the clock: whether everything before it has happened.
+    pub fn is_due(&self, request: &Request) -> Option<bool> {
+        self.clocked_slot(request).map(|slot| self.is_turn_of(slot))
+    }
+
     /// Applies an action now, or makes the agent's next step fail. This is not journalled.
     pub fn inject(&mut self, agent: AgentId, what: Happening) {
         match what {

@@ -17,7 +17,7 @@ impl Arbiter {
     }
 
     /// Whether everything before the slot has happened.
-    pub fn is_turn_of(&self, slot: Slot) -> bool {
+    pub(super) fn is_turn_of(&self, slot: Slot) -> bool {
         let ended = self.next_end().is_none_or(|(end, _)| end > slot.start);
         ended && slot.rank == self.steps.next_rank && !self.steps.halted
     }

@@ -156,8 +156,10 @@ fn options() -> Vec<String> {
         "scene", "team", "robot", "pddl", "codmap", "world", "goal", "fault", "seed", "format", "run-dir",
         "verbose",
     ];
-    let command = Cli::command();
+    let mut command = Cli::command();
     let matches = command.clone().get_matches();
+    // The arguments of a subcommand exist only once it is built.
+    command.build();
     let (Some(run), Some(given)) = (command.find_subcommand("run"), matches.subcommand_matches("fault"))
     else {
         return Vec::new();

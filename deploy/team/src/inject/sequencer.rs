@@ -117,6 +117,22 @@ impl Sequencer {
 
     /// The earliest logical time of an enabled step, and who acts then; None until all enabled steps are held.
     fn earliest(&self) -> Option<(f64, Vec<AgentId>)> {
+        // A temporal plan fixes the order of all begins.
+        let mut clocked = self
+            .round
+            .held
+            .iter()
+            .filter_map(|(agent, (_, request))| {
+                Some(
+                    self.arbiter
+                        .is_due(request)?
+                        .then(|| (self.arbiter.time_of(*agent, request), vec![*agent])),
+                )
+            })
+            .peekable();
+        if clocked.peek().is_some() {
+            return clocked.flatten().next();
+        }
         let progress = self.arbiter.progress();
         let is_open = |gate: &Gate| progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done);
         let mut enabled = Vec::new();
