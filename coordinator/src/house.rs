@@ -26,6 +26,11 @@ pub fn team(world: &WorldSetup) -> Team {
     }
 }
 
+/// The predicates of a robot that `RobotLost` leaves unusable. A robot that returns gets their initial facts back.
+pub fn reset_on_return() -> [Name; 5] {
+    ["at", "mobile", "hand-free", "free-hands", "armed"].map(Name::new)
+}
+
 /// How long going takes in the household, where it takes its time.
 pub fn travel(world: &WorldSetup) -> Option<Travel> {
     let ways = world.ways.as_ref()?;
@@ -93,7 +98,7 @@ fn too_heavy(world: &WorldSetup) -> Vec<Relaxation> {
 fn hands(world: &WorldSetup) -> Relaxation {
     let names: Vec<String> = world.members.iter().map(|m| format!("{} has {}", m.name, m.hands)).collect();
     Relaxation {
-        reason: format!("there is no free hand for it (hands: {})", names.join(", ")),
+        reason: format!("there is no free hand for it: of hands, {}", names.join(", ")),
         facts: Vec::new(),
         kept: vec![Name::new("hand-free")],
     }

@@ -4,12 +4,17 @@
 //! what is known and takes every transition that has become possible. Nothing depends on having seen a
 //! message at the right moment, which is what makes lost and repeated messages harmless.
 
+mod absence;
+mod attempts;
 mod deadline;
 mod drive;
+mod loss;
 mod memory;
 mod options;
+mod phases;
 mod publish;
 mod record;
+mod returning;
 
 use std::sync::Arc;
 

@@ -1,19 +1,4 @@
 //! The phases of the coordinator. Each owns its data; nothing of a phase outlives it.
-//!
-//! What happens in each is in a file of its own. A mission goes through joining, granting, decomposing,
-//! bidding and executing; a plan that a language model writes is not bid for.
-
-mod allocating;
-mod bidding;
-mod combining;
-mod decomposing;
-mod dispatching;
-mod executing;
-mod finished;
-mod granting;
-mod joining;
-
-mod writing;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -93,7 +78,7 @@ pub(crate) struct Bidding {
     pub round: u32,
     /// The robots called in this round, and when each was last heard.
     pub asked: BTreeMap<AgentId, Tick>,
-    _cancel: CancelOnDrop,
+    pub _cancel: CancelOnDrop,
 }
 
 /// What an auction waits for.
@@ -105,7 +90,7 @@ pub(crate) enum Awaited {
 
 /// Stops the auction's searches when its phase ends.
 #[derive(Debug, Default)]
-struct CancelOnDrop(Arc<AtomicBool>);
+pub(crate) struct CancelOnDrop(pub Arc<AtomicBool>);
 
 impl Drop for CancelOnDrop {
     fn drop(&mut self) {

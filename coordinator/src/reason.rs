@@ -35,7 +35,8 @@ pub(crate) fn why_infeasible(
 ) -> Option<String> {
     let Obstacles { team, available } = obstacles;
     let skills = team.missing_skills(available).into_iter().map(|(skill, facts)| Relaxation {
-        reason: format!("no available robot has the skill {skill}"),
+        // Reasons go into a chat model's repair prompts, so stored cassettes depend on these words.
+        reason: format!("nobody who is left has the skill {skill}"),
         facts,
         kept: Vec::new(),
     });

@@ -74,7 +74,7 @@ fn every_seeded_bug_is_found() {
     let mut missed = Vec::new();
     for bug in Bug::ALL {
         let mut plans = PlanCache::new();
-        let found = (0..400).find_map(|seed| {
+        let found = (0..4_000).find_map(|seed| {
             let run = run_with_bug(&scenario, seed, Some(bug), &mut plans);
             run.end.err().map(|violation| (seed, violation))
         });

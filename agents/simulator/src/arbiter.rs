@@ -93,6 +93,7 @@ pub struct Arbiter {
     /// When each robot with an executor last reported.
     reported_at: BTreeMap<AgentId, Tick>,
     on_lost: Option<Name>,
+    reset_on_return: BTreeSet<Name>,
     lost: BTreeSet<AgentId>,
     epoch: Epoch,
     version: u64,
@@ -151,6 +152,7 @@ impl Arbiter {
             state,
             agents: config.agents,
             on_lost: config.on_lost,
+            reset_on_return: options.reset_on_return,
             lost: BTreeSet::new(),
             epoch: Epoch(0),
             version: 0,

@@ -46,12 +46,19 @@ pub struct WorldConfig {
 pub struct WorldOptions {
     pub(crate) timing: Timing,
     pub(crate) executors: BTreeSet<AgentId>,
+    pub(crate) reset_on_return: BTreeSet<Name>,
 }
 
 impl WorldOptions {
     /// The durative actions and timed literals that belong to the flat domain.
     pub fn with_timing(self, timing: Timing) -> Self {
         WorldOptions { timing, ..self }
+    }
+
+    /// For an `on_lost` action that disables a robot: when a simulated robot returns, the facts of these predicates
+    /// that have it as their first argument are as they were at the start.
+    pub fn with_reset_on_return(self, predicates: impl IntoIterator<Item = Name>) -> Self {
+        WorldOptions { reset_on_return: predicates.into_iter().collect(), ..self }
     }
 
     /// The robots whose steps an executor carries out.

@@ -31,7 +31,7 @@ fn collect(effect: &Effect, predicates: &mut BTreeSet<Name>) {
 #[derive(Debug)]
 pub(crate) struct Start {
     changing: BTreeSet<Name>,
-    facts: BTreeSet<GroundAtom>,
+    pub facts: BTreeSet<GroundAtom>,
 }
 
 impl Start {

@@ -31,14 +31,14 @@ impl Market<'_> {
                 let (mut members, personal) = self.candidates(lot);
                 let (book, mut seen) = (&self.books[lot], BTreeSet::new());
                 let asked = || book.bids.keys().chain(book.refusals.keys());
+                // The robots take turns, so that they plan in parallel.
+                let first = turn % members.len().max(1);
+                members.rotate_left(first);
                 if personal {
                     members.retain(|member| !asked().any(|m| m == member));
                 } else if small {
                     members.retain(|&member| seen.insert(twin[member]));
                 } else {
-                    // The robots take turns, so that they plan in parallel.
-                    let first = turn % members.len().max(1);
-                    members.rotate_left(first);
                     seen.extend(asked().map(|&member| self.classes.class[member]));
                     let settled = round + 1 == ROUNDS.len() && !book.profiles.is_empty();
                     members.retain(|&member| !settled && seen.insert(self.classes.class[member]));

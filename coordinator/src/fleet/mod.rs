@@ -1,10 +1,6 @@
 //! The fleet: members, liveness and the world state. It outlives every mission.
 
-mod absence;
-mod attempts;
-mod loss;
 pub(crate) mod patience;
-mod returning;
 pub(crate) mod roster;
 
 use std::collections::BTreeMap;

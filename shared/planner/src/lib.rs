@@ -19,6 +19,7 @@ mod explain;
 mod fact;
 mod gave_up;
 pub mod ground;
+mod ground_error;
 pub mod heuristic;
 mod id_table;
 pub mod interpreter;

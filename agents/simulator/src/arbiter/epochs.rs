@@ -1,13 +1,17 @@
 //! Closing one epoch and opening the next. An epoch fences the begin of a step, never its end.
 
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
+use lamma_planner::interpreter::Change;
 use lamma_planner::timed::SEPARATION;
 use lamma_protocol::control::Control;
 use lamma_protocol::message::Grant;
+use lamma_protocol::record::StepEntry;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Revision, StepIndex};
 
 use super::Arbiter;
+use crate::observation::Observation;
 use crate::record;
 
 impl Arbiter {
@@ -65,6 +69,9 @@ impl Arbiter {
         for agent in self.lost.difference(&before).copied().collect::<Vec<_>>() {
             self.let_go(agent);
         }
+        for agent in before.difference(&self.lost).copied().collect::<Vec<_>>() {
+            self.reset(agent);
+        }
         self.epoch = grant.epoch;
         self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
         self.acks.forget();
@@ -77,6 +84,23 @@ impl Arbiter {
         self.clock.new_epoch();
         let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));
         self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect()));
+    }
+
+    /// See [`WorldOptions::with_reset_on_return`](crate::WorldOptions::with_reset_on_return).
+    fn reset(&mut self, agent: AgentId) {
+        let Some(spec) = self.agents.get(agent.index()).filter(|_| !self.executors.contains(&agent)) else {
+            return;
+        };
+        let is_own = |fact: &&GroundAtom| {
+            self.reset_on_return.contains(&fact.predicate) && fact.args.first() == Some(&spec.name)
+        };
+        let own = self.state.facts.iter().chain(&self.start.facts).filter(is_own);
+        let facts = own.map(|fact| (fact.clone(), self.start.facts.contains(fact))).collect();
+        let source = spec.name.to_string();
+        let change = self.impose(&Observation { facts, ..Observation::default() });
+        if change != Change::default() {
+            self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
+        }
     }
 
     /// What a lost simulated robot held is put down, if the domain says how. A dead process opens no real gripper.

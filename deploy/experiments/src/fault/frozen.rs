@@ -32,7 +32,7 @@ pub const FAULTS_2: [&[&str]; 10] = [
     &["household: unable any PutObject at time random"],
     &["warehouse: unable any load at time random"],
     &["assembly: unable any drive at time random"],
-    &["hospital: disturb any at time random set (= (charge ?r) 25)"],
+    &["hospital: disturb any at time random set (= (charge ?r) 10)"],
 ];
 const KILL: &str = "kill any at time random";
 const FAIL: &str = "fail any at time random";

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom, Init, TypedName};
-use lamma_pddl::multi_agent::own_name;
+use lamma_pddl::multi_agent::TeamTask;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
@@ -17,17 +17,16 @@ use lamma_team::inject::gaps::Unrecorded;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
-use super::running::{Running, Snapshot, impose};
+use super::running::{CarriedOut, Running, Snapshot, impose};
 
 /// The world of a run, to be gone through again.
-pub struct Replay {
+pub struct Replay<'a> {
     interpreter: Interpreter,
     running: Running,
     start: BTreeSet<GroundAtom>,
     state: WorldState,
-    /// Actions and objects, for names that their owner shortens.
-    names: BTreeSet<Name>,
-    household: bool,
+    /// None in the household.
+    task: Option<&'a TeamTask>,
     /// The action of a robot whose process is gone.
     on_lost: Option<Name>,
     epoch: u64,
@@ -38,12 +37,12 @@ pub struct Replay {
     unrecorded: Unrecorded,
 }
 
-impl Replay {
+impl<'a> Replay<'a> {
     /// The world as it was at the start.
-    pub fn new(spec: &RunSpec, world: &World, unrecorded: &Unrecorded) -> Result<Replay, String> {
-        let (domain, objects, init, household): (&Domain, &[TypedName], &[Init], bool) = match world {
-            World::Household(setup) => (&setup.domain, &setup.objects, &setup.init, true),
-            World::Team(task) => (&task.domain, &task.objects, &task.init, false),
+    pub fn new(spec: &RunSpec, world: &'a World, unrecorded: &Unrecorded) -> Result<Self, String> {
+        let (domain, objects, init, task): (&Domain, &[TypedName], &[Init], _) = match world {
+            World::Household(setup) => (&setup.domain, &setup.objects, &setup.init, None),
+            World::Team(task) => (&task.domain, &task.objects, &task.init, Some(&**task)),
         };
         let mut domain = domain.clone();
         disturbance::compile(spec, world, &mut domain).map_err(|failure| failure.text)?;
@@ -51,7 +50,6 @@ impl Replay {
         let timing = spec.timing().map_err(|failure| failure.text)?;
         let timed = TimedInterpreter::new(&domain, objects, &timing).map_err(|e| e.to_string())?;
         let state = interpreter.initial(init).map_err(|e| e.to_string())?;
-        let actions = domain.actions.iter().map(|action| action.name.clone());
         let on_lost = match world {
             World::Household(setup) => setup.on_lost.clone(),
             World::Team(_) => {
@@ -63,8 +61,7 @@ impl Replay {
             running: Running::new(timed),
             start: state.facts.clone(),
             state,
-            names: actions.chain(objects.iter().map(|object| object.name.clone())).collect(),
-            household,
+            task,
             on_lost,
             epoch: 0,
             lost: BTreeSet::new(),
@@ -90,10 +87,10 @@ impl Replay {
         Ok(snapshot)
     }
 
-    fn release<'a>(
+    fn release<'n>(
         &self,
         state: &mut WorldState,
-        gone: impl IntoIterator<Item = &'a String>,
+        gone: impl IntoIterator<Item = &'n String>,
     ) -> Result<(), String> {
         let Some(action) = &self.on_lost else { return Ok(()) };
         for robot in gone.into_iter().filter(|robot| !self.lost.contains(*robot)) {
@@ -115,7 +112,7 @@ impl Replay {
         match &line.entry {
             Entry::Applied(applied) => match self.running.end(&mut self.state, applied) {
                 Some(ended) => ended.and_then(|()| self.is_consistent()),
-                None => self.step(applied, false),
+                None => self.step(applied, None),
             },
             Entry::Epoch { epoch, lost } => {
                 if *epoch <= self.epoch {
@@ -136,7 +133,9 @@ impl Replay {
                 .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what)),
             Entry::WorldEnd(change) => self.ends_as(change),
             other => match other.as_extension() {
-                Some(StepEntry::Begun { step, .. }) => self.step(&step, true),
+                Some(StepEntry::Begun { step, attempt }) => {
+                    self.step(&step, Some(attempt.map_or(CarriedOut::Simulated, |_| CarriedOut::ByExecutor)))
+                }
                 Some(StepEntry::Aborted { step, .. }) => self.running.abort(&mut self.state, &step),
                 Some(StepEntry::Observed { change, .. }) => impose(&mut self.state, &change),
                 Some(StepEntry::Numbers { time, values }) => {
@@ -155,8 +154,8 @@ impl Replay {
         self.act(&GroundAct::new(words.next().unwrap_or_default(), words))
     }
 
-    /// A step that `begins` and ends later, or else one that is applied at once.
-    fn step(&mut self, applied: &Applied, begins: bool) -> Result<(), String> {
+    /// A step that has `begun` and ends later, or else one that is applied at once.
+    fn step(&mut self, applied: &Applied, begun: Option<CarriedOut>) -> Result<(), String> {
         let Applied { robot, epoch, step, action, args, .. } = applied;
         let what = format!("{robot} {action} {}", args.join(" "));
         if *epoch != self.epoch {
@@ -172,11 +171,13 @@ impl Replay {
         }
         let unrecorded = self.unrecorded.contains(&(robot.clone(), *epoch, *step));
         let before = std::mem::replace(done, *step);
-        let whole = |word: &String| self.whole(word, robot);
-        let args: Vec<String> = std::iter::once(robot.clone()).chain(args.iter().map(whole)).collect();
-        let act = GroundAct::new(whole(action).as_str(), args.iter().map(String::as_str));
-        let done = if begins {
-            self.running.begin(&mut self.state, &act, applied)
+        // A step is recorded in the words of its robot's own domain.
+        let act = match self.task.map(|task| task.compiled_act(robot, action, args)) {
+            Some((action, args)) => GroundAct { action, args },
+            None => GroundAct::new(action.as_str(), std::iter::once(robot).chain(args).map(String::as_str)),
+        };
+        let done = if let Some(by) = begun {
+            self.running.begin(&mut self.state, &act, applied, by)
         } else {
             self.running.reach(&self.state, applied.start);
             self.act(&act)
@@ -191,15 +192,6 @@ impl Replay {
         }
     }
 
-    /// A name as the world has it: what belongs to one agent is recorded in that agent's own words.
-    fn whole(&self, word: &str, robot: &str) -> String {
-        if self.names.contains(&Name::new(word)) {
-            return word.into();
-        }
-        let owned = self.names.iter().find(|name| own_name(name.as_str(), robot).eq_ignore_ascii_case(word));
-        owned.map_or_else(|| word.to_string(), ToString::to_string)
-    }
-
     fn act(&mut self, act: &GroundAct) -> Result<(), String> {
         let action = self.interpreter.instantiate_in(&self.state, act).map_err(|e| e.to_string())?;
         self.interpreter.apply(&mut self.state, &action).map_err(|e| e.to_string())?;
@@ -207,7 +199,7 @@ impl Replay {
     }
 
     fn is_consistent(&self) -> Result<(), String> {
-        if self.household { one_place(&self.state.facts) } else { Ok(()) }
+        if self.task.is_none() { one_place(&self.state.facts) } else { Ok(()) }
     }
 
     /// The simulator's last word is what the steps lead to.

@@ -30,9 +30,16 @@ impl Snapshot {
     }
 }
 
-#[derive(Clone)]
+/// What an executor has done has happened, whatever the conditions say by then.
+#[derive(Clone, Copy, PartialEq)]
+pub enum CarriedOut {
+    Simulated,
+    ByExecutor,
+}
+
 struct Step {
     recorded: Applied,
+    by: CarriedOut,
     action: TimedAction,
     /// The facts that its start changed, and what it added to each number.
     flipped: Vec<GroundAtom>,
@@ -90,6 +97,7 @@ impl Running {
         state: &mut WorldState,
         act: &GroundAct,
         recorded: &Applied,
+        by: CarriedOut,
     ) -> Result<(), String> {
         self.reach(state, recorded.start);
         let action = self.timed.action(act).map_err(|e| e.to_string())?;
@@ -98,6 +106,7 @@ impl Running {
         let interpreter::Change { added, deleted, values } = change.map_err(|e| e.to_string())?;
         let mut step = Step {
             recorded: recorded.clone(),
+            by,
             action,
             flipped: Vec::new(),
             shifts: Vec::new(),
@@ -127,10 +136,13 @@ impl Running {
         }
         let step = self.take(recorded)?;
         let act = step.action.act();
-        if let Some(broken) = &step.broken {
-            return Some(Err(format!("OVER-ALL: {act} ended though {broken}")));
-        }
-        let ended = self.timed.apply(state, &step.action, step.last_moment(), step.duration());
+        let ended = match (step.by, &step.broken) {
+            (CarriedOut::ByExecutor, _) => {
+                self.timed.force(state, &step.action, step.last_moment(), step.duration())
+            }
+            (_, None) => self.timed.apply(state, &step.action, step.last_moment(), step.duration()),
+            (_, Some(broken)) => return Some(Err(format!("OVER-ALL: {act} ended though {broken}"))),
+        };
         Some(ended.map(drop).map_err(|why| format!("PRE-HOLDS: the end of {act}: {why}")))
     }
 

@@ -172,7 +172,7 @@ fn mission(
 }
 
 fn audit(
-    mut replay: Replay,
+    mut replay: Replay<'_>,
     story: &Story,
     mission: &Understanding,
     faults: &[Fault],
@@ -192,7 +192,7 @@ fn audit(
 }
 
 fn follow(
-    replay: &mut Replay,
+    replay: &mut Replay<'_>,
     monitor: &mut Monitor<'_>,
     mission: &Understanding,
     lines: &[Line],

@@ -194,6 +194,13 @@ fn report(
             say(format_args!(
                 "{n} tasks {what} in {seconds:.1} s; limit {limit} s each, {effort}; plans validated"
             ));
+            let by = |origin| {
+                finished.iter().filter(|f| f.is_solved() && f.json["plan"]["origin"] == origin).count()
+            };
+            let [robots, improved, joint] = ["robots", "improved", "joint"].map(by);
+            say(format_args!(
+                "plans: {robots} by the robots, {improved} improved centrally, {joint} by joint planning"
+            ));
         }
     }
     Ok(())

@@ -101,7 +101,7 @@ fn bound(result: &RunResult) -> String {
 fn against(reference: Reference) -> &'static str {
     match reference {
         Reference::BestKnown => " (against the best plan known for the task)",
-        Reference::ProvedShortest => "(against the proved shortest plan)",
+        Reference::ProvedShortest => " (against the proved shortest plan)",
         Reference::FirstPlan => " (against this run's own first plan)",
     }
 }

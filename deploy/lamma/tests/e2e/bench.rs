@@ -63,7 +63,11 @@ fn ctrl_c_ends_a_benchmark_with_what_was_done() {
     assert_eq!(code, 11, "{rest:#?}");
     assert!((2..70).contains(&tasks), "{tasks} of 70 are reported");
     assert_eq!(result["table"]["all"]["sr"], 1.0, "what was cut short does not count");
-    assert!(rest.iter().any(|line| *line == format!("interrupted: {tasks} of 70 were done")), "{rest:#?}");
+    assert!(
+        rest.iter()
+            .any(|line| *line == format!("interrupted: {tasks} of 70 were done; the same command resumes")),
+        "{rest:#?}"
+    );
 }
 
 /// An action that fails is planned around, and the same script gives the same episode.

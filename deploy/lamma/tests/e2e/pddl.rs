@@ -100,7 +100,7 @@ fn exported_costs_keep_their_ratio() {
     costs.sort();
     let expected = [("a", "4"), ("b", "4"), ("c", "6")];
     assert_eq!(costs, expected.map(|(name, cost)| (name.to_owned(), cost.to_owned())));
-    assert!(note.contains("times 10"), "{note}");
+    assert!(note.contains("multiplied by 10"), "{note}");
     assert_eq!(planned("cost-export"), "(c)\n; cost = 0.6 (general cost)\n");
 }
 

@@ -134,7 +134,7 @@ fn what_could_never_end_is_refused() {
         let (code, result) = campaign(&folder, &yard(&folder, text), "out");
         assert!(code == 20 && result["reason"].as_str().unwrap().contains(says), "{result:#}");
     }
-    let result = kitchen(&folder, "Open the fridge", "robot1", &[], &["--robot", "each:GoTo+Open"]);
+    let result = kitchen(&folder, "Open the fridge", "robot1", &[], &["--robot", "each:GoTo+Open:1"]);
     assert!(result["reason"].as_str().unwrap().contains("keyword"), "{result:#}");
 }
 

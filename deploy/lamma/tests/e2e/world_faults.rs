@@ -31,6 +31,14 @@ fn the_hospital_survives_every_single_kill_and_failed_step() {
 }
 
 #[test]
+fn robots_with_domains_of_their_own_are_replaced_and_judged() {
+    let folder = shipped("own-domains", "assembly", 10, 4);
+    let (code, result) = in_world(&folder, "fault", &["--fault", "kill each at time 4"]);
+    let count = |verdict: &str| result["verdicts"][verdict].as_u64().unwrap();
+    assert!(code == 0 && count("recovered") > 0 && count("impossible") == 0, "{result}");
+}
+
+#[test]
 fn a_step_whose_invariant_is_broken_from_outside_is_aborted() {
     let folder = Folder::new("invariant");
     std::fs::create_dir(folder.0.join("w")).unwrap();

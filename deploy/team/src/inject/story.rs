@@ -95,7 +95,11 @@ impl Story {
     /// For each object, the logical time of the first step that deleted a fact about it.
     pub fn first_changes(&self) -> BTreeMap<String, u64> {
         let mut first = BTreeMap::new();
-        for (_, step) in self.applied() {
+        let begun = self.lines.iter().filter_map(|line| match line.entry.as_extension()? {
+            StepEntry::Begun { step, .. } => Some(step),
+            _ => None,
+        });
+        for step in begun.chain(self.applied().map(|(_, step)| step.clone())) {
             for object in
                 step.change.deleted.iter().filter_map(|fact| fact.trim_end_matches(')').split(' ').nth(1))
             {

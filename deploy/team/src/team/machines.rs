@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
 use lamma_coordinator::decompose::{Instruction, decompose, given, in_world, score_goal, write};
-use lamma_coordinator::house::{team, travel};
+use lamma_coordinator::house::{reset_on_return, team, travel};
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
@@ -134,7 +134,10 @@ pub fn arbiter_parts(
 
     let endpoints = spec.endpoints()?;
     let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
-    let options = WorldOptions::default().with_timing(spec.timing()?).with_executors(real);
+    let mut options = WorldOptions::default().with_timing(spec.timing()?).with_executors(real);
+    if let World::Household(_) = world {
+        options = options.with_reset_on_return(reset_on_return());
+    }
     let machine = Arbiter::with_options(config, options).and_then(|arbiter| match kept {
         Some(kept) => arbiter.replay(kept.lines()),
         None => Ok(arbiter),

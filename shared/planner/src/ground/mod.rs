@@ -7,7 +7,6 @@
 mod arithmetic;
 mod bounds;
 mod encode;
-mod error;
 mod inline;
 mod instantiate;
 mod invariant;
@@ -28,7 +27,7 @@ mod world;
 
 use lamma_pddl::ast::{Domain, Problem};
 
-pub use error::GroundError;
+pub use crate::ground_error::GroundError;
 pub use limits::GroundLimits;
 
 use invariant::Groups;

@@ -6,7 +6,7 @@ use super::lifter::Lifter;
 use super::metric::Metric;
 use super::resolve::{MAX_DEPTH, Scope, and, atom, expression, formula, function};
 use super::{Change, Expr, Formula};
-use crate::ground::GroundError;
+use crate::ground_error::GroundError;
 
 /// An effect under quantified variables and a condition.
 pub(super) type Conditional = (Vec<u32>, Formula, Change);

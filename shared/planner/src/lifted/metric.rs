@@ -8,7 +8,7 @@ use lamma_pddl::ast::{
 };
 
 use super::{Role, Symbols};
-use crate::ground::GroundError;
+use crate::ground_error::GroundError;
 
 /// Expressions deeper than this are no metric the search minimises.
 const MAX_DEPTH: usize = 64;

@@ -5,7 +5,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Comparison, Condition, FunctionTerm, NumericExpr, Term as AstTerm, TypedName};
 
 use super::{Change, Expr, Formula, LiftedAtom, LiftedComparison, Symbols, Term, number};
-use crate::ground::GroundError;
+use crate::ground_error::GroundError;
 use crate::numeric::Relation;
 
 /// Conditions nested deeper than this are refused; the recursion below is then safe. Text that the parser takes is

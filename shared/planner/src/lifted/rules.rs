@@ -10,7 +10,7 @@ use super::{
     Applied, Body, Change, ConditionalChange, Formula, Head, Lifted, LiftedAtom, Role, Rule, Schema, Symbols,
     Term, describe, effects, metric,
 };
-use crate::ground::GroundError;
+use crate::ground_error::GroundError;
 
 /// An action is split into at most this many variants by its disjunctions; beyond that, and under nested
 /// quantifiers, a disjunction becomes a derived predicate.

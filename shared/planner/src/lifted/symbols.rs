@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Effect, Problem, TypedName};
 
 use super::Role;
-use crate::ground::GroundError;
+use crate::ground_error::GroundError;
 
 /// A quick hash for names; nothing ever iterates over the maps that use it.
 #[derive(Default)]

@@ -6,7 +6,7 @@ use super::limits::Meter;
 use super::open_list::OpenList;
 use super::registry::{Registry, StateId};
 use super::windows::{Windows, cost};
-use crate::heuristic::{Costs, Graph, Relaxation};
+use crate::heuristic::{Costs, Graph, LandmarkCut, Relaxation};
 use crate::successor::Successors;
 use crate::task::{OperatorId, Task};
 
@@ -43,6 +43,7 @@ impl<'t> Improver<'_, 't> {
     pub fn improve(&self, plan: Vec<OperatorId>, effort: Effort, meter: &mut Meter<'_>) -> Vec<OperatorId> {
         let best = eliminate(self.task, plan);
         match effort {
+            Effort::States(states) if states == 0 || self.meets_bound(&best) => best,
             Effort::States(states) => self.search_again(best, states, meter),
             Effort::Share(work) => {
                 let states = AGAIN / (self.graph.size() as u64 + STATE);
@@ -57,6 +58,12 @@ impl<'t> Improver<'_, 't> {
                 eliminate(self.task, windows.improve(best, meter))
             }
         }
+    }
+
+    /// Whether the LM-cut bound shows that no plan is cheaper. For a short plan that costs less than searching for one.
+    fn meets_bound(&self, plan: &[OperatorId]) -> bool {
+        let bound = LandmarkCut::new(self.task, Costs::PlusOne).value(&self.task.init);
+        bound.is_some_and(|bound| u64::from(bound) >= cost(self.task, Costs::PlusOne, plan))
     }
 
     /// Roughly how many states a search estimates that goes straight to the goal.

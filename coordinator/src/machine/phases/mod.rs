@@ -1,0 +1,13 @@
+//! What happens in each phase. A mission goes through joining, granting, decomposing, bidding and executing; a plan that a
+//! language model writes is not bid for.
+
+mod allocating;
+mod bidding;
+mod combining;
+mod decomposing;
+mod dispatching;
+mod executing;
+mod finished;
+mod granting;
+mod joining;
+mod writing;
