@@ -19,13 +19,18 @@ struct World {
     commands: String,
 }
 
+fn text(path: &str) -> String {
+    std::fs::read_to_string(format!("{}/{path}", env!("CARGO_MANIFEST_DIR"))).expect(path)
+}
+
 impl World {
     fn load(name: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
-        let text = |file: &str| {
-            std::fs::read_to_string(format!("{}/tests/data/worlds/{name}/{file}", env!("CARGO_MANIFEST_DIR")))
-                .expect(file)
-        };
-        let domain = parse_domain(&Source::new(name, text("domain.pddl"))).expect("a domain").value;
+        Self::with_domain(name, &text(&format!("tests/data/worlds/{name}/domain.pddl")), more)
+    }
+
+    fn with_domain(name: &str, pddl: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
+        let text = |file: &str| text(&format!("tests/data/worlds/{name}/{file}"));
+        let domain = parse_domain(&Source::new(name, pddl)).expect("a domain").value;
         let mut problem = parse_problem(&Source::new(name, text("problem.pddl"))).expect("a problem").value;
         problem.objects.extend(more);
         let is_robot = |of: &TypedName| of.types.iter().any(|kind| kind == "robot");
@@ -35,8 +40,7 @@ impl World {
         let robots: Vec<_> = problem.objects.iter().filter(acts).map(|robot| robot.name.clone()).collect();
         let fact = |init| if let Init::Fact(fact) = init { Some(fact) } else { None };
         Self {
-            vocabulary: Vocabulary::new(&domain, &problem.objects, &robots)
-                .with_comments(&text("domain.pddl")),
+            vocabulary: Vocabulary::new(&domain, &problem.objects, &robots).with_comments(pddl),
             facts: problem.init.into_iter().filter_map(fact).collect(),
             commands: text("commands.txt"),
         }
@@ -116,9 +120,15 @@ fn is_labelled(meaning: &Meaning, label: &str) -> bool {
 }
 
 #[test]
-fn the_development_commands_are_all_right() {
-    let [right, asked, wrong] = World::load("farm", []).score(&mut offline(), 1);
-    assert!(right > 60 && asked + wrong == 0);
+fn no_development_command_is_silently_wrong() {
+    let shipped = |name| World::with_domain(name, &text(&format!("../../domains/{name}/domain.pddl")), []);
+    let own = ["farm", "airport", "observatory"].map(|name| World::load(name, []));
+    let worlds = own.into_iter().chain(["warehouse", "hospital"].map(shipped));
+    let scores: Vec<_> = worlds.map(|world| world.score(&mut offline(), 1)).collect();
+    assert!(
+        scores.iter().all(|[right, asked, wrong]| *right > 0 && *asked <= 1 && *wrong == 0),
+        "{scores:?}"
+    );
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 const NUMBERS: &str = "zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen \
                        sixteen seventeen eighteen nineteen twenty";
-const IRREGULAR: [(&str, &str); 14] = [
+const IRREGULAR: [(&str, &str); 19] = [
     ("shelves", "shelf"),
     ("knives", "knife"),
     ("people", "person"),
@@ -19,6 +19,25 @@ const IRREGULAR: [(&str, &str); 14] = [
     ("dug", "dig"),
     ("made", "make"),
     ("frozen", "freeze"),
+    ("icing", "ice"),
+    ("iced", "ice"),
+    ("hung", "hang"),
+    ("mown", "mow"),
+    ("sown", "sow"),
+];
+
+/// Phrases, and what they come to.
+const PARAPHRASES: [(&str, &str); 7] = [
+    (
+        "then",
+        "after that|once done|once that is done|once that s done|when done|when that s done|followed by",
+    ),
+    ("except", "except for|apart from|other than|but not"),
+    ("and", "as well as|along with|together with"),
+    ("from", "out of"),
+    ("turn off", "shut down|shut off|power down|power off"),
+    ("turn on", "power up"),
+    ("", "number"),
 ];
 
 /// A word, a number or a punctuation mark.
@@ -68,6 +87,24 @@ pub fn words(text: &str) -> Vec<Word> {
         Word { stem: stem(&text), text, span }
     };
     spans.into_iter().map(word).collect()
+}
+
+/// Replaces phrases by the plainest words for them.
+pub fn plainer(mut said: Vec<Word>) -> Vec<Word> {
+    for (plain, phrase) in
+        PARAPHRASES.iter().flat_map(|(plain, all)| all.split('|').map(move |one| (plain, one)))
+    {
+        let length = phrase.split(' ').count();
+        let is_it = |run: &[Word]| run.iter().map(|word| word.text.as_str()).eq(phrase.split(' '));
+        while let Some(at) = said.windows(length).position(is_it) {
+            let span = said[at].span.start..said[at + length - 1].span.end;
+            said.splice(
+                at..at + length,
+                words(plain).into_iter().map(|word| Word { span: span.clone(), ..word }),
+            );
+        }
+    }
+    said
 }
 
 pub fn stems(text: &str) -> Vec<String> {

@@ -3,99 +3,98 @@
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term};
 
-use super::frames::{Frame, Source};
+use super::Matcher;
+use super::frames::{Fit, Frame, Source, is_akin};
 use crate::world::effects::achievable;
-use crate::world::vocabulary::Vocabulary;
 use crate::world::words::words;
 
-/// Every goal that the frame gives for these objects, each with a cost: the lower, the more direct the reading.
-pub fn goals(
-    frame: &Frame,
-    wanted: bool,
-    objects: &[&Name],
-    robot: Option<&Name>,
-    vocabulary: &Vocabulary,
-) -> Vec<(usize, Condition)> {
-    let mut assignments: Vec<Vec<usize>> = vec![Vec::new()];
-    for object in objects {
-        let extend = |taken: &Vec<usize>| -> Vec<Vec<usize>> {
-            let free = (0..frame.params.len())
-                .filter(|at| !taken.contains(at) && vocabulary.fits(object, &frame.params[*at]));
-            free.map(|at| [taken.as_slice(), &[at]].concat()).collect()
+impl Matcher<'_> {
+    /// Every way to give the objects to parameters of their types.
+    pub(super) fn bindings(&self, frame: &Frame, objects: &[&Name]) -> Vec<Vec<usize>> {
+        let Some((last, earlier)) = objects.split_last() else { return vec![Vec::new()] };
+        let fits = |at: &usize| self.vocabulary.fits(last, &frame.params[*at]);
+        let extend = |taken: Vec<usize>| {
+            let free = (0..frame.params.len()).filter(fits).filter(|at| !taken.contains(at));
+            Vec::from_iter(free.map(|at| [&taken[..], &[at]].concat()))
         };
-        assignments = assignments.iter().flat_map(extend).collect();
+        self.bindings(frame, earlier).into_iter().flat_map(extend).collect()
     }
-    assignments.iter().filter_map(|places| goal(frame, wanted, places, objects, robot, vocabulary)).collect()
+
+    /// The goal of a binding, with a cost: the lower, the more direct the reading.
+    pub(super) fn goal(
+        &self,
+        fit: &Fit<'_>,
+        places: &[usize],
+        objects: &[&Name],
+        robot: Option<&Name>,
+    ) -> Option<(u8, Condition)> {
+        let (frame, params, vocabulary) = (fit.frame, &fit.frame.params, self.vocabulary);
+        let place = |term: &Term| params.iter().position(|p| *term == Term::Variable(p.name.clone()));
+        let uses = |atom: &Atom, at: &usize| atom.args.iter().any(|term| place(term) == Some(*at));
+        let takes_robot = |at: &usize| match robot {
+            Some(robot) => vocabulary.fits(robot, &params[*at]),
+            None => vocabulary.values(&params[*at]).all(|value| vocabulary.robots.contains(value)),
+        };
+        let actor = (0..params.len()).filter(|at| !places.contains(at)).find(takes_robot);
+        let is_open = |term: &Term| place(term).is_some_and(|at| !places.contains(&at));
+
+        // An action is asked for because of its effects on what is named, not for its bookkeeping.
+        // Of the words of `ride-lift`, only the verb singles out an add effect.
+        let is_named = |atom: &Atom, set: bool| {
+            let (keys, own) = (if set { 1 } else { usize::MAX }, words(atom.predicate.as_str()));
+            frame.keys.iter().take(keys).any(|key| own.iter().any(|word| is_akin(key, word)))
+        };
+        let rank = |(atom, set): &(Atom, bool)| {
+            let open = atom.args.iter().filter(|term| is_open(term) && place(term) != actor).count();
+            (!is_named(atom, *set), !set, open, achievable(&vocabulary.domain, &atom.predicate, !set))
+        };
+        // "Unload" asks for the end of a relation, wherever the object is then.
+        let undoes = frame.source == Source::Action && frame.words.first()?.text.starts_with("un");
+        let counts = |(atom, set): &&(Atom, bool)| !(undoes && *set && atom.args.iter().any(is_open));
+        let effects = || frame.literals.iter().filter(counts);
+        // "Inspect tote 1 at bay 2" must not come out as the delete effect that happens to have both.
+        let adds = effects().any(|(atom, set)| *set && places.first().is_some_and(|at| uses(atom, at)));
+        let covers = |(atom, set): &&(Atom, bool)| {
+            places.iter().all(|at| uses(atom, at)) && (*set || !adds || is_named(atom, false))
+        };
+        let best = effects().filter(covers).map(rank).min()?;
+        let mut parts = Vec::new();
+        for (atom, set) in effects().filter(covers).filter(|literal| rank(literal) == best) {
+            let (mut atom, value, mut variables) = (atom.clone(), *set == fit.wanted, Vec::new());
+            for (at, term) in atom.args.iter_mut().filter_map(|term| Some((place(term)?, term))) {
+                let named = places.iter().position(|known| *known == at).map(|n| objects[n]);
+                let sole = only(vocabulary.values(&params[at])).filter(|_| value && !frame.is_place());
+                match named.or(robot.filter(|_| Some(at) == actor)).or(sole) {
+                    Some(object) => *term = Term::Constant(object.clone()),
+                    // Any robot will do, but any other object would be a guess.
+                    None if value && Some(at) != actor && frame.source != Source::Phrase => return None,
+                    None => variables.push(params[at].clone()),
+                }
+            }
+            parts.push(match (value, variables.is_empty()) {
+                _ if !achievable(&vocabulary.domain, &atom.predicate, value) => return None,
+                (_, false) if objects.is_empty() => return None,
+                (true, true) => Condition::Atom(atom),
+                (true, false) => Condition::Exists(variables, Box::new(Condition::Atom(atom))),
+                (false, true) => Condition::Not(Box::new(Condition::Atom(atom))),
+                (false, false) => Condition::Not(Box::new(Condition::Atom(self.holding(&atom)?))),
+            });
+        }
+        let swapped = !places.is_sorted();
+        let refused = swapped && frame.source == Source::Phrase || frame.is_place() && places == [0];
+        let cost = 4 * u8::from(best.2 > 0) + 2 * u8::from(best.1) + u8::from(swapped);
+        (!refused).then_some((cost, if parts.len() == 1 { parts.pop()? } else { Condition::And(parts) }))
+    }
+
+    /// The one instance of an atom that holds now.
+    fn holding(&self, atom: &Atom) -> Option<Atom> {
+        let facts = self.facts.iter().filter(|fact| fact.predicate == atom.predicate);
+        let all = facts.map(|fact| Vec::from_iter(fact.args.iter().cloned().map(Term::Constant)));
+        let agrees = |(term, own): (&Term, &Term)| term == own || matches!(own, Term::Variable(_));
+        Some(Atom { args: only(all.filter(|args| args.iter().zip(&atom.args).all(agrees)))?, ..atom.clone() })
+    }
 }
 
-fn goal(
-    frame: &Frame,
-    wanted: bool,
-    places: &[usize],
-    objects: &[&Name],
-    robot: Option<&Name>,
-    vocabulary: &Vocabulary,
-) -> Option<(usize, Condition)> {
-    let params = &frame.params;
-    let uses = |atom: &Atom, at: usize| atom.args.contains(&Term::Variable(params[at].name.clone()));
-    let takes_robot = |at: &usize| {
-        robot.map_or_else(
-            || vocabulary.values(&params[*at]).all(|value| vocabulary.robots.contains(value)),
-            |robot| vocabulary.fits(robot, &params[*at]),
-        )
-    };
-    let actor = (0..params.len()).filter(|at| !places.contains(at)).find(takes_robot);
-    let mut values: Vec<Option<&Name>> =
-        (0..params.len()).map(|at| robot.filter(|_| Some(at) == actor)).collect();
-    places.iter().zip(objects).for_each(|(at, object)| values[*at] = Some(object));
-    let free = |atom: &Atom| {
-        (0..params.len()).filter(|at| uses(atom, *at) && values[*at].is_none()).collect::<Vec<_>>()
-    };
-
-    // An action is asked for because of its effects on what is named, not for its bookkeeping.
-    let rank = |(atom, set): &(Atom, bool)| {
-        let named = words(atom.predicate.as_str()).iter().any(|word| frame.knows(word));
-        let open = free(atom).into_iter().filter(|at| Some(*at) != actor).count();
-        (!set, !named, open, achievable(&vocabulary.domain, &atom.predicate, !set))
-    };
-    let covers = |(atom, _): &&(Atom, bool)| places.iter().all(|at| uses(atom, *at));
-    // "Inspect tote 1 at bay 2" must not come out as the bookkeeping delete that happens to have both.
-    let adds =
-        frame.literals.iter().any(|(atom, set)| *set && places.first().is_some_and(|at| uses(atom, *at)));
-    let candidates = || frame.literals.iter().filter(covers).filter(|(_, set)| *set || !adds);
-    let best = candidates().map(rank).min()?;
-    let mut parts = Vec::new();
-    for (atom, set) in candidates().filter(|literal| rank(literal) == best) {
-        let (open, value) = (free(atom), *set == wanted);
-        let vague = !open.is_empty() && (objects.is_empty() || !value) || best.2 > 0 && frame.is_place();
-        if vague || !achievable(&vocabulary.domain, &atom.predicate, value) {
-            return None;
-        }
-        let only = |at: usize| {
-            vocabulary.values(&params[at]).next().filter(|_| vocabulary.values(&params[at]).count() == 1)
-        };
-        let term = |term: &Term| {
-            let at = params.iter().position(|p| matches!(term, Term::Variable(name) if *name == p.name));
-            at.and_then(|at| values[at].or_else(|| only(at)))
-                .map_or(term.clone(), |object| Term::Constant(object.clone()))
-        };
-        let atom = Condition::Atom(Atom {
-            predicate: atom.predicate.clone(),
-            args: atom.args.iter().map(term).collect(),
-        });
-        let literal = if value { atom } else { Condition::Not(Box::new(atom)) };
-        let variables: Vec<_> =
-            open.into_iter().filter(|at| only(*at).is_none()).map(|at| params[at].clone()).collect();
-        parts.push(if variables.is_empty() {
-            literal
-        } else {
-            Condition::Exists(variables, Box::new(literal))
-        });
-    }
-    let swapped = !places.is_sorted() || frame.is_place() && places == [0];
-    if swapped && (frame.source == Source::Phrase || frame.is_place() && places.len() < 2) {
-        return None;
-    }
-    let cost = 4 * best.2 + 2 * usize::from(best.0) + usize::from(swapped);
-    Some((cost, if parts.len() == 1 { parts.pop()? } else { Condition::And(parts) }))
+fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+    all.next().filter(|_| all.next().is_none())
 }

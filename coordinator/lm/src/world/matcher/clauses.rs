@@ -1,19 +1,21 @@
 //! Splits a sentence into clauses, in the order in which they are to be carried out.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use lamma_pddl::Name;
 
+use super::frames::is_motion;
 use super::mentions::{Item, Mention, PREPOSITIONS, Quantity};
 use crate::world::words::Word;
 
 const JOINTS: &str = ", : and & but while meanwhile plus";
 const THEN: &str = "then afterwards afterward finally lastly next";
-const NEGATIONS: &str = "not never don dont without avoid nobody";
+pub const NEGATIONS: &str = "not never don dont without avoid nobody";
 /// Words that add nothing to a command.
 pub const FILLERS: &str = "please kindly now first also too again back over the a an be should must shall can could would will you \
     i we d s t like want need needs have has let tell ask make sure ensure that is are been do done thanks thank hi hello hey ok \
-    okay just both as well straight right asap immediately go goes get gets use";
+    okay just both either as well straight right asap immediately go goes get gets use";
 
 /// A mention and the preposition before it.
 #[derive(Clone, Debug)]
@@ -49,56 +51,61 @@ fn is_boundary((word, _): &Item) -> bool {
 fn join_lists(items: &[Item], is_robot: &dyn Fn(&Mention) -> bool) -> Vec<Item> {
     let mut joined: Vec<Item> = Vec::new();
     for (at, item) in items.iter().enumerate() {
-        let end = joined.len() - joined.iter().rev().take_while(|(word, _)| word.is(", and &")).count();
-        let has_joint = end < joined.len();
+        let end = joined.len() - joined.iter().rev().take_while(|(word, _)| word.is(", and & or")).count();
+        let (has_joint, is_choice) = (end < joined.len(), joined.last().is_some_and(|last| last.0.is("or")));
         let mut rest = items[at..].windows(2).skip_while(|two| two[1].1.is_some() || two[1].0.is(", and &"));
         let continues = rest.next().is_some_and(|two| two[0].1.is_some() && !is_boundary(&two[1]));
         let definite = |m: &Mention| m.quantity == Quantity::Each || m.objects.len() == 1;
         if let (Some(new), [earlier @ .., (word, Some(old))]) = (&item.1, &mut joined[..end]) {
-            let has_subject =
-                earlier.iter().rev().take_while(|item| !is_boundary(item)).any(|item| item.1.is_some());
-            let complete = has_subject && earlier.last().is_some_and(|(word, _)| word.is(PREPOSITIONS));
-            if has_joint
-                && definite(old)
-                && definite(new)
-                && is_robot(old) == is_robot(new)
-                && !(complete && continues)
-            {
+            let mut own = earlier.iter().rev().take_while(|item| !is_boundary(item));
+            let complete =
+                own.next().is_some_and(|last| last.0.is(PREPOSITIONS)) && own.any(|it| it.1.is_some());
+            let alike = definite(old) && definite(new) && is_robot(old) == is_robot(new);
+            let is_pair = old.objects.len() + new.objects.len() == 2;
+            if has_joint && alike && !(complete && continues) && (is_pair || !is_choice) {
                 old.objects.extend(new.objects.iter().cloned());
-                (old.quantity, old.by_type, word.span.end) = (Quantity::Each, false, item.0.span.end);
+                old.quantity = if is_choice { Quantity::Any(1) } else { Quantity::Each };
+                (old.by_type, word.span.end) = (false, item.0.span.end);
                 joined.truncate(end);
                 continue;
             }
         }
         joined.push(item.clone());
     }
-    while let Some(at) = joined
-        .windows(3)
-        .position(|three| three[1].0.is("except") && three[0].1.is_some() && three[2].1.is_some())
-    {
-        let excepted: Vec<Name> =
-            joined.drain(at + 1..at + 3).filter_map(|item| item.1).flat_map(|m| m.objects).collect();
-        joined[at].1.iter_mut().for_each(|all| all.objects.retain(|object| !excepted.contains(object)));
-    }
     joined
 }
 
+/// Takes the objects after "except" or "but" out of the last mention that has them.
+fn subtract(items: &mut Vec<Item>) {
+    for at in (0..items.len()).rev() {
+        let (earlier, rest) = items.split_at_mut(at);
+        let [(joint, _), (_, Some(some)), rest @ ..] = rest else { continue };
+        // "…, but tote 2 first" excepts nothing.
+        let ends = rest.first().is_none_or(|next| is_boundary(next) || next.0.is("to"));
+        let has = |all: &&mut Mention| all.by_type && some.objects.iter().all(|it| all.objects.contains(it));
+        let all = earlier.iter_mut().filter_map(|item| item.1.as_mut()).rfind(has);
+        if let Some(all) = all.filter(|_| joint.is("except") || joint.is("but") && ends) {
+            all.objects.retain(|object| !some.objects.contains(object));
+            items.drain(at..at + 2);
+        }
+    }
+}
+
 /// `topic` carries what "it" refers to from one sentence to the next.
-pub fn clauses(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Name) -> bool) -> Vec<Clause> {
-    let is_robot = |mention: &Mention| !mention.objects.is_empty() && mention.objects.iter().all(is_robot);
-    let items = join_lists(items, &is_robot);
+pub fn clauses(items: &[Item], topic: &mut Vec<Argument>, team: &BTreeSet<Name>) -> Vec<Clause> {
+    let is_robot = |m: &Mention| !m.objects.is_empty() && m.objects.iter().all(|it| team.contains(it));
+    let mut items = join_lists(items, &is_robot);
+    subtract(&mut items);
     let (mut found, mut robots, mut then): (Vec<Clause>, _, _) = (Vec::new(), None, false);
     // Where a subordinate clause begins, its conjunction, and where a comma ends it.
     let (mut subordinate, mut comma) = (None, None);
     for part in items.chunk_by(|_, next| !is_boundary(next)) {
         let joint = &part[0].0;
         let mut clause = read(&part[usize::from(is_boundary(&part[0]))..], topic, &is_robot);
-        let refers_back =
-            joint.is("after once") && clause.words.first().is_some_and(|word| word.is("that done"));
-        then |= joint.is(THEN) || refers_back;
-        if joint.is("before after once") && !refers_back && subordinate.is_none() {
+        then |= joint.is(THEN);
+        if joint.is("before after once") && subordinate.is_none() {
             subordinate = Some((found.len(), joint.is("before")));
-        } else if joint.is("before after once") && !refers_back {
+        } else if joint.is("before after once") {
             // A second one stays an unknown word, so that the user is asked.
             clause.words.push(joint.clone());
         } else if !found.is_empty() && clause.words.iter().any(|word| word.is("first")) {
@@ -109,14 +116,16 @@ pub fn clauses(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Nam
         robots = clause.robots.take().or(robots);
         clause.robots.clone_from(&robots);
         clause.negated |= joint.is("without");
-        if !clause.arguments.is_empty() || clause.words.iter().any(is_content) || clause.negated {
+        if let Some(last) = found.last_mut().filter(|last| fetches_for(last, &clause)) {
+            last.arguments.extend(clause.arguments.pop());
+            (last.words, last.span.end, then) = (clause.words, clause.span.end, false);
+        } else if !clause.arguments.is_empty() || clause.words.iter().any(is_content) || clause.negated {
             found.push(Clause { then: std::mem::take(&mut then), ..clause });
         }
     }
     if let Some((start, before)) = subordinate {
-        let count = found.len();
-        let (middle, end) =
-            if start == 0 { (comma.unwrap_or(1), count) } else { (start, comma.unwrap_or(count)) };
+        let middle = if start == 0 { comma.unwrap_or(1) } else { start };
+        let end = comma.filter(|_| start > 0).unwrap_or(found.len());
         if middle < end {
             found[middle].then = true;
             if before == (start == 0) {
@@ -128,39 +137,41 @@ pub fn clauses(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Nam
     found
 }
 
+/// Whether two clauses are one errand: "fetch tote 1 from bay 2 and leave it in bay 7".
+fn fetches_for(first: &Clause, next: &Clause) -> bool {
+    let takes = first.words.iter().filter(|word| is_content(word)).all(|word| word.is("take fetch"));
+    let has_place = first.arguments.iter().any(|a| !matches!(&a.preposition[..], "" | "from"));
+    let places =
+        matches!(&next.arguments[..], [it, _] if it.head.is_empty()) && next.words.iter().any(is_motion);
+    takes && !has_place && places && !first.negated && !next.negated && first.robots == next.robots
+}
+
 fn read(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Mention) -> bool) -> Clause {
     let span = items.first().zip(items.last()).map(|(first, last)| first.0.span.start..last.0.span.end);
     let mut clause = Clause { span: span.unwrap_or_default(), ..Clause::default() };
     for (at, (word, mention)) in items.iter().enumerate() {
-        let before =
-            items[..at].last().map(|item| &item.0).filter(|word| word.is(PREPOSITIONS) || word.is("off"));
+        let before = items[..at].last().map(|item| &item.0).filter(|w| w.is(PREPOSITIONS) || w.is("off"));
         let preposition = before.map(|word| word.text.clone()).unwrap_or_default();
         let referent = match word.text.as_str() {
-            "it" | "them" | "him" | "her" => topic.first().map(|argument| (argument, preposition.clone())),
+            "it" | "its" | "them" | "their" | "him" | "her" => topic.first().zip(Some(preposition.clone())),
             "there" => topic.last().map(|argument| (argument, "to".to_owned())),
             _ => None,
         };
         if let Some(mention) = mention {
             let leads = clause.arguments.is_empty()
                 && clause.words.iter().all(|word| !is_content(word) || word.is("send"));
-            if is_robot(mention)
-                && clause.robots.is_none()
-                && (leads || before.is_some_and(|word| word.is("with using by")))
-            {
+            let acts = leads || before.is_some_and(|word| word.is("with using by"));
+            if acts && is_robot(mention) && clause.robots.is_none() {
                 clause.robots = Some(mention.clone());
                 clause.words.retain(|word| !leads || !word.is("send"));
             } else {
-                clause.arguments.push(Argument {
-                    mention: mention.clone(),
-                    preposition,
-                    head: word.stem.clone(),
-                });
+                let (mention, head) = (mention.clone(), word.stem.clone());
+                clause.arguments.push(Argument { mention, preposition, head });
             }
         } else if let Some((argument, preposition)) = referent {
             let mut argument = Argument { preposition, head: String::new(), ..argument.clone() };
             argument.mention.quantity = match argument.mention.quantity {
                 Quantity::Any(count) => Quantity::Same(count),
-                Quantity::Another => Quantity::Same(1),
                 Quantity::Each if argument.mention.by_type => Quantity::Same(usize::MAX),
                 definite => definite,
             };
@@ -174,14 +185,10 @@ fn read(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Mention) -
     }
     let moves = clause.arguments.first().is_none_or(|first| first.preposition == "to")
         && !clause.words.iter().any(|word| word.is("go"));
-    let robot = clause.robots.clone().filter(|_| moves).map(|mention| Argument {
-        mention,
-        preposition: String::new(),
-        head: String::new(),
-    });
-    if robot.is_some()
-        || clause.arguments.first().is_some_and(|first| first.preposition != "to" || topic.is_empty())
-    {
+    let subject = |mention| Argument { mention, preposition: String::new(), head: String::new() };
+    let robot = clause.robots.clone().filter(|_| moves).map(subject);
+    let names = clause.arguments.first().is_some_and(|first| first.preposition != "to" || topic.is_empty());
+    if robot.is_some() || names {
         *topic = robot.into_iter().chain(clause.arguments.iter().cloned()).collect();
     }
     clause

@@ -3,26 +3,30 @@
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
 
-use super::clauses::{Clause, FILLERS, is_content};
+use super::clauses::{Argument, Clause, FILLERS, NEGATIONS, is_content};
 use super::mentions::{Index, PREPOSITIONS};
 use crate::world::effects::{achievable, effects};
 use crate::world::vocabulary::Vocabulary;
-use crate::world::words::{Word, listed, stem, stems, words};
+use crate::world::words::{Word, listed, plainer, stem, stems, words};
 
 const MOTION: &str = "move take bring carry deliver put place send drive fly transport transfer return haul fetch drop set \
-    park store stow leave head come navigate travel enter visit shift relocate run";
+    park store stow leave head come navigate travel enter visit shift relocate run give hand \
+    push wheel ferry walk lay hang deposit proceed";
 const LOCATION: &str = "at in on inside located location loc position pos";
 /// General English synonyms, and their opposites.
-const SENSES: [(&str, &str); 9] = [
+const SENSES: [(&str, &str); 12] = [
     ("open", "close shut"),
     ("on start activate active enable running powered", "off stop deactivate disable"),
-    ("clean wash scrub wipe", "dirty"),
+    ("clean wash scrub wipe rinse", "dirty"),
     ("fill full refill", "empty drain"),
     ("repair fix mend", "broken faulty damaged"),
     ("inspect check examine", ""),
-    ("pick pickup grab collect hold carrying", ""),
+    ("pick pickup grab collect hold carrying carries lift", ""),
     ("photograph photo picture image", ""),
     ("raise", "lower"),
+    ("mount attach install fit equip", "unmount detach uninstall dismount"),
+    ("disinfect sanitise sterilise decontaminate", ""),
+    ("discard dispose scrap", ""),
 ];
 
 /// A word's synonym class, and false if it is the opposite.
@@ -36,10 +40,14 @@ fn sense(word: &Word) -> (String, bool) {
     if let Some((class, _)) = SENSES.iter().find(|(same, opposite)| has(same) || has(opposite)) {
         return ((*class).to_owned(), has(class));
     }
-    let without =
-        |prefix: &str| word.stem.strip_prefix(prefix).filter(|rest| rest.len() > 2 && *rest != "mov");
+    let without = |prefix| word.stem.strip_prefix(prefix).filter(|rest| rest.len() > 2 && *rest != "mov");
     let opposite = without("un").or(without("dis"));
     (opposite.or(without("re")).unwrap_or(&word.stem).to_owned(), opposite.is_none())
+}
+
+/// Whether two words are synonyms or opposites.
+pub fn is_akin(one: &Word, other: &Word) -> bool {
+    sense(one).0 == sense(other).0
 }
 
 pub fn is_motion(word: &Word) -> bool {
@@ -69,10 +77,20 @@ pub struct Frame {
     pub literals: Vec<(Atom, bool)>,
 }
 
+/// How a frame accounts for every word of a clause.
+pub struct Fit<'a> {
+    pub frame: &'a Frame,
+    /// How far the words are from the frame's own.
+    pub loose: usize,
+    /// False if they ask for its opposite.
+    pub wanted: bool,
+}
+
 pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
     let domain = &vocabulary.domain;
     let frame = |source, name: &Name, text: &str, params: &[TypedName], literals| {
-        let words: Vec<Word> = words(text).into_iter().filter(|word| word.number().is_none()).collect();
+        let words: Vec<Word> =
+            plainer(words(text)).into_iter().filter(|word| word.number().is_none()).collect();
         let is_key = |(at, word): &(usize, &Word)| {
             let verb = *at == 0 && source != Source::Predicate || word.text.ends_with("ed");
             let particle = word.is("on")
@@ -101,24 +119,26 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
     for predicate in &domain.predicates {
         let name = predicate.name.as_str();
         all.push(of_predicate(Source::Predicate, predicate, name));
-        if predicate.params.len() == 2 && achievable(domain, &predicate.name, true) {
-            let locates = words(name).iter().any(|word| word.is(LOCATION));
-            // Otherwise it is a place only if reaching it takes the object from somewhere.
-            let moves = domain.actions.iter().map(|action| effects(&action.effect)).any(|all| {
-                let taken = |new: &Atom| {
-                    all.iter().any(|(old, set)| {
-                        !set && old.args.len() > 1 && old.args.iter().any(|arg| new.args.contains(arg))
-                    })
-                };
-                all.iter().any(|(new, set)| *set && new.predicate == predicate.name && taken(new))
-            });
-            if locates || moves {
-                all.push(of_predicate(
-                    if locates { Source::Location } else { Source::Relation },
-                    predicate,
-                    name,
-                ));
-            }
+        // Only a change that cannot be undone is sure to be what its comment describes: "clear of debris".
+        let is_plain =
+            |comment: &&String| !words(comment).iter().any(|word| word.is(NEGATIONS) || word.is("no"));
+        let comment = vocabulary.comments.get(&predicate.name).filter(is_plain);
+        let comment = comment.filter(|_| !achievable(domain, &predicate.name, false));
+        all.extend(comment.map(|comment| of_predicate(Source::Comment, predicate, comment)));
+        let locates = words(name).iter().any(|word| word.is(LOCATION));
+        // Otherwise it is a place only if reaching it takes the object from somewhere.
+        let moves = domain.actions.iter().map(|action| effects(&action.effect)).any(|all| {
+            let added = all.iter().filter(|(new, set)| *set && new.predicate == predicate.name);
+            let moved = Vec::from_iter(added.flat_map(|(new, _)| &new.args));
+            all.iter()
+                .any(|(old, set)| !set && old.args.len() > 1 && old.args.iter().any(|a| moved.contains(&a)))
+        });
+        if predicate.params.len() == 2 && (locates || moves) {
+            all.push(of_predicate(
+                if locates { Source::Location } else { Source::Relation },
+                predicate,
+                name,
+            ));
         }
     }
     for action in &domain.actions {
@@ -130,7 +150,6 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
         let comment = vocabulary.comments.get(&action.name).map(|comment| words(comment)).unwrap_or_default();
         if let [verb, article, ..] = &comment[..]
             && article.is("a an the 1")
-            && is_content(verb)
             && !is_common(verb)
         {
             all.push(frame(Source::Comment, &action.name, &verb.text, &action.params, literals.clone()));
@@ -142,56 +161,48 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
 
 impl Frame {
     pub fn knows(&self, word: &Word) -> bool {
-        self.keys.iter().any(|key| sense(key).0 == sense(word).0)
+        self.keys.iter().any(|key| is_akin(key, word))
     }
 
     pub fn is_place(&self) -> bool {
         matches!(self.source, Source::Location | Source::Relation)
     }
 
-    /// If it accounts for every word of the clause: how loosely, and whether it is wanted or its opposite.
     /// `is_verb` tells the words that ask for something else and must not pass as context.
-    pub fn fit(&self, clause: &Clause, is_verb: &dyn Fn(&Word) -> bool) -> Option<(usize, bool)> {
+    pub fn fit(&self, clause: &Clause, is_verb: &dyn Fn(&Word) -> bool) -> Option<Fit<'_>> {
+        let has = |list: &str| clause.words.iter().any(|word| word.is(list));
         let mut content = clause.words.iter().filter(|word| is_content(word));
         if self.is_place() {
-            let directed = clause
-                .arguments
-                .last()
-                .is_some_and(|last| listed("to into onto in on at inside through aboard", &last.preposition));
+            let towards =
+                |a: &Argument| listed("to into onto in on at inside through aboard", &a.preposition);
             let enters = clause.words.iter().any(|word| listed("enter visit avoid", &word.stem));
-            let carries = |word: &Word| {
-                is_motion(word)
-                    || word.is("up down out off")
-                    || clause.arguments.len() > 1 && word.is("load unload")
-            };
-            let has_verb = clause.words.iter().any(is_motion) || content.clone().all(|word| !word.is("off"));
-            let loose = self.keys.iter().filter(|key| !key.is(LOCATION)).count().min(1);
-            return ((directed || enters) && has_verb && content.all(carries)).then_some((loose, true));
+            let directed = enters || clause.arguments.last().is_some_and(towards);
+            let loads = |word: &Word| clause.arguments.len() > 1 && word.is("load unload");
+            let carries = content.all(|word| is_motion(word) || word.is("up down out off") || loads(word));
+            let has_verb = clause.words.iter().any(is_motion) || !has("off");
+            let loose = usize::from(self.keys.iter().any(|key| !key.is(LOCATION)));
+            return (directed && has_verb && carries).then_some(Fit { frame: self, loose, wanted: true });
         }
-        let (mut loose, mut wanted) = (
-            0,
-            self.source != Source::Predicate || !self.words.iter().any(|word| word.is("not no needs need")),
-        );
-        let mut matched = false;
+        let (is_predicate, is_action) = (self.source == Source::Predicate, self.source == Source::Action);
+        // "Remove the snow" ends a property, and "remove the camera" a relation.
+        let removes = is_predicate && has("remove removing");
+        let denies = is_predicate && self.words.iter().any(|word| word.is("not no needs need"));
+        let ends = removes && self.params.len() == 2 && clause.arguments.len() == 1;
+        let (mut loose, mut wanted, mut matched) = (usize::from(removes), denies == removes, ends);
+        // Before a second object, "on" is a preposition.
+        let is_preposition = clause.arguments.iter().skip(1).any(|a| a.preposition == "on");
+        let said = || clause.words.iter().filter(|word| !(is_preposition && word.is("on")));
         for (at, key) in self.keys.iter().enumerate() {
-            let (class, sign) = sense(key);
-            // Before a second object, "on" is a preposition.
-            let is_particle = |word: &&Word| {
-                !word.is("on") || !clause.arguments.iter().skip(1).any(|a| a.preposition == "on")
-            };
-            match clause.words.iter().filter(is_particle).find(|word| sense(word).0 == class) {
-                Some(word) if sense(word).1 == sign => {
-                    (loose, matched) = (loose + usize::from(word.stem != key.stem), true)
-                }
-                Some(_) if self.source == Source::Predicate => {
-                    (loose, wanted, matched) = (loose + 2, !wanted, true)
-                }
-                None if clause.arguments.iter().any(|argument| argument.head == key.stem) => {}
-                None if self.source == Source::Action
-                    && sign
-                    && !key.is("on down out")
-                    && (at > 0 || is_motion(key) || key.is("power")) =>
-                {
+            let sign = sense(key).1;
+            let is_optional = sign && !key.is("on down out") && (at > 0 || is_motion(key) || key.is("power"));
+            let word = said().find(|word| is_akin(word, key));
+            matched |= word.is_some();
+            match word {
+                Some(word) if sense(word).1 == sign => loose += usize::from(word.stem != key.stem),
+                Some(_) if is_predicate && !removes => (loose, wanted) = (loose + 2, !wanted),
+                None if ends || clause.arguments.iter().any(|argument| argument.head == key.stem) => {}
+                None if is_action && is_optional => loose += 1,
+                None if self.source == Source::Comment && said().filter(|w| self.knows(w)).count() > 1 => {
                     loose += 1
                 }
                 _ => return None,
@@ -200,17 +211,15 @@ impl Frame {
         let verbatim = self.source == Source::Phrase
             && self.words.iter().all(|word| clause.words.iter().any(|said| said.stem == word.stem));
         let accompanies = |word: &Word| {
-            let described = self.context.contains(&word.stem)
-                && !is_verb(word)
-                && !word.is("if when unless until or except only no not out off");
-            let particle = word.is("up down") && !self.words.iter().any(|own| own.is("up down"));
-            described
-                || particle
-                || listed("turn switch power tak giv", &word.stem)
-                || self.words.iter().any(|own| own.stem == word.stem)
+            let is_logical = word.is("if when unless until or except only no not out off");
+            let described = self.context.contains(&word.stem) && !is_verb(word) && !is_logical;
+            let particle = word.is("up down") && !self.words.iter().any(|own| own.is("up down"))
+                || word.is("off") && is_action && clause.words.len() > 2 && !has("turn switch take");
+            let is_light = listed("turn switch power tak giv", &word.stem) || removes && word.stem == "remov";
+            described || particle || is_light || self.words.iter().any(|own| own.stem == word.stem)
         };
-        ((matched || verbatim) && content.all(|word| self.knows(word) || accompanies(word)))
-            .then_some((loose, wanted))
+        let fits = (matched || verbatim) && content.all(|word| self.knows(word) || accompanies(word));
+        fits.then_some(Fit { frame: self, loose, wanted })
     }
 }
 

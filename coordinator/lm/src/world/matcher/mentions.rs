@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
+use self::Quantity::{Any, Each, The};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, stems};
 
@@ -18,16 +19,15 @@ const LONGEST: usize = 6;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Quantity {
     Each,
+    /// This many that no earlier clause has named.
     Any(usize),
-    /// One that no earlier clause has named.
-    Another,
     /// A pronoun for this many that an earlier clause has chosen.
     Same(usize),
     /// "The tote": ambiguous unless only one is left.
     The,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Mention {
     pub objects: Vec<Name>,
     pub quantity: Quantity,
@@ -57,16 +57,8 @@ enum Rank {
 
 /// Spaces count only between numbers: "fork lift" is `forklift`, but bay 1 2 is not bay 12.
 fn key<'a>(stems: impl IntoIterator<Item = &'a String>) -> String {
-    stems
-        .into_iter()
-        .map(|stem| {
-            if stem.len() < 2 || stem.starts_with(char::is_numeric) {
-                format!(" {stem} ")
-            } else {
-                stem.clone()
-            }
-        })
-        .collect()
+    let is_apart = |stem: &String| stem.len() < 2 || stem.starts_with(char::is_numeric);
+    stems.into_iter().map(|stem| if is_apart(stem) { format!(" {stem} ") } else { stem.clone() }).collect()
 }
 
 impl Index {
@@ -74,15 +66,9 @@ impl Index {
         let mut index = Self::default();
         for object in vocabulary.objects.iter().map(|object| &object.name) {
             let kinds = vocabulary.types[object].iter().flat_map(|kind| vocabulary.spellings(kind));
-            let mut kinds: Vec<_> =
-                kinds.chain(vocabulary.robots.contains(object).then_some("robot")).map(stems).collect();
-            kinds.extend(
-                kinds
-                    .clone()
-                    .iter()
-                    .filter(|kind| kind.len() > 1)
-                    .map(|kind| kind[kind.len() - 1..].to_vec()),
-            );
+            let kinds = kinds.chain(vocabulary.robots.contains(object).then_some("robot")).map(stems);
+            // A floor scrubber is also a scrubber.
+            let kinds = Vec::from_iter(kinds.flat_map(|kind| [Vec::from_iter(kind.last().cloned()), kind]));
             let mut add = |rank: Rank, a: &[String], b: &[String]| {
                 let entry = index.names.entry(key(a.iter().chain(b))).or_insert((rank, Vec::new()));
                 if rank < entry.0 {
@@ -98,10 +84,9 @@ impl Index {
                     part.first().is_some_and(|stem| stem.len() > 2 && !stem.starts_with(char::is_numeric))
                 };
                 add(Rank::Name, &name, &[]);
-                [head, tail]
-                    .into_iter()
-                    .filter(|part| is_word(part))
-                    .for_each(|part| add(Rank::Part, part, &[]));
+                for part in [head, tail].into_iter().filter(|part| is_word(part)) {
+                    add(Rank::Part, part, &[]);
+                }
                 for kind in kinds.iter().map(Vec::as_slice).chain([head]) {
                     for rest in [&name, tail].into_iter().filter(|rest| !rest.is_empty() && *rest != kind) {
                         add(Rank::Derived, kind, rest);
@@ -115,9 +100,7 @@ impl Index {
         }
         for fact in facts.iter().filter(|fact| fact.args.len() == 1) {
             let mut name = stems(fact.predicate.as_str());
-            name.retain(|stem| {
-                stem != "is" && index.names.get(stem).is_none_or(|(rank, _)| *rank != Rank::Type)
-            });
+            name.retain(|stem| stem != "is" && !index.is_type(stem));
             index.adjectives.entry(key(&name)).or_default().insert(fact.args[0].clone());
         }
         index
@@ -137,9 +120,8 @@ impl Index {
     }
 
     fn numbered(&self, prefix: &[Word], number: usize) -> Option<Name> {
-        let (_, objects) =
-            self.names.get(&key(prefix.iter().map(|word| &word.stem).chain([&number.to_string()])))?;
-        objects.first().filter(|_| objects.len() == 1).cloned()
+        let name = key(prefix.iter().map(|word| &word.stem).chain([&number.to_string()]));
+        self.names.get(&name).filter(|(_, objects)| objects.len() == 1).map(|(_, objects)| objects[0].clone())
     }
 
     /// Replaces names by mentions. `is_verb` settles words that are both, as in "dock r1" and "r1 to the dock".
@@ -154,9 +136,11 @@ impl Index {
                 || words.get(at + 1).is_some_and(|next| next.is(DETERMINERS) || next.is("it them up down"));
             let verbal = is_verb(word) && (word.text.ends_with("ed") || !nominal && has_object)
                 || word.is("a") && next.is_some();
-            let found = self
-                .longest(&[], &words[at..])
-                .filter(|(length, (rank, _))| !verbal || *length > 1 && *rank == Rank::Name);
+            // The cargo hatch is not the cargo shed.
+            let modifies = words.get(at + 1).is_some_and(|next| is_verb(next) && !next.is("on off"));
+            let found = self.longest(&[], &words[at..]).filter(|(length, (rank, _))| {
+                (!verbal || *length > 1 && *rank == Rank::Name) && !(modifies && *rank == Rank::Part)
+            });
             // "The north and south fields" share their last word.
             let shared =
                 words.get(at + 1..at + 4).filter(|rest| rest[0].is("and") && rest[2].is_plural() && !verbal);
@@ -168,19 +152,12 @@ impl Index {
             };
             let name = &words[at..at + length];
             let by_type = *rank == Rank::Type || objects.len() > 1;
-            let quantity =
-                if by_type && !name[length - 1].is_plural() { Quantity::The } else { Quantity::Each };
+            let quantity = if by_type && !name[length - 1].is_plural() { The } else { Each };
             let mut mention = Mention { objects: objects.clone(), quantity, by_type };
             at += length;
-            if !by_type {
-                at += self.list(name, &words[at..], &mut mention.objects);
-            }
-            let start = self.determiners(&mut items, name, &mut mention);
-            let last = &words[at - 1];
-            items.push((
-                Word { text: String::new(), stem: word.stem.clone(), span: start..last.span.end },
-                Some(mention),
-            ));
+            at += if by_type { 0 } else { self.list(name, &words[at..], &mut mention.objects) };
+            let span = self.determiners(&mut items, name, &mut mention)..words[at - 1].span.end;
+            items.push((Word { text: String::new(), stem: word.stem.clone(), span }, Some(mention)));
         }
         items
     }
@@ -218,22 +195,16 @@ impl Index {
     fn determiners(&self, items: &mut Vec<Item>, name: &[Word], mention: &mut Mention) -> usize {
         let mut start = name[0].span.start;
         while let [earlier @ .., (word, None)] = items.as_slice() {
-            let determined =
-                earlier.last().is_some_and(|(last, _)| last.is(DETERMINERS) || last.number().is_some());
-            let ordinal = ORDINALS
-                .iter()
-                .position(|ordinal| word.is(ordinal))
-                .and_then(|at| self.numbered(name, at + 1));
+            let determined = earlier.last().is_some_and(|(w, _)| w.is(DETERMINERS) || w.number().is_some());
+            let place = ORDINALS.iter().position(|ordinal| word.is(ordinal));
+            let ordinal = place.and_then(|at| self.numbered(name, at + 1));
             match (word.text.as_str(), word.number(), self.adjectives.get(&word.stem)) {
                 ("the", ..) => {}
                 ("of", ..) if determined => {}
-                ("both", ..) if mention.by_type && mention.objects.len() != 2 => {
-                    mention.quantity = Quantity::The
-                }
-                ("all" | "every" | "each" | "both", ..) => mention.quantity = Quantity::Each,
-                ("a" | "an" | "any", ..) => mention.quantity = Quantity::Any(1),
-                ("another", ..) => mention.quantity = Quantity::Another,
-                (_, Some(count @ 1..), _) if mention.by_type => mention.quantity = Quantity::Any(count),
+                ("both", ..) if mention.by_type && mention.objects.len() != 2 => mention.quantity = The,
+                ("all" | "every" | "each" | "both", ..) => mention.quantity = Each,
+                ("a" | "an" | "any" | "another", ..) => mention.quantity = Any(1),
+                (_, Some(count @ 1..), _) if mention.by_type => mention.quantity = Any(count),
                 (_, _, Some(such)) if determined => mention.objects.retain(|object| such.contains(object)),
                 _ if determined && ordinal.is_some() => mention.objects = ordinal.into_iter().collect(),
                 _ => break,
