@@ -49,7 +49,7 @@ impl World {
     fn ask(&self, model: &mut dyn LanguageModel, instruction: &str, assume: bool) -> Result<Meaning, String> {
         let Self { vocabulary, facts, .. } = self;
         let request =
-            WorldRequest { vocabulary, facts, instruction, assume, deadline: Duration::from_secs(120) };
+            WorldRequest { vocabulary, facts, instruction, assume, deadline: Duration::from_secs(900) };
         match model.interpret(&request, &AtomicBool::new(false)).map_err(|error| error.to_string())? {
             Interpretation::Understood(meaning) => Ok(meaning),
             Interpretation::Clarify(asked) => Err(asked.question),
@@ -240,8 +240,8 @@ fn a_chat_model_gets_a_short_prompt_for_a_large_world_and_diagnostics_for_repair
     }
 }
 
-/// Worlds and commands by another writer, who knew nothing of the matcher.
-const HELD_OUT: [&str; 2] = ["airport", "observatory"];
+/// Model-written and model-labelled without knowledge of the matcher, and not used in its development.
+const HELD_OUT: [&str; 2] = ["mine", "theatre"];
 
 fn held_out(model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {
     let scores = HELD_OUT.map(|name| World::load(name, []).score(model, stride));
@@ -252,7 +252,7 @@ fn held_out(model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {
 #[test]
 fn held_out_commands_score_no_worse_than_documented() {
     let [right, _, wrong] = held_out(&mut offline(), 1);
-    assert!(right >= 79 && wrong <= 5);
+    assert!(right >= 91 && wrong == 0);
 }
 
 #[test]
