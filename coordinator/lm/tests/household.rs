@@ -1,5 +1,4 @@
-//! The embedded default on sentences of people whom it has never met, and on plain ones: what it understood it goes on
-//! understanding. `training/README.md` tells how they were written.
+//! Accuracy floors of the built-in model on the sentence sets that `training/README.md` describes.
 
 #[allow(dead_code, reason = "the scoring example needs more of it")]
 mod judge;
@@ -8,8 +7,8 @@ use judge::Kind;
 use lamma_lm::Offline;
 
 /// Sentences, and which part of them at least must be read as they are meant.
-const FILES: [(&str, &[(Kind, f64)]); 11] = [
-    (include_str!("data/tenants.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
+const FILES: [(&str, &[(Kind, f64)]); 12] = [
+    (include_str!("data/tenants.txt"), &[(Kind::Plain, 0.91), (Kind::Vague, 0.86)]),
     (include_str!("data/researchers.txt"), &[(Kind::Plain, 0.85)]),
     (include_str!("data/lodgers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.7)]),
     (include_str!("data/newcomers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
@@ -19,7 +18,8 @@ const FILES: [(&str, &[(Kind, f64)]); 11] = [
     (include_str!("data/visitors.txt"), &[(Kind::Plain, 0.83), (Kind::Vague, 0.65)]),
     (include_str!("data/plain.txt"), &[(Kind::Plain, 0.88)]),
     (include_str!("data/household.txt"), &[(Kind::Plain, 0.86), (Kind::Vague, 0.68)]),
-    (include_str!("data/coverage.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.88)]),
+    (include_str!("data/coverage.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.93)]),
+    (include_str!("data/coverage_held_out.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.95)]),
 ];
 
 #[test]

@@ -37,7 +37,7 @@ from sentences import (
 from torch import nn
 from variants import Variants
 
-UNSEEN = ("coverage", "gaps", "guests", "listeners", "lodgers", "newcomers", "plain", "researchers", "strangers", "talkers", "tenants", "visitors")  # scored, never learned from
+UNSEEN = ("coverage", "coverage_held_out", "gaps", "guests", "listeners", "lodgers", "newcomers", "plain", "researchers", "strangers", "talkers", "tenants", "visitors")  # scored, not trained on
 # Floor plans of which nothing of ALFRED is learned.
 HELD_OUT = set((Path(__file__).parent / "held_out.txt").read_text().split())
 SIZE = 32

@@ -9,12 +9,21 @@ use super::room::{Room, spaced};
 use super::tagger::Tag;
 use super::text::{follows, listed, words};
 
-// The probabilities above which something is asked about.
-const IMPOSSIBLE: f32 = 0.25;
-const UNKNOWN: f32 = 0.3;
+/// The probabilities above which something is asked about. Each pair is for an unsure reading and for a sure one.
+struct Thresholds {
+    without_goal: [f32; 2],
+    with_goal: [f32; 2],
+    in_context: f32,
+}
+
+const IMPOSSIBLE: Thresholds =
+    Thresholds { without_goal: [0.3, 0.5], with_goal: [0.4, 0.85], in_context: 0.97 };
+const UNKNOWN: Thresholds =
+    Thresholds { without_goal: [0.68, 0.68], with_goal: [0.6, 0.9], in_context: 0.995 };
 const ABSENT: f32 = 0.3;
 const DROPPED: f32 = 0.98;
-const IN_CONTEXT: f32 = 0.995;
+/// The confidence of a sure reading.
+const SURE: f64 = 0.95;
 
 fn mean(tags: &[Tag], span: &Range<usize>, of: fn(&Tag) -> f32) -> f32 {
     let inside = || tags.iter().filter(|tag| span.contains(&tag.span.start));
@@ -31,7 +40,8 @@ fn is_context(text: &str, at: usize, reading: &Reading) -> bool {
     let said = |span: Range<usize>| text[span].split_whitespace().map(str::to_lowercase).collect::<Vec<_>>();
     let requests = |span: &Range<usize>| {
         let said = said(span.clone());
-        let is_imperative = said.get(1).is_some_and(|word| {
+        let after_verb = said.iter().skip_while(|word| listed("so but just now", word)).nth(1);
+        let is_imperative = after_verb.is_some_and(|word| {
             listed("the a an my our me us some it them all on off up out away down", word)
         });
         reading.wishes.iter().any(|wish| wish.said.first().is_some_and(|at| span.contains(at)))
@@ -47,15 +57,11 @@ fn is_context(text: &str, at: usize, reading: &Reading) -> bool {
 }
 
 /// Where the network has found a goal, or the words are only context, more evidence is needed against it.
-fn threshold(usual: f32, text: &str, span: &Range<usize>, reading: &Reading) -> f32 {
+fn exceeds(share: f32, least: &Thresholds, text: &str, span: &Range<usize>, reading: &Reading) -> bool {
     let has_goal = reading.wishes.iter().any(|wish| wish.said.first().is_some_and(|at| span.contains(at)));
-    if is_context(text, span.start, reading) {
-        IN_CONTEXT
-    } else if has_goal {
-        3.0 * usual
-    } else {
-        usual
-    }
+    let pair = if has_goal { least.with_goal } else { least.without_goal };
+    share > pair[usize::from(reading.confidence() > SURE)]
+        && (share > least.in_context || !is_context(text, span.start, reading))
 }
 
 /// The clauses that ask for what no skill does.
@@ -63,11 +69,9 @@ pub fn impossible(text: &str, tags: &[Tag], reading: &Reading) -> Vec<Range<usiz
     let is_impossible = |span: &Range<usize>| {
         let inside: Vec<f32> =
             tags.iter().filter(|tag| span.contains(&tag.span.start)).map(|tag| tag.impossible).collect();
-        if inside.iter().all(|share| *share <= IMPOSSIBLE) {
-            return false;
-        }
-        let least = threshold(IMPOSSIBLE, text, span, reading);
-        inside.windows(inside.len().clamp(2, 3)).any(|run| run.iter().sum::<f32>() > least * run.len() as f32)
+        let runs = inside.windows(inside.len().clamp(2, 3));
+        let most = runs.map(|run| run.iter().sum::<f32>() / run.len() as f32).fold(0.0, f32::max);
+        exceeds(most, &IMPOSSIBLE, text, span, reading)
     };
     segments(text).into_iter().filter(is_impossible).collect()
 }
@@ -96,10 +100,7 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
                     && !is_context(text, span.start, reading)
                     && mean(tags, &noun.span, |tag| 1.0f32.min(tag.requested + tag.unknown)) > ABSENT
             }
-            None => {
-                let unknown = mean(tags, &span, |tag| tag.unknown);
-                unknown > UNKNOWN && unknown > threshold(UNKNOWN, text, &span, reading)
-            }
+            None => exceeds(mean(tags, &span, |tag| tag.unknown), &UNKNOWN, text, &span, reading),
         };
         match absent.last_mut() {
             Some(last) if is_lacking && last.end + 1 == span.start => last.end = span.end,
