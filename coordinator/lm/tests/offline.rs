@@ -267,3 +267,22 @@ fn the_look_ups_of_the_first_release_work() {
     let [cup] = &offline.loose_nouns(&request)[..] else { panic!("only the cup is ambiguous") };
     assert!(cup.kinds[..2] == ["Cup", "Mug"] && cup.clues.before.contains("wash"), "{cup:?}");
 }
+
+#[test]
+fn a_plain_command_keeps_its_meaning_among_other_words() {
+    for (scene, said, wanted) in [
+        ("FloorPlan6", "Could you get the bowl dirty for a test?", r#""isDirty":true"#),
+        ("FloorPlan6", "Toggle on the light switch and stash the egg in the fridge", r#""isToggled":true"#),
+        (
+            "FloorPlan306",
+            "Close the laptop, shelve the book and click the desk lamp off.",
+            r#""isToggled":false"#,
+        ),
+        ("FloorPlan303", "Prepare the desk for work by placing the laptop and the pen on it", "Laptop"),
+    ] {
+        let Answer::Understood(told) = read(said, room(scene)) else { panic!("{said}") };
+        let goals = Vec::from_iter(told.subtasks.iter().map(|subtask| &subtask.goal));
+        let goals = serde_json::to_string(&goals).expect("it is plain data");
+        assert!(goals.contains(wanted), "{said}: {goals}");
+    }
+}

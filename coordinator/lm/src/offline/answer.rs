@@ -22,10 +22,9 @@ pub fn answer(
     gaps.dedup();
     let decomposed = |reading: Reading| decomposed(reading, notes.clone(), request, called, room);
     let mut best = decomposed(reading);
-    if let Some(other) =
-        others.first().filter(|_| request.assume && best.subtasks.is_empty() && gaps.is_empty())
-    {
-        best = decomposed(Reading { hint: true, ..other.clone() });
+    if request.assume && best.subtasks.is_empty() && gaps.is_empty() {
+        let mut all = others.iter().map(|other| decomposed(Reading { hint: true, ..other.clone() }));
+        best = all.find(|other| !other.subtasks.is_empty()).unwrap_or(best);
     }
     best.assumptions.extend(gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
     if !best.subtasks.is_empty() && (best.confidence >= THRESHOLD && gaps.is_empty() || request.assume) {
@@ -81,7 +80,7 @@ fn decomposed(
         subtask.robots.retain(there);
     }
     if reading.hint && !subtasks.is_empty() {
-        assumptions.push(format!("nobody said what to do: took it as {}", in_short(&subtasks)));
+        assumptions.push(format!("the instruction is a hint: took it as {}", in_short(&subtasks)));
     }
     if !left.is_empty() && !subtasks.is_empty() {
         assumptions.push(format!("nothing is done with the {}", left.join(" and the ")));

@@ -4,9 +4,10 @@ use std::ops::Range;
 
 use lamma_domains::goal::PropertyValue;
 
-use super::clauses::{Clause, Reference, clauses};
+use super::clauses::{Clause, Piece, Reference, clauses};
 use super::commands::command;
 use super::conditions::Conditions;
+use super::nouns::nouns;
 use super::reading::{Reading, Wish};
 use super::room::Room;
 use super::sequence::{Stage, join};
@@ -42,6 +43,20 @@ impl Pipeline<'_> {
         Some(Reading { wishes: command(clause, self.room, self.robots)?, ..Reading::default() })
     }
 
+    /// The plain command inside a clause: "get the bowl dirty" for a test, "click the lamp off".
+    fn core(&self, clause: &Clause) -> Option<Reading> {
+        let is = |piece: &Piece, list: &str| matches!(piece, Piece::Word(word) if listed(list, word));
+        let pieces = clause.pieces.split(|piece| is(piece, "for so because")).next()?;
+        let pieces = match pieces {
+            [verb, rest @ ..] if rest.len() == 2 && is(&rest[1], "on off") && !is(verb, "stop no never") => {
+                rest
+            }
+            all => all,
+        };
+        let core = Clause { pieces: pieces.to_vec(), ..clause.clone() };
+        self.command(&core).filter(|_| core.lists().count() == clause.lists().count())
+    }
+
     /// The reading of a text that has only plain commands.
     fn plain(&self, text: &str) -> Option<Reading> {
         let stage = |clause: &Clause| {
@@ -54,15 +69,22 @@ impl Pipeline<'_> {
     /// In "prepare the desk by placing …" the means are the instruction.
     fn means(&self, text: &str) -> Option<Reading> {
         let (purpose, means) = text.split_once(" by ")?;
+        let (start, mut means) = (text.len() - means.len(), means.trim_end_matches(['.', ' ']).to_owned());
+        if let [place] = &nouns(purpose)[..]
+            && (means.ends_with(" on it") || means.ends_with(" in it"))
+            && !means.contains(',')
+        {
+            means.replace_range(means.len() - 2.., &purpose[place.span.clone()]);
+        }
         let (verb, first) =
-            (purpose.split_whitespace().next()?.to_lowercase(), clauses(means).into_iter().next()?);
+            (purpose.split_whitespace().next()?.to_lowercase(), clauses(&means).into_iter().next()?);
         let refers = words(&means[first.span])
             .iter()
             .any(|&(from, to)| means.get(from..to).is_some_and(|word| listed("it them", word)));
         let is_means = listed("prepare set get make tidy organize organise ready create", &verb)
             && means.split(' ').next()?.ends_with("ing");
         (is_means && !refers && clauses(purpose).len() == 1 && self.plain(purpose).is_none()).then(|| {
-            let text = format!("{}{means}", " ".repeat(text.len() - means.len()));
+            let text = format!("{}{means}", " ".repeat(start));
             let mut reading = self.plain(&text).unwrap_or_else(|| self.checked(text));
             reading.notes.push(format!("\"{}\" only tells the purpose", purpose.trim()));
             reading
@@ -75,7 +97,7 @@ impl Pipeline<'_> {
         for clause in clauses(&text).iter().filter(|clause| self.command(clause).is_some()) {
             tags.iter_mut()
                 .filter(|tag| clause.span.contains(&tag.span.start))
-                .for_each(|tag| tag.impossible = 0.0);
+                .for_each(|tag| (tag.impossible, tag.unknown) = (0.0, 0.0));
         }
         let impossible = coverage::impossible(&text, &tags, &reading);
         if !impossible.is_empty() {
@@ -96,16 +118,19 @@ impl Pipeline<'_> {
             return reading;
         }
         let clauses = clauses(text);
+        let mut misread = vec![false; clauses.len()];
         if !has_several_of_a_type(&clauses) {
             let references: Vec<_> =
                 clauses.iter().flat_map(Clause::references).filter(|r| !r.implied && !r.other).collect();
             let whole = self.by_network(text, &(0..text.len()), "", &references);
-            if !(0..clauses.len()).any(|at| self.is_misread(&clauses, at, &whole)) {
+            misread = (0..clauses.len()).map(|at| self.is_misread(&clauses, at, &whole)).collect();
+            if !misread.contains(&true) {
                 return whole;
             }
         }
-        let stage = |clause: &Clause| {
-            let mut reading = self.command(clause).unwrap_or_else(|| {
+        let stage = |(clause, misread): (&Clause, bool)| {
+            let plain = if misread { self.core(clause) } else { self.command(clause) };
+            let mut reading = plain.unwrap_or_else(|| {
                 self.by_network(text, &clause.span, &clause.verb, &clause.references().collect::<Vec<_>>())
             });
             if reading.hint {
@@ -119,7 +144,7 @@ impl Pipeline<'_> {
                 .for_each(|wish| wish.robots.clone_from(&clause.robots));
             Stage { reading, then: clause.then, after: Vec::new() }
         };
-        join(clauses.iter().map(stage).collect(), self.room)
+        join(clauses.iter().zip(misread).map(stage).collect(), self.room)
     }
 
     fn by_network(&self, text: &str, span: &Range<usize>, verb: &str, references: &[&Reference]) -> Reading {
@@ -157,7 +182,7 @@ impl Pipeline<'_> {
                 }
             })
         };
-        self.command(clause).is_some_and(|reading| reading.wishes.iter().any(misses))
+        self.core(clause).is_some_and(|reading| reading.wishes.iter().any(misses))
     }
 }
 
