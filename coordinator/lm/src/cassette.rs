@@ -152,7 +152,7 @@ impl Replay {
     pub fn read(path: &Path) -> Result<Self, TransportError> {
         let unread = |what: &str| {
             TransportError::Cassette(format!(
-                "{}: {what}; record it anew with --lm record:FILE",
+                "{}: {what}; record it again with --lm record:FILE",
                 path.display()
             ))
         };
@@ -200,8 +200,8 @@ impl Transport for Replay {
         let answer = self.lines.get(&key).and_then(|answers| answers.get(again).or(answers.last()));
         answer.cloned().unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
-                "{}: none of its {} answers is to this question ({key}): the instruction, the scene, the team, the \
-                 model or the prompts (version {}) have changed; record it anew with --lm record:FILE",
+                "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \
+                 model or the prompts (version {}) have changed; record it again with --lm record:FILE",
                 self.path.display(),
                 self.lines.len(),
                 self.prompts().unwrap_or("of an earlier release"),

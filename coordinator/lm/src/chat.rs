@@ -463,7 +463,7 @@ fn public(error: TransportError, deadline: Deadline) -> LmError {
             "HTTP {status}: the key is missing or not accepted; set it in the environment variable named for it ({body})"
         )),
         TransportError::Status { body, .. } if is_too_long(&body) => LmError::Endpoint(format!(
-            "the question does not fit into the model's context: raise it at the server (Ollama: \
+            "the prompt does not fit into the model's context: raise it at the server (Ollama: \
              OLLAMA_CONTEXT_LENGTH, llama.cpp: -c, vLLM: --max-model-len) or lower --lm-max-tokens ({body})"
         )),
         other => LmError::Endpoint(other.to_string()),

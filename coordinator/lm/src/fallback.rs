@@ -40,7 +40,7 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
             }
             Answer::Clarify(mut clarification) => {
                 let note =
-                    format!("{} failed ({}); the embedded default asks", self.model.name(), error.briefly());
+                    format!("{} failed ({}); the built-in model asks", self.model.name(), error.briefly());
                 clarification.not_understood.insert(0, note);
                 Answer::Clarify(clarification)
             }

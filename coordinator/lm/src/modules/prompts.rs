@@ -98,7 +98,7 @@ impl Prompts {
                 let known: Vec<&str> = BUILT_IN.iter().map(|(_, name, _)| *name).collect();
                 return Err(cannot(
                     &path,
-                    format!("there is no such question; there are {}", known.join(", ")),
+                    format!("there is no such prompt; there are {}", known.join(", ")),
                 ));
             };
             let text = std::fs::read(&path)
@@ -218,7 +218,7 @@ mod tests {
         let prompts = built_in.clone().with_folder(&folder).expect("it is one");
         assert_eq!(prompts.version(), "4, mine");
         std::fs::write(folder.join("fact.txt"), "version 1\n--- system\n").expect("a file");
-        let error = built_in.with_folder(&folder).expect_err("there is no such question");
+        let error = built_in.with_folder(&folder).expect_err("there is no such prompt");
         assert!(error.contains("parts, facts, robots, order, steps"), "{error}");
         std::fs::remove_dir_all(&folder).expect("it was there");
     }
