@@ -23,7 +23,6 @@ from huggingface_hub import snapshot_download
 from numpy.typing import NDArray
 
 MODEL = "HuggingFaceTB/SmolLM2-1.7B-Instruct"
-SORT = "Q4_K_M"  # a good half of the time of eight bits, where memory is what takes it
 
 
 def tensors(path: Path) -> Iterator[tuple[str, NDArray[np.float32]]]:
@@ -93,20 +92,21 @@ def convert(folder: Path, out: Path) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--model", default=MODEL, help="its name on the hub; of the Llama family")
+    parser.add_argument("--quantization", default="Q4_K_M", help="a type of llama-quantize; without AVX2, Q8_0 is faster")
     parser.add_argument("--port", type=int, default=18080)
     parser.add_argument("--threads", type=int, default=os.cpu_count() or 1)
     parser.add_argument("--folder", type=Path, default=Path.home() / ".cache/lamma-chat", help="where the model's file is kept")
     given = parser.parse_args()
     given.folder.mkdir(parents=True, exist_ok=True)
     name = given.model.rsplit("/", 1)[-1]
-    ready = given.folder / f"{name}-{SORT}.gguf"
+    ready = given.folder / f"{name}-{given.quantization}.gguf"
     if not ready.exists():
         wide, half_done = given.folder / f"{name}-F16.gguf", ready.with_suffix(".part")
         convert(Path(snapshot_download(given.model, allow_patterns=["*.json", "*.txt", "*.safetensors"])), wide)
-        subprocess.run(["llama-quantize", wide, half_done, SORT], check=True)
+        subprocess.run(["llama-quantize", wide, half_done, given.quantization], check=True)
         half_done.rename(ready)
         wide.unlink()
-    # One question at a time: each has the whole context, and what it begins with is kept for the next.
+    # One prompt at a time: each has the whole context, and what it begins with is kept for the next.
     server = ["llama-server", "--model", str(ready), "--alias", name, "--host", "127.0.0.1", "--port", str(given.port)]
     os.execvp(server[0], [*server, "--threads", str(given.threads), "--ctx-size", "8192", "--parallel", "1", "--jinja"])
 
