@@ -98,7 +98,7 @@ def export(weights: list[Array], counts: Array) -> bytes:
     for matrix, bias in zip(weights[::2], weights[1::2], strict=True):
         factors = np.abs(matrix).max(1) / 127
         out += factors.astype("<f4").tobytes() + bias.astype("<f4").tobytes() + np.rint(matrix / factors[:, None]).astype(np.int8).tobytes()
-    return out + np.rint(16 * (2 - familiarity(counts))).astype(np.uint8).tobytes()
+    return out + bytes(np.rint(16 * (2 - familiarity(counts))).astype(np.uint8).tobytes())
 
 
 def main() -> None:
