@@ -8,6 +8,7 @@ import argparse
 import json
 import os
 import resource
+import signal
 import statistics
 import subprocess
 import sys
@@ -78,11 +79,11 @@ def depots(sizes: list[tuple[int, int, int]]) -> Iterator[Row]:
 
 def peer(command: list[str], plan: Path) -> str:
     plan.unlink(missing_ok=True)
-    limits = ["timeout", str(PEER_SECONDS), "prlimit", f"--as={8 << 30}"]
+    limits = ["timeout", "--signal=KILL", str(PEER_SECONDS), "prlimit", f"--as={8 << 30}"]
     done = subprocess.run([*limits, *command], capture_output=True, check=False)
     if plan.exists() and plan.stat().st_size > 0:
         return f"{sum('(' in line and not line.startswith(';') for line in plan.read_text().splitlines())} steps"
-    return f"no plan in {PEER_SECONDS} s" if done.returncode == 124 else f"no plan (exit code {done.returncode})"
+    return f"no plan in {PEER_SECONDS} s" if done.returncode == -signal.SIGKILL else f"no plan (exit code {done.returncode})"
 
 
 def worlds() -> Iterator[Row]:

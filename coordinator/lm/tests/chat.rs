@@ -192,7 +192,7 @@ fn the_embedded_default_steps_in_and_says_so() {
     match ask(&mut model) {
         Ok(Answer::Understood(decomposition)) => {
             assert!(
-                decomposition.assumptions[0].contains("embedded default"),
+                decomposition.assumptions[0].contains("built-in model"),
                 "{:?}",
                 decomposition.assumptions
             );

@@ -74,7 +74,7 @@ fn a_run_goes_on_without_its_model_and_says_so() {
     ));
     assert_eq!((code, &result["outcome"]), (0, &json!("success")), "{result:#}");
     let assumed = result["understood"]["assumptions"][0].as_str().unwrap();
-    assert!(assumed.contains("tiny failed") && assumed.contains("embedded default"), "{assumed}");
+    assert!(assumed.contains("tiny failed") && assumed.contains("built-in model"), "{assumed}");
     assert_eq!(result["model"]["answered"], false);
 }
 
