@@ -53,7 +53,7 @@ pub const TASKS_2: [FrozenTask; 9] = [
     FrozenTask::World(Shipped::Assembly, 10, 8),
     FrozenTask::World(Shipped::Assembly, 30, 20),
 ];
-const HOUSEHOLD_GOAL: &str = "(and (in Tomato_1 Fridge_1) (in Lettuce_1 Fridge_1) (in Mug_1 SinkBasin_1) (in Apple_1 DiningTable_1) (not (toggled LightSwitch_1)))";
+const HOUSEHOLD_GOAL: &str = "(and (in Tomato_1 Fridge_1) (in Lettuce_1 Fridge_1) (in Mug_1 SinkBasin_1) (in Apple_1 GarbageCan_1) (not (toggled LightSwitch_1)))";
 
 /// A task of suite 2.
 #[derive(Clone, Copy, Debug)]
