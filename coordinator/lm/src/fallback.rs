@@ -32,7 +32,10 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
             Err(error @ (LmError::Cancelled | LmError::Configuration(_))) => return Err(error),
             Err(error) => error,
         };
-        let note = format!("{} failed ({error}); the built-in model read the instruction instead", self.model.name());
+        let note = format!(
+            "{} failed ({error}); the built-in model read the instruction instead",
+            self.model.name()
+        );
         Ok(match self.offline.read(request) {
             Answer::Understood(mut decomposition) => {
                 decomposition.assumptions.insert(0, note);

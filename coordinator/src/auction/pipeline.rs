@@ -119,7 +119,8 @@ impl<'a> Attempts<'a> {
         for (lot, book) in market.books.iter().enumerate().take(self.lots.len()).rev() {
             match &book.left_out {
                 Some(LeftOut { why, proved: true }) if sold.is_err() => {
-                    return Err(NoAllocation::Infeasible(why.clone()));
+                    let whole = market.refute_subgoal(&self.lots[lot]);
+                    return Err(NoAllocation::Infeasible(whole.unwrap_or_else(|| why.clone())));
                 }
                 Some(left_out) if left_out.proved => drop(self.dropped.insert(lot, left_out.clone())),
                 Some(left_out) => {

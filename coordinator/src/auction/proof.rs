@@ -51,10 +51,22 @@ impl Market<'_> {
 
     /// Why the lot is unreachable, if search shows that it is.
     pub fn refute(&self, lot: &Lot) -> Option<String> {
-        let proof = self.search(&lot.goal)?;
-        let causes = || with_causes(self.obstacles(), &self.request.state.facts, &lot.goal, &proof);
-        let why = self.obstacle(&lot.goal).unwrap_or_else(causes);
-        Some(format!("nobody of the team can do {}: {why}", self.text(lot)))
+        self.refute_goal(&lot.goal, &self.text(lot))
+    }
+
+    /// The same for the whole sub-goal of which the lot is one part, so that the reason names all that is missing.
+    pub fn refute_subgoal(&self, lot: &Lot) -> Option<String> {
+        let subgoal = &self.request.subgoals[lot.subgoal];
+        let parts = self.lots.iter().filter(|other| other.subgoal == lot.subgoal).count();
+        (parts > 1 && !self.request.ma_pddl)
+            .then(|| self.refute_goal(&subgoal.goal, &format!("\"{}\"", subgoal.text)))?
+    }
+
+    fn refute_goal(&self, goal: &Condition, text: &str) -> Option<String> {
+        let proof = self.search(goal)?;
+        let causes = || with_causes(self.obstacles(), &self.request.state.facts, goal, &proof);
+        let why = self.obstacle(goal).unwrap_or_else(causes);
+        Some(format!("nobody of the team can do {text}: {why}"))
     }
 
     /// Why these lots cannot hold together, if search shows it. A smallest set is named.

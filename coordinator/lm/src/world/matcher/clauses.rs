@@ -5,10 +5,12 @@ use std::ops::Range;
 
 use lamma_pddl::Name;
 
-use super::frames::is_motion;
 use super::mentions::{Item, Mention, PREPOSITIONS, Quantity};
-use crate::world::words::Word;
+use crate::world::words::{Word, stem};
 
+const MOTION: &str = "move take bring carry deliver put place send drive fly transport transfer return haul fetch drop set \
+    park store stow leave head come navigate travel enter visit shift relocate run give hand \
+    push wheel ferry walk lay hang deposit proceed";
 const JOINTS: &str = ", : and & but while meanwhile plus";
 const THEN: &str = "then afterwards afterward finally lastly next";
 pub const NEGATIONS: &str = "not never don dont without avoid nobody";
@@ -37,6 +39,10 @@ pub struct Clause {
     /// It waits for the clauses before it.
     pub then: bool,
     pub negated: bool,
+}
+
+pub fn is_motion(word: &Word) -> bool {
+    MOTION.split(' ').any(|verb| stem(verb) == word.stem) || word.is("going")
 }
 
 pub fn is_content(word: &Word) -> bool {

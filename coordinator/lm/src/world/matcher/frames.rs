@@ -3,15 +3,12 @@
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
 
-use super::clauses::{Argument, Clause, FILLERS, NEGATIONS, is_content};
+use super::clauses::{Argument, Clause, FILLERS, NEGATIONS, is_content, is_motion};
 use super::mentions::{Index, PREPOSITIONS};
 use crate::world::effects::{achievable, effects};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, listed, plainer, stem, stems, words};
 
-const MOTION: &str = "move take bring carry deliver put place send drive fly transport transfer return haul fetch drop set \
-    park store stow leave head come navigate travel enter visit shift relocate run give hand \
-    push wheel ferry walk lay hang deposit proceed";
 const LOCATION: &str = "at in on inside located location loc position pos";
 /// General English synonyms, and their opposites.
 const SENSES: [(&str, &str); 12] = [
@@ -48,10 +45,6 @@ fn sense(word: &Word) -> (String, bool) {
 /// Whether two words are synonyms or opposites.
 pub fn is_akin(one: &Word, other: &Word) -> bool {
     sense(one).0 == sense(other).0
-}
-
-pub fn is_motion(word: &Word) -> bool {
-    MOTION.split(' ').any(|verb| stem(verb) == word.stem) || word.is("going")
 }
 
 /// Where a frame comes from. Of two that fit equally well, the earlier wins.

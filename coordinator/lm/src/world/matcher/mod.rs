@@ -15,8 +15,8 @@ use super::meaning::{Draft, Interpretation, MOST_GOALS, Step, WorldRequest};
 use super::vocabulary::Vocabulary;
 use super::words::{Word, listed, plainer, words};
 use crate::answer::too_long;
-use clauses::{Clause, clauses, is_content};
-use frames::{Frame, Source, frames, is_common, is_motion};
+use clauses::{Clause, clauses, is_content, is_motion};
+use frames::{Frame, Source, frames, is_common};
 use mentions::{Index, Mention, Quantity};
 
 const MOST_ARGUMENTS: usize = 5;
