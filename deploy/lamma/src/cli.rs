@@ -130,6 +130,17 @@ impl Command {
         )
     }
 
+    /// Whether it joins or relays a run over TLS.
+    #[cfg(feature = "zenoh")]
+    pub fn uses_tls(&self) -> bool {
+        match self {
+            Command::Router(args) => args.identity.is_some(),
+            Command::Robot(child) | Command::Simulator(child) => child.network.identity.is_some(),
+            Command::Coordinator(args) => args.child.network.identity.is_some(),
+            _ => false,
+        }
+    }
+
     /// Whether it is to speak over Zenoh, as far as its arguments say.
     #[cfg(not(feature = "zenoh"))]
     pub fn is_over_a_network(&self) -> bool {

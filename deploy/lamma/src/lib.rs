@@ -9,6 +9,8 @@ mod doctor;
 mod network;
 mod out;
 mod request;
+#[cfg(feature = "zenoh")]
+mod tls;
 
 use std::process::ExitCode;
 
@@ -47,6 +49,10 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
     #[cfg(not(feature = "zenoh"))]
     if command.is_over_a_network() {
         return Err(network::hand_over());
+    }
+    #[cfg(feature = "zenoh")]
+    if command.uses_tls() {
+        tls::use_one_io_thread()?;
     }
     match command {
         Command::Run(args) => commands::run::run(&args, false),
