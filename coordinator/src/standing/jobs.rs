@@ -1,21 +1,19 @@
 //! Work on one mission that goes on beside the team's plan: reading its instruction, and checking that it is possible.
 
 use std::collections::BTreeSet;
-
 use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::GroundAtom;
-
 use lamma_protocol::{JobId, Output};
 
 use super::Standing;
 use super::api::{Request, State, Submission, Ticket};
 use super::store::{Key, Open};
 use crate::auction;
-use crate::work::{Work, WorkDone};
-
+use crate::phase::Phase;
 use crate::result::OutcomeKind;
 use crate::understand::{Understanding, Understood};
+use crate::work::{Work, WorkDone};
 
 /// The id of the one job that runs beside the coordinator's, whose ids count up from 0.
 const SIDE_JOB: JobId = JobId(1 << 63);
@@ -70,7 +68,12 @@ impl Standing {
         if self.jobs.running.is_some() {
             return;
         }
-        let due = self.store.open().filter(|mission| mission.understanding.is_none() || mission.needs_check);
+        // The loss or return of a robot changes the world state when the arbiter opens the next epoch.
+        let fleet = &self.core.fleet;
+        let current =
+            fleet.roster.lost() == fleet.granted_lost && !matches!(self.core.phase, Phase::Granting);
+        let is_due = |mission: &&Open| mission.understanding.is_none() || (mission.needs_check && current);
+        let due = self.store.open().filter(is_due);
         let turn = |mission: &&Open| match mission.is(State::Blocked) {
             true => (true, i64::from(mission.key <= self.jobs.last_checked)),
             false => (false, -i64::from(mission.status.submission.priority)),

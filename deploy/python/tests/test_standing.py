@@ -103,6 +103,13 @@ class Commands(Warehouse):
         kill(eventually(lambda: team.status().robots[2].pid))
         self.done(team.submit(goal="(tote-at tote4 bay2)"))
 
+    def test_a_mission_that_only_a_lost_robot_can_do_goes_on_when_it_returns(self) -> None:
+        team = self.up(None, "--scene=FloorPlan6", "--team=robot1,robot17", "--step-ms=300")
+        mission = team.submit("Slice the lettuce")
+        eventually(lambda: "Lettuce" in json.dumps(run("status")[1]["robots"]))
+        kill(team.status().robots[0].pid)
+        self.done(mission)
+
     def test_accepted_missions_outlive_every_process(self) -> None:
         team = self.up("w", "--step-ms=20")
         missions = [team.submit(goal=f"(tote-at tote{n % 4 + 1} bay{n + 1})") for n in range(12)]
