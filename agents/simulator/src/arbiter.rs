@@ -19,7 +19,7 @@ use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, 
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::control::Control;
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::message::{Ack, Grant, Message, Vocabulary};
+use lamma_protocol::message::{Ack, Grant, Message, Refusal, Vocabulary};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
@@ -65,6 +65,9 @@ struct StepState {
     rejected: Vec<(u64, String)>,
     observed: Vec<(AgentId, Session, u64)>,
     disturbances: u64,
+    /// The final refusals of the last closed epoch.
+    #[serde(default)]
+    refused: Vec<(AgentId, Refusal)>,
 }
 
 /// A world that cannot be.
@@ -328,6 +331,7 @@ impl Arbiter {
         status.rejected = self.steps.rejected.clone();
         status.observed = self.steps.observed.clone();
         status.disturbances = self.steps.disturbances;
+        status.refused.clone_from(&self.steps.refused);
         status
     }
 }

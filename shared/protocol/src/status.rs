@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::codec;
 use crate::frame::Frame;
 use crate::id::{AgentId, Epoch, StepIndex};
-use crate::message::Act;
+use crate::message::{Act, Refusal};
 
 /// Time, numbers and open attempts, as of one frame.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -36,6 +36,8 @@ pub struct Status {
     /// How often the state was changed unexpectedly: by an observation, by settling a doubt, or by the failure of an
     /// attempt of an earlier epoch.
     pub disturbances: u64,
+    /// The steps that were refused for good in the last closed epoch. Their robots' reports may come too late.
+    pub refused: Vec<(AgentId, Refusal)>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.

@@ -72,6 +72,7 @@ impl Arbiter {
         for agent in before.difference(&self.lost).copied().collect::<Vec<_>>() {
             self.reset(agent);
         }
+        self.steps.refused = self.final_refusals();
         self.epoch = grant.epoch;
         self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
         self.acks.forget();

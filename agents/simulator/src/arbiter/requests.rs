@@ -158,6 +158,16 @@ impl Arbiter {
         self.acks.last(agent).filter(is_this).is_some_and(is_final)
     }
 
+    /// The steps that were refused for good in the open epoch.
+    pub(super) fn final_refusals(&self) -> Vec<(AgentId, Refusal)> {
+        let refusal =
+            |agent| match self.acks.last(agent).filter(|ack| is_final(ack)).map(|ack| &ack.verdict)? {
+                Verdict::Refused(refusal) => Some((agent, refusal.clone())),
+                Verdict::Applied { .. } => None,
+            };
+        (0..self.agents.len() as u16).map(AgentId).filter_map(refusal).collect()
+    }
+
     fn is_open(&self, gate: Gate) -> bool {
         self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
     }

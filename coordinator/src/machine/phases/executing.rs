@@ -32,17 +32,6 @@ impl Coordinator {
             return self.skip(skipped);
         }
         let broken = !done && self.is_broken(&following);
-        let failed =
-            refusal.as_ref().filter(|(_, refusal)| refusal.is_failure()).and_then(|(agent, refusal)| {
-                following
-                    .plan
-                    .timeline
-                    .iter()
-                    .find(|step| (step.member, step.index) == (agent.index(), refusal.step))
-            });
-        if let Some(step) = failed {
-            self.count_failure(step.act.clone());
-        }
         self.put_phase(Phase::Executing(following));
         if done {
             return self.executed();

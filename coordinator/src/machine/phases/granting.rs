@@ -6,7 +6,7 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use crate::auction::KeptStep;
-use crate::combine::TeamPlan;
+use crate::combine::{TeamPlan, TimedStep};
 use crate::job::CoordinatorJob;
 use crate::machine::{Coordinator, Recovery};
 use crate::method::Steps;
@@ -35,6 +35,11 @@ impl Coordinator {
                 .map(|a| self.fleet.view.frame().map_or(StepIndex(0), |f| f.closed(AgentId(a))))
                 .collect();
             self.record(&plan, &done);
+            let refused = self.fleet.view.status().refused.clone();
+            for (agent, refusal) in refused.iter().filter(|(_, refusal)| refusal.is_failure()) {
+                let is_it = |step: &&TimedStep| (step.member, step.index) == (agent.index(), refusal.step);
+                plan.timeline.iter().filter(is_it).for_each(|step| self.count_failure(step.act.clone()));
+            }
             self.mission.kept = self.steps_left(&plan, &done);
             if let Some(written) = &mut self.mission.written {
                 written.advance(&done);
@@ -88,8 +93,7 @@ impl Coordinator {
             let (member, job) = (step.member, job_of(step.member, step.index)?);
             let running =
                 step.index == done[member] && self.running_attempts().any(|attempt| attempt.act == step.act);
-            let refused =
-                self.fleet.roster.report(AgentId(member as u16)).is_some_and(|r| r.refused.is_some());
+            let refused = self.fleet.view.status().refused.iter().any(|(agent, _)| agent.index() == member);
             let given_up = self.options.recovery == Recovery::None
                 && refused
                 && job_of(member, done[member]) == Some(job);

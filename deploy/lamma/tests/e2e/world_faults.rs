@@ -77,6 +77,19 @@ fn only_the_work_of_a_lost_robot_is_auctioned_again() {
 }
 
 #[test]
+fn steps_that_fail_at_the_same_time_all_count_whoever_reports_first() {
+    let folder = shipped("same-time", "warehouse", 8, 8);
+    let (_, clean) = in_world(&folder, "run", &[]);
+    let steps = clean["plan"]["actions"].as_array().unwrap();
+    let first: Vec<&Value> = steps.iter().filter(|step| step["start"] == 0.0).collect();
+    assert!(first.len() > 3, "{clean}");
+    let fail = |step: &&Value| format!("--fault=fail {} at time 0", step["robot"].as_str().unwrap());
+    let faults: Vec<String> = first.iter().map(fail).chain(["--recovery=none".into()]).collect();
+    let (_, result) = in_world(&folder, "run", &faults.iter().map(String::as_str).collect::<Vec<_>>());
+    assert_eq!(result["goal"]["reached"], 8 - first.len(), "{result}");
+}
+
+#[test]
 fn the_holders_death_is_survived_in_teams_of_every_size() {
     let folder = Folder::new("holder");
     for team in ["2", "16", "100"] {
