@@ -91,6 +91,13 @@ fn what_leads_to_no_goal_is_asked_about_or_listed_as_ignored() {
             Some("(in Apple_1 Fridge_1)"),
         ),
         (6, "Slice the tomato and mop the floor", "\"mop the floor\"", Some("(sliced Tomato_1)")),
+        (
+            401,
+            "open the shower curtain and fold the towel",
+            "\"fold the towel\"",
+            Some("(open ShowerCurtain_1)"),
+        ),
+        (201, "put my reading glasses and the book on the sofa", "glasses", Some("(in Book_1 Sofa_1)")),
         (6, "Slice the tomato and open drawer 40", "there is no drawer 40", Some("(sliced Tomato_1)")),
         (6, "Slice the tomato. If it rains, open the fridge.", "cannot check", Some("(sliced Tomato_1)")),
         (6, "If the fridge is open, switch off the light", "not so now", None),

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::clauses::{PREPOSITIONS, is_remark, segments};
-use super::nouns::{Noun, nouns};
+use super::nouns::{Noun, is_lookalike, nouns};
 use super::reading::{Reading, Wish};
 use super::room::{Room, spaced};
 use super::tagger::Tag;
@@ -83,6 +83,10 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
         |at: usize| segments.iter().find(|span| span.contains(&at)).map_or("", |span| &text[span.clone()]);
     let mut absent: Vec<Range<usize>> = Vec::new();
     for span in words(text).into_iter().map(|(from, to)| from..to) {
+        let is_wanted = |name: &Range<usize>| {
+            !is_context(text, span.start, reading)
+                && mean(tags, name, |tag| tag.requested + tag.unknown) > ABSENT
+        };
         let is_lacking = match nouns.iter().find(|noun| noun.span.contains(&span.start)) {
             // Parts and portions are no objects of their own.
             _ if listed(
@@ -95,11 +99,8 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
             Some(noun) if !noun.numbers.is_empty() => noun
                 .kind(room)
                 .is_none_or(|kind| noun.numbers.iter().any(|n| room.all(&format!("{kind}_{n}")).is_empty())),
-            Some(noun) => {
-                noun.candidates(room).is_empty()
-                    && !is_context(text, span.start, reading)
-                    && mean(tags, &noun.span, |tag| 1.0f32.min(tag.requested + tag.unknown)) > ABSENT
-            }
+            Some(noun) => noun.candidates(room).is_empty() && is_wanted(&noun.span),
+            None if is_lookalike(&text[span.clone()]) => is_wanted(&span),
             None => exceeds(mean(tags, &span, |tag| tag.unknown), &UNKNOWN, text, &span, reading),
         };
         match absent.last_mut() {
@@ -120,7 +121,7 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
         })
         .collect::<Vec<_>>()
     {
-        if mean(tags, &noun.span, |tag| tag.requested + tag.unknown) > DROPPED
+        if mean(tags, &noun.span, |tag| tag.requested + tag.unknown + tag.impossible) > DROPPED
             && !is_covered(noun, reading, room)
             && !clause(noun.span.start).contains(" or ")
         {

@@ -78,6 +78,11 @@ impl Noun {
     }
 }
 
+/// Whether the network may take the word for a household object that it does not name.
+pub fn is_lookalike(word: &str) -> bool {
+    NAMES.get(&squash(word)).is_some_and(Vec::is_empty)
+}
+
 pub fn nouns(text: &str) -> Vec<Noun> {
     let (words, mut found, mut at) = (words(text), Vec::new(), 0);
     let word = |at: usize| words.get(at).map_or(String::new(), |&(from, to)| text[from..to].to_lowercase());
