@@ -19,7 +19,7 @@ pub struct Award {
     pub winner: usize,
     /// Whether the person has named who does it: nobody else was asked.
     pub named: bool,
-    /// What it would cost each who can do it alone, in steps.
+    /// What it would cost each who can do it alone, in steps or time units.
     pub bids: Vec<(usize, u64)>,
     /// Who cannot, and the planner's reason.
     pub unable: Vec<(usize, String)>,
@@ -39,17 +39,18 @@ impl Award {
             let why = lacks.is_empty().then(|| why.clone());
             Unable { robot: name(*member), lacks, why }
         });
+        let durative = team.domain.actions.iter().any(|action| action.duration.is_some());
         Awarded {
             subtask: subtask.into(),
             goal: self.goal.to_string(),
             winner: name(self.winner),
             bids: self.bids.iter().map(|&(member, cost)| Bid { robot: name(member), cost }).collect(),
             unable: unable.collect(),
-            why: self.why(name),
+            why: self.why(name, if durative { "time unit" } else { "step" }),
         }
     }
 
-    fn why(&self, name: impl Fn(usize) -> String) -> String {
+    fn why(&self, name: impl Fn(usize) -> String, unit: &str) -> String {
         if self.named {
             return "the instruction names this robot".into();
         }
@@ -59,7 +60,7 @@ impl Award {
         if own == 0 {
             return "the goal already holds by then, so no step is needed".into();
         }
-        let steps = |n: u64| if n == 1 { "1 step".to_string() } else { format!("{n} steps") };
+        let steps = |n: u64| if n == 1 { format!("1 {unit}") } else { format!("{n} {unit}s") };
         let others = self.bids.iter().filter(|(member, _)| *member != self.winner);
         match others.min_by_key(|(_, cost)| *cost) {
             None => "no other robot can do it".into(),

@@ -226,7 +226,7 @@ fn fault_summaries(results: &Value) -> Vec<Summary> {
             json!(format!("{}/{}", row["kept"], row["possible"])),
             json!(
                 interval
-                    .map(|(low, high)| format!("{low}–{high}\u{a0}%"))
+                    .map(|(low, high)| format!("{low}–\u{2060}{high}\u{a0}%"))
                     .or(exact.then(|| "every case was run".into()))
             ),
             mean(&row["goal_share"], 3, exact),

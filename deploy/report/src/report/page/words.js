@@ -32,7 +32,7 @@ function meaning(run) {
   const items = subtasks.map((subtask, index) => h('li', { style: mark(index) },
     h('p', {}, h('strong', {}, subtask.id), ' ', own(subtask.text),
       (subtask.after || []).length > 0 && h('span', { class: 'soft' }, ` after ${list(subtask.after)}`)),
-    h('code', {}, subtask.goal)));
+    subtask.goal !== subtask.text && h('code', {}, subtask.goal)));
   return section('meaning', run.task.instruction ? 'What was understood' : 'Goal', null, sentence,
     h('ol', { class: 'subtasks' }, items),
     assumptions.length > 0 && [h('h3', {}, 'Assumptions'), h('ul', {}, assumptions.map(text => h('li', {}, own(text))))],
@@ -48,15 +48,18 @@ function does(run, award) {
 function awards(run) {
   const all = run.of('awarded');
   if (!all.length) return null;
+  const opensWithRobot = award => award.bids.some(bid => award.why.startsWith(`${bid.robot} `));
+  const sentence = award => (opensWithRobot(award) ? award.why : award.why.replace(/^./, c => c.toUpperCase())) + '.';
   const row = award => {
     const subtask = run.subtask(award.subtask);
+    const text = subtask ? subtask.text : award.goal;
     const others = award.bids.filter(bid => bid.robot !== award.winner).sort((a, b) => a.cost - b.cost)
-      .map(bid => `${bid.robot} in ${plural(bid.cost, 'step')}`);
+      .map(bid => `${bid.robot} in ${plural(bid.cost, run.timed ? 'time unit' : 'step')}`);
     const unable = (award.unable || []).map(one => h('li', {}, `${one.robot}: ${one.lacks ? `no ${list(one.lacks, 'or')}` : one.why}`));
     const doing = does(run, award);
     const changed = doing.length && !doing.includes(award.winner)
       ? ` In the plan ${list(doing)} ${doing.length > 1 ? 'do' : 'does'} it: the team finishes sooner that way.` : '';
-    return [[own(subtask ? subtask.text : award.goal), h('code', { class: 'goal' }, award.goal)], h('strong', {}, award.winner), award.why.replace(/^./, c => c.toUpperCase()) + '.' + changed,
+    return [[own(text), text !== award.goal && h('code', { class: 'goal' }, award.goal)], h('strong', {}, award.winner), sentence(award) + changed,
       others.join(', ') || 'nobody', unable.length ? h('ul', { class: 'plain' }, unable) : 'nobody'];
   };
   // Each time the team is planned for anew, the rest is given out again.
