@@ -82,11 +82,13 @@ impl Mean {
 
     /// `1.25 ± 0.04`, or `-` without values.
     pub fn text(mean: Option<Mean>, digits: usize) -> String {
+        // No minus before a value that is printed as zero.
+        let shown = |value: f64| if value.abs() < 0.5 * 0.1f64.powi(digits as i32) { 0.0 } else { value };
         match mean {
             Some(Mean { mean, interval: Some((_, high)), .. }) => {
-                format!("{mean:.digits$} ± {:.digits$}", high - mean)
+                format!("{:.digits$} ± {:.digits$}", shown(mean), high - mean)
             }
-            Some(Mean { mean, .. }) => format!("{mean:.digits$}"),
+            Some(Mean { mean, .. }) => format!("{:.digits$}", shown(mean)),
             None => "-".into(),
         }
     }

@@ -117,3 +117,38 @@ impl Drop for Unpacked {
         let _ = std::fs::remove_file(&self.0);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A checksum of a world's PDDL, apart from comments and layout.
+    fn checksum(folder: &Path) -> u32 {
+        let own = std::fs::read_dir(folder.join("robots")).into_iter().flatten();
+        let mut own: Vec<PathBuf> = own.map(|entry| entry.unwrap().path()).collect();
+        own.sort();
+        let mut sum = crc32fast::Hasher::new();
+        for file in [folder.join("domain.pddl"), folder.join("problem.pddl")].into_iter().chain(own) {
+            for line in std::fs::read_to_string(file).unwrap().lines() {
+                let code = line.split(';').next().unwrap_or_default();
+                code.split_whitespace().for_each(|word| sum.update(word.as_bytes()));
+            }
+        }
+        sum.finalize()
+    }
+
+    /// Published results depend on these. Before a shipped world changes, store its present files for the suite.
+    #[test]
+    fn the_worlds_of_suite_2_never_change() {
+        let sum = |task: &FrozenTask| {
+            let FrozenTask::World(world, robots, goals) = *task else { return None };
+            let folder = tempfile::tempdir().unwrap();
+            world.write(folder.path(), robots, goals, 0).unwrap();
+            Some(checksum(folder.path()))
+        };
+        assert_eq!(
+            TASKS_2.iter().filter_map(sum).collect::<Vec<_>>(),
+            [0x1baab547, 0x5b19d13a, 0xc54154c3, 0x437d6f28, 0xc4198612, 0xb19d1f4c, 0x52f34248]
+        );
+    }
+}
