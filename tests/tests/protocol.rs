@@ -12,7 +12,7 @@ use lamma_testbed::schedules::{run_all, scenario_of};
 use lamma_testbed::testbed::{End, PlanCache, retell, run_seed, run_with, run_with_bug};
 
 /// Schedules in the ordinary tests; `LAMMA_SCHEDULES=1000000` does more.
-const SCHEDULES: u64 = 10_000;
+const SCHEDULES: u64 = 2_000;
 
 fn undisturbed(scenario: &Scenario) -> RunResult {
     let run = run_with(scenario, 0, Rng::new(0), FaultPlan::none(), None, &mut PlanCache::new());

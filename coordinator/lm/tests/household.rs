@@ -24,19 +24,24 @@ const FILES: [(&str, &[(Kind, f64)]); 12] = [
 
 #[test]
 fn our_sentences_are_read_as_they_are_meant() {
-    let offline = Offline::new().expect("what was learned is built in");
-    for (lines, least) in FILES {
-        let outcomes =
-            judge::outcomes(lines, &offline).expect("every line has a scene, a sentence and a goal");
-        for &(kind, least) in least {
-            let all: Vec<_> = outcomes.iter().filter(|outcome| outcome.kind == kind).collect();
-            let bad: Vec<String> = all
-                .iter()
-                .filter(|outcome| !outcome.good)
-                .map(|o| format!("{}: {}\n    want {}\n    {}", o.line, o.sentence, o.goal, o.told))
-                .collect();
-            let rate = 1.0 - bad.len() as f64 / all.len() as f64;
-            assert!(rate >= least, "{kind:?}: {rate:.3}\n{}", bad.join("\n"));
+    std::thread::scope(|scope| {
+        for (lines, least) in FILES {
+            scope.spawn(move || check(lines, least));
         }
+    });
+}
+
+fn check(lines: &str, least: &[(Kind, f64)]) {
+    let offline = Offline::new().expect("what was learned is built in");
+    let outcomes = judge::outcomes(lines, &offline).expect("every line has a scene, a sentence and a goal");
+    for &(kind, least) in least {
+        let all: Vec<_> = outcomes.iter().filter(|outcome| outcome.kind == kind).collect();
+        let bad: Vec<String> = all
+            .iter()
+            .filter(|outcome| !outcome.good)
+            .map(|o| format!("{}: {}\n    want {}\n    {}", o.line, o.sentence, o.goal, o.told))
+            .collect();
+        let rate = 1.0 - bad.len() as f64 / all.len() as f64;
+        assert!(rate >= least, "{kind:?}: {rate:.3}\n{}", bad.join("\n"));
     }
 }
