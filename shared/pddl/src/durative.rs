@@ -6,7 +6,8 @@
 use std::collections::BTreeSet;
 
 use crate::ast::{
-    Action, Atom, Comparison, Condition, Decimal, Domain, Effect, FunctionTerm, NumericExpr, TypedName,
+    Action, ArithmeticOp, AssignOp, Atom, Comparison, Condition, Decimal, Domain, Effect, FunctionTerm,
+    NumericExpr, TypedName,
 };
 use crate::name::Name;
 use crate::rewrite::Rewrite;
@@ -141,14 +142,24 @@ impl DurativeAction {
         }
     }
 
-    /// One step that has a duration. What the action achieves at its start counts
+    /// One step that has a duration. What the action achieves at its start, and how it changes numbers, counts
     /// for its later conditions, and where it takes back at its end what it achieved at its start, the end decides.
     pub fn flat(&self) -> Action {
         let duration = self.planned_duration();
         let action = self.with_planned_duration();
         let achieved = atoms(&action.effects, Moment::Start, true);
         let taken_back = atoms(&action.effects, Moment::End, false);
-        let later = [action.over_all, action.at_end].into_iter().filter_map(|c| still_needed(c, &achieved));
+        // Continuous change is linear, so an invariant is checked just after the start and just before the end.
+        let effects =
+            || self.effects.iter().zip(&action.effects).filter(|(written, _)| written.around.is_empty());
+        let at_start = || effects().filter(|(written, _)| written.at == Moment::Start);
+        let continuous = effects().filter(|(written, _)| written.continuous().is_some());
+        let begun = Regression(at_start().map(|(_, timed)| &timed.effect).collect());
+        let ending = Regression(at_start().chain(continuous).map(|(_, timed)| &timed.effect).collect());
+        let mut later = vec![begun.condition(&action.over_all), ending.condition(&action.over_all)];
+        later.dedup();
+        later.push(ending.condition(&action.at_end));
+        let later = later.into_iter().filter_map(|c| still_needed(c, &achieved));
         let mut precondition: Vec<Condition> = std::iter::once(action.at_start).chain(later).collect();
         precondition.retain(|condition| *condition != Condition::TRUE);
         let wrapped = |effect: TimedEffect| {
@@ -184,6 +195,39 @@ impl Rewrite for Known<'_> {
                 NumericExpr::Operation(*op, operands.iter().map(|operand| self.number(operand)).collect())
             }
             other => other.clone(),
+        }
+    }
+}
+
+/// Writes a number's value after these effects in terms of the values before them.
+struct Regression<'a>(Vec<&'a Effect>);
+
+impl Rewrite for Regression<'_> {
+    fn number(&self, expression: &NumericExpr) -> NumericExpr {
+        fn after(effect: &Effect, term: &FunctionTerm, before: NumericExpr) -> NumericExpr {
+            match effect {
+                Effect::And(parts) => parts.iter().fold(before, |value, part| after(part, term, value)),
+                Effect::Assign(assign, target, value) if target == term => {
+                    let op = match assign {
+                        AssignOp::Assign => return value.clone(),
+                        AssignOp::Increase => ArithmeticOp::Add,
+                        AssignOp::Decrease => ArithmeticOp::Subtract,
+                        AssignOp::ScaleUp => ArithmeticOp::Multiply,
+                        AssignOp::ScaleDown => ArithmeticOp::Divide,
+                    };
+                    NumericExpr::Operation(op, vec![before, value.clone()])
+                }
+                _ => before,
+            }
+        }
+        match expression {
+            NumericExpr::Function(term) => {
+                self.0.iter().fold(expression.clone(), |value, effect| after(effect, term, value))
+            }
+            NumericExpr::Operation(op, operands) => {
+                NumericExpr::Operation(*op, operands.iter().map(|operand| self.number(operand)).collect())
+            }
+            NumericExpr::Number(_) => expression.clone(),
         }
     }
 }

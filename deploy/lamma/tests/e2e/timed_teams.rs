@@ -141,3 +141,25 @@ fn a_failed_step_is_replanned_from_the_current_numbers() {
     assert_eq!((code, entries(&folder, &result, "refused").len()), (0, 1), "{result}");
     assert_eq!(entries(&folder, &result, "applied").len(), 4);
 }
+
+#[test]
+fn a_bid_allows_for_what_the_step_itself_does_to_its_invariant() {
+    for drain in ["(decrease (wh ?r) (* #t 2))", "(at start (decrease (wh ?r) 16))"] {
+        let folder = Folder::new("own-invariant");
+        let domain = format!(
+            "(define (domain ferry) (:requirements :typing :durative-actions :numeric-fluents :continuous-effects)
+             (:types robot) (:predicates (ferried)) (:functions (wh ?r - robot))
+             (:durative-action cross :parameters (?r - robot) :duration (= ?duration 8)
+               :condition (over all (>= (wh ?r) 5)) :effect (and {drain} (at end (ferried)))))"
+        );
+        folder.file("domain.pddl", &domain);
+        folder.file(
+            "problem.pddl",
+            "(define (problem p) (:domain ferry) (:objects r1 r2 - robot) (:init (= (wh r1) 20) (= (wh r2) 21)) (:goal (ferried)))",
+        );
+        let (code, result) = team(&folder, "run", &["--agent-type", "robot"]);
+        assert_eq!(code, 0, "{result}");
+        let award = &entries(&folder, &result, "awarded")[0];
+        assert_eq!(award["bids"], serde_json::json!([{"robot": "r2", "cost": 8}]), "{drain}: {award}");
+    }
+}
