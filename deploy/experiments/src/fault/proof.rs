@@ -222,7 +222,38 @@ impl Remaining {
     /// Writes the task as PDDL, for another planner to check.
     pub fn export(&self, folder: &Path) -> Result<(), Failure> {
         let (problem, timing) = self.task(&self.snapshot.without_waiting(), &self.problem.goal);
-        write_file(folder, "domain.pddl", &timing.domain_text(&self.domain))?;
+        let mut domain = self.domain.clone();
+        domain.actions.iter_mut().for_each(|action| action.effect = unnested(&action.effect, &[]));
+        write_file(folder, "domain.pddl", &timing.domain_text(&domain))?;
         write_file(folder, "problem.pddl", &timing.problem_text(&problem))
+    }
+}
+
+/// The effect under these conditions, with no `when` or `forall` inside a `when`: PDDL's grammar allows neither.
+fn unnested(effect: &Effect, conditions: &[Condition]) -> Effect {
+    match effect {
+        Effect::And(parts) => Effect::And(parts.iter().map(|part| unnested(part, conditions)).collect()),
+        Effect::Forall(params, inner) => {
+            Effect::Forall(params.clone(), Box::new(unnested(inner, conditions)))
+        }
+        Effect::When(condition, inner) => {
+            unnested(inner, &[conditions, std::slice::from_ref(condition)].concat())
+        }
+        simple if conditions.is_empty() => simple.clone(),
+        simple => Effect::When(Condition::And(conditions.to_vec()), Box::new(simple.clone())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_exported_effect_has_only_literals_inside_a_when() {
+        let when = |conditions, effect| Effect::When(conditions, Box::new(effect));
+        let forall = |effect| Effect::Forall(vec![TypedName::new("x", "object")], Box::new(effect));
+        let (a, b, add) = (Condition::Atom(reached(0)), Condition::Atom(reached(1)), Effect::Add(reached(2)));
+        let nested = when(a.clone(), forall(when(b.clone(), add.clone())));
+        assert_eq!(unnested(&nested, &[]), forall(when(Condition::And(vec![a, b]), add)));
     }
 }
