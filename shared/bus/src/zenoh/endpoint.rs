@@ -126,6 +126,14 @@ impl Endpoint {
         let (again, pause) = (Instant::now() + FIRST_REPEAT, FIRST_REPEAT);
         let number = self.inbox.stats.published + 1;
         let large = payload.len() >= config::LARGE;
+        let was_over =
+            self.said.get(&topic).is_some_and(|said| said.payload.len() > config::ONE_THREAD_LIMIT);
+        if self.join.identity.is_some() && payload.len() > config::ONE_THREAD_LIMIT && !was_over {
+            tracing::warn!(
+                "{topic} has {} KiB, which a TLS router on one thread drops: start it with ZENOH_RUNTIME='()'",
+                payload.len() >> 10
+            );
+        }
         let same = |said: &Said| said.large == large;
         let on = match self.said.get(&topic).is_some_and(same).then(|| self.said.remove(&topic)).flatten() {
             Some(said) => said.on,
