@@ -107,7 +107,7 @@ class Commands(Warehouse):
         team = self.up(None, "--scene=FloorPlan6", "--team=robot1,robot17", "--step-ms=300")
         mission = team.submit("Slice the lettuce")
         eventually(lambda: "Lettuce" in json.dumps(run("status")[1]["robots"]))
-        kill(team.status().robots[0].pid)
+        kill(eventually(lambda: team.status().robots[0].pid))
         self.done(mission)
 
     def test_accepted_missions_outlive_every_process(self) -> None:
