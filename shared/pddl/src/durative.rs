@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use crate::ast::{
-    Action, ArithmeticOp, AssignOp, Atom, Comparison, Condition, Decimal, Domain, Effect, FunctionTerm,
-    NumericExpr, TypedName,
+    Action, Atom, Comparison, Condition, Decimal, Domain, Effect, FunctionTerm, NumericExpr, TypedName,
 };
 use crate::name::Name;
 use crate::rewrite::Rewrite;
@@ -204,31 +203,7 @@ struct Regression<'a>(Vec<&'a Effect>);
 
 impl Rewrite for Regression<'_> {
     fn number(&self, expression: &NumericExpr) -> NumericExpr {
-        fn after(effect: &Effect, term: &FunctionTerm, before: NumericExpr) -> NumericExpr {
-            match effect {
-                Effect::And(parts) => parts.iter().fold(before, |value, part| after(part, term, value)),
-                Effect::Assign(assign, target, value) if target == term => {
-                    let op = match assign {
-                        AssignOp::Assign => return value.clone(),
-                        AssignOp::Increase => ArithmeticOp::Add,
-                        AssignOp::Decrease => ArithmeticOp::Subtract,
-                        AssignOp::ScaleUp => ArithmeticOp::Multiply,
-                        AssignOp::ScaleDown => ArithmeticOp::Divide,
-                    };
-                    NumericExpr::Operation(op, vec![before, value.clone()])
-                }
-                _ => before,
-            }
-        }
-        match expression {
-            NumericExpr::Function(term) => {
-                self.0.iter().fold(expression.clone(), |value, effect| after(effect, term, value))
-            }
-            NumericExpr::Operation(op, operands) => {
-                NumericExpr::Operation(*op, operands.iter().map(|operand| self.number(operand)).collect())
-            }
-            NumericExpr::Number(_) => expression.clone(),
-        }
+        expression.regress(&self.0)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::ast::{Condition, Effect, FunctionTerm, NumericExpr, TypedName};
+use crate::ast::{ArithmeticOp, AssignOp, Condition, Effect, FunctionTerm, NumericExpr, TypedName};
 use crate::name::Name;
 
 /// The types that every object has: `object`, and whatever a domain declares above it.
@@ -104,6 +104,28 @@ impl NumericExpr {
             NumericExpr::Function(term) => vec![term],
             NumericExpr::Operation(_, parts) => parts.iter().flat_map(NumericExpr::functions).collect(),
         }
+    }
+
+    /// Its value after these unconditional effects, in terms of the values before them. Terms are matched by their text.
+    pub fn regress(&self, effects: &[&Effect]) -> NumericExpr {
+        self.substitute(&|term| {
+            let mut result = NumericExpr::Function(term.clone());
+            for effect in effects.iter().flat_map(|effect| effect.conjuncts()) {
+                let Effect::Assign(assign, target, value) = effect else { continue };
+                if target != term {
+                    continue;
+                }
+                let with = |op, before| NumericExpr::Operation(op, vec![before, value.clone()]);
+                result = match assign {
+                    AssignOp::Assign => value.clone(),
+                    AssignOp::Increase => with(ArithmeticOp::Add, result),
+                    AssignOp::Decrease => with(ArithmeticOp::Subtract, result),
+                    AssignOp::ScaleUp => with(ArithmeticOp::Multiply, result),
+                    AssignOp::ScaleDown => with(ArithmeticOp::Divide, result),
+                };
+            }
+            Some(result)
+        })
     }
 
     /// Replaces the function terms for which `value` has an expression.

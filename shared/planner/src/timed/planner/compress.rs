@@ -3,12 +3,10 @@
 //! Later conditions are regressed through the action's own unconditional effects, matching terms by their text.
 //! That is exact for the usual actions; the validator rejects the plans where it is not.
 
-use lamma_pddl::ast::{
-    Action, ArithmeticOp, AssignOp, Atom, Condition, Domain, Effect, FunctionTerm, NumericExpr,
-};
+use lamma_pddl::ast::{Action, Atom, Condition, Domain, Effect, NumericExpr};
 use lamma_pddl::durative::{Around, DurativeAction, Moment, TimedEffect};
 
-use super::syntax::{all, as_literal, binary, constant, extended, not, number};
+use super::syntax::{all, as_literal, constant, extended, not, number};
 use crate::timed::halves::cut;
 
 /// Unconditional effects that happen together.
@@ -29,21 +27,8 @@ impl<'a> Regression<'a> {
         values.max()
     }
 
-    fn value(&self, term: &FunctionTerm) -> NumericExpr {
-        self.0.iter().fold(NumericExpr::Function(term.clone()), |before, effect| match effect {
-            Effect::Assign(op, target, value) if target == term => match op {
-                AssignOp::Assign => value.clone(),
-                AssignOp::Increase => binary(ArithmeticOp::Add, &before, value),
-                AssignOp::Decrease => binary(ArithmeticOp::Subtract, &before, value),
-                AssignOp::ScaleUp => binary(ArithmeticOp::Multiply, &before, value),
-                AssignOp::ScaleDown => binary(ArithmeticOp::Divide, &before, value),
-            },
-            _ => before,
-        })
-    }
-
     fn number(&self, value: &NumericExpr) -> NumericExpr {
-        value.substitute(&|term| Some(self.value(term)))
+        value.regress(&self.0)
     }
 
     /// What must hold before the effects for `condition` to hold after them.
