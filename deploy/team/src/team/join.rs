@@ -14,7 +14,7 @@ use crate::error::Failure;
 use crate::inject::stage::staged;
 use crate::run::spec::RunSpec;
 
-/// Fewer threads for a process with one session: Zenoh's own choice is seven.
+/// One thread instead of Zenoh's seven. It is enough for one session, and TLS links are safe only with one.
 #[cfg(feature = "zenoh")]
 pub const RUNTIME: &str = "(app: (handover: rx), acc: (handover: rx), net: (handover: rx), tx: (handover: rx), rx: (worker_threads: 1))";
 
