@@ -1,0 +1,21 @@
+(define (domain parcels)
+  (:requirements :typing :durative-actions :numeric-fluents)
+  (:types robot parcel place)
+  (:predicates (robot-at ?r - robot ?p - place) (parcel-at ?x - parcel ?p - place)
+               (carries ?r - robot ?x - parcel) (address ?x - parcel ?p - place))
+  (:functions (distance ?from ?to - place) (weight ?x - parcel) (load ?r - robot) (capacity ?r - robot)
+              (total-distance))
+  (:durative-action drive
+    :parameters (?r - robot ?from ?to - place)
+    :duration (= ?duration (distance ?from ?to))
+    :condition (at start (robot-at ?r ?from))
+    :effect (and (at start (not (robot-at ?r ?from))) (at end (robot-at ?r ?to))
+                 (at end (increase (total-distance) (distance ?from ?to)))))
+  (:action pick
+    :parameters (?r - robot ?x - parcel ?p - place)
+    :precondition (and (robot-at ?r ?p) (parcel-at ?x ?p) (<= (+ (load ?r) (weight ?x)) (capacity ?r)))
+    :effect (and (not (parcel-at ?x ?p)) (carries ?r ?x) (increase (load ?r) (weight ?x))))
+  (:action drop
+    :parameters (?r - robot ?x - parcel ?p - place)
+    :precondition (and (robot-at ?r ?p) (carries ?r ?x) (address ?x ?p))
+    :effect (and (not (carries ?r ?x)) (parcel-at ?x ?p) (decrease (load ?r) (weight ?x)))))

@@ -1,0 +1,25 @@
+; A shuttle counts its bins with a successor relation.
+(define (domain lanes)
+  (:requirements :typing :durative-actions)
+  (:types node bin level shuttle)
+  (:predicates (lane ?to ?from - node) (hosts ?n - node ?v - shuttle) (stores ?n - node ?b - bin)
+               (rides ?b - bin ?v - shuttle) (fill ?l - level ?v - shuttle) (above ?more ?less - level))
+  (:durative-action lower
+    :parameters (?n - node ?b - bin ?less ?more - level ?v - shuttle)
+    :duration (= ?duration 1)
+    :condition (and (at start (rides ?b ?v)) (at start (fill ?more ?v)) (at start (above ?more ?less))
+                    (over all (hosts ?n ?v)))
+    :effect (and (at start (not (rides ?b ?v))) (at start (not (fill ?more ?v)))
+                 (at end (fill ?less ?v)) (at end (stores ?n ?b))))
+  (:durative-action raise
+    :parameters (?b - bin ?v - shuttle ?less ?more - level ?n - node)
+    :duration (= ?duration 1)
+    :condition (and (at start (stores ?n ?b)) (at start (fill ?less ?v)) (at start (above ?more ?less))
+                    (over all (hosts ?n ?v)))
+    :effect (and (at start (not (stores ?n ?b))) (at start (not (fill ?less ?v)))
+                 (at end (fill ?more ?v)) (at end (rides ?b ?v))))
+  (:durative-action roll
+    :parameters (?to ?from - node ?v - shuttle)
+    :duration (= ?duration 1)
+    :condition (and (at start (lane ?to ?from)) (at start (hosts ?from ?v)))
+    :effect (and (at start (not (hosts ?from ?v))) (at end (hosts ?to ?v)))))

@@ -1,0 +1,10 @@
+(define (domain lanes)
+  (:requirements :typing :durative-actions :negative-preconditions)
+  (:types node shuttle)
+  (:predicates (lane ?to ?from - node) (hosts ?n - node ?v - shuttle) (occupied ?n - node))
+  (:durative-action roll
+    :parameters (?to ?from - node ?v - shuttle)
+    :duration (= ?duration 1)
+    :condition (and (at start (lane ?to ?from)) (at start (hosts ?from ?v)) (at start (not (occupied ?to))))
+    :effect (and (at start (not (hosts ?from ?v))) (at end (hosts ?to ?v))
+                 (at start (occupied ?to)) (at end (not (occupied ?from))))))
