@@ -1,0 +1,76 @@
+//! Over the solvable worlds of `tests/fleets/generated.py`, which mix loads, batteries, a shared resource, windows and
+//! exclusive places: the team's plan is valid, and its makespan hardly depends on how the world is written.
+//!
+//! `LAMMA_SEEDS=FROM..TO` chooses the seeds.
+
+use std::process::Command;
+
+use crate::tools::{Folder, json, missing, output};
+
+const GENERATOR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fleets/generated.py");
+
+/// The first has readable names. The others draw names, orders and polarities.
+const RENAMINGS: [&str; 3] = ["0", "1", "2"];
+
+/// The longest makespan of a world's renamings is at most this many times the shortest.
+const SPREAD: f64 = 1.05;
+
+/// The makespan of a plan in the world, if the validator accepts it.
+fn validate(folder: &Folder, world: &str, plan: &str) -> Result<f64, String> {
+    let [domain, problem, plan] = ["domain.pddl", "problem.pddl", plan].map(|file| format!("{world}/{file}"));
+    let (code, verdict) = json(&output(folder, &["validate", &domain, &problem, &plan, "--format", "json"]));
+    match code {
+        0 => Ok(verdict["makespan"].as_f64().unwrap()),
+        _ => Err(format!("{plan}: {}", verdict["reason"])),
+    }
+}
+
+/// Writes one renaming of the seed's world, and gives the makespan of the team's plan.
+fn solve(folder: &Folder, seed: u64, renaming: &str) -> Result<f64, String> {
+    let world = format!("renaming-{renaming}");
+    let mut generator = Command::new("python3");
+    generator.args(["-B", GENERATOR, &seed.to_string(), renaming, &world]).current_dir(&folder.0);
+    let written = generator.output().unwrap();
+    assert!(written.status.success(), "{}", String::from_utf8_lossy(&written.stderr));
+    validate(folder, &world, "witness.plan")?;
+
+    let plan = format!("{world}/team.plan");
+    let args = ["solve", "--world", &world, "--plan-file", &plan, "--bus", "inproc", "--format", "json"];
+    let (code, result) = json(&output(folder, &args));
+    if code != 0 {
+        return Err(format!("{world}: exit code {code}: {}", result["reason"]));
+    }
+    validate(folder, &world, "team.plan")
+}
+
+fn check(folder: &Folder, seed: u64) -> Result<(), String> {
+    let mut makespans = Vec::new();
+    for renaming in RENAMINGS {
+        makespans.push(solve(folder, seed, renaming)?);
+    }
+    makespans.sort_by(f64::total_cmp);
+    if makespans[makespans.len() - 1] > SPREAD * makespans[0] {
+        return Err(format!("the makespans are {makespans:?}"));
+    }
+    Ok(())
+}
+
+#[test]
+fn plans_are_valid_and_as_short_however_a_world_is_written() {
+    if Command::new("python3").arg("--version").output().is_err() {
+        missing("python3");
+        return;
+    }
+    // Five consecutive seeds have every kind of load.
+    let seeds = std::env::var("LAMMA_SEEDS").unwrap_or("0..5".into());
+    let (from, to) = seeds.split_once("..").expect("LAMMA_SEEDS is FROM..TO");
+    let mut failures = Vec::new();
+    for seed in from.parse::<u64>().unwrap()..to.parse().unwrap() {
+        let folder = Folder::new(&format!("fleet-property-{seed}"));
+        if let Err(why) = check(&folder, seed) {
+            failures.push(format!("seed {seed}, kept in {}: {why}", folder.0.display()));
+            std::mem::forget(folder);
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
