@@ -1,0 +1,104 @@
+//! Distances to the places that are stops or ends, by Dijkstra's algorithm on the reversed graph.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+use std::rc::Rc;
+
+use crate::model::Link;
+use crate::work::Work;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Metric {
+    Time,
+    Cost,
+    Energy,
+}
+
+/// The distance from each place to one target: infinite without a path. Rounded down, so it is a lower bound.
+#[derive(Clone)]
+pub(crate) struct Table(Rc<[f32]>);
+
+impl Table {
+    pub fn from(&self, place: usize) -> f64 {
+        f64::from(self.0[place])
+    }
+}
+
+/// Computes each table once.
+pub(crate) struct Distances<'a> {
+    graphs: &'a [Vec<Vec<Link>>],
+    reversed: BTreeMap<(usize, Metric), Reversed>,
+    tables: BTreeMap<(usize, Metric, usize), Table>,
+    pub zero: Table,
+}
+
+impl<'a> Distances<'a> {
+    pub fn new(graphs: &'a [Vec<Vec<Link>>], places: usize) -> Self {
+        let zero = Table(vec![0.0; places].into());
+        Distances { graphs, reversed: BTreeMap::new(), tables: BTreeMap::new(), zero }
+    }
+
+    pub fn to(&mut self, graph: usize, metric: Metric, target: usize, work: &Work) -> Table {
+        let reversed = self
+            .reversed
+            .entry((graph, metric))
+            .or_insert_with(|| Reversed::new(&self.graphs[graph], metric));
+        let table = self.tables.entry((graph, metric, target)).or_insert_with(|| {
+            work.spend(reversed.origins.len());
+            Table(reversed.distances_to(target).into_iter().map(round_down).collect())
+        });
+        table.clone()
+    }
+}
+
+struct Reversed {
+    /// By target: each link's origin and length.
+    origins: Vec<Vec<(usize, f64)>>,
+    /// With links of one length, breadth-first search is enough.
+    uniform: bool,
+}
+
+impl Reversed {
+    fn new(graph: &[Vec<Link>], metric: Metric) -> Self {
+        let mut origins = vec![Vec::new(); graph.len()];
+        for link in graph.iter().flatten() {
+            let length = match metric {
+                Metric::Time => link.duration as f64,
+                Metric::Cost => link.cost,
+                Metric::Energy => link.energy,
+            };
+            origins[link.to].push((link.from, length));
+        }
+        let mut lengths = origins.iter().flatten().map(|&(_, length)| length);
+        let first = lengths.next();
+        let uniform = lengths.all(|length| Some(length) == first);
+        Reversed { origins, uniform }
+    }
+
+    fn distances_to(&self, target: usize) -> Vec<f64> {
+        let mut distances = vec![f64::INFINITY; self.origins.len()];
+        distances[target] = 0.0;
+        let mut queue = VecDeque::from([target]);
+        // Floats that are not negative are ordered like their bits.
+        let mut heap: BinaryHeap<(Reverse<u64>, usize)> = BinaryHeap::new();
+        while let Some(place) = queue.pop_front().or_else(|| heap.pop().map(|(_, place)| place)) {
+            for &(origin, length) in &self.origins[place] {
+                let distance = distances[place] + length;
+                if distance < distances[origin] {
+                    distances[origin] = distance;
+                    if self.uniform {
+                        queue.push_back(origin);
+                    } else {
+                        heap.push((Reverse(distance.to_bits()), origin));
+                    }
+                }
+            }
+        }
+        distances
+    }
+}
+
+fn round_down(exact: f64) -> f32 {
+    let rounded = exact as f32;
+    if f64::from(rounded) > exact { rounded.next_down() } else { rounded }
+}

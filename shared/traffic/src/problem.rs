@@ -1,0 +1,178 @@
+//! What the router takes and returns.
+
+/// Ticks of any length.
+pub type Time = i64;
+/// An index into [`Problem::capacity`].
+pub type Place = u32;
+/// The capacity of a place that holds any number of robots.
+pub const UNLIMITED: u32 = u32::MAX;
+/// The largest duration, [`Robot::ready`] or [`Stop::earliest`]. It keeps sums of times from overflowing.
+const LONGEST: Time = 1 << 50;
+
+/// Robots on a shared map, each with its stops in order.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Problem {
+    /// How many robots each place holds: 0 for an obstacle, or up to [`UNLIMITED`].
+    pub capacity: Vec<u32>,
+    /// One graph for each kind of robot, all over the same places.
+    pub graphs: Vec<Graph>,
+    /// The robots.
+    pub robots: Vec<Robot>,
+    /// What to minimise.
+    pub objective: Objective,
+}
+
+/// What to minimise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Objective {
+    /// The makespan, then the time spent driving.
+    Makespan,
+    /// The sum of the edges' costs, then the makespan.
+    Cost,
+}
+
+/// The directed moves of one kind of robot.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Graph {
+    /// The edges by origin.
+    pub edges: Vec<Vec<Edge>>,
+}
+
+/// A move to another place.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Edge {
+    /// The target, which the robot takes at the start of the move.
+    pub to: Place,
+    /// At least 1.
+    pub duration: Time,
+    /// How long after the start the origin is free again: from 1 to `duration`.
+    pub vacates: Time,
+    /// A lane that one robot at a time holds, for the whole move.
+    pub lane: Option<u32>,
+    /// Counts for [`Objective::Cost`]. Less than 0 counts as 0.
+    pub cost: f64,
+    /// The charge used. Less than 0 counts as 0.
+    pub energy: f64,
+}
+
+/// A robot and its work.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Robot {
+    /// An index into [`Problem::graphs`].
+    pub graph: usize,
+    /// The place it occupies from time 0.
+    pub start: Place,
+    /// The earliest start of its first step.
+    pub ready: Time,
+    /// Its stops in order.
+    pub stops: Vec<Stop>,
+    /// Where it must end; `None` for anywhere.
+    pub end: Option<Place>,
+    /// The initial charge; infinite without a battery.
+    pub charge: f64,
+}
+
+/// Work that a robot does at a place.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Stop {
+    /// Where it starts.
+    pub place: Place,
+    /// Where it ends: usually `place`. Otherwise it carries the robot, as a lift does, and holds both throughout.
+    pub exit: Place,
+    /// At least 1.
+    pub duration: Time,
+    /// The earliest start.
+    pub earliest: Time,
+    /// The latest start, or `Time::MAX`.
+    pub latest: Time,
+    /// Other robots' stops that end before it starts. With the robots' own orders they form no cycle.
+    pub after: Vec<StopId>,
+    /// Its start in a schedule that ignores traffic. Of equally urgent stops the earlier gets priority.
+    pub planned: Time,
+    /// The charge used.
+    pub energy: f64,
+    /// The charge afterwards, if it recharges the robot.
+    pub refill: Option<f64>,
+}
+
+/// One stop of one robot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StopId {
+    /// An index into [`Problem::robots`].
+    pub robot: usize,
+    /// An index into [`Robot::stops`].
+    pub stop: usize,
+}
+
+/// One step of a route. Between steps the robot waits where it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// A move along `edges[from][edge]` of the robot's graph.
+    Move {
+        /// The origin.
+        from: Place,
+        /// An index into the origin's edges.
+        edge: usize,
+        /// When it starts.
+        start: Time,
+    },
+    /// One of the robot's stops.
+    Stop {
+        /// An index into [`Robot::stops`].
+        index: usize,
+        /// When it starts.
+        start: Time,
+    },
+}
+
+/// A solution.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Routes {
+    /// Each robot's steps in order.
+    pub steps: Vec<Vec<Step>>,
+    /// When the last step ends; 0 without steps.
+    pub makespan: Time,
+}
+
+/// Why there is no solution.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoRoutes {
+    /// Even without traffic, a robot lacks the path, the charge or the time for a stop or its end.
+    Unreachable {
+        /// An index into [`Problem::robots`].
+        robot: usize,
+    },
+    /// No routes were found, though some may exist. A malformed problem also gets this answer.
+    GaveUp,
+    /// The caller cancelled the search.
+    Cancelled,
+}
+
+impl Problem {
+    /// Whether all indices and times are in range.
+    pub(crate) fn is_well_formed(&self) -> bool {
+        let is_place = |place: Place| (place as usize) < self.capacity.len();
+        let is_edge = |edge: &Edge| {
+            is_place(edge.to) && edge.duration <= LONGEST && (1..=edge.duration).contains(&edge.vacates)
+        };
+        let is_graph = |graph: &Graph| {
+            graph.edges.len() <= self.capacity.len() && graph.edges.iter().flatten().all(is_edge)
+        };
+        let exists = |id: &StopId| self.robots.get(id.robot).is_some_and(|robot| id.stop < robot.stops.len());
+        let is_stop = |stop: &Stop| {
+            is_place(stop.place)
+                && is_place(stop.exit)
+                && (1..=LONGEST).contains(&stop.duration)
+                && stop.earliest <= LONGEST
+                && stop.after.iter().all(exists)
+        };
+        let is_robot = |robot: &Robot| {
+            robot.graph < self.graphs.len()
+                && is_place(robot.start)
+                && robot.end.is_none_or(is_place)
+                && robot.ready <= LONGEST
+                && robot.stops.iter().all(is_stop)
+        };
+        self.graphs.iter().all(is_graph) && self.robots.iter().all(is_robot)
+    }
+}

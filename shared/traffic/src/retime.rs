@@ -1,0 +1,62 @@
+//! Starts every action as early as the order of visits to each place allows (Hönig et al., ICAPS 2016).
+
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
+
+use crate::model::{Action, FOREVER, Link, Model, Route};
+use crate::problem::{Time, UNLIMITED};
+
+/// Valid routes stay valid, and no action starts later than before.
+pub(crate) fn compact<'m>(model: &Model, routes: &[Route<'m>]) -> Option<Vec<Route<'m>>> {
+    let mut actions: Vec<(usize, &Action)> = Vec::new();
+    for (robot, route) in routes.iter().enumerate() {
+        actions.extend(route.iter().map(|action| (robot, action)));
+    }
+    actions.sort_by_key(|(_, action)| action.start);
+    schedule(model, actions.into_iter().map(|(robot, action)| (robot, action.link)))
+}
+
+/// Gives times to robots' links that are valid one after the other. `None` if a stop misses its time window.
+pub(crate) fn schedule<'m>(
+    model: &Model,
+    sequence: impl Iterator<Item = (usize, &'m Link)>,
+) -> Option<Vec<Route<'m>>> {
+    let robots = model.robots.len();
+    // For each place and lane: since when each of its vacant slots has been vacant.
+    let slots = |&capacity: &u32| (capacity != UNLIMITED).then(|| vec![Reverse(0); capacity as usize].into());
+    let mut vacant: Vec<Option<BinaryHeap<Reverse<Time>>>> = model.capacity.iter().map(slots).collect();
+    for robot in 0..robots {
+        vacant[model.start(robot).place].as_mut().map(BinaryHeap::pop);
+    }
+    let mut routes: Vec<Route> = vec![Vec::new(); robots];
+    let mut stop_ends: Vec<Vec<Time>> = vec![Vec::new(); robots];
+    for (robot, link) in sequence {
+        let mut action =
+            Action { link, start: routes[robot].last().map_or(model.start(robot).time, Action::end) };
+        let moves = link.to != link.from;
+        for resource in moves.then_some(link.to).into_iter().chain(link.lane) {
+            if let Some(slots) = &mut vacant[resource] {
+                action.start = action.start.max(slots.pop()?.0);
+            }
+        }
+        if let Some(stop) = action.stop().map(|index| &model.robots[robot].stops[index]) {
+            let ends = stop.after.iter().map(|id| stop_ends[id.robot][id.stop]);
+            action.start = ends.fold(action.start.max(stop.earliest), Time::max);
+            if action.start > stop.latest {
+                return None;
+            }
+            stop_ends[robot].push(action.end());
+        }
+        if action.end() >= FOREVER {
+            return None;
+        }
+        let origin = moves.then_some((link.from, action.start + link.vacates));
+        for (resource, time) in origin.into_iter().chain(link.lane.map(|lane| (lane, action.end()))) {
+            if let Some(slots) = &mut vacant[resource] {
+                slots.push(Reverse(time));
+            }
+        }
+        routes[robot].push(action);
+    }
+    Some(routes)
+}
