@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use lamma_pddl::Name;
+use lamma_world::internal::{Deliveries, Disconnected, idle, positions, read_map, time_unit};
 use lamma_world::{Shipped, World, WorldError};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
@@ -64,6 +65,11 @@ fn mistakes_name_the_file_and_the_remedy() {
         ("world.toml", "on_lost = \"beeep\"", "did you mean `beep`"),
         ("world.toml", "[phrases]\nat = [\"send {2}\"]", "2 arguments"),
         ("world.toml", "[names]\nkitchen = [\"galley\"]", "no object or type"),
+        ("world.toml", "[positions]\nkitchen = [0, 1]", "no object"),
+        ("world.toml", "[positions]\na = [0, nan]", "finite"),
+        ("world.toml", "time_unit = 1", "such as \"1s\""),
+        ("world.toml", "time_unit = \"0s\"", "positive"),
+        ("world.toml", "[idle]\ngoal = \"(at ?r nowhere)\"", "[idle] goal"),
         ("robots/drones.pddl", DRONE, "did you mean `drone`"),
     ] {
         let error = load(&[(file, text)]).unwrap_err().to_string();
@@ -83,7 +89,8 @@ fn files_from_windows_read_the_same() {
 
 #[test]
 fn shipped_worlds_load_at_any_size_and_overwrite_nothing() {
-    for (example, robots) in Shipped::ALL.into_iter().flat_map(|world| [(world, 2), (world, 50)]) {
+    let examples = Shipped::ALL.into_iter().chain([Shipped::Traffic]);
+    for (example, robots) in examples.flat_map(|world| [(world, 2), (world, 50)]) {
         let folder = tempfile::tempdir().unwrap();
         example.write(folder.path(), robots, 2 * robots, 7).unwrap();
         assert!(example.write(folder.path(), robots + 1, 1, 7).is_err());
@@ -107,6 +114,124 @@ fn damaged_files_give_a_world_or_a_message() {
         match load(&[(file, &words.join(" "))]) {
             Ok(world) => assert!(!world.task.agents.is_empty()),
             Err(error) => assert!(!error.to_string().is_empty()),
+        }
+    }
+}
+
+#[test]
+fn positions_the_time_unit_and_the_idle_job_are_read() {
+    let text = "time_unit = \"250ms\"\n[positions]\nA = [0, 2.5]\n\
+                [idle]\nwhen = \"(exists (?room - place) (at ?R ?room))\"\ngoal = \"(at ?r a)\"";
+    let settings = load(&[("world.toml", text)]).unwrap().settings;
+    assert_eq!(time_unit(&settings).unwrap().as_millis(), 250);
+    assert_eq!(positions(&settings)["A"], [0.0, 2.5]);
+    let idle = idle(&settings).unwrap();
+    assert_eq!([idle.when("c1"), idle.goal("c1")], ["(exists (?room - place) (at c1 ?room))", "(at c1 a)"]);
+}
+
+#[test]
+fn inferred_agent_types_cover_everything_that_acts() {
+    let go = |name: &str, kind: &str| {
+        format!(
+            "(:action {name} :parameters (?x - {kind} ?a ?b - row) :precondition (at ?x ?a)
+               :effect (and (not (at ?x ?a)) (at ?x ?b)))"
+        )
+    };
+    let lift = "(:action lift :parameters (?x - crate ?r - robot ?a - row) :effect (not (at ?x ?a)))";
+    for (actions, types, without_actor) in [
+        (go("fly", "drone"), "[robot, drone]", "[]"),
+        (
+            "(:action spray :parameters (?s - sprinkler ?a - row) :effect (wet ?a))".into(),
+            "[robot, sprinkler]",
+            "[]",
+        ),
+        (go("convey", "crate") + lift, "[robot]", "[convey]"),
+        ("(:action seep :parameters (?a ?b - row) :effect (wet ?b))".into(), "[robot]", "[seep]"),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        let domain = format!(
+            "(define (domain d) (:types robot drone sprinkler crate row) (:predicates (at ?x - object ?a - row) (wet ?a - row))
+               {} {actions})",
+            go("drive", "robot")
+        );
+        let problem = "(define (problem p) (:domain d) (:objects r - robot d - drone s - sprinkler c - crate a - row) (:init))";
+        std::fs::write(folder.path().join("domain.pddl"), domain).unwrap();
+        std::fs::write(folder.path().join("problem.pddl"), problem).unwrap();
+        let world = World::load(folder.path()).unwrap();
+        assert_eq!(
+            [format!("{:?}", world.agent_types), format!("{:?}", world.task.agentless)],
+            [types, without_actor]
+        );
+    }
+}
+
+const GRID: &str = "type octile\nheight 2\nwidth 3\nmap\n..@\n...\n";
+const ROUTES: &str = r#"{"features": [
+  {"properties": {"id": 1}, "geometry": {"type": "Point", "coordinates": [0, 0]}},
+  {"properties": {"id": 7}, "geometry": {"type": "Point", "coordinates": [3, 4]}},
+  {"properties": {"id": 9}, "geometry": {"type": "Point", "coordinates": [3, 0]}},
+  {"properties": {"id": 20, "startid": 1, "endid": 7}},
+  {"properties": {"id": 21, "startid": 7, "endid": 9}},
+  {"properties": {"id": 22, "startid": 9, "endid": 1}}]}"#;
+
+fn import(text: &str, disconnected: Disconnected) -> Result<World, WorldError> {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("site");
+    std::fs::write(&file, text).unwrap();
+    Deliveries { robots: 1, jobs: 2, seed: 0 }.write(&read_map(&file, disconnected)?, folder.path())?;
+    Ok(World::load(folder.path()).unwrap())
+}
+
+#[test]
+fn maps_become_worlds_with_lanes_travel_times_and_positions() {
+    let routes = import(ROUTES, Disconnected::Refuse).unwrap();
+    let problem = &routes.sources.last().unwrap().text;
+    assert!(
+        problem.contains("(= (travel-time n1 n7) 5.00)") && !problem.contains("(lane n7 n1)"),
+        "{problem}"
+    );
+    assert_eq!(positions(&routes.settings)["n7"], [3.0, 4.0]);
+    let grid = import(&format!("\u{feff}{}\r\n", GRID.replace('\n', "\r\n")), Disconnected::Refuse).unwrap();
+    let problem = &grid.sources.last().unwrap().text;
+    assert_eq!([problem.matches("(lane ").count(), problem.matches("(free ").count()], [10, 4]);
+    assert_eq!(positions(&grid.settings)["c2-1"], [2.0, 0.0]);
+    let part = import(&GRID.replace("..@\n...", ".@.\n@.."), Disconnected::KeepLargestPart).unwrap();
+    assert_eq!(Vec::from_iter(positions(&part.settings).keys()), ["c1-1", "c2-0", "c2-1"]);
+}
+
+#[test]
+fn a_broken_map_is_refused_by_the_place_that_is_wrong() {
+    let huge = format!("height 150\nwidth 150\nmap\n{}", format!("{}\n", ".".repeat(150)).repeat(150));
+    for (text, expected) in [
+        (GRID.replace("..@\n...", ".@.\n@.."), "to c0-0 (column 0 of row 0"),
+        (GRID.replace("..@", ".x@"), "line 5, column 2"),
+        (GRID.replace("..@", ".."), "line 5 has 2 cells"),
+        (GRID.replace("height 2", "height 3"), "has 2 rows"),
+        (huge, "the limit is 20000"),
+        ("image: depot.pgm".into(), "a map is a Nav2 route graph"),
+        (ROUTES.replace("\"endid\": 9", "\"endid\": 1"), "to n9 (node 9)"),
+        (ROUTES.replace("\"endid\": 1", "\"endid\": 5"), "edge 22: its `endid` is 5"),
+        (ROUTES.replace("\"id\": 9", "\"id\": 7"), "node 7 already"),
+        (ROUTES.replace("[3, 4]", "[3]"), "node 7 needs `coordinates`"),
+        (ROUTES[..100].into(), "line 3"),
+    ] {
+        let error = import(&text, Disconnected::Refuse).unwrap_err().to_string();
+        assert!(error.contains("site") && error.contains(expected), "{expected}: {error}");
+    }
+}
+
+/// `LAMMA_FUZZ=100000` tries more.
+#[test]
+fn damaged_maps_give_a_world_or_a_message() {
+    let mut random = SplitMix64::seed_from_u64(1);
+    let mut below = |count: usize| random.next_u32() as usize % count;
+    for _ in 0..std::env::var("LAMMA_FUZZ").map_or(300, |count| count.parse().unwrap()) {
+        let mut text = [GRID, ROUTES][below(2)].to_owned();
+        let at = below(text.len());
+        text.replace_range(at..=at, ["", "é", "@", "7", "\n", "1e99"][below(6)]);
+        match import(&text, [Disconnected::Refuse, Disconnected::KeepLargestPart][below(2)]) {
+            Ok(world) => assert!(positions(&world.settings).len() >= 2),
+            Err(error) => assert!(error.to_string().contains("site")),
         }
     }
 }

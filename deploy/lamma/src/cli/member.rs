@@ -144,9 +144,16 @@ pub struct NewArgs {
     /// Write an example world to this folder, to run with --world and to edit.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["secure", "prompts", "agents"])]
     pub world: Option<PathBuf>,
-    /// Example world: warehouse, hospital or assembly.
+    /// Example world: warehouse, hospital, assembly or traffic.
     #[arg(long, value_name = "NAME", default_value = "warehouse", requires = "world")]
     pub example: lamma_world::Shipped,
+    /// Write a delivery world on this map instead: a Nav2 route graph (.geojson) or a Moving AI grid (.map), of at
+    /// most 20,000 places.
+    #[arg(long, value_name = "FILE", requires = "world", conflicts_with = "example")]
+    pub map: Option<PathBuf>,
+    /// Keep only the largest connected part of a disconnected map.
+    #[arg(long, requires = "map")]
+    pub largest_part: bool,
     /// Number of robots in the world.
     #[arg(long, value_name = "N", default_value_t = 4, requires = "world")]
     pub robots: usize,

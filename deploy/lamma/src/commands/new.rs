@@ -4,6 +4,7 @@ use std::path::Path;
 
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_world::internal::{Deliveries, Disconnected, read_map};
 
 use crate::cli::NewArgs;
 use crate::out::say;
@@ -11,18 +12,27 @@ use crate::out::say;
 /// Writes what is asked for.
 pub fn new(args: &NewArgs) -> Result<u8, Failure> {
     if let Some(folder) = &args.world {
-        args.example.write(folder, args.robots, args.goals.unwrap_or(args.robots), args.seed)?;
-        let at = folder.display();
-        say(format_args!(
-            "the {} is in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}",
-            args.example
-        ));
+        let (what, at) = (world(args, folder)?, folder.display());
+        say(format_args!("{what} is in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}"));
         return Ok(exit::SUCCESS);
     }
     match &args.prompts {
         Some(folder) => prompts(folder),
         None => identities(args),
     }
+}
+
+/// Writes an example or a world on a map, and says what it is.
+fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
+    let (robots, jobs, seed) = (args.robots, args.goals.unwrap_or(args.robots), args.seed);
+    let Some(file) = &args.map else {
+        args.example.write(folder, robots, jobs, seed)?;
+        return Ok(format!("the {} world", args.example));
+    };
+    let disconnected = if args.largest_part { Disconnected::KeepLargestPart } else { Disconnected::Refuse };
+    let map = read_map(file, disconnected)?;
+    Deliveries { robots, jobs, seed }.write(&map, folder)?;
+    Ok(format!("a world with {} places and {} lanes", map.places(), map.lanes()))
 }
 
 /// The questions that a chat model is asked, each in a file.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 use lamma_report::report;
 use lamma_team::error::Failure;
@@ -56,6 +57,11 @@ fn introduce(source: &WorldSource, world: &World) -> Result<(), Failure> {
         Some(world) if world.settings.agent_types.is_empty() => {
             let types = Vec::from_iter(world.agent_types.iter().map(ToString::to_string));
             eprintln!("agent types: {} (inferred; --agent-type names others)", types.join(", "));
+            let is_common = |action: &&Name| task.agents.iter().all(|agent| agent.actions.contains(action));
+            let unowned = Vec::from_iter(task.agentless.iter().filter(is_common).map(Name::as_str));
+            if !unowned.is_empty() {
+                eprintln!("without an actor, so any robot may do them: {}", unowned.join(", "));
+            }
         }
         None if task.agentless.len() == task.domain.actions.len() => {
             eprintln!(

@@ -1,0 +1,66 @@
+//! Writing generated problems.
+
+use std::path::Path;
+
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{RngCore, SeedableRng};
+
+use crate::error::WorldError;
+
+pub(crate) const MAX_ROBOTS: usize = 10_000;
+pub(crate) const MAX_JOBS: usize = 100_000;
+
+/// The lines of a problem. Frozen fault suites depend on what a seed gives.
+pub(crate) struct Generator {
+    random: SplitMix64,
+    pub objects: Vec<String>,
+    pub init: Vec<String>,
+    pub goal: Vec<String>,
+}
+
+impl Generator {
+    pub fn new(seed: u64) -> Self {
+        let random = SplitMix64::seed_from_u64(seed);
+        Generator { random, objects: Vec::new(), init: Vec::new(), goal: Vec::new() }
+    }
+
+    /// From 1 to `most`.
+    pub fn draw(&mut self, most: usize) -> usize {
+        (self.random.next_u64() % most as u64) as usize + 1
+    }
+
+    /// Two different ones from 1 to `most`.
+    pub fn pair(&mut self, most: usize) -> (usize, usize) {
+        let first = self.draw(most);
+        (first, (first - 1 + self.draw(most - 1)) % most + 1)
+    }
+
+    pub fn declare(&mut self, prefix: &str, count: usize, kind: &str) {
+        let names: Vec<String> = (1..=count).map(|n| format!("{prefix}{n}")).collect();
+        self.objects.extend(names.chunks(10).map(|names| format!("{} - {kind}", names.join(" "))));
+    }
+
+    pub fn text(&self, world: &str) -> String {
+        let [objects, init, goal] = [&self.objects, &self.init, &self.goal].map(|lines| lines.join("\n    "));
+        format!(
+            "; The objects, robots among them, and the initial state.\n(define (problem day) (:domain {world})\n  \
+             (:objects\n    {objects})\n  (:init\n    {init})\n  \
+             ; Optional: an instruction or --goal takes its place.\n  (:goal (and\n    {goal})))\n"
+        )
+    }
+}
+
+/// Writes files into a folder. One that is there with other content is an error, and nothing is written.
+pub(crate) fn write_new(folder: &Path, files: &[(&str, &str)]) -> Result<(), WorldError> {
+    let files: Vec<_> = files.iter().map(|(name, text)| (folder.join(name), *text)).collect();
+    let differs =
+        |path: &Path, text: &str| path.exists() && !std::fs::read(path).is_ok_and(|b| b == text.as_bytes());
+    if let Some((path, _)) = files.iter().find(|(path, text)| differs(path, text)) {
+        return Err(WorldError::invalid(path, "it is there already: name another folder, or remove it"));
+    }
+    for (path, text) in files.iter().filter(|(path, _)| !path.exists()) {
+        std::fs::create_dir_all(path.parent().unwrap_or(folder)).map_err(WorldError::io(folder))?;
+        std::fs::write(path, text).map_err(WorldError::io(path))?;
+    }
+    Ok(())
+}
