@@ -1,6 +1,7 @@
 //! Bounds on the times of stops, by the critical path method with traffic ignored.
 
-use crate::model::{FOREVER, Leg};
+use crate::action::FOREVER;
+use crate::leg::Leg;
 use crate::problem::{NoRoutes, Robot, StopId, Time};
 
 /// The lists are by robot and leg. They refer to the start of the leg's stop, or to the arrival at the robot's end.

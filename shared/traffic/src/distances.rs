@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 use std::rc::Rc;
 
-use crate::model::Link;
+use crate::action::Link;
 use crate::work::Work;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,8 @@
 //! Large neighbourhood search: replans a few robots at a time, and keeps the result unless it is worse (Li et al.,
 //! IJCAI 2021).
 
-use crate::model::{self, Action, FOREVER, Model, Route};
+use crate::action::{self, Action, FOREVER, Route};
+use crate::model::Model;
 use crate::problem::{Objective, Time};
 use crate::random::Random;
 use crate::reservations::{Hold, Reservations, holds};
@@ -88,7 +89,7 @@ impl<'m, 'w> Improver<'m, 'w> {
 
     /// A robot to improve, more likely one with much to gain. `None` at the lower bound.
     fn choose(&self, criterion: Criterion, random: &mut Random) -> Option<usize> {
-        let makespan = model::makespan(&self.routes);
+        let makespan = action::makespan(&self.routes);
         if criterion == Criterion::Time && makespan <= self.model.timing.lower_bound {
             return None;
         }
@@ -116,19 +117,19 @@ impl<'m, 'w> Improver<'m, 'w> {
     /// robots yield to late ones. A stop that others wait for counts with the makespan that it implies.
     fn penalty(&self, robot: usize, criterion: Criterion, makespan: Time) -> f64 {
         if criterion == Criterion::Cost {
-            return model::cost(&self.routes[robot]);
+            return action::cost(&self.routes[robot]);
         }
         let steep = |time: Time| (0..3).fold(time as f64 / makespan as f64, |power, _| power * power);
         let awaited = |&(stop, _): &(usize, &Time)| !self.model.legs[robot][stop].successors.is_empty();
         let stops = self.stop_starts[robot].iter().enumerate().filter(awaited);
         let implied = stops.map(|(stop, start)| start + self.model.timing.remaining[robot][stop]);
-        implied.chain([model::finish(&self.routes[robot])]).map(steep).sum()
+        implied.chain([action::finish(&self.routes[robot])]).map(steep).sum()
     }
 
     /// Replans the robots in this order. Returns whether that was a gain.
     fn replan(&mut self, group: &[usize], criterion: Criterion) -> bool {
         let model = self.model;
-        let makespan = model::makespan(&self.routes);
+        let makespan = action::makespan(&self.routes);
         let total =
             |this: &Self| group.iter().map(|&robot| this.penalty(robot, criterion, makespan)).sum::<f64>();
         let before = total(self);
@@ -137,7 +138,7 @@ impl<'m, 'w> Improver<'m, 'w> {
         let mut spare_cost = f64::INFINITY;
         if for_cost || criterion == Criterion::Cost {
             let costs =
-                group.iter().map(|&robot| (model::cost(&self.routes[robot]), model.least_cost(robot)));
+                group.iter().map(|&robot| (action::cost(&self.routes[robot]), model.least_cost(robot)));
             spare_cost = costs.map(|(cost, least)| cost * (1.0 + 1e-12) - least).sum();
         }
 
@@ -153,7 +154,7 @@ impl<'m, 'w> Improver<'m, 'w> {
             let query =
                 Query { robot, from, windows: &windows, goal: Goal::End, criterion, deadline, cost_limit };
             let Some(route) = self.search.run(&self.reserved, &query) else { break };
-            spare_cost = cost_limit - model::cost(&route);
+            spare_cost = cost_limit - action::cost(&route);
             self.put(robot, route);
             planned += 1;
         }

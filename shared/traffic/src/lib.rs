@@ -15,14 +15,19 @@
 //!
 //! # Method
 //!
-//! Prioritised planning finds the first routes, and large neighbourhood search improves them. Both plan one robot at
-//! a time by safe-interval search. The result depends only on the arguments.
+//! Prioritised planning finds the first routes, or LaCAM where that fails. Restarts with other priorities and then
+//! large neighbourhood search improve them. The result depends only on the arguments.
 
+mod action;
+mod attempts;
 mod critical_path;
 mod distances;
 mod improve;
+mod lacam;
+mod leg;
 mod model;
 mod neighbourhood;
+mod pibt;
 mod prioritised;
 mod problem;
 mod random;
@@ -37,13 +42,9 @@ pub use problem::{
     Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
 };
 
-use model::{Model, Route};
+use model::Model;
 use random::Random;
 use work::Work;
-
-/// The effort allowed for the first routes: this much, and [`FIRST_EFFORT_PER_LEG`] for each leg.
-const FIRST_EFFORT: u64 = 10_000_000;
-const FIRST_EFFORT_PER_LEG: u64 = 200_000;
 
 /// Routes every robot through its stops to its end.
 ///
@@ -57,15 +58,13 @@ pub fn route(
     let work = Work::new(cancelled);
     let routes = Model::new(problem, &work).and_then(|model| {
         let mut random = Random::default();
-        let first = first_routes(&model, &work, &mut random).ok_or(NoRoutes::GaveUp)?;
-        let routes = improve::improve(&model, first, effort, &work, &mut random);
+        let first = attempts::first(&model, &work, &mut random).ok_or(NoRoutes::GaveUp)?;
+        let spent = work.spent();
+        let best = attempts::best(&model, first, effort / 3, &work, &mut random);
+        let effort = effort.saturating_sub(work.spent() - spent);
+        let routes = improve::improve(&model, best, effort, &work, &mut random);
         let steps = routes.iter().map(|route| route.iter().map(|action| action.step()).collect()).collect();
-        Ok(Routes { steps, makespan: model::makespan(&routes) })
+        Ok(Routes { steps, makespan: action::makespan(&routes) })
     });
     if work.was_cancelled() { Err(NoRoutes::Cancelled) } else { routes }
-}
-
-fn first_routes<'m>(model: &'m Model, work: &Work, random: &mut Random) -> Option<Vec<Route<'m>>> {
-    work.allow(FIRST_EFFORT + FIRST_EFFORT_PER_LEG * model.leg_count() as u64);
-    (0..).take_while(|_| !work.is_over()).find_map(|attempt| prioritised::plan(model, attempt, work, random))
 }

@@ -1,6 +1,7 @@
 //! Chooses the robots to replan together: one robot, and those in the way of a better route for it.
 
-use crate::model::{Action, FOREVER, Model, State};
+use crate::action::{Action, FOREVER, State};
+use crate::model::Model;
 use crate::random::Random;
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::Criterion;

@@ -4,8 +4,9 @@
 //! A new leg yields to committed routes only; the robots whose escapes it crosses get new ones. A robot that finds no
 //! escape gets out of the way first. So no robot is ever trapped, and idle robots make way.
 
-use crate::model::{self, FOREVER, Model, Route, State};
-use crate::problem::Time;
+use crate::action::{self, FOREVER, Route, State};
+use crate::model::Model;
+use crate::problem::{StopId, Time};
 use crate::random::Random;
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::{Criterion, Goal, Query, Search, Window};
@@ -15,36 +16,39 @@ use crate::work::Work;
 const RETRIES: usize = 8;
 /// How long a chain of robots may be that get out of each other's way.
 const DEPTH: usize = 3;
+/// A robot that has made way more often than this returns to its end last, and in random order. That breaks cycles.
+const PROMPT_RETURNS: usize = 4;
 /// An attempt ends after planning so many times as many legs as there are.
 const ROUNDS: usize = 4;
 
-/// Later attempts perturb the priorities more.
+/// Legs count as more urgent by their `head_starts`. On failure, returns the legs at which robots got stuck.
 pub(crate) fn plan<'m>(
     model: &'m Model,
-    attempt: usize,
+    head_starts: &[Vec<Time>],
     work: &Work,
     random: &mut Random,
-) -> Option<Vec<Route<'m>>> {
+) -> Result<Vec<Route<'m>>, Vec<StopId>> {
     let robots = model.robots.len();
-    let noise = model.timing.lower_bound as f64 * attempt.min(10) as f64 / 10.0;
-    let offsets: Vec<Time> = (0..robots).map(|_| (noise * random.fraction()) as Time).collect();
     let mut planner = Planner::new(model, work, random);
     let mut blocked = vec![false; robots];
     for _ in 0..ROUNDS * model.leg_count() {
         work.spend(1 + robots / 8);
         let candidates = (0..robots).filter(|&robot| !blocked[robot] && planner.can_go_on(robot));
-        let Some(robot) = candidates.min_by_key(|&robot| planner.priority(robot, offsets[robot])) else {
-            break;
-        };
+        let next = candidates.min_by_key(|&robot| planner.priority(robot, &head_starts[robot], random));
+        let Some(robot) = next.filter(|_| !work.is_over()) else { break };
         if planner.plan_leg(robot) {
             blocked.fill(false);
         } else {
             blocked[robot] = true;
         }
     }
-    let complete = (0..robots).all(|robot| planner.is_done(robot));
-    let joined = |progress: Progress<'m>| [progress.committed, progress.escape].concat();
-    complete.then(|| planner.progress.into_iter().map(joined).collect())
+    let stuck = (0..robots).filter(|&robot| planner.can_go_on(robot));
+    let stuck: Vec<_> =
+        stuck.map(|robot| StopId { robot, stop: planner.progress[robot].state.leg }).collect();
+    if !stuck.is_empty() {
+        return Err(stuck);
+    }
+    Ok(planner.progress.into_iter().map(|progress| [progress.committed, progress.escape].concat()).collect())
 }
 
 struct Progress<'m> {
@@ -53,6 +57,8 @@ struct Progress<'m> {
     state: State,
     stop_ends: Vec<Time>,
     escape: Route<'m>,
+    /// How often its last leg has been planned.
+    arrivals: usize,
 }
 
 struct Planner<'m, 'w> {
@@ -79,6 +85,7 @@ impl<'m, 'w> Planner<'m, 'w> {
                 state,
                 stop_ends: Vec::new(),
                 escape: Vec::new(),
+                arrivals: 0,
             });
         }
         Planner { model, search: Search::new(model, work, random), progress, committed, all }
@@ -98,23 +105,47 @@ impl<'m, 'w> Planner<'m, 'w> {
     }
 
     /// The latest departure that delays nothing. The smallest goes first.
-    fn priority(&self, robot: usize, offset: Time) -> (Time, Time) {
+    fn priority(&self, robot: usize, head_starts: &[Time], random: &mut Random) -> (Time, Time) {
+        if self.progress[robot].arrivals > PROMPT_RETURNS {
+            return (Time::MAX, random.bits().into());
+        }
         let State { leg, place, .. } = self.progress[robot].state;
         let timing = &self.model.timing;
         let arrival = timing.latest[robot][leg].min(timing.lower_bound - timing.remaining[robot][leg]);
         let planned = self.model.robots[robot].stops.get(leg).map_or(FOREVER, |stop| stop.planned);
-        (arrival - self.model.legs[robot][leg].time_from(place) + offset, planned)
+        (arrival - self.model.legs[robot][leg].time_from(place) - head_starts[leg], planned)
     }
 
     fn plan_leg(&mut self, robot: usize) -> bool {
         let leg = self.progress[robot].state.leg;
         let Some(stop) = self.model.robots[robot].stops.get(leg) else {
-            return self.advance(robot, &[], Goal::End, DEPTH);
+            self.progress[robot].arrivals += 1;
+            let returns = self.progress[robot].arrivals > 1;
+            return returns && self.return_around_others(robot) || self.advance(robot, &[], Goal::End, DEPTH);
         };
         let ends = stop.after.iter().map(|id| self.progress[id.robot].stop_ends[id.stop]);
         let earliest = ends.fold(stop.earliest, Time::max);
         let window = Window { earliest, latest: self.model.timing.latest[robot][leg] };
-        self.advance(robot, &[window], Goal::Park { avoid: &[] }, DEPTH)
+        self.advance(robot, &[window], Goal::Park { avoid: &|_| false }, DEPTH)
+    }
+
+    /// Two robots that return to their ends through each other's could go on doing so for ever.
+    fn return_around_others(&mut self, robot: usize) -> bool {
+        let old = self.take_escape(robot);
+        let found = self.search_among_all(robot, Goal::End);
+        let returns = found.is_some();
+        self.put_escape(robot, found.unwrap_or(old));
+        returns
+    }
+
+    /// A route that disturbs nobody, for a robot whose escape is taken.
+    fn search_among_all(&mut self, robot: usize, goal: Goal) -> Option<Route<'m>> {
+        let query = self.query(robot, &[], goal);
+        let departure = [Hold::departure(self.model, robot, &query.from)];
+        self.all.remove(robot, &departure);
+        let found = self.search.run(&self.all, &query);
+        self.all.add(robot, &departure);
+        found
     }
 
     /// Extends the robot's committed route through a stop, or without one to `goal`.
@@ -126,18 +157,44 @@ impl<'m, 'w> Planner<'m, 'w> {
             let found = self.search.run(&self.committed, &query);
             self.committed.add(robot, &departure);
             let Some(route) = found else { return false };
-            let mut avoid: Vec<usize> = route.iter().map(|action| action.link.to).collect();
-            let Err(trapped) = self.replace_escape(robot, route) else {
+            let mut passed: Vec<usize> = route.iter().map(|action| action.link.to).collect();
+            let Err(trapped) = self.replace_escape(robot, route, goal) else {
                 self.commit(robot);
                 return true;
             };
-            avoid.push(query.from.place);
-            avoid.sort_unstable();
-            if depth == 0 || !self.advance(trapped, &[], Goal::Park { avoid: &avoid }, depth - 1) {
+            passed.push(query.from.place);
+            let shut_out = self.shut_out(trapped, robot, goal);
+            let avoid = |place| passed.contains(&place) || shut_out(place);
+            if depth == 0 || !self.make_way(trapped, robot, Goal::Park { avoid: &avoid }, depth - 1) {
                 return false;
             }
         }
         false
+    }
+
+    /// Sends `robot` to `goal`, out of the way of `other`: if possible without displacing that one in turn.
+    fn make_way(&mut self, robot: usize, other: usize, goal: Goal, depth: usize) -> bool {
+        let Progress { state, escape, .. } = &self.progress[other];
+        let escape = holds(state, escape, FOREVER);
+        // Under a name of its own, so that removing it leaves the robot's other holds.
+        let name = self.progress.len() + depth;
+        self.committed.add(name, &escape);
+        let passes = self.advance(robot, &[], goal, depth);
+        self.committed.remove(name, &escape);
+        passes || self.advance(robot, &[], goal, depth)
+    }
+
+    /// Tells the places from which `robot` would return to its end through the end of `other`, if that is heading
+    /// there. Parked at one of them, the two would push each other back and forth for ever.
+    fn shut_out(&self, robot: usize, other: usize, goal: Goal) -> impl Fn(usize) -> bool + use<'m> {
+        let model = self.model;
+        let [own, others] = [robot, other].map(|robot| &model.legs[robot][self.progress[robot].state.leg]);
+        let applies = matches!(goal, Goal::End) && own.stop.is_none();
+        let end = model.robots[other].end.map(|end| end as usize);
+        let end = end.filter(|&end| applies && model.capacity[end] == 1);
+        move |place| {
+            end.is_some_and(|end| own.time_from(place) >= others.time_from(place) + own.time_from(end))
+        }
     }
 
     fn query<'a>(&self, robot: usize, windows: &'a [Window], goal: Goal<'a>) -> Query<'a> {
@@ -155,7 +212,7 @@ impl<'m, 'w> Planner<'m, 'w> {
 
     /// Makes `route` the robot's escape, and finds new escapes for those in its way. If one of them has none, this
     /// changes nothing and returns that robot.
-    fn replace_escape(&mut self, robot: usize, route: Route<'m>) -> Result<(), usize> {
+    fn replace_escape(&mut self, robot: usize, route: Route<'m>, goal: Goal) -> Result<(), usize> {
         let mut replaced = vec![(robot, self.take_escape(robot))];
         let mut displaced = Vec::new();
         for hold in holds(&self.progress[robot].state, &route, FOREVER) {
@@ -168,12 +225,9 @@ impl<'m, 'w> Planner<'m, 'w> {
         replaced.extend(displaced.iter().map(|&other| (other, self.take_escape(other))));
         self.put_escape(robot, route);
         for (done, &other) in displaced.iter().enumerate() {
-            let query = self.query(other, &[], Goal::Park { avoid: &[] });
-            let departure = [Hold::departure(self.model, other, &query.from)];
-            self.all.remove(other, &departure);
-            let found = self.search.run(&self.all, &query);
-            self.all.add(other, &departure);
-            let Some(escape) = found else {
+            let Some(escape) =
+                self.search_among_all(other, Goal::Park { avoid: &self.shut_out(other, robot, goal) })
+            else {
                 replaced[..=done].iter().for_each(|(robot, _)| drop(self.take_escape(*robot)));
                 replaced.into_iter().for_each(|(robot, escape)| self.put_escape(robot, escape));
                 return Err(other);
@@ -206,7 +260,7 @@ impl<'m, 'w> Planner<'m, 'w> {
         let progress = &mut self.progress[robot];
         let before = progress.state;
         progress.state = route.iter().fold(before, |state, action| state.after(action));
-        progress.stop_ends.extend(stop.map(|_| model::finish(&route)));
+        progress.stop_ends.extend(stop.map(|_| action::finish(&route)));
         for reservations in [&mut self.committed, &mut self.all] {
             reservations.remove(robot, &[Hold::departure(self.model, robot, &before)]);
             reservations.add(robot, &holds(&before, &route, progress.state.time));

@@ -1,6 +1,7 @@
 //! Who holds which place or lane when, and the safe intervals that this leaves.
 
-use crate::model::{Action, FOREVER, Model, State};
+use crate::action::{Action, FOREVER, State};
+use crate::model::Model;
 use crate::problem::{Time, UNLIMITED};
 use crate::work::Work;
 

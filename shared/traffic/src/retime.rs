@@ -3,7 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::model::{Action, FOREVER, Link, Model, Route};
+use crate::action::{Action, FOREVER, Link, Route};
+use crate::model::Model;
 use crate::problem::{Time, UNLIMITED};
 
 /// Valid routes stay valid, and no action starts later than before.

@@ -6,7 +6,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use crate::model::{Action, FOREVER, Link, Model, Route, State};
+use crate::action::{Action, FOREVER, Link, Route, State};
+use crate::model::Model;
 use crate::problem::{Time, UNLIMITED};
 use crate::random::Random;
 use crate::reservations::Reservations;
@@ -24,8 +25,8 @@ pub(crate) struct Window {
 pub(crate) enum Goal<'a> {
     /// At its end.
     End,
-    /// At the nearest place from which it can go on later. `avoid` is sorted.
-    Park { avoid: &'a [usize] },
+    /// At the nearest place from which it can go on later.
+    Park { avoid: &'a dyn Fn(usize) -> bool },
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -141,7 +142,7 @@ impl<'m, 'w> Search<'m, 'w> {
     fn is_goal(&self, query: &Query, state: &State) -> bool {
         match query.goal {
             Goal::End => self.model.is_done(query.robot, state.leg, state.place),
-            Goal::Park { avoid } => avoid.binary_search(&state.place).is_err(),
+            Goal::Park { avoid } => !avoid(state.place),
         }
     }
 
@@ -232,7 +233,7 @@ impl<'m, 'w> Search<'m, 'w> {
 
         // Single precision is enough for an order, and its bits sort as the numbers do.
         let bits = |value: f64| u128::from((value as f32).abs().to_bits());
-        let (time, total) = (bits(arrival as f64), bits(total_cost));
+        let (time, total) = (bits((arrival - query.from.time) as f64), bits(total_cost));
         let stops_left = stops_left.min(u16::MAX.into()) as u128;
         let rank = match query.criterion {
             Criterion::Time if parking => stops_left << 64 | total << 32 | time,

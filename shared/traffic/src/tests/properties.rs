@@ -1,8 +1,11 @@
 //! Random problems that use every feature.
 
-use super::{edge, robot, solve, stop, undirected};
+use std::collections::BTreeSet;
+
+use super::builders::{edge, robot, solve, stop, undirected};
+use super::checker::check;
 use crate::random::Random;
-use crate::{Edge, Objective, Place, Problem, Stop, StopId, Time, UNLIMITED};
+use crate::{Edge, Objective, Place, Problem, Robot, Stop, StopId, Time, UNLIMITED};
 
 /// A random walk of all robots, one step at a time, written down as a problem. So it has a solution.
 fn solvable(seed: u64) -> Problem {
@@ -39,7 +42,7 @@ fn solvable(seed: u64) -> Problem {
     at.truncate(1 + random.below(places / 2));
     for &start in &at {
         let ready = random.below(3) as Time * unit;
-        problem.robots.push(crate::Robot { graph: random.below(2), ready, ..robot(start, None) });
+        problem.robots.push(Robot { graph: random.below(2), ready, ..robot(start, None) });
     }
 
     let mut used = vec![0.0; at.len()];
@@ -85,8 +88,102 @@ fn solvable(seed: u64) -> Problem {
 
 #[test]
 fn solvable_problems_get_valid_routes() {
-    let failed: Vec<_> =
-        (0..300).filter_map(|seed| Some((seed, solve(&solvable(seed), 20_000).err()?))).collect();
-    assert!(failed.len() < 15, "{failed:?}");
-    println!("{failed:?}");
+    for seed in 0..500 {
+        assert!(solve(&solvable(seed), 20_000).is_ok(), "seed {seed}");
+    }
+}
+
+#[test]
+fn effort_never_makes_routes_worse() {
+    let mut gains = 0;
+    for seed in 0..100 {
+        let problem = solvable(seed);
+        let [first, improved] = [0, 50_000].map(|effort| {
+            let routes = solve(&problem, effort).unwrap();
+            match problem.objective {
+                Objective::Makespan => routes.makespan as f64,
+                Objective::Cost => check(&problem, &routes),
+            }
+        });
+        assert!(improved <= first + 1e-6, "seed {seed}");
+        gains += usize::from(improved < first - 1e-6);
+    }
+    assert!(gains >= 20, "only {gains} were improved");
+}
+
+#[test]
+fn the_same_problem_gets_the_same_routes() {
+    for seed in 0..20 {
+        assert_eq!(solve(&solvable(seed), 20_000), solve(&solvable(seed), 20_000));
+    }
+}
+
+/// By exhaustive search, one move at a time.
+fn has_solution(problem: &Problem) -> bool {
+    let mut open = vec![problem.robots.iter().map(|robot| robot.start).collect::<Vec<_>>()];
+    let mut seen = BTreeSet::new();
+    while let Some(at) = open.pop() {
+        if problem.robots.iter().zip(&at).all(|(robot, &place)| robot.end == Some(place)) {
+            return true;
+        }
+        for (index, &place) in at.iter().enumerate() {
+            for edge in problem.graphs[0].edges[place as usize].iter().filter(|edge| !at.contains(&edge.to)) {
+                let mut next = at.clone();
+                next[index] = edge.to;
+                if seen.insert(next.clone()) {
+                    open.push(next);
+                }
+            }
+        }
+    }
+    false
+}
+
+#[test]
+fn small_puzzles_are_solved_exactly_if_they_have_a_solution() {
+    let mut solved = 0;
+    for seed in 0..40 {
+        let mut random = Random::new(seed);
+        let pairs: Vec<_> = (1..7).map(|to| (random.below(to) as Place, to as Place)).collect();
+        let [mut starts, mut ends] = [[0, 1, 2, 3, 4, 5, 6]; 2];
+        random.shuffle(&mut starts);
+        random.shuffle(&mut ends);
+        let robots = (0..3 + random.below(2)).map(|index| robot(starts[index], Some(ends[index])));
+        let problem = undirected(&pairs, robots.collect());
+        assert_eq!(solve(&problem, 0).is_ok(), has_solution(&problem), "seed {seed}");
+        solved += usize::from(has_solution(&problem));
+    }
+    assert!((10..40).contains(&solved), "{solved} have a solution");
+}
+
+#[test]
+fn extreme_values_cause_no_panic() {
+    for seed in 0..300 {
+        let mut problem = solvable(seed);
+        let mut random = Random::new(seed);
+        let time = [Time::MIN, -1, 0, 1 << 50, Time::MAX][random.below(5)];
+        let number = [f64::NAN, f64::INFINITY, f64::NEG_INFINITY, -1.0, f64::MAX][random.below(5)];
+        let robot = &mut problem.robots[0];
+        let edges = problem.graphs[robot.graph].edges.iter_mut().flatten().step_by(3);
+        let stops = robot.stops.iter_mut();
+        match random.below(14) {
+            0 => robot.ready = time,
+            1 => robot.charge = number,
+            2 => robot.end = Some(Place::MAX),
+            3 => problem.capacity[robot.start as usize] = 0,
+            4 => edges.for_each(|edge| edge.duration = time),
+            5 => edges.for_each(|edge| edge.vacates = time),
+            6 => edges.for_each(|edge| edge.cost = number),
+            7 => edges.for_each(|edge| edge.energy = number),
+            8 => stops.for_each(|stop| stop.duration = time),
+            9 => stops.for_each(|stop| (stop.earliest, stop.planned) = (time, time)),
+            10 => stops.for_each(|stop| stop.latest = time),
+            11 => stops.for_each(|stop| stop.energy = number),
+            12 => stops.for_each(|stop| stop.refill = Some(number)),
+            _ => stops.for_each(|stop| stop.after.push(StopId { robot: 0, stop: random.below(9) })),
+        }
+        if let Ok(routes) = crate::route(&problem, 5_000, &|| false) {
+            assert_eq!(routes.steps.len(), problem.robots.len());
+        }
+    }
 }

@@ -1,0 +1,92 @@
+//! The parts of a route, and a robot's state between them.
+
+use crate::problem::{Place, Robot, Step, Time};
+
+/// Later than any step, and small enough to add to.
+pub(crate) const FOREVER: Time = 1 << 60;
+
+/// An edge or a stop.
+pub(crate) struct Link {
+    pub kind: Kind,
+    pub from: usize,
+    pub to: usize,
+    pub duration: Time,
+    pub vacates: Time,
+    /// Lanes are numbered after the places.
+    pub lane: Option<usize>,
+    /// If the objective is the makespan, the time spent driving.
+    pub cost: f64,
+    pub energy: f64,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Kind {
+    Move { edge: usize },
+    Stop { index: usize, refill: Option<f64> },
+}
+
+/// A link at a time.
+#[derive(Clone, Copy)]
+pub(crate) struct Action<'m> {
+    pub link: &'m Link,
+    pub start: Time,
+}
+
+impl Action<'_> {
+    pub fn end(&self) -> Time {
+        self.start + self.link.duration
+    }
+
+    pub fn stop(&self) -> Option<usize> {
+        match self.link.kind {
+            Kind::Move { .. } => None,
+            Kind::Stop { index, .. } => Some(index),
+        }
+    }
+
+    pub fn step(&self) -> Step {
+        match self.link.kind {
+            Kind::Move { edge } => Step::Move { from: self.link.from as Place, edge, start: self.start },
+            Kind::Stop { index, .. } => Step::Stop { index, start: self.start },
+        }
+    }
+}
+
+pub(crate) type Route<'m> = Vec<Action<'m>>;
+
+pub(crate) fn finish(route: &[Action]) -> Time {
+    route.last().map_or(0, Action::end)
+}
+
+pub(crate) fn makespan(routes: &[Route]) -> Time {
+    routes.iter().map(|route| finish(route)).max().unwrap_or(0)
+}
+
+pub(crate) fn cost(route: &[Action]) -> f64 {
+    route.iter().map(|action| action.link.cost).sum()
+}
+
+/// A robot between two actions.
+#[derive(Clone, Copy)]
+pub(crate) struct State {
+    pub place: usize,
+    pub time: Time,
+    pub charge: f64,
+    /// The number of stops done.
+    pub leg: usize,
+}
+
+impl State {
+    pub fn initial(robot: &Robot) -> State {
+        State { place: robot.start as usize, time: robot.ready.max(0), charge: robot.charge.max(0.0), leg: 0 }
+    }
+
+    pub fn after(&self, action: &Action) -> State {
+        let left = self.charge - action.link.energy;
+        let (charge, leg) = match action.link.kind {
+            Kind::Move { .. } => (left, self.leg),
+            Kind::Stop { refill, .. } => (refill.unwrap_or(left), self.leg + 1),
+        };
+        State { place: action.link.to, time: action.end(), charge, leg }
+    }
+}

@@ -1,0 +1,101 @@
+//! The legs of a robot's work, with the distances and the charge that each needs.
+
+use crate::action::{Action, FOREVER, Kind, Link, State};
+use crate::distances::{Distances, Metric, Table};
+use crate::problem::{Objective, Robot, StopId, Time};
+use crate::work::Work;
+
+/// Absorbs rounding in sums of energies.
+const CHARGE_TOLERANCE: f64 = 1e-9;
+
+/// The way to a stop, or from the last stop to the robot's end.
+pub(crate) struct Leg {
+    /// Where it begins, if the robot is not driven away from there.
+    pub origin: usize,
+    /// `None` on the last leg.
+    pub stop: Option<Link>,
+    pub time: Table,
+    pub cost: Table,
+    energy: Table,
+    /// The charge needed on arrival, to get to the next refill or the end.
+    reserve: f64,
+    /// The least cost of the legs after it.
+    pub later_cost: f64,
+    /// The stops that list this leg's stop in their `after`.
+    pub successors: Vec<StopId>,
+}
+
+impl Leg {
+    /// The time it takes without traffic.
+    pub fn travel(&self) -> Time {
+        self.time_from(self.origin)
+    }
+
+    pub fn time_from(&self, place: usize) -> Time {
+        (self.time.from(place) as Time).min(FOREVER)
+    }
+
+    /// Whether the path and the charge suffice to go on from `state`.
+    pub fn is_feasible(&self, state: &State) -> bool {
+        self.time.from(state.place).is_finite()
+            && state.charge + CHARGE_TOLERANCE >= self.energy.from(state.place) + self.reserve
+    }
+}
+
+/// Built from the last leg to the first, since each depends on those after it.
+pub(crate) fn legs_of(
+    robot: &Robot,
+    objective: Objective,
+    distances: &mut Distances,
+    work: &Work,
+) -> Vec<Leg> {
+    let has_battery = robot.charge != f64::INFINITY || robot.stops.iter().any(|stop| stop.refill.is_some());
+    let mut legs: Vec<Leg> = Vec::new();
+    for index in (0..=robot.stops.len()).rev() {
+        let stop = robot.stops.get(index);
+        let mut table = |metric| match stop.map(|stop| stop.place).or(robot.end) {
+            Some(target) if has_battery || metric != Metric::Energy => {
+                distances.to(robot.graph, metric, target as usize, work)
+            }
+            _ => distances.zero.clone(),
+        };
+        let (reserve, later_cost) = stop.zip(legs.last()).map_or((0.0, 0.0), |(stop, next)| {
+            let onward =
+                if stop.refill.is_some() { 0.0 } else { next.energy.from(next.origin) + next.reserve };
+            ((stop.energy + onward).max(0.0), next.cost.from(next.origin) + next.later_cost)
+        });
+        legs.push(Leg {
+            origin: robot.stops[..index].last().map_or(robot.start, |stop| stop.exit) as usize,
+            stop: stop.map(|stop| Link {
+                kind: Kind::Stop { index, refill: stop.refill },
+                from: stop.place as usize,
+                to: stop.exit as usize,
+                duration: stop.duration,
+                vacates: stop.duration,
+                lane: None,
+                cost: 0.0,
+                energy: stop.energy,
+            }),
+            time: table(Metric::Time),
+            cost: table(if objective == Objective::Cost { Metric::Cost } else { Metric::Time }),
+            energy: table(Metric::Energy),
+            reserve,
+            later_cost,
+            successors: Vec::new(),
+        });
+    }
+    legs.reverse();
+    legs
+}
+
+pub(crate) fn is_feasible_alone(robot: &Robot, legs: &[Leg]) -> bool {
+    let mut state = State::initial(robot);
+    legs.iter().all(|leg| {
+        let feasible = leg.is_feasible(&state);
+        state.charge -= leg.energy.from(state.place);
+        if let Some(link) = &leg.stop {
+            state = state.after(&Action { link, start: 0 });
+        }
+        feasible
+    })
+}

@@ -1,0 +1,49 @@
+//! Short ways to write and solve problems.
+
+use super::checker;
+use crate::{Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Stop, Time};
+
+pub fn edge(to: Place, duration: Time) -> Edge {
+    Edge { to, duration, vacates: duration, lane: None, cost: 1.0, energy: 1.0 }
+}
+
+pub fn robot(start: Place, end: Option<Place>) -> Robot {
+    Robot { graph: 0, start, ready: 0, stops: Vec::new(), end, charge: f64::INFINITY }
+}
+
+pub fn stop(place: Place) -> Stop {
+    Stop {
+        place,
+        exit: place,
+        duration: 1,
+        earliest: 0,
+        latest: Time::MAX,
+        after: Vec::new(),
+        planned: 0,
+        energy: 0.0,
+        refill: None,
+    }
+}
+
+/// The routes, checked.
+pub fn solve(problem: &Problem, effort: u64) -> Result<Routes, NoRoutes> {
+    crate::route(problem, effort, &|| false).inspect(|routes| {
+        checker::check(problem, routes);
+    })
+}
+
+/// Exclusive places, joined both ways by moves of one tick.
+pub fn undirected(pairs: &[(Place, Place)], robots: Vec<Robot>) -> Problem {
+    let places = pairs.iter().map(|&(a, b)| a.max(b) as usize + 1).max().unwrap();
+    let mut edges = vec![Vec::new(); places];
+    for &(a, b) in pairs {
+        edges[a as usize].push(edge(b, 1));
+        edges[b as usize].push(edge(a, 1));
+    }
+    Problem {
+        capacity: vec![1; places],
+        graphs: vec![Graph { edges }],
+        robots,
+        objective: Objective::Makespan,
+    }
+}
