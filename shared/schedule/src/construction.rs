@@ -1,0 +1,167 @@
+//! The first timeline: jobs of several tasks are appended to the routes, and resources serve first who comes first.
+
+use crate::edit::{Edit, Turn};
+use crate::events::{Action, Itinerary, TAGS};
+use crate::model::Model;
+use crate::problem::Time;
+use crate::route::{Progress, Route, evaluate};
+use crate::timeline::{Clock, EventId, Timeline, Times};
+
+/// A task at the end of a robot's route.
+struct Choice {
+    task: usize,
+    mode: usize,
+    robot: usize,
+    after: Progress,
+    /// When each of its operations ends.
+    ends: Vec<Time>,
+}
+
+/// Appends the jobs that are in no route yet, each task to the robot that ends it soonest. Gives them in that order.
+pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<usize> {
+    let mut is_routed = vec![false; model.jobs.len()];
+    routes.iter().flat_map(|route| &route.operations).for_each(|&op| is_routed[model.job_of(op)] = true);
+    let mut progress: Vec<Progress> =
+        routes.iter().map(|route| route.gaps[route.operations.len()].before).collect();
+    let mut appended = Vec::new();
+    for job in (0..model.jobs.len()).filter(|&job| !is_routed[job]) {
+        let chains = model.jobs[job].recipes.iter().filter(|tasks| tasks.len() > 1);
+        let plans = chains.filter_map(|tasks| {
+            tasks.clone().try_fold(Vec::new(), |mut chosen, task| {
+                chosen.push(choose(model, routes, &progress, &chosen, task)?);
+                Some(chosen)
+            })
+        });
+        let Some(plan) = plans.min_by_key(|plan| plan.iter().map(|choice| choice.after.time).max()) else {
+            continue;
+        };
+        for choice in plan {
+            routes[choice.robot].operations.extend(model.modes[choice.mode].operations.clone());
+            progress[choice.robot] = choice.after;
+        }
+        appended.push(job);
+    }
+    appended
+}
+
+fn choose(
+    model: &Model<'_>,
+    routes: &[Route],
+    progress: &[Progress],
+    chosen: &[Choice],
+    task: usize,
+) -> Option<Choice> {
+    let end_of = |step: usize| {
+        let mut operations = chosen.iter().flat_map(|c| model.modes[c.mode].operations.clone().zip(&c.ends));
+        operations.find(|(op, _)| model.operations[*op].step == step).map_or(0, |(_, end)| *end)
+    };
+    let mut candidates = Vec::new();
+    for mode in model.tasks[task].modes.clone() {
+        for &robot in model.robots_of(mode) {
+            let own = || chosen.iter().filter(|choice| choice.robot == robot);
+            if own().any(|choice| model.tasks[task].apart.contains(&choice.task)) {
+                continue;
+            }
+            let (mut after, mut ends) = (own().next_back().map_or(progress[robot], |c| c.after), Vec::new());
+            for operation in &model.operations[model.modes[mode].operations.clone()] {
+                after.visit(model.network(robot), &operation.spec);
+                let released = operation.after.iter().map(|&step| end_of(step)).max().unwrap_or(0);
+                after.time = after.time.max(released + operation.spec.duration);
+                ends.push(after.time);
+            }
+            candidates.push(Choice { task, mode, robot, after, ends });
+        }
+    }
+    candidates.sort_by_key(|choice| choice.after.time);
+    candidates.into_iter().find(|choice| {
+        let own = chosen.iter().chain([choice]).filter(|other| other.robot == choice.robot);
+        let added = own.flat_map(|other| model.modes[other.mode].operations.clone());
+        let operations: Vec<usize> = routes[choice.robot].operations.iter().copied().chain(added).collect();
+        evaluate(model, choice.robot, &operations).is_some()
+    })
+}
+
+/// The timeline of these routes; `None` if it ends in a deadlock.
+pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[usize]) -> Option<Timeline> {
+    // Rides are spread evenly over vehicles that go the same way.
+    let vehicles: Vec<u8> =
+        (0..(model.steps + routes.len()) * TAGS).map(|tag| (tag / TAGS * 7 % 251) as u8).collect();
+    let itineraries = routes.iter().map(|route| {
+        let mut itinerary = Itinerary { operations: route.operations.clone(), ..Itinerary::default() };
+        itinerary.update(model, route.robot, &vehicles).then_some(itinerary)
+    });
+    let itineraries = itineraries.collect::<Option<Vec<_>>>()?;
+    let (mut clock, mut alone) = (Clock::default(), Times::default());
+    if !clock.run(model, &itineraries, None, &mut alone) {
+        return None;
+    }
+    let mut timeline = Timeline { itineraries, orders: Vec::new(), vehicles, times: Times::default() };
+    // A resource that is handed over with the work may need whole jobs one after the other.
+    for ranked in [&[], appended] {
+        timeline.orders = first_come(model, &timeline.itineraries, &alone, ranked);
+        if clock.run(model, &timeline.itineraries, Some(&timeline.orders), &mut timeline.times) {
+            return Some(timeline);
+        }
+    }
+    None
+}
+
+/// The takes of each resource by time, and those of the `ranked` jobs after all others. A robot that holds a resource
+/// takes further ones with the priority of the first, so that two robots never hold what the other waits for.
+fn first_come(
+    model: &Model<'_>,
+    itineraries: &[Itinerary],
+    times: &Times,
+    ranked: &[usize],
+) -> Vec<Vec<EventId>> {
+    let mut rank_of = vec![0; model.jobs.len()];
+    ranked.iter().zip(1..).for_each(|(&job, rank)| rank_of[job] = rank);
+    let mut takes = vec![Vec::new(); model.problem.resources.len()];
+    for (robot, itinerary) in itineraries.iter().enumerate() {
+        let (mut held, mut since) = (0_usize, 0);
+        for (index, event) in itinerary.events.iter().enumerate() {
+            match event.action {
+                Action::Take { resource, .. } => {
+                    if held == 0 {
+                        since = times.moments[robot][index].time;
+                    }
+                    held += 1;
+                    let operation = itinerary.operations.get(itinerary.activities[event.activity].position);
+                    let rank = operation.map_or(ranked.len(), |&op| rank_of[model.job_of(op)]);
+                    takes[resource].push((rank, since, EventId::new(robot, index)));
+                }
+                Action::Give { .. } => held = held.saturating_sub(1),
+                Action::Await(_) | Action::Signal(_) | Action::Window { .. } => {}
+            }
+        }
+    }
+    takes.iter_mut().for_each(|takes| takes.sort_unstable());
+    takes.into_iter().map(|takes| takes.into_iter().map(|(.., event)| event).collect()).collect()
+}
+
+/// The timeline without the jobs that miss a window because they wait for others.
+pub(crate) fn without_late_jobs(model: &Model<'_>, mut timeline: Timeline) -> Option<Timeline> {
+    while let Some(late) = timeline.times.late {
+        let itinerary = &timeline.itineraries[late.robot as usize];
+        let activity = itinerary.activities.get(itinerary.events[late.index as usize].activity);
+        let operation = activity.and_then(|activity| itinerary.operations.get(activity.position));
+        let job = model.job_of(*operation.or(itinerary.operations.last())?);
+        let mut edit = Edit::default();
+        for robot in 0..timeline.itineraries.len() {
+            if timeline.itineraries[robot].operations.iter().any(|&op| model.job_of(op) == job) {
+                edit.route(&mut timeline, robot).retain(|&op| model.job_of(op) != job);
+            }
+        }
+        if !edit.finish(model, &mut timeline, Turn::AsBefore)
+            || !Clock::default().run(
+                model,
+                &timeline.itineraries,
+                Some(&timeline.orders),
+                &mut timeline.times,
+            )
+        {
+            return None;
+        }
+    }
+    Some(timeline)
+}

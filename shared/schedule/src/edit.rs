@@ -1,0 +1,162 @@
+//! A change to a timeline that can be undone.
+
+use crate::events::{Action, Itinerary};
+use crate::model::Model;
+use crate::problem::Time;
+use crate::timeline::{EventId, Timeline};
+
+/// When the takes of changed routes get their turn.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Turn {
+    /// When they had it before, if they had one.
+    AsBefore,
+    /// The same, but not before the robot can be there.
+    NotBeforeArrival,
+    /// The same, but the takes of this task wait for this time instead.
+    Moved { task: usize, time: Time },
+}
+
+/// What a change has replaced. The timeline's times remain those from before the change.
+#[derive(Default)]
+pub(crate) struct Edit {
+    itineraries: Vec<(usize, Itinerary)>,
+    orders: Vec<(usize, Vec<EventId>)>,
+    vehicle: Option<(usize, u8)>,
+    /// Buffers to be reused.
+    spare_itineraries: Vec<Itinerary>,
+    spare_orders: Vec<Vec<EventId>>,
+    /// The takes of the changed routes: before, by tag; and now, by resource and priority.
+    turns: Vec<(usize, Time)>,
+    takes: Vec<(usize, Time, EventId)>,
+}
+
+impl Edit {
+    /// A robot's operations, to be changed. [`Edit::finish`] must follow.
+    pub fn route<'t>(&mut self, timeline: &'t mut Timeline, robot: usize) -> &'t mut Vec<usize> {
+        let itinerary = &mut timeline.itineraries[robot];
+        if !self.is_changed(robot) {
+            let mut copy = self.spare_itineraries.pop().unwrap_or_default();
+            copy.operations.clone_from(&itinerary.operations);
+            self.itineraries.push((robot, std::mem::replace(itinerary, copy)));
+        }
+        &mut itinerary.operations
+    }
+
+    /// A robot's itinerary as it was.
+    pub fn original<'t>(&'t self, timeline: &'t Timeline, robot: usize) -> &'t Itinerary {
+        let saved = self.itineraries.iter().find(|(changed, _)| *changed == robot);
+        saved.map_or(&timeline.itineraries[robot], |(_, itinerary)| itinerary)
+    }
+
+    /// A resource's order, to be changed.
+    pub fn order<'t>(&mut self, timeline: &'t mut Timeline, resource: usize) -> &'t mut Vec<EventId> {
+        if self.orders.iter().all(|(changed, _)| *changed != resource) {
+            let mut copy = self.spare_orders.pop().unwrap_or_default();
+            copy.clone_from(&timeline.orders[resource]);
+            self.orders.push((resource, copy));
+        }
+        &mut timeline.orders[resource]
+    }
+
+    pub fn set_vehicle(&mut self, timeline: &mut Timeline, tag: usize, vehicle: u8) {
+        self.vehicle = Some((tag, std::mem::replace(&mut timeline.vehicles[tag], vehicle)));
+    }
+
+    pub fn is_changed(&self, robot: usize) -> bool {
+        self.itineraries.iter().any(|(changed, _)| *changed == robot)
+    }
+
+    /// Recomputes the changed routes, and puts their takes into the orders. Says whether the routes are possible.
+    pub fn finish(&mut self, model: &Model<'_>, timeline: &mut Timeline, turn: Turn) -> bool {
+        let Timeline { itineraries, vehicles, .. } = timeline;
+        if !self.itineraries.iter().all(|&(robot, _)| itineraries[robot].update(model, robot, vehicles)) {
+            return false;
+        }
+        let mut resources = Vec::new();
+        self.turns.clear();
+        for (robot, old) in &self.itineraries {
+            for (event, moment) in old.events.iter().zip(&timeline.times.moments[*robot]) {
+                if let Action::Take { resource, tag, .. } = event.action {
+                    self.turns.push((tag, moment.time));
+                    resources.push(resource);
+                }
+            }
+        }
+        self.turns.sort_unstable();
+        self.takes.clear();
+        for at in 0..self.itineraries.len() {
+            self.estimate_takes(model, timeline, self.itineraries[at].0, turn);
+        }
+        self.takes.sort_unstable();
+        resources.extend(self.takes.iter().map(|take| take.0));
+        resources.sort_unstable();
+        resources.dedup();
+        for resource in resources {
+            self.order(timeline, resource);
+            let mut new = self.takes.iter().filter(|take| take.0 == resource).peekable();
+            let (order, old) = (&mut timeline.orders[resource], &self.orders[self.orders.len() - 1].1);
+            order.clear();
+            for &other in old.iter().filter(|other| !self.is_changed(other.robot as usize)) {
+                while let Some(take) = new.next_if(|take| take.1 < timeline.times.at(other).time) {
+                    order.push(take.2);
+                }
+                order.push(other);
+            }
+            order.extend(new.map(|take| take.2));
+        }
+        true
+    }
+
+    fn estimate_takes(&mut self, model: &Model<'_>, timeline: &Timeline, robot: usize, turn: Turn) {
+        let itinerary = &timeline.itineraries[robot];
+        let (mut now, mut last) = (model.problem.robots[robot].ready, -1);
+        for (index, event) in itinerary.events.iter().enumerate() {
+            now += event.delay;
+            match event.action {
+                Action::Take { resource, tag, .. } => {
+                    let known =
+                        self.turns.binary_search_by_key(&tag, |turn| turn.0).ok().map(|at| self.turns[at].1);
+                    let operation = itinerary.operations.get(itinerary.activities[event.activity].position);
+                    let task = operation.map(|&op| model.operations[op].task);
+                    let priority = match turn {
+                        Turn::AsBefore => known.unwrap_or(now),
+                        Turn::Moved { task: moved, time } if task == Some(moved) => now.max(time),
+                        Turn::NotBeforeArrival | Turn::Moved { .. } => now.max(known.unwrap_or(0)),
+                    };
+                    last = priority.max(last + 1);
+                    now = now.max(last);
+                    self.takes.push((resource, last, EventId::new(robot, index)));
+                }
+                Action::Await(step) => now = now.max(timeline.times.signals[step].map_or(0, |(end, _)| end)),
+                Action::Window { earliest, .. } => now = now.max(earliest),
+                Action::Give { .. } | Action::Signal(_) => {}
+            }
+        }
+    }
+
+    /// What the change has cost, in events passed.
+    pub fn work(&self, timeline: &Timeline) -> usize {
+        let routes = self.itineraries.iter().map(|&(robot, _)| &timeline.itineraries[robot]);
+        let recharging = |route: &Itinerary| route.activities.len() > route.operations.len();
+        routes.map(|route| 10 + route.operations.len() * if recharging(route) { 25 } else { 6 }).sum()
+    }
+
+    pub fn keep(&mut self) {
+        self.spare_itineraries.extend(self.itineraries.drain(..).map(|(_, old)| old));
+        self.spare_orders.extend(self.orders.drain(..).map(|(_, old)| old));
+        self.vehicle = None;
+    }
+
+    pub fn undo(&mut self, timeline: &mut Timeline) {
+        for (robot, old) in &mut self.itineraries {
+            std::mem::swap(old, &mut timeline.itineraries[*robot]);
+        }
+        for (resource, old) in &mut self.orders {
+            std::mem::swap(old, &mut timeline.orders[*resource]);
+        }
+        if let Some((tag, vehicle)) = self.vehicle {
+            timeline.vehicles[tag] = vehicle;
+        }
+        self.keep();
+    }
+}

@@ -1,0 +1,53 @@
+//! Assigns jobs to robots and sequences their operations. Internal to lamma, and no interface.
+//!
+//! The scheduler knows nothing of PDDL. It first builds routes by ruin and recreate, as if robots never waited for each
+//! other. Where they share resources or hand work over, simulated annealing then improves the routes and the order on
+//! each resource together. Effort is counted and the random numbers have a fixed seed, so a problem always gives the same
+//! schedule.
+#![doc(hidden)]
+
+mod annealing;
+mod construction;
+mod edit;
+mod events;
+mod insertion;
+mod model;
+mod neighbourhood;
+mod problem;
+mod random;
+mod recharging;
+mod route;
+mod ruin_recreate;
+mod schedule;
+mod timeline;
+
+pub use problem::*;
+pub use schedule::{Activity, ActivityId, Kind, Schedule};
+
+use model::Model;
+use random::Random;
+
+/// What a search may spend.
+#[derive(Clone, Copy)]
+pub struct Effort<'a> {
+    /// A multiple of the default work, which grows with the problem up to about a second.
+    pub factor: f64,
+    /// The seed of the random numbers.
+    pub seed: u64,
+    /// When this holds, the search returns the best schedule so far.
+    pub stop: &'a (dyn Fn() -> bool + Sync),
+}
+
+/// The best schedule that is found, with the jobs that fit nowhere left out. `None` if a robot cannot reach its end or
+/// keep its initial route, or if every order on the resources that was tried ends in a deadlock.
+pub fn solve(problem: &Problem, effort: Effort<'_>) -> Option<Schedule> {
+    let model = Model::new(problem);
+    let mut random = Random::new(effort.seed);
+    let mut routes = ruin_recreate::search(&model, effort, &mut random)?;
+    let appended = construction::append_chains(&model, &mut routes);
+    let mut timeline = construction::first_timeline(&model, &routes, &appended)?;
+    if model.is_coupled {
+        timeline = annealing::search(&model, timeline, effort, &mut random);
+    }
+    Some(Schedule::of(&model, &construction::without_late_jobs(&model, timeline)?))
+}

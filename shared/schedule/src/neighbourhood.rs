@@ -1,0 +1,369 @@
+//! The changes that annealing tries on a timeline.
+
+use crate::edit::{Edit, Turn};
+use crate::events::Action;
+use crate::model::Model;
+use crate::problem::{ANYWHERE, Load, Time};
+use crate::random::Random;
+use crate::schedule::Kind;
+use crate::timeline::{EventId, Timeline};
+
+/// The share of changes that concern the critical path.
+const CRITICAL: f64 = 0.6;
+/// Robots that are compared for a task, at most.
+const TOURNAMENT: usize = 8;
+
+/// An operation by its position in a robot's route.
+#[derive(Clone, Copy)]
+struct Visit {
+    robot: usize,
+    position: usize,
+}
+
+/// Where a task could go.
+struct Placement {
+    robot: usize,
+    mode: usize,
+    /// The operation that it would go before, if any.
+    before: Option<usize>,
+    estimate: Time,
+}
+
+pub(crate) struct Neighbourhood<'a> {
+    model: &'a Model<'a>,
+    /// The takes on the critical path that wait for the resource, and the operations on it.
+    critical_takes: Vec<EventId>,
+    critical_visits: Vec<Visit>,
+    /// The share of changes that are to routes, not to the orders on resources.
+    route_share: f64,
+}
+
+impl<'a> Neighbourhood<'a> {
+    pub fn new(model: &'a Model<'a>, timeline: &Timeline) -> Self {
+        let choices = |task: usize| {
+            model.tasks[task].modes.clone().map(|mode| model.robots_of(mode).len()).sum::<usize>()
+        };
+        let has_choice = (0..model.tasks.len()).any(|task| choices(task) > 1);
+        let jobs_share_a_robot = timeline.itineraries.iter().any(|itinerary| {
+            itinerary.operations.windows(2).any(|pair| model.job_of(pair[0]) != model.job_of(pair[1]))
+        });
+        let route_share = match (has_choice || jobs_share_a_robot, model.problem.resources.is_empty()) {
+            (false, _) => 0.0,
+            (true, false) => 0.65,
+            (true, true) => 1.0,
+        };
+        let mut neighbourhood =
+            Neighbourhood { model, critical_takes: Vec::new(), critical_visits: Vec::new(), route_share };
+        neighbourhood.follow(timeline);
+        neighbourhood
+    }
+
+    /// Finds the critical path: that to a missed window, or else to the last end.
+    pub fn follow(&mut self, timeline: &Timeline) {
+        self.critical_takes.clear();
+        self.critical_visits.clear();
+        let (times, itineraries) = (&timeline.times, &timeline.itineraries);
+        let last = (0..times.ends.len()).max_by_key(|&robot| times.ends[robot]);
+        let last = last.map(|robot| EventId::new(robot, itineraries[robot].events.len()));
+        let mut next = times.late.or(last);
+        while let Some(end) = next {
+            let (robot, index) = (end.robot as usize, end.index as usize);
+            let itinerary = &itineraries[robot];
+            let position = |event: usize| {
+                let activity =
+                    itinerary.events.get(event).and_then(|event| itinerary.activities.get(event.activity));
+                activity.map_or(usize::MAX, |activity| activity.position)
+            };
+            let waited = times.moments[robot][..index].iter().rposition(|moment| moment.waited);
+            let until = position(index).saturating_add(1).min(itinerary.operations.len());
+            self.critical_visits
+                .extend((waited.map_or(0, position)..until).map(|position| Visit { robot, position }));
+            let take = waited.filter(|&event| matches!(itinerary.events[event].action, Action::Take { .. }));
+            self.critical_takes.extend(take.map(|event| EventId::new(robot, event)));
+            next = waited.and_then(|event| times.moments[robot][event].follows);
+        }
+    }
+
+    /// Makes a random change. Says whether it is worth computing the times.
+    pub fn propose(&self, timeline: &mut Timeline, edit: &mut Edit, random: &mut Random) -> bool {
+        if !random.chance(self.route_share) {
+            return self.reorder(timeline, edit, random).is_some();
+        }
+        let visit = match &self.critical_visits[..] {
+            critical if !critical.is_empty() && random.chance(CRITICAL) => Some(random.pick(critical)),
+            _ => any_visit(timeline, random),
+        };
+        let Some(visit) = visit else { return false };
+        let job =
+            &self.model.jobs[self.model.job_of(timeline.itineraries[visit.robot].operations[visit.position])];
+        let turn = match random.below(20) {
+            _ if job.is_fixed => None,
+            0..=2 if job.recipes.len() > 1 => self.change_recipe(timeline, edit, random, visit),
+            0..=6 => self.exchange(timeline, edit, random, visit),
+            7..=9 => self.shift(timeline, edit, random, visit),
+            _ => self.relocate(timeline, edit, random, visit),
+        };
+        turn.is_some_and(|turn| edit.finish(self.model, timeline, turn))
+    }
+
+    /// Moves a few takes to another place in their resource's order, or a ride to another vehicle.
+    fn reorder(&self, timeline: &mut Timeline, edit: &mut Edit, random: &mut Random) -> Option<()> {
+        let is_critical =
+            !self.critical_takes.is_empty() && (self.route_share == 0.0 || random.chance(CRITICAL));
+        let take = if is_critical {
+            random.pick(&self.critical_takes)
+        } else {
+            let order = timeline.orders.get(random.below(timeline.orders.len()))?;
+            *order.get(random.below(order.len()))?
+        };
+        let event = timeline.itineraries[take.robot as usize].events[take.index as usize];
+        let Action::Take { resource, tag, .. } = event.action else { return None };
+        let has_setup = !self.model.problem.resources[resource].setup.is_empty();
+        if has_setup && self.model.problem.resources.len() > 1 && random.chance(0.2) {
+            edit.set_vehicle(timeline, tag, random.below(256) as u8);
+            edit.route(timeline, take.robot as usize);
+            return edit.finish(self.model, timeline, Turn::AsBefore).then_some(());
+        }
+        let order = edit.order(timeline, resource);
+        let at = order.iter().position(|other| *other == take)?;
+        // Set-up times reward long moves of whole runs; without them, most gains are between neighbours.
+        let (length, reach) = if has_setup { (1 + random.below(3), order.len()) } else { (1, 3) };
+        let distance = if random.chance(0.5) { 1 } else { 1 + random.below(reach) };
+        if random.chance(0.7) {
+            let (first, end) = (at.checked_sub(distance)?, (at + length).min(order.len()));
+            order[first..end].rotate_left(distance);
+        } else {
+            let first = at.checked_sub(length)?;
+            order.get_mut(first..at + distance)?.rotate_left(length);
+        }
+        Some(())
+    }
+
+    fn operation(&self, timeline: &Timeline, visit: Visit) -> &'a crate::model::FlatOperation {
+        &self.model.operations[timeline.itineraries[visit.robot].operations[visit.position]]
+    }
+
+    /// When a task's first operation starts.
+    fn start(&self, timeline: &Timeline, edit: &Edit, robot: usize, task: usize) -> Option<Time> {
+        let itinerary = edit.original(timeline, robot);
+        let entry = itinerary.activities.iter().find(|entry| {
+            matches!(entry.kind, Kind::Operation(_))
+                && self.model.operations[itinerary.operations[entry.position]].task == task
+        })?;
+        Some(timeline.times.start(self.model, robot, entry))
+    }
+
+    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: usize, task: usize) {
+        edit.route(timeline, robot).retain(|&op| self.model.operations[op].task != task);
+    }
+
+    fn insert(&self, timeline: &mut Timeline, edit: &mut Edit, placement: &Placement) {
+        let route = edit.route(timeline, placement.robot);
+        let at = route.iter().position(|&op| Some(op) == placement.before).unwrap_or(route.len());
+        route.splice(at..at, self.model.modes[placement.mode].operations.clone());
+    }
+
+    /// The task in a robot's route, in the first gap at about `time` where there is room for it.
+    fn place(
+        &self,
+        timeline: &Timeline,
+        edit: &Edit,
+        robot: usize,
+        mode: usize,
+        time: Time,
+    ) -> Option<Placement> {
+        let model = self.model;
+        let own = &model.operations[model.modes[mode].operations.clone()];
+        let (first, last) = (&own[0], &own[own.len() - 1]);
+        let present = &timeline.itineraries[robot].operations;
+        let apart = &model.tasks[first.task].apart;
+        if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].task)) {
+            return None;
+        }
+        let (spec, itinerary) = (&model.problem.robots[robot], edit.original(timeline, robot));
+        let closed = if model.problem.initial_first { spec.initial.len() } else { 0 };
+        let (mut at, mut free, mut load, mut tied): (_, _, Load, _) =
+            (spec.start, spec.ready, spec.load, false);
+        let mut before = None;
+        for entry in itinerary.activities.iter().filter(|entry| matches!(entry.kind, Kind::Operation(_))) {
+            let number = itinerary.operations[entry.position];
+            let operation = &model.operations[number];
+            if edit.is_changed(robot) && !present.contains(&number) {
+                continue;
+            }
+            let start = timeline.times.start(model, robot, entry);
+            if start >= time && !tied && entry.position >= closed && load.fits(&first.spec.most_load) {
+                before = Some(number);
+                break;
+            }
+            at = if operation.spec.exit == ANYWHERE { at } else { operation.spec.exit };
+            (free, load, tied) = (start + entry.duration, load + operation.spec.load, operation.spec.tied);
+        }
+        let leg = |from, to| Time::from(model.network(robot).leg(from, to).time);
+        let next = before.map_or(spec.end, |op| model.operations[op].spec.site);
+        let work: Time = own.iter().map(|op| op.spec.duration).sum();
+        let detour = leg(at, first.spec.site) + leg(last.spec.exit, next) - leg(at, next);
+        let wait = (free + leg(at, first.spec.site) - time).max(0);
+        Some(Placement { robot, mode, before, estimate: work + detour + wait })
+    }
+
+    /// The best of a few random robots and modes for a task.
+    fn tournament(
+        &self,
+        timeline: &Timeline,
+        edit: &Edit,
+        random: &mut Random,
+        task: usize,
+        time: Time,
+    ) -> Option<Placement> {
+        let modes = &self.model.tasks[task].modes;
+        let robots = self.model.robots_of(modes.start).len() * modes.len();
+        let entries = (0..=random.below(TOURNAMENT.min(robots))).filter_map(|_| {
+            let mode = modes.start + random.below(modes.len());
+            let robots = self.model.robots_of(mode);
+            self.place(timeline, edit, *robots.get(random.below(robots.len()))?, mode, time)
+        });
+        entries.min_by_key(|placement| placement.estimate)
+    }
+
+    /// A random mode in which this robot can do the task.
+    fn mode_for(&self, random: &mut Random, robot: usize, task: usize) -> Option<usize> {
+        let modes = &self.model.tasks[task].modes;
+        let offset = random.below(modes.len());
+        let mut rotated = (0..modes.len()).map(|at| modes.start + (at + offset) % modes.len());
+        rotated.find(|&mode| self.model.robots_of(mode).binary_search(&robot).is_ok())
+    }
+
+    /// Gives a task to any robot, at about the same time or at another.
+    fn relocate(
+        &self,
+        timeline: &mut Timeline,
+        edit: &mut Edit,
+        random: &mut Random,
+        visit: Visit,
+    ) -> Option<Turn> {
+        let task = self.operation(timeline, visit).task;
+        let start = self.start(timeline, edit, visit.robot, task)?;
+        let first = self.model.modes[self.model.tasks[task].modes.start].operations.start;
+        let awaited =
+            self.model.operations[first].after.iter().filter_map(|&step| timeline.times.signals[step]);
+        let released = awaited.map(|(end, _)| end).max();
+        let (time, is_moved) = match (random.below(3), released) {
+            (0, _) => (start, false),
+            (_, Some(released)) => {
+                (released + (random.unit() * 1.3 * (start - released) as f64) as Time, true)
+            }
+            (_, None) => ((random.unit() * timeline.times.makespan() as f64) as Time, true),
+        };
+        self.remove(timeline, edit, visit.robot, task);
+        let placement = self.tournament(timeline, edit, random, task, time)?;
+        self.insert(timeline, edit, &placement);
+        Some(if is_moved && random.chance(0.7) { Turn::Moved { task, time } } else { any_turn(random) })
+    }
+
+    /// Swaps two tasks of two robots, or of one.
+    fn exchange(
+        &self,
+        timeline: &mut Timeline,
+        edit: &mut Edit,
+        random: &mut Random,
+        visit: Visit,
+    ) -> Option<Turn> {
+        let task = self.operation(timeline, visit).task;
+        let start = self.start(timeline, edit, visit.robot, task)?;
+        let rival = self.tournament(timeline, edit, random, task, start)?;
+        let operations = &timeline.itineraries[rival.robot].operations;
+        let near = operations.iter().position(|&op| Some(op) == rival.before).unwrap_or(operations.len());
+        let position = if random.chance(0.6) {
+            near.saturating_sub(random.below(2))
+        } else {
+            random.below(operations.len())
+        };
+        let other = &self.model.operations[*operations.get(position)?];
+        if other.task == task || self.model.jobs[other.id.job].is_fixed {
+            return None;
+        }
+        let other_start = self.start(timeline, edit, rival.robot, other.task)?;
+        let other_mode = self.mode_for(random, visit.robot, other.task)?;
+        self.remove(timeline, edit, visit.robot, task);
+        self.remove(timeline, edit, rival.robot, other.task);
+        let first = self.place(timeline, edit, rival.robot, rival.mode, other_start)?;
+        let second = self.place(timeline, edit, visit.robot, other_mode, start)?;
+        for placement in if other_start < start { [first, second] } else { [second, first] } {
+            self.insert(timeline, edit, &placement);
+        }
+        Some(any_turn(random))
+    }
+
+    /// Moves one operation past a few of other tasks in its route.
+    fn shift(
+        &self,
+        timeline: &mut Timeline,
+        edit: &mut Edit,
+        random: &mut Random,
+        visit: Visit,
+    ) -> Option<Turn> {
+        let (task, at) = (self.operation(timeline, visit).task, visit.position);
+        let distance = 1 + random.below(2) * random.below(3);
+        let forward = random.chance(0.4);
+        let span = if forward { at..at + distance + 1 } else { at.checked_sub(distance)?..at + 1 };
+        let passed = timeline.itineraries[visit.robot].operations.get(span.clone())?;
+        let is_blocked =
+            |&op: &usize| self.model.problem.initial_first && self.model.jobs[self.model.job_of(op)].is_fixed;
+        if passed.iter().filter(|&&op| self.model.operations[op].task == task).count() > 1
+            || passed.iter().any(is_blocked)
+        {
+            return None;
+        }
+        let operations = &mut edit.route(timeline, visit.robot)[span];
+        if forward {
+            operations.rotate_left(1)
+        } else {
+            operations.rotate_right(1)
+        }
+        Some(any_turn(random))
+    }
+
+    /// Does a job by another recipe, where possible with the same robots at the same times.
+    fn change_recipe(
+        &self,
+        timeline: &mut Timeline,
+        edit: &mut Edit,
+        random: &mut Random,
+        visit: Visit,
+    ) -> Option<Turn> {
+        let id = self.operation(timeline, visit).id;
+        let recipes = &self.model.jobs[id.job].recipes;
+        let new = (id.recipe + 1 + random.below(recipes.len() - 1)) % recipes.len();
+        let mut old = Vec::new();
+        for task in recipes[id.recipe].clone() {
+            let does = |robot: &usize| {
+                timeline.itineraries[*robot]
+                    .operations
+                    .iter()
+                    .any(|&op| self.model.operations[op].task == task)
+            };
+            let robot = (0..timeline.itineraries.len()).find(does)?;
+            old.push((robot, self.start(timeline, edit, robot, task)?));
+            self.remove(timeline, edit, robot, task);
+        }
+        for (at, task) in recipes[new].clone().enumerate() {
+            let (robot, time) = old[at.min(old.len() - 1)];
+            let same = self.mode_for(random, robot, task).filter(|_| random.chance(0.7));
+            let same = same.and_then(|mode| self.place(timeline, edit, robot, mode, time));
+            let placement = same.or_else(|| self.tournament(timeline, edit, random, task, time))?;
+            self.insert(timeline, edit, &placement);
+        }
+        Some(Turn::NotBeforeArrival)
+    }
+}
+
+fn any_turn(random: &mut Random) -> Turn {
+    if random.chance(0.5) { Turn::AsBefore } else { Turn::NotBeforeArrival }
+}
+
+fn any_visit(timeline: &Timeline, random: &mut Random) -> Option<Visit> {
+    let robot = random.below(timeline.itineraries.len());
+    let count = timeline.itineraries.get(robot)?.operations.len();
+    (count > 0).then(|| Visit { robot, position: random.below(count) })
+}

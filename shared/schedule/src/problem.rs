@@ -1,0 +1,303 @@
+//! The scheduler's input: robots, jobs and their operations, travel, and shared resources.
+
+/// A point in time or a duration, in ticks.
+pub type Time = i64;
+/// The latest time. A leg that is impossible takes longer than this.
+pub const NEVER: Time = u32::MAX as Time - 1;
+
+/// A place that matters, as an index into [`Network::legs`].
+pub type Site = usize;
+/// Wherever the robot is. Legs to and from this site are empty.
+pub const ANYWHERE: Site = 0;
+
+/// How many kinds of load a robot can have.
+pub const DIMENSIONS: usize = 4;
+
+/// What a robot carries: weight, volume, occupied slots.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Load(pub [f64; DIMENSIONS]);
+
+impl Load {
+    /// No limit.
+    pub const UNLIMITED: Load = Load([f64::INFINITY; DIMENSIONS]);
+
+    /// The least in each dimension.
+    pub fn min(self, other: Load) -> Load {
+        Load(std::array::from_fn(|at| self.0[at].min(other.0[at])))
+    }
+
+    /// Whether it is within the limit in every dimension.
+    pub fn fits(&self, limit: &Load) -> bool {
+        self.0.iter().zip(limit.0).fold(true, |fits, (load, limit)| fits & (*load <= limit + 1e-9))
+    }
+}
+
+impl std::ops::Add for Load {
+    type Output = Load;
+
+    fn add(self, other: Load) -> Load {
+        Load(std::array::from_fn(|at| self.0[at] + other.0[at]))
+    }
+}
+
+impl std::ops::Sub for Load {
+    type Output = Load;
+
+    fn sub(self, other: Load) -> Load {
+        Load(std::array::from_fn(|at| self.0[at] - other.0[at]))
+    }
+}
+
+/// What is to be scheduled. The objective is the sum of all costs, plus the makespan times `makespan_weight`.
+#[derive(Clone, Debug, Default)]
+pub struct Problem {
+    /// The team.
+    pub robots: Vec<Robot>,
+    /// Sets of robots that can do the same operations in the same time.
+    pub groups: Vec<Vec<usize>>,
+    /// The work.
+    pub jobs: Vec<Job>,
+    /// One for each way of getting around.
+    pub networks: Vec<Network>,
+    /// What one robot uses at a time.
+    pub resources: Vec<Resource>,
+    /// The cost of one tick of makespan. It must be positive.
+    pub makespan_weight: f64,
+    /// Whether new work comes after a robot's initial route, instead of anywhere in it.
+    pub initial_first: bool,
+}
+
+/// A member of the team.
+#[derive(Clone, Debug)]
+pub struct Robot {
+    /// An index into [`Problem::networks`].
+    pub network: usize,
+    /// Where it is.
+    pub start: Site,
+    /// Where it must be at the end.
+    pub end: Site,
+    /// When it can begin.
+    pub ready: Time,
+    /// When it must be done.
+    pub horizon: Time,
+    /// What it carries at the start.
+    pub load: Load,
+    /// The energy that it can use before it recharges; infinite without a battery.
+    pub charge: f64,
+    /// Whether it must be able to reach a charger at the end.
+    pub keeps_reserve: bool,
+    /// Operations that stay with this robot, in this order.
+    pub initial: Vec<OperationId>,
+}
+
+/// A goal, with the alternative ways to reach it.
+#[derive(Clone, Debug, Default)]
+pub struct Job {
+    /// Exactly one is carried out.
+    pub recipes: Vec<Recipe>,
+}
+
+/// One way to do a job.
+#[derive(Clone, Debug, Default)]
+pub struct Recipe {
+    /// All are carried out. They are in the order of their first operations.
+    pub tasks: Vec<Task>,
+}
+
+/// Operations that one robot does, in order.
+#[derive(Clone, Debug, Default)]
+pub struct Task {
+    /// Exactly one is carried out. All have the same number of operations, at least one.
+    pub modes: Vec<Mode>,
+    /// Pairs of one of its operations and an operation of another task that ends before it starts.
+    pub after: Vec<(usize, TaskOperation)>,
+    /// Earlier tasks that overlap with it, and so need another robot.
+    pub apart: Vec<usize>,
+}
+
+/// An operation within a recipe, in whichever mode.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TaskOperation {
+    /// An index into [`Recipe::tasks`].
+    pub task: usize,
+    /// An index into [`Mode::operations`].
+    pub index: usize,
+}
+
+/// How the robots of one group do a task.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Mode {
+    /// An index into [`Problem::groups`].
+    pub group: usize,
+    /// In order.
+    pub operations: Vec<Operation>,
+}
+
+/// One step of work.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Operation {
+    /// Where it starts.
+    pub site: Site,
+    /// Where it leaves the robot.
+    pub exit: Site,
+    /// At least one tick.
+    pub duration: Time,
+    /// What it adds to the objective.
+    pub cost: f64,
+    /// Its earliest start.
+    pub earliest: Time,
+    /// Its latest start.
+    pub latest: Time,
+    /// What it adds to the robot's load.
+    pub load: Load,
+    /// The greatest load with which it can start.
+    pub most_load: Load,
+    /// The energy that it uses.
+    pub energy: f64,
+    /// The least charge with which it can start.
+    pub least_charge: f64,
+    /// Resources that it takes at its start.
+    pub takes: Vec<usize>,
+    /// Resources that it gives back at its end.
+    pub gives: Vec<usize>,
+    /// Whether the task's next operation must be the robot's next.
+    pub tied: bool,
+}
+
+impl Operation {
+    /// An operation without loads, windows and resources.
+    pub fn at(site: Site, duration: Time) -> Self {
+        Operation {
+            site,
+            exit: site,
+            duration,
+            cost: 0.0,
+            earliest: 0,
+            latest: NEVER,
+            load: Load::default(),
+            most_load: Load::UNLIMITED,
+            energy: 0.0,
+            least_charge: 0.0,
+            takes: Vec::new(),
+            gives: Vec::new(),
+            tied: false,
+        }
+    }
+}
+
+/// The position of an operation in a [`Problem`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(missing_docs, reason = "each field is an index into the list of that name")]
+pub struct OperationId {
+    pub job: usize,
+    pub recipe: usize,
+    pub task: usize,
+    pub mode: usize,
+    pub index: usize,
+}
+
+/// How some robots travel and recharge.
+#[derive(Clone, Debug, Default)]
+pub struct Network {
+    /// The number of sites, [`ANYWHERE`] included.
+    pub sites: usize,
+    /// The best way from each site to each, by origin. They obey the triangle inequality.
+    pub legs: Vec<Leg>,
+    /// The legs that use shared vehicles.
+    pub journeys: Vec<Journey>,
+    /// Where and how the battery is filled.
+    pub chargers: Vec<Charger>,
+}
+
+/// The way from one site to another. It is small, since there is one for each pair.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Leg {
+    /// In ticks, with the usual set-up time of its vehicles.
+    pub time: u32,
+    /// What it adds to the objective.
+    pub cost: f32,
+    /// The energy that it uses.
+    pub energy: f32,
+    /// One more than an index into [`Network::journeys`], if it uses a shared vehicle.
+    pub journey: Option<std::num::NonZeroU32>,
+}
+
+impl Leg {
+    /// There is no way.
+    pub const IMPOSSIBLE: Leg = Leg { time: u32::MAX, cost: 0.0, energy: 0.0, journey: None };
+}
+
+/// A leg with shared vehicles, such as lifts.
+#[derive(Clone, Debug, Default)]
+pub struct Journey {
+    /// In order.
+    pub rides: Vec<Ride>,
+    /// The driving time after the last.
+    pub rest: Time,
+}
+
+/// One use of a vehicle.
+#[derive(Clone, Debug)]
+pub struct Ride {
+    /// The driving time before it.
+    pub approach: Time,
+    /// The vehicles that go this way; at least one.
+    pub vehicles: Vec<Passage>,
+}
+
+/// A ride in one vehicle.
+#[derive(Clone, Copy, Debug)]
+pub struct Passage {
+    /// The caller's number for it.
+    pub id: usize,
+    /// The vehicle.
+    pub resource: usize,
+    /// The state that the vehicle must be in.
+    pub from: usize,
+    /// Its state afterwards.
+    pub to: usize,
+    /// Without the set-up.
+    pub duration: Time,
+}
+
+/// Something that one robot uses at a time.
+#[derive(Clone, Debug, Default)]
+pub struct Resource {
+    /// Its state at the start.
+    pub state: usize,
+    /// The time from each state to each, which the next user spends waiting. Empty if it has no states.
+    pub setup: Vec<Vec<Time>>,
+}
+
+/// A linear function of the charge.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct OfCharge {
+    /// The value at no charge.
+    pub constant: f64,
+    /// The slope.
+    pub factor: f64,
+}
+
+impl OfCharge {
+    /// The value at this charge.
+    pub fn at(self, charge: f64) -> f64 {
+        self.constant + self.factor * charge
+    }
+}
+
+/// One action that fills a battery. It may be repeated.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Charger {
+    /// Where.
+    pub site: Site,
+    /// The greatest charge with which it can start.
+    pub most_charge: f64,
+    /// The charge afterwards.
+    pub charge: OfCharge,
+    /// In ticks.
+    pub duration: OfCharge,
+    /// What it adds to the objective.
+    pub cost: f64,
+    /// Resources that it holds meanwhile.
+    pub holds: Vec<usize>,
+}

@@ -1,0 +1,183 @@
+//! One robot's operations in order, as if it never waited for another robot.
+//!
+//! Each gap between two operations sums up the route before it and after it, so that an insertion is judged in constant
+//! time (Vidal et al., "A hybrid genetic algorithm with adaptive diversity management for a large class of vehicle routing
+//! problems with time-windows", Comput. Oper. Res. 40, 2013).
+
+use crate::model::{Model, resolve};
+use crate::problem::{ANYWHERE, Load, Network, Operation, Site, Time};
+use crate::recharging::{self, Recharge};
+
+/// A robot part of the way along a route, without recharging.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Progress {
+    pub at: Site,
+    pub time: Time,
+    pub cost: f64,
+    pub energy: f64,
+    pub load: Load,
+}
+
+impl Progress {
+    pub fn start(model: &Model<'_>, robot: usize) -> Self {
+        let robot = &model.problem.robots[robot];
+        Progress { at: robot.start, time: robot.ready, cost: 0.0, energy: 0.0, load: robot.load }
+    }
+
+    #[inline]
+    pub fn travel(&mut self, network: &Network, to: Site) {
+        let leg = network.leg(self.at, to);
+        self.at = resolve(to, self.at);
+        self.time += Time::from(leg.time);
+        self.cost += f64::from(leg.cost);
+        self.energy += f64::from(leg.energy);
+    }
+
+    /// Goes to the operation and does it. Says whether it starts in time and with a load that it allows.
+    #[inline]
+    pub fn visit(&mut self, network: &Network, operation: &Operation) -> bool {
+        self.travel(network, operation.site);
+        let possible =
+            self.time.max(operation.earliest) <= operation.latest && self.load.fits(&operation.most_load);
+        self.at = resolve(operation.exit, self.at);
+        self.time = self.time.max(operation.earliest) + operation.duration;
+        self.cost += operation.cost;
+        self.energy += operation.energy;
+        self.load = self.load + operation.load;
+        possible
+    }
+}
+
+/// What a route comes to.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Outcome {
+    /// When the robot is done; 0 if it does nothing.
+    pub end: Time,
+    pub cost: f64,
+}
+
+/// The outcome of a route and the recharging that it needs; `None` if it is impossible.
+pub(crate) fn evaluate(
+    model: &Model<'_>,
+    robot: usize,
+    operations: &[usize],
+) -> Option<(Outcome, Vec<Recharge>)> {
+    let (network, spec) = (model.network(robot), &model.problem.robots[robot]);
+    if operations.is_empty() && resolve(spec.end, spec.start) == spec.start {
+        return Some(Default::default());
+    }
+    let (mut progress, mut needed) = (Progress::start(model, robot), 0.0_f64);
+    for (at, &number) in operations.iter().enumerate() {
+        let operation = &model.operations[number].spec;
+        let untied = operation.tied && operations.get(at + 1) != Some(&(number + 1));
+        if !progress.visit(network, operation) || untied {
+            return None;
+        }
+        needed = needed.max(progress.energy - operation.energy + operation.least_charge);
+    }
+    progress.travel(network, spec.end);
+    if progress.time > spec.horizon {
+        return None;
+    }
+    if spec.charge.is_infinite()
+        || needed.max(progress.energy + recharging::reserve(model, robot, progress.at)) <= spec.charge
+    {
+        return Some((Outcome { end: progress.time, cost: progress.cost }, Vec::new()));
+    }
+    recharging::plan(model, robot, operations)
+}
+
+/// The route before and after a point between two operations.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Gap {
+    pub before: Progress,
+    /// Whether anything may be inserted here.
+    pub is_open: bool,
+    /// Where the rest of the route begins, and the latest arrival there.
+    pub next: Site,
+    pub latest: Time,
+    /// The time of the rest without waiting, and its earliest end.
+    duration: Time,
+    earliest_end: Time,
+    cost: f64,
+    /// The greatest load with which the rest is possible.
+    most_load: Load,
+}
+
+impl Gap {
+    /// The outcome, without recharging, if the rest of the route follows `progress`. Loads are not checked.
+    #[inline]
+    pub fn finish(&self, network: &Network, progress: &Progress) -> Option<Outcome> {
+        let leg = network.leg(progress.at, self.next);
+        let arrival = progress.time + Time::from(leg.time);
+        (arrival <= self.latest).then(|| Outcome {
+            end: (arrival + self.duration).max(self.earliest_end),
+            cost: progress.cost + f64::from(leg.cost) + self.cost,
+        })
+    }
+
+    #[inline]
+    pub fn carries(&self, load: &Load) -> bool {
+        load.fits(&self.most_load)
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Route {
+    pub robot: usize,
+    pub operations: Vec<usize>,
+    /// One before each operation, and one at the end.
+    pub gaps: Vec<Gap>,
+    pub outcome: Outcome,
+}
+
+impl Clone for Route {
+    fn clone(&self) -> Self {
+        Route { operations: self.operations.clone(), gaps: self.gaps.clone(), ..*self }
+    }
+
+    // The search copies routes back and forth all the time, so their buffers are reused.
+    fn clone_from(&mut self, other: &Self) {
+        self.operations.clone_from(&other.operations);
+        self.gaps.clone_from(&other.gaps);
+        (self.robot, self.outcome) = (other.robot, other.outcome);
+    }
+}
+
+impl Route {
+    pub fn new(model: &Model<'_>, robot: usize, operations: Vec<usize>) -> Option<Self> {
+        let mut route = Route { robot, operations, ..Route::default() };
+        route.update(model).then_some(route)
+    }
+
+    /// Recomputes the route after its operations have changed. Says whether it is possible.
+    pub fn update(&mut self, model: &Model<'_>) -> bool {
+        let Some((outcome, _)) = evaluate(model, self.robot, &self.operations) else { return false };
+        self.outcome = outcome;
+        let (network, robot) = (model.network(self.robot), &model.problem.robots[self.robot]);
+        let closed = if model.problem.initial_first { robot.initial.len() } else { 0 };
+        let mut before = Progress::start(model, self.robot);
+        self.gaps.clear();
+        self.gaps.push(Gap { before, is_open: closed == 0, ..Gap::default() });
+        for (at, &number) in self.operations.iter().enumerate() {
+            let operation = &model.operations[number].spec;
+            before.visit(network, operation);
+            self.gaps.push(Gap { before, is_open: !operation.tied && at + 1 >= closed, ..Gap::default() });
+        }
+        let last = &mut self.gaps[self.operations.len()];
+        (last.next, last.latest, last.most_load) = (robot.end, robot.horizon, Load::UNLIMITED);
+        for (at, &number) in self.operations.iter().enumerate().rev() {
+            let (operation, rest) = (&model.operations[number].spec, self.gaps[at + 1]);
+            let leg = network.leg(rest.before.at, rest.next);
+            let span = operation.duration + Time::from(leg.time);
+            let gap = &mut self.gaps[at];
+            gap.next = if operation.site == ANYWHERE { gap.before.at } else { operation.site };
+            gap.latest = operation.latest.min(rest.latest - span);
+            gap.duration = span + rest.duration;
+            gap.earliest_end = rest.earliest_end.max(operation.earliest + gap.duration);
+            gap.cost = operation.cost + f64::from(leg.cost) + rest.cost;
+            gap.most_load = operation.most_load.min(rest.most_load - operation.load);
+        }
+        true
+    }
+}

@@ -1,0 +1,277 @@
+//! Routes for the jobs that one robot does alone.
+//!
+//! Strings of neighbouring operations are removed and their jobs inserted again, under simulated annealing. Jobs that fit
+//! nowhere count by how often they have been left out (Christiaens & Vanden Berghe, "Slack induction by string removals for
+//! vehicle routing problems", Transp. Sci. 54, 2020).
+
+use crate::Effort;
+use crate::insertion::{Inserter, Weighing};
+use crate::model::Model;
+use crate::problem::{NEVER, Time};
+use crate::random::Random;
+use crate::route::Route;
+
+/// The default effort: rounds for each pair of jobs, and positions looked at in all.
+const ROUNDS_PER_PAIR: f64 = 25.0;
+const WORK: f64 = 6e7;
+/// How much longer the search goes on while jobs are left out.
+const PERSISTENCE: f64 = 5.0;
+/// Jobs removed in a round on average, and from one route at most.
+const MEAN_REMOVED: usize = 10;
+const LONGEST_STRING: usize = 10;
+/// Neighbours that are kept for each job.
+const NEIGHBOURS: usize = 64;
+/// The first and last temperature, as shares of what a job adds to the objective on average.
+const HOT: f64 = 0.5;
+const COLD: f64 = 0.01;
+
+#[derive(Clone)]
+struct Solution {
+    routes: Vec<Route>,
+    /// For each job.
+    robot_of: Vec<Option<usize>>,
+    left_out: Vec<usize>,
+}
+
+impl Solution {
+    fn makespan(&self) -> Time {
+        self.routes.iter().map(|route| route.outcome.end).max().unwrap_or(0)
+    }
+
+    fn cost(&self) -> f64 {
+        self.routes.iter().map(|route| route.outcome.cost).sum()
+    }
+
+    fn objective(&self, model: &Model<'_>) -> f64 {
+        self.cost() + model.problem.makespan_weight * self.makespan() as f64
+    }
+
+    /// The objective with the 16-norm of all ends in place of the makespan.
+    fn smoothed(&self, model: &Model<'_>) -> f64 {
+        let scale = self.makespan().max(1) as f64;
+        let powers = self.routes.iter().map(|route| (route.outcome.end as f64 / scale).powi(16));
+        self.cost() + model.problem.makespan_weight * scale * powers.sum::<f64>().powf(1.0 / 16.0)
+    }
+
+    /// Copies what differs from `other`: these routes and jobs.
+    fn adopt(&mut self, other: &Solution, robots: &[usize], jobs: &[usize]) {
+        robots.iter().for_each(|&robot| self.routes[robot].clone_from(&other.routes[robot]));
+        jobs.iter().for_each(|&job| self.robot_of[job] = other.robot_of[job]);
+        self.left_out.clone_from(&other.left_out);
+    }
+}
+
+struct Search<'a> {
+    model: &'a Model<'a>,
+    random: &'a mut Random,
+    inserter: Inserter,
+    /// The jobs that may be moved.
+    jobs: Vec<usize>,
+    /// For each job: its end if it were the only one, its nearest jobs, and in how many rounds it was left out.
+    alone: Vec<Time>,
+    neighbours: Vec<Vec<usize>>,
+    absences: Vec<u64>,
+    /// What the present round has changed.
+    touched: Vec<usize>,
+    removed: Vec<usize>,
+}
+
+/// The best routes found; `None` if an initial route is impossible.
+pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random) -> Option<Vec<Route>> {
+    let routes =
+        model.initial.iter().enumerate().map(|(robot, route)| Route::new(model, robot, route.clone()));
+    let routes: Vec<Route> = routes.collect::<Option<_>>()?;
+    let mut current = Solution { routes, robot_of: vec![None; model.jobs.len()], left_out: Vec::new() };
+    let mut search = Search::new(model, random, &current);
+    let bound = search.jobs.iter().map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
+    search.removed = search.jobs.clone();
+    search.removed.sort_by_key(|&job| std::cmp::Reverse(search.alone[job]));
+    search.recreate(&mut current, &Weighing::new(model, bound, 3), false);
+    let (mut candidate, mut best) = (current.clone(), current.clone());
+    let count = search.jobs.len() as f64;
+    // Annealing on the timeline gets the other half.
+    let factor = if model.is_coupled { effort.factor / 2.0 } else { effort.factor };
+    let (rounds, work) = (factor * ROUNDS_PER_PAIR * count * (count - 1.0), factor * WORK);
+    let busy = current.routes.iter().filter(|route| !route.operations.is_empty()).count().max(1) as f64;
+    let scale =
+        (current.cost() + model.problem.makespan_weight * current.makespan() as f64 * busy.sqrt()) / count;
+    let (mut value, mut least) = (current.smoothed(model), best.objective(model));
+    // Only the effort since all jobs have fitted cools the search.
+    let mut complete_since = 0.0;
+    for round in 0_u64.. {
+        let spent = (round as f64 / rounds).max(search.inserter.work as f64 / work);
+        if !best.left_out.is_empty() {
+            complete_since = spent.min(PERSISTENCE);
+        }
+        let progress = spent - complete_since;
+        let is_optimal = best.left_out.is_empty() && least <= model.problem.makespan_weight * bound as f64;
+        if rounds <= 0.0 || progress >= 1.0 || is_optimal || round % 64 == 0 && (effort.stop)() {
+            break;
+        }
+        let accepted = search.ruin(&mut candidate) && {
+            search.order_removed();
+            let weighing = Weighing::new(model, current.makespan(), 1 + search.random.below(4) as u32);
+            search.recreate(&mut candidate, &weighing, true);
+            let temperature = scale * HOT * (COLD / HOT).powf(progress);
+            let tolerated = value + search.random.tolerance(temperature);
+            search
+                .prefers_left_out(&candidate, &current)
+                .unwrap_or_else(|| candidate.smoothed(model) < tolerated)
+        };
+        if accepted {
+            current.adopt(&candidate, &search.touched, &search.removed);
+            value = current.smoothed(model);
+            if (current.left_out.len(), current.objective(model)) < (best.left_out.len(), least) {
+                best.clone_from(&current);
+                least = best.objective(model);
+            }
+        } else {
+            candidate.adopt(&current, &search.touched, &search.removed);
+        }
+        current.left_out.iter().for_each(|&job| search.absences[job] += 1);
+        search.inserter.work += 100 + current.routes.len() as u64;
+    }
+    Some(best.routes)
+}
+
+impl<'a> Search<'a> {
+    fn new(model: &'a Model<'a>, random: &'a mut Random, start: &Solution) -> Self {
+        let (mut inserter, mut alone, mut jobs) =
+            (Inserter::default(), vec![0; model.jobs.len()], Vec::new());
+        // With such a scale, the earliest end wins.
+        let weighing = Weighing::new(model, 1, 0);
+        for job in (0..model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
+            if let Some(insertion) = inserter.best(model, &start.routes, job, &weighing, None) {
+                alone[job] = insertion.outcome.end;
+                jobs.push(job);
+            }
+        }
+        let mut neighbours = vec![Vec::new(); model.jobs.len()];
+        for &job in &jobs {
+            let mut near: Vec<(Time, usize)> =
+                jobs.iter().map(|&other| (distance(model, job, other), other)).collect();
+            if near.len() > NEIGHBOURS {
+                near.select_nth_unstable(NEIGHBOURS);
+                near.truncate(NEIGHBOURS);
+            }
+            near.sort_unstable();
+            neighbours[job] = near.into_iter().map(|(_, other)| other).collect();
+        }
+        let absences = vec![0; model.jobs.len()];
+        Search {
+            model,
+            random,
+            inserter,
+            jobs,
+            alone,
+            neighbours,
+            absences,
+            touched: Vec::new(),
+            removed: Vec::new(),
+        }
+    }
+
+    /// Removes a string from each of a few routes near one job. Says whether the routes are still possible.
+    fn ruin(&mut self, solution: &mut Solution) -> bool {
+        let model = self.model;
+        self.touched.clear();
+        self.removed.clear();
+        self.removed.append(&mut solution.left_out);
+        let busy = solution.routes.iter().filter(|route| !route.operations.is_empty());
+        let longest = self.jobs.len().div_ceil(busy.clone().count().max(1)).min(LONGEST_STRING);
+        let strings = 1 + self.random.below(4 * MEAN_REMOVED / (1 + longest) - 1).min(self.random.below(16));
+        let last = busy.max_by_key(|route| route.outcome.end).filter(|_| self.random.chance(0.3));
+        let critical = last.map(|route| model.job_of(self.random.pick(&route.operations)));
+        let seed =
+            critical.filter(|&job| !model.jobs[job].is_fixed).unwrap_or_else(|| self.random.pick(&self.jobs));
+        // Where jobs have no places, or the routes are short, nearness says little.
+        let at_random = self.random.chance(0.15);
+        for rank in 0..=self.neighbours[seed].len() {
+            let job = match rank {
+                0 => seed,
+                _ if at_random => self.random.pick(&self.jobs),
+                _ => self.neighbours[seed][rank - 1],
+            };
+            let Some(robot) = solution.robot_of[job] else { continue };
+            let route = &mut solution.routes[robot];
+            // A long route counts as several.
+            let cuts = self.touched.iter().filter(|&&other| other == robot).count();
+            if cuts > route.operations.len() / (2 * LONGEST_STRING) {
+                continue;
+            }
+            let length = 1 + self.random.below(longest.min(route.operations.len()));
+            let at = route.operations.iter().rposition(|&op| model.job_of(op) == job).unwrap_or(0);
+            let first = at.saturating_sub(self.random.below(length)).min(route.operations.len() - length);
+            for job in route.operations[first..first + length].iter().map(|&op| model.job_of(op)) {
+                self.removed.extend(solution.robot_of[job].take().map(|_| job));
+            }
+            let stays = |job: usize| model.jobs[job].is_fixed || solution.robot_of[job].is_some();
+            route.operations.retain(|&op| stays(model.job_of(op)));
+            self.touched.push(robot);
+            self.inserter.work += 4 * route.operations.len() as u64;
+            if !route.update(model) {
+                return false;
+            }
+            if self.touched.len() == strings {
+                break;
+            }
+        }
+        true
+    }
+
+    fn order_removed(&mut self) {
+        let model = self.model;
+        let opening =
+            |job: usize| &model.operations[model.modes[model.jobs[job].solo_modes[0]].operations.start].spec;
+        self.random.shuffle(&mut self.removed);
+        match self.random.below(10) {
+            0..=1 => self.removed.sort_by(|&a, &b| opening(b).load.0[0].total_cmp(&opening(a).load.0[0])),
+            2..=3 => self.removed.sort_by_key(|&job| std::cmp::Reverse(self.alone[job])),
+            4 => self.removed.sort_by_key(|&job| self.alone[job]),
+            5 => self.removed.sort_by_key(|&job| opening(job).latest - opening(job).earliest),
+            6 => self.removed.sort_by_key(|&job| std::cmp::Reverse(self.absences[job])),
+            _ => {}
+        }
+    }
+
+    fn recreate(&mut self, solution: &mut Solution, weighing: &Weighing, blinking: bool) {
+        for &job in &self.removed {
+            let random = blinking.then_some(&mut *self.random);
+            let Some(insertion) = self.inserter.best(self.model, &solution.routes, job, weighing, random)
+            else {
+                solution.left_out.push(job);
+                continue;
+            };
+            let route = &mut solution.routes[insertion.robot];
+            insertion.apply(self.model, &mut route.operations);
+            self.inserter.work += 4 * route.operations.len() as u64;
+            if route.update(self.model) {
+                solution.robot_of[job] = Some(insertion.robot);
+                if !self.touched.contains(&insertion.robot) {
+                    self.touched.push(insertion.robot);
+                }
+            } else {
+                // Gaps are only estimates around an operation that is done anywhere.
+                route.operations.retain(|&op| self.model.job_of(op) != job);
+                solution.left_out.push(job);
+            }
+        }
+    }
+
+    /// Whether the candidate is better by the jobs that it leaves out; `None` if they do not decide.
+    fn prefers_left_out(&self, candidate: &Solution, current: &Solution) -> Option<bool> {
+        let absences =
+            |solution: &Solution| solution.left_out.iter().map(|&job| 1 + self.absences[job]).sum::<u64>();
+        let (new, old) = (absences(candidate), absences(current));
+        (new != old).then_some(candidate.left_out.len() < current.left_out.len() || new < old)
+    }
+}
+
+/// How far apart two jobs begin and end.
+fn distance(model: &Model<'_>, a: usize, b: usize) -> Time {
+    let [mode, other] = [a, b].map(|job| model.jobs[job].solo_modes[0]);
+    let Some(&robot) = model.robots_of(mode).first() else { return NEVER };
+    let [own, other] = [mode, other].map(|mode| &model.operations[model.modes[mode].operations.clone()]);
+    let ends = [(&own[0], &other[0]), (&own[own.len() - 1], &other[other.len() - 1])];
+    ends.iter().map(|(a, b)| Time::from(model.network(robot).leg(a.spec.site, b.spec.site).time)).sum()
+}

@@ -1,0 +1,97 @@
+//! The scheduler's output: what each robot does when, and whom it waits for.
+
+use crate::events::Action;
+use crate::model::Model;
+use crate::problem::{OperationId, Time};
+use crate::timeline::Timeline;
+
+/// What all robots do. They travel between their activities, and after the last to their ends.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Schedule {
+    /// For each robot, in order.
+    pub activities: Vec<Vec<Activity>>,
+    /// The jobs that are not done.
+    pub left_out: Vec<usize>,
+    /// When the last robot is done.
+    pub makespan: Time,
+    /// The sum of all costs.
+    pub cost: f64,
+}
+
+/// What a robot does other than driving.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Activity {
+    /// What it is.
+    pub kind: Kind,
+    /// When it starts.
+    pub start: Time,
+    /// With the set-up of a vehicle.
+    pub duration: Time,
+    /// The activities of other robots that end before it starts.
+    pub after: Vec<ActivityId>,
+}
+
+/// The position of an activity in a [`Schedule`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ActivityId {
+    /// Whose.
+    pub robot: usize,
+    /// Which of its activities.
+    pub index: usize,
+}
+
+/// The kinds of activity.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Kind {
+    /// Work on a job.
+    Operation(OperationId),
+    /// A ride, by the `id` of its [`Passage`](crate::Passage).
+    Ride(usize),
+    /// A stay at a charger.
+    Recharge {
+        /// An index into [`Network::chargers`](crate::Network::chargers).
+        charger: usize,
+        /// How often its action is done.
+        repeats: usize,
+        /// The charge afterwards.
+        charge: f64,
+    },
+}
+
+impl Schedule {
+    pub(crate) fn of(model: &Model<'_>, Timeline { itineraries, times, .. }: &Timeline) -> Self {
+        let mut is_done = vec![false; model.jobs.len()];
+        let mut activities = Vec::new();
+        for (robot, itinerary) in itineraries.iter().enumerate() {
+            itinerary.operations.iter().for_each(|&op| is_done[model.job_of(op)] = true);
+            let own = itinerary.activities.iter().map(|entry| Activity {
+                kind: entry.kind,
+                start: times.start(model, robot, entry),
+                duration: entry.duration,
+                after: Vec::new(),
+            });
+            let mut own: Vec<Activity> = own.collect();
+            for (event, moment) in itinerary.events.iter().zip(&times.moments[robot]) {
+                if let Action::Take { .. } | Action::Await(_) = event.action {
+                    let activity = &mut own[event.activity];
+                    activity.start -= moment.setup;
+                    activity.duration += moment.setup;
+                    let other = moment.follows.map(|other| (other.robot as usize, other.index as usize));
+                    activity.after.extend(other.filter(|(other, _)| *other != robot).map(
+                        |(robot, event)| ActivityId {
+                            robot,
+                            index: itineraries[robot].events[event].activity,
+                        },
+                    ));
+                }
+            }
+            activities.push(own);
+        }
+        Schedule {
+            activities,
+            left_out: (0..is_done.len()).filter(|&job| !is_done[job]).collect(),
+            makespan: times.makespan(),
+            cost: itineraries.iter().map(|itinerary| itinerary.cost).sum(),
+        }
+    }
+}
