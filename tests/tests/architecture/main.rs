@@ -20,11 +20,24 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-lm", &["lamma-pddl", "lamma-domains"]),
     ("lamma-world", &["lamma-pddl"]),
     ("lamma-bidding", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
+    ("lamma-structure", &["lamma-pddl", "lamma-planner", "lamma-bidding"]),
+    ("lamma-schedule", &[]),
+    ("lamma-traffic", &[]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),
     ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
     (
         "lamma-coordinator",
-        &["lamma-bidding", "lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-lm", "lamma-domains"],
+        &[
+            "lamma-bidding",
+            "lamma-pddl",
+            "lamma-planner",
+            "lamma-protocol",
+            "lamma-lm",
+            "lamma-domains",
+            "lamma-structure",
+            "lamma-schedule",
+            "lamma-traffic",
+        ],
     ),
 ];
 
@@ -35,6 +48,9 @@ const MACHINES: &[&str] = &[
     "coordinator/src",
     "shared/protocol/src",
     "shared/bidding/src",
+    "shared/structure/src",
+    "shared/schedule/src",
+    "shared/traffic/src",
 ];
 
 /// The only names at the top.

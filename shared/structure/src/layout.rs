@@ -1,0 +1,80 @@
+//! What a picture of a world needs.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::schema::fluents;
+use lamma_pddl::ast::{Domain, TypedName};
+use lamma_pddl::{Name, Timing};
+use lamma_planner::{Interpreter, WorldState};
+
+use crate::map::Map;
+use crate::objective::Objective;
+use crate::schema::Schema;
+use crate::windows::Windows;
+use crate::world::{Robot, Statics, TICKS, World};
+
+/// Places and lanes, and the roles of some names. It has no places if the robots do not move.
+#[derive(Clone, Debug, Default)]
+pub struct Layout {
+    /// The arguments of a position fact other than the robot; usually one object.
+    pub places: Vec<Vec<Name>>,
+    /// Origin, target and time of each move of any robot.
+    pub lanes: Vec<(usize, usize, f64)>,
+    /// The places with limited room.
+    pub exclusive: BTreeSet<usize>,
+    /// Predicates that say where a robot is, each with the position of the robot among its arguments.
+    pub positions: BTreeMap<Name, usize>,
+    /// Actions that only move their robot.
+    pub moves: BTreeSet<Name>,
+    /// Functions of a robot that are used up.
+    pub batteries: BTreeSet<Name>,
+    /// Predicates and functions that actions take and give back, other than room at a place.
+    pub resources: BTreeSet<Name>,
+}
+
+/// The layout of a world in this state, static facts included. The first parameter of each action is its actor.
+pub fn layout(
+    domain: &Domain,
+    timing: &Timing,
+    objects: &[TypedName],
+    state: &WorldState,
+    robots: Vec<Robot>,
+) -> Layout {
+    let Ok(interpreter) = Interpreter::new(domain, objects) else { return Layout::default() };
+    let mut changing = fluents(&domain.actions);
+    changing.extend(domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
+    changing.extend(timing.literals.iter().map(|literal| literal.atom.predicate.clone()));
+    let mut fixed = state.clone();
+    fixed.facts.retain(|fact| !changing.contains(&fact.predicate));
+    fixed.values.retain(|function, _| !changing.contains(&function.predicate));
+    let statics = Statics { state: &fixed, changing: &changing };
+    let world = World { domain, timing, objects, interpreter: &interpreter, statics, state, robots };
+    let map = Map::new(&world, &Windows::new(timing, state, 0.0), &Objective::default()).unwrap_or_default();
+    let mut layout = Layout::default();
+    let mut numbers: BTreeMap<Vec<Name>, usize> = BTreeMap::new();
+    let number = (0..map.places.len()).map(|place| {
+        *numbers.entry(map.objects(place).cloned().collect()).or_insert_with_key(|objects| {
+            layout.places.push(objects.clone());
+            layout.places.len() - 1
+        })
+    });
+    let number: Vec<usize> = number.collect();
+    let edges = map.graphs.iter().flat_map(|graph| &graph.edges);
+    let separation = i64::from(!timing.is_empty());
+    let lanes: BTreeMap<_, _> =
+        edges.map(|edge| ((number[edge.from], number[edge.to]), edge.time - separation)).collect();
+    layout.lanes = lanes.into_iter().map(|((from, to), time)| (from, to, time as f64 / TICKS)).collect();
+    layout.exclusive = map.room.keys().map(|&place| number[place]).collect();
+    for schema in domain.actions.iter().map(Schema::new) {
+        let shared = schema.holds.iter().filter(|atom| !schema.is_own(&atom.args));
+        layout.resources.extend(shared.map(|atom| atom.predicate.clone()));
+    }
+    let roles = map.roles;
+    layout.resources.extend(roles.vehicles);
+    Layout {
+        positions: roles.positions,
+        moves: roles.moves,
+        batteries: roles.batteries.into_keys().collect(),
+        ..layout
+    }
+}

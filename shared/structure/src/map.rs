@@ -1,0 +1,161 @@
+//! Places, and for each kind of robot the moves between them.
+//!
+//! A graph is the domain transition graph (Helmert, "The Fast Downward planning system", JAIR 26, 2006) of the robot's
+//! position.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::{GroundAct, Literal};
+
+use crate::battery::Battery;
+use crate::enablers::Enablers;
+use crate::roles::Roles;
+use crate::windows::Interval;
+use crate::world::Time;
+
+/// An index into [`Map::places`].
+pub type Place = usize;
+
+/// How the robots of a world get around. It has no places if they do not.
+#[derive(Clone, Debug, Default)]
+pub struct Map {
+    /// The roles that it was built on.
+    pub roles: Roles,
+    /// The anonymous fact that says that a robot is there.
+    pub places: Vec<GroundAtom>,
+    pub(crate) numbers: BTreeMap<GroundAtom, Place>,
+    /// For each place with limited room: what counts the room, and for how many more robots there is some now.
+    pub room: BTreeMap<Place, (GroundAtom, u32)>,
+    /// One for all robots that move and recharge alike.
+    pub graphs: Vec<Graph>,
+    /// For each robot: its graph, and its place if it has one.
+    pub graph_of: Vec<usize>,
+    /// See [`Map::graph_of`].
+    pub starts: Vec<Option<Place>>,
+    /// For each robot: when it may move at all.
+    pub shifts: Vec<Interval>,
+    /// The shared vehicles.
+    pub vehicles: Vec<Vehicle>,
+}
+
+/// The moves of some robots.
+#[derive(Clone, Debug, Default)]
+pub struct Graph {
+    /// In no order.
+    pub edges: Vec<Edge>,
+    /// For each place: the edges that end there.
+    pub incoming: Vec<Vec<usize>>,
+    /// What makes moves possible.
+    pub enablers: Enablers,
+    /// What they use up.
+    pub battery: Option<Battery>,
+}
+
+/// A move.
+#[derive(Clone, Debug)]
+pub struct Edge {
+    /// Its origin.
+    pub from: Place,
+    /// Its target.
+    pub to: Place,
+    /// With any robot of the graph as its actor.
+    pub act: GroundAct,
+    /// The ticks of the move itself.
+    pub time: Time,
+    /// The ticks that opening a door or calling a vehicle is expected to take before it.
+    pub preparation: Time,
+    /// Whether the origin is free for others as soon as it starts.
+    pub vacates_at_start: bool,
+    /// What it adds to the objective.
+    pub cost: f64,
+    /// What it uses of the battery.
+    pub energy: f64,
+    /// A number for the lane that it holds meanwhile, the same in both directions.
+    pub lane: Option<u32>,
+    /// The shared vehicle that it uses.
+    pub ride: Option<Ride>,
+    /// Whether it depends on something that may change on the way, such as the robot's load or the time.
+    pub is_conditional: bool,
+}
+
+/// The use of a vehicle by a move.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Ride {
+    /// An index into [`Map::vehicles`].
+    pub vehicle: usize,
+    /// Its state before.
+    pub from: usize,
+    /// Its state after.
+    pub to: usize,
+}
+
+/// Something that carries one robot at a time, and has to come to it first: a lift, a ferry.
+#[derive(Clone, Debug, Default)]
+pub struct Vehicle {
+    /// Where it can be.
+    pub states: Vec<Literal>,
+    /// Where it is now.
+    pub state: usize,
+    /// The ticks that it takes to come from each state to each.
+    pub setup: Vec<Vec<Time>>,
+}
+
+impl Map {
+    /// The place that a fact puts a robot at.
+    pub fn place_of(&self, fact: &GroundAtom, robot: &Name) -> Option<Place> {
+        self.roles
+            .locates(fact, robot)
+            .then(|| self.numbers.get(&crate::world::anonymous(fact, robot)).copied())?
+    }
+
+    /// The place of an anonymous fact.
+    pub fn place(&self, fact: &GroundAtom) -> Option<Place> {
+        self.numbers.get(fact).copied()
+    }
+
+    /// The objects that name a place.
+    pub fn objects(&self, place: Place) -> impl Iterator<Item = &Name> {
+        self.places[place].args.iter().filter(|arg| !arg.as_str().is_empty())
+    }
+
+    /// The graph of a robot.
+    pub fn graph(&self, robot: usize) -> &Graph {
+        &self.graphs[self.graph_of[robot]]
+    }
+
+    /// Whether a robot is at a place and has moves.
+    pub fn is_mobile(&self, robot: usize) -> bool {
+        self.starts[robot].is_some() && !self.graph(robot).edges.is_empty()
+    }
+
+    /// The places whose room is taken by something that cannot move, such as a lost robot.
+    pub(crate) fn obstacles(&self) -> BTreeSet<Place> {
+        let occupied: BTreeSet<&GroundAtom> =
+            self.starts.iter().filter_map(|start| Some(&self.room.get(&(*start)?)?.0)).collect();
+        let full = self.room.iter().filter(|(_, (counter, room))| *room == 0 && !occupied.contains(counter));
+        full.map(|(&place, _)| place).collect()
+    }
+
+    /// The map without some edges.
+    #[must_use]
+    pub fn without(mut self, is_dropped: impl Fn(&Edge) -> bool) -> Map {
+        self.graphs.iter_mut().for_each(|graph| graph.edges.retain(|edge| !is_dropped(edge)));
+        self.link();
+        self
+    }
+
+    pub(crate) fn link(&mut self) {
+        for graph in &mut self.graphs {
+            graph.incoming = vec![Vec::new(); self.places.len()];
+            graph.edges.iter().enumerate().for_each(|(at, edge)| graph.incoming[edge.to].push(at));
+        }
+    }
+
+    /// Whether robots can be in each other's way.
+    pub fn has_traffic(&self) -> bool {
+        !self.room.is_empty()
+            || self.graphs.iter().flat_map(|graph| &graph.edges).any(|edge| edge.lane.is_some())
+    }
+}

@@ -1,0 +1,404 @@
+//! Builds the map from the instances of the move actions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::schema::{atoms, objects_in};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, AssignOp, Condition, Effect, GroundAtom};
+use lamma_pddl::durative::Moment;
+use lamma_planner::interpreter::Outcome;
+use lamma_planner::{GroundAction, Interpreter, Literal};
+
+use crate::battery::Battery;
+use crate::enablers::Enablers;
+use crate::join::Join;
+use crate::linear::{margins, shift};
+use crate::map::{Edge, Graph, Map, Place, Ride, Vehicle};
+use crate::objective::Objective;
+use crate::roles::Roles;
+use crate::windows::{Interval, Windows};
+use crate::world::{Robot, Time, World, anonymous, personal, requirements};
+
+/// The most instances of one move action.
+const MOST_EDGES: usize = 2_000_000;
+/// The set-up time of a vehicle that cannot come.
+const NO_SETUP: Time = 1 << 32;
+
+impl Map {
+    /// The map of a world; `None` if it has too many moves.
+    pub fn new(world: &World<'_>, windows: &Windows, objective: &Objective) -> Option<Map> {
+        let mut excluded = BTreeSet::new();
+        loop {
+            let map = Mapper::new(world, windows, objective, Roles::new(world, &excluded)).map()?;
+            // What a robot passes through once and for all are the stages of its work, not places.
+            if map.roles.positions.is_empty() || map.graphs.iter().any(has_cycle) {
+                let blocked = map.obstacles();
+                return Some(map.without(|edge| blocked.contains(&edge.to)));
+            }
+            excluded.extend(map.roles.positions.into_keys());
+        }
+    }
+}
+
+struct Mapper<'a> {
+    world: &'a World<'a>,
+    windows: &'a Windows,
+    objective: &'a Objective,
+    map: Map,
+    lanes: BTreeMap<BTreeSet<Name>, u32>,
+    /// Each vehicle's number, by its predicate and the arguments that stay the same.
+    vehicles: BTreeMap<GroundAtom, usize>,
+}
+
+/// An edge with the changing literals that it requires beside position, room and vehicle.
+type Gated = (Edge, Vec<Literal>);
+
+impl<'a> Mapper<'a> {
+    fn new(world: &'a World<'a>, windows: &'a Windows, objective: &'a Objective, roles: Roles) -> Self {
+        let map = Map { roles, ..Map::default() };
+        Mapper { world, windows, objective, map, lanes: BTreeMap::new(), vehicles: BTreeMap::new() }
+    }
+
+    fn map(mut self) -> Option<Map> {
+        let world = self.world;
+        // A quantifier over all robots would be expanded for every move.
+        let mut domain = world.domain.clone();
+        let mut crowded = BTreeSet::new();
+        for action in domain.actions.iter_mut().filter(|action| self.map.roles.moves.contains(&action.name)) {
+            let (room, rest): (Vec<_>, Vec<_>) = action
+                .precondition
+                .conjuncts()
+                .into_iter()
+                .partition(|part| self.map.roles.asks_for_room(world, part));
+            crowded.extend((!room.is_empty()).then(|| action.name.clone()));
+            action.precondition = Condition::And(rest.into_iter().cloned().collect());
+        }
+        let simpler =
+            if crowded.is_empty() { None } else { Some(Interpreter::new(&domain, world.objects).ok()?) };
+        let interpreter = simpler.as_ref().unwrap_or(world.interpreter);
+        let (graph_of, representatives) = self.classes();
+        let mut everywhere = Vec::new();
+        for robot in representatives {
+            let (graph, gates) = self.graph(&world.robots[robot], interpreter, &crowded)?;
+            self.map.graphs.push(graph);
+            everywhere.push(gates);
+        }
+        let robots: BTreeMap<&Name, usize> =
+            world.robots.iter().enumerate().map(|(at, robot)| (&robot.name, at)).collect();
+        self.map.starts = vec![None; robots.len()];
+        for fact in &world.state.facts {
+            let Some(object) =
+                self.map.roles.positions.get(&fact.predicate).and_then(|&at| fact.args.get(at))
+            else {
+                continue;
+            };
+            let position = anonymous(fact, object);
+            // Where a quantifier asks for room, whoever is there takes it.
+            let counted = self.map.place(&position).and_then(|place| self.map.room.get_mut(&place));
+            counted.into_iter().filter(|room| room.0 == position).for_each(|room| room.1 = 0);
+            if let Some(&robot) = robots.get(object) {
+                self.map.starts[robot] = Some(self.place(position));
+            }
+        }
+        self.map.link();
+        let shift = |(robot, &graph): (&Robot, &usize)| {
+            let gates = everywhere[graph]
+                .iter()
+                .map(|gate: &Literal| Literal { atom: personal(&gate.atom, &robot.name), ..*gate });
+            let open = gates.fold(vec![Interval::ALWAYS], |open, gate| {
+                Interval::intersect(&open, &self.windows.holding(&gate))
+            });
+            let hull = open
+                .first()
+                .zip(open.last())
+                .map(|(first, last)| Interval { from: first.from, until: last.until });
+            hull.unwrap_or(Interval { from: 0, until: 0 })
+        };
+        self.map.shifts = world.robots.iter().zip(&graph_of).map(shift).collect();
+        self.map.graph_of = graph_of;
+        Some(self.map)
+    }
+
+    /// For each robot the number of its graph, and for each graph its first robot. Robots share a graph if they have the
+    /// same actions for getting around, and the same static facts, numbers and prices that those read.
+    fn classes(&self) -> (Vec<usize>, Vec<usize>) {
+        let (world, roles) = (self.world, &self.map.roles);
+        let actions = world.domain.actions.iter().filter(|action| !roles.is_work(&action.name));
+        let read: BTreeSet<&Name> = actions.flat_map(symbols).collect();
+        let mut traits: BTreeMap<&Name, Vec<(GroundAtom, u64)>> =
+            world.robots.iter().map(|robot| (&robot.name, Vec::new())).collect();
+        let statics = world.statics.state;
+        let numbers = statics
+            .values
+            .iter()
+            .chain(&self.objective.prices)
+            .map(|(function, value)| (function, value.to_bits()));
+        let batteries =
+            world.state.values.keys().filter(|function| roles.batteries.contains_key(&function.predicate));
+        let all = statics.facts.iter().chain(batteries).map(|fact| (fact, 0)).chain(numbers);
+        for (atom, value) in all.filter(|(atom, _)| read.contains(&atom.predicate)) {
+            for arg in &atom.args {
+                traits.get_mut(arg).into_iter().for_each(|own| own.push((anonymous(atom, arg), value)));
+            }
+        }
+        let named = objects_in(world.domain);
+        let (mut numbers, mut representatives) = (BTreeMap::new(), Vec::new());
+        let graph_of = world.robots.iter().enumerate().map(|(at, robot)| {
+            let skills: Vec<&Name> = robot.skills.iter().filter(|skill| !roles.is_work(skill)).collect();
+            let mut own = traits.remove(&robot.name).unwrap_or_default();
+            own.sort();
+            *numbers.entry((skills, own, named.get(&robot.name))).or_insert_with(|| {
+                representatives.push(at);
+                representatives.len() - 1
+            })
+        });
+        (graph_of.collect(), representatives)
+    }
+
+    fn place(&mut self, fact: GroundAtom) -> Place {
+        let places = &mut self.map.places;
+        *self.map.numbers.entry(fact).or_insert_with_key(|fact| {
+            places.push(fact.clone());
+            places.len() - 1
+        })
+    }
+
+    /// A robot's graph, and the anonymous literals that all its moves require.
+    fn graph(
+        &mut self,
+        robot: &Robot,
+        interpreter: &Interpreter,
+        crowded: &BTreeSet<Name>,
+    ) -> Option<(Graph, Vec<Literal>)> {
+        let (world, roles) = (self.world, self.map.roles.clone());
+        let enablers = Enablers::new(world, &roles, robot);
+        let mut battery = Battery::of(world, &roles, self.objective, robot);
+        let mut gated: Vec<Gated> = Vec::new();
+        for schema in roles.moves.intersection(&robot.skills).filter_map(|name| world.action(name)) {
+            let join =
+                Join { world, action: schema, state: None, positions: &roles.positions, most: MOST_EDGES };
+            let vacates_at_start = self.vacates_at_start(schema);
+            for act in join.acts_of(&robot.name)? {
+                let action = world
+                    .statics
+                    .instantiate(interpreter, &act)
+                    .filter(|action| !action.precondition.is_false());
+                let Some((mut edge, gates)) = action.as_ref().and_then(|action| self.edge(action)) else {
+                    continue;
+                };
+                if let Some((battery, action)) = battery.as_mut().zip(action) {
+                    let (energy, least) = battery.demand(&robot.name, &action, world.state);
+                    (edge.energy, battery.floor) = (energy, battery.floor.max(least - energy));
+                }
+                if crowded.contains(&schema.name) {
+                    self.map.room.entry(edge.to).or_insert((self.map.places[edge.to].clone(), 1));
+                }
+                gated.push((Edge { vacates_at_start, ..edge }, gates));
+            }
+        }
+        battery
+            .iter_mut()
+            .filter(|battery| battery.floor.is_infinite())
+            .for_each(|battery| battery.floor = 0.0);
+        let mut everywhere = gated.first().map(|first| first.1.clone()).unwrap_or_default();
+        everywhere.retain(|gate| gated.iter().all(|(_, gates)| gates.contains(gate)));
+        let mut edges = self.passable(gated, &enablers, &everywhere);
+        self.time_setups(&mut edges, &enablers);
+        Some((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
+    }
+
+    fn vacates_at_start(&self, action: &Action) -> bool {
+        let durative = self.world.timing.durative.iter().find(|durative| durative.name == action.name);
+        let late =
+            durative.iter().flat_map(|durative| &durative.effects).filter(|timed| timed.at == Moment::End);
+        let mut symbols = late.flat_map(|timed| timed.effect.leaves()).filter_map(|effect| match effect {
+            Effect::Add(atom) | Effect::Delete(atom) => Some(&atom.predicate),
+            Effect::Assign(_, term, _) => Some(&term.function),
+            _ => None,
+        });
+        let occupancy = &self.map.roles.occupancy;
+        durative.is_some() && !occupancy.is_empty() && !symbols.any(|symbol| occupancy.contains(symbol))
+    }
+
+    fn edge(&mut self, action: &GroundAction) -> Option<Gated> {
+        let (robot, roles) = (action.act.args.first()?, &self.map.roles);
+        let required = requirements(&action.precondition);
+        let made: Vec<&Literal> = action.literal_effects().map(|(_, literal)| literal).collect();
+        let position = |literals: &[&Literal]| {
+            let own = literals.iter().find(|literal| literal.holds && roles.locates(&literal.atom, robot))?;
+            Some(anonymous(&own.atom, robot))
+        };
+        let (from, to) = (position(&required)?, position(&made)?);
+        let time = self.world.ticks(action, self.world.state).filter(|_| from != to)?;
+        let is_reversed = |literal: &Literal| {
+            made.iter().any(|other| other.atom == literal.atom && other.holds != literal.holds)
+        };
+        let (mut gates, mut lane, mut room, mut boarded) = (Vec::new(), BTreeSet::new(), None, None);
+        for &literal in required.iter().filter(|literal| !roles.locates(&literal.atom, robot)) {
+            let predicate = &literal.atom.predicate;
+            if made.contains(&literal)
+                && !literal.atom.args.contains(robot)
+                && !roles.occupancy.contains(predicate)
+            {
+                lane.extend(literal.atom.args.iter().chain([predicate]).cloned());
+            } else if roles.occupancy.contains(predicate) {
+                let is_free = self.world.state.facts.contains(&literal.atom) == literal.holds;
+                let names_target =
+                    literal.atom.args.iter().any(|arg| to.args.contains(arg) && !from.args.contains(arg));
+                room = room.or((is_reversed(literal) && names_target)
+                    .then(|| (literal.atom.clone(), u32::from(is_free))));
+            } else if roles.vehicles.contains(predicate) && is_reversed(literal) {
+                let arrives = made
+                    .iter()
+                    .find(|other| other.atom.predicate == *predicate && other.holds == literal.holds);
+                boarded = Some((literal.clone(), (*arrives?).clone()));
+            } else {
+                gates.push(Literal { atom: anonymous(&literal.atom, robot), holds: literal.holds });
+            }
+        }
+        for effect in &action.effects {
+            let Outcome::Assign(op, counter, _) = &effect.outcome else { continue };
+            if roles.occupancy.contains(&counter.predicate) {
+                room = room.or_else(|| Some((counter.clone(), self.room_left(action, counter)?)));
+            } else if *op == AssignOp::Decrease
+                && !counter.args.contains(robot)
+                && shift(action, counter)?.constant == 0.0
+            {
+                lane.extend(counter.args.iter().chain([&counter.predicate]).cloned());
+            }
+        }
+        let (from, to) = (self.place(from), self.place(to));
+        self.map.room.extend(room.map(|room| (to, room)));
+        let next = self.lanes.len() as u32;
+        let edge = Edge {
+            from,
+            to,
+            act: action.act.clone(),
+            time,
+            preparation: 0,
+            vacates_at_start: false,
+            cost: self.objective.cost(action),
+            energy: 0.0,
+            lane: (!lane.is_empty()).then(|| *self.lanes.entry(lane).or_insert(next)),
+            ride: boarded.map(|(before, after)| self.ride(before, after)),
+            is_conditional: false,
+        };
+        Some((edge, gates))
+    }
+
+    /// How many more robots a counter lets in; `None` if the move does not ask it.
+    fn room_left(&self, action: &GroundAction, counter: &GroundAtom) -> Option<u32> {
+        let change = shift(action, counter)?.value(&self.world.state.values)?;
+        let bounds =
+            margins(&action.precondition).into_iter().filter(|margin| margin.factor(counter) * change < 0.0);
+        let counts = bounds.filter_map(|margin| {
+            let entries = margin.value(&self.world.state.values)? / (margin.factor(counter) * change).abs();
+            Some((entries + 1e-9).floor() + 1.0)
+        });
+        counts.min_by(f64::total_cmp).map(|count| count.clamp(0.0, 1e6) as u32)
+    }
+
+    fn ride(&mut self, before: Literal, after: Literal) -> Ride {
+        let same =
+            before.atom.args.iter().zip(&after.atom.args).filter(|(a, b)| a == b).map(|(arg, _)| arg.clone());
+        let key = GroundAtom { predicate: before.atom.predicate.clone(), args: same.collect() };
+        let next = self.vehicles.len();
+        let vehicle = *self.vehicles.entry(key).or_insert(next);
+        self.map.vehicles.resize_with(self.vehicles.len(), Vehicle::default);
+        let own = &mut self.map.vehicles[vehicle];
+        let [from, to] = [before, after].map(|literal| {
+            own.states.iter().position(|state| *state == literal).unwrap_or_else(|| {
+                if self.world.state.facts.contains(&literal.atom) == literal.holds {
+                    own.state = own.states.len();
+                }
+                own.states.push(literal);
+                own.states.len() - 1
+            })
+        });
+        Ride { vehicle, from, to }
+    }
+
+    /// The edges whose gates are open, or can be opened on the spot.
+    fn passable(&self, gated: Vec<Gated>, enablers: &Enablers, everywhere: &[Literal]) -> Vec<Edge> {
+        let holds = |literal: &Literal| self.world.state.facts.contains(&literal.atom) == literal.holds;
+        let opening = |edge: &Edge, gate: &Literal| {
+            enablers.steps(&self.map.places[edge.from], gate, holds).map(|found| found.1)
+        };
+        let mut opened: BTreeSet<(Place, &Literal)> = BTreeSet::new();
+        for (edge, gates) in &gated {
+            opened.extend(
+                gates
+                    .iter()
+                    .filter(|gate| enablers.can_make(gate) && opening(edge, gate).is_some())
+                    .map(|gate| (edge.to, gate)),
+            );
+        }
+        let open = |(edge, gates): &Gated| {
+            let mut edge = edge.clone();
+            for gate in gates {
+                let is_own = gate.atom.args.iter().any(|arg| arg.as_str().is_empty());
+                if is_own || self.windows.changes(&gate.atom) {
+                    edge.is_conditional |= !everywhere.contains(gate);
+                } else if !holds(gate) {
+                    // A robot that has come in through a door finds it open.
+                    edge.preparation +=
+                        opening(&edge, gate).or(opened.contains(&(edge.from, gate)).then_some(0))?;
+                }
+            }
+            Some(edge)
+        };
+        gated.iter().filter_map(open).collect()
+    }
+
+    /// Finds how long vehicles take to come, and gives each ride the mean.
+    fn time_setups(&mut self, edges: &mut [Edge], enablers: &Enablers) {
+        let mut means: BTreeMap<(usize, usize), Time> = BTreeMap::new();
+        for edge in edges {
+            let Some(ride) = edge.ride else { continue };
+            let vehicle = &mut self.map.vehicles[ride.vehicle];
+            edge.preparation += *means.entry((ride.vehicle, ride.from)).or_insert_with(|| {
+                let count = vehicle.states.len();
+                vehicle.setup.resize(count, Vec::new());
+                let times = enablers.times(&self.map.places[edge.from], &vehicle.states[ride.from]);
+                for (row, state) in vehicle.setup.iter_mut().zip(&vehicle.states) {
+                    row.resize(count, NO_SETUP);
+                    let time = times.get(&Some(state.clone())).into_iter().chain(times.get(&None)).min();
+                    row[ride.from] = row[ride.from].min(time.copied().unwrap_or(NO_SETUP));
+                }
+                times.values().sum::<Time>() / times.len().max(1) as Time
+            });
+        }
+    }
+}
+
+/// The predicates and functions that an action reads or assigns.
+pub fn symbols(action: &Action) -> Vec<&Name> {
+    let compared = action.precondition.leaves().into_iter().flat_map(|leaf| match leaf {
+        Condition::Compare(_, left, right) => vec![left, right],
+        _ => Vec::new(),
+    });
+    let mut symbols: Vec<&Name> = atoms(&action.precondition).map(|atom| &atom.predicate).collect();
+    symbols.extend(
+        compared.chain(&action.duration).flat_map(|side| side.functions()).map(|term| &term.function),
+    );
+    for effect in action.effect.leaves() {
+        if let Effect::Assign(_, target, amount) = effect {
+            symbols.extend(amount.functions().into_iter().chain([target]).map(|term| &term.function));
+        }
+    }
+    symbols
+}
+
+/// Whether a robot can come back to a place.
+fn has_cycle(graph: &Graph) -> bool {
+    let mut outgoing = vec![0_usize; graph.incoming.len()];
+    graph.edges.iter().for_each(|edge| outgoing[edge.from] += 1);
+    let mut dead_ends: Vec<Place> = (0..outgoing.len()).filter(|&place| outgoing[place] == 0).collect();
+    while let Some(place) = dead_ends.pop() {
+        for from in graph.incoming[place].iter().map(|&edge| graph.edges[edge].from) {
+            outgoing[from] -= 1;
+            dead_ends.extend((outgoing[from] == 0).then_some(from));
+        }
+    }
+    outgoing.iter().any(|&count| count > 0)
+}

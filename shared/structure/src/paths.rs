@@ -1,0 +1,92 @@
+//! Best ways on a map, by Dijkstra's algorithm from each target that is asked for.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+
+use crate::map::{Edge, Map, Place};
+use crate::objective::Objective;
+use crate::world::{TICKS, Time};
+
+/// What a tick counts for where the objective does not care about time.
+const TIE_BREAK: f64 = 1e-9;
+const NO_EDGE: u32 = u32::MAX;
+
+/// The sums along a way. It is small, since there is one for each place and target.
+#[derive(Clone, Copy, Debug)]
+pub struct Way {
+    /// In ticks, with the expected preparations.
+    pub time: u32,
+    /// What it adds to the objective.
+    pub cost: f32,
+    /// What it uses of the battery.
+    pub energy: f32,
+    first: u32,
+}
+
+/// The ways to the targets that have been asked for.
+pub struct Paths<'a> {
+    map: &'a Map,
+    per_tick: f64,
+    /// By graph and target: the way from each place.
+    trees: BTreeMap<(usize, Place), Vec<Way>>,
+}
+
+impl<'a> Paths<'a> {
+    /// Ways that are best by this objective.
+    pub fn new(map: &'a Map, objective: &Objective) -> Self {
+        Paths { map, per_tick: (objective.time / TICKS).max(TIE_BREAK), trees: BTreeMap::new() }
+    }
+
+    /// For each place: the way to the target, if there is one.
+    pub fn to(&mut self, graph: usize, target: Place) -> impl Fn(Place) -> Option<Way> + '_ {
+        let tree = self.tree(graph, target);
+        move |from| Some(tree[from]).filter(|way| way.time < u32::MAX)
+    }
+
+    /// The edges of a way, with their numbers; none if there is no way.
+    pub fn edges(
+        &mut self,
+        graph: usize,
+        from: Place,
+        target: Place,
+    ) -> impl Iterator<Item = (usize, &'a Edge)> {
+        let edges = &self.map.graphs[graph].edges;
+        let tree = self.tree(graph, target);
+        let leaving =
+            move |place: Place| Some((tree[place].first as usize, edges.get(tree[place].first as usize)?));
+        std::iter::successors(leaving(from), move |(_, edge)| leaving(edge.to))
+    }
+
+    fn tree(&mut self, graph: usize, target: Place) -> &[Way] {
+        let (map, per_tick) = (self.map, self.per_tick);
+        self.trees.entry((graph, target)).or_insert_with(|| {
+            let graph = &map.graphs[graph];
+            let mut ways =
+                vec![Way { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
+            let mut weights = vec![f64::INFINITY; ways.len()];
+            (ways[target].time, weights[target]) = (0, 0.0);
+            // The bits of floats that are not negative are ordered as their values.
+            let mut open = BinaryHeap::from([Reverse((0, target))]);
+            while let Some(Reverse((bits, place))) = open.pop() {
+                if bits > weights[place].to_bits() {
+                    continue;
+                }
+                let rest = ways[place];
+                for &number in &graph.incoming[place] {
+                    let edge = &graph.edges[number];
+                    let time = edge.time + edge.preparation + Time::from(rest.time);
+                    let cost = edge.cost + f64::from(rest.cost);
+                    let weight = cost + per_tick * time as f64;
+                    if weight < weights[edge.from] && time < Time::from(u32::MAX) {
+                        let energy = edge.energy as f32 + rest.energy;
+                        ways[edge.from] =
+                            Way { time: time as u32, cost: cost as f32, energy, first: number as u32 };
+                        weights[edge.from] = weight;
+                        open.push(Reverse((weight.to_bits(), edge.from)));
+                    }
+                }
+            }
+            ways
+        })
+    }
+}

@@ -1,0 +1,294 @@
+//! The role of each action, predicate and function in getting around, read from the action schemas.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::schema::atoms;
+use lamma_pddl::Name;
+use lamma_pddl::ast::{AssignOp, Atom, Condition, GroundAtom, Term};
+
+use crate::schema::{Schema, Valued};
+use crate::world::World;
+
+/// Roles by name.
+#[derive(Clone, Debug, Default)]
+pub struct Roles {
+    /// Predicates that say where a robot is, each with the position of the robot among its arguments.
+    pub positions: BTreeMap<Name, usize>,
+    /// Actions that change nothing but their robot's position and what goes with it.
+    pub moves: BTreeSet<Name>,
+    /// Predicates and functions that a move takes of its target and gives back to its origin.
+    pub occupancy: BTreeSet<Name>,
+    /// Predicates that say where a shared vehicle is.
+    pub vehicles: BTreeSet<Name>,
+    /// Actions that only prepare moves: opening a door, calling a lift.
+    pub enablers: BTreeSet<Name>,
+    /// Functions of a robot that are used up, each with 1 if it counts what is left and -1 if what is used.
+    pub batteries: BTreeMap<Name, f64>,
+    /// Actions that only fill a battery.
+    pub refills: BTreeSet<Name>,
+    /// Functions that actions change and nothing reads.
+    pub tallies: BTreeSet<Name>,
+    /// Predicates that actions make true, and those that they make false.
+    added: BTreeSet<Name>,
+    deleted: BTreeSet<Name>,
+}
+
+/// An action that takes its robot from one fact to another.
+#[derive(Clone, Copy)]
+struct Transition<'a> {
+    schema: &'a Schema<'a>,
+    from: &'a Atom,
+    to: &'a Atom,
+}
+
+impl Roles {
+    /// The roles in a world, where the `excluded` predicates are no positions.
+    pub fn new(world: &World<'_>, excluded: &BTreeSet<Name>) -> Roles {
+        let schemas: Vec<Schema<'_>> = world.domain.actions.iter().map(Schema::new).collect();
+        let written = |value: bool| {
+            let writes = schemas.iter().flat_map(|schema| &schema.writes);
+            writes.filter(|write| write.1 == value).map(|write| write.0.predicate.clone()).collect()
+        };
+        let mut roles = Roles { added: written(true), deleted: written(false), ..Roles::default() };
+        roles.find_tallies(&schemas);
+        let plain = schemas.iter().filter(|schema| schema.is_plain);
+        let transitions = plain.flat_map(|schema| {
+            schema.transitions().into_iter().map(move |(from, to)| Transition { schema, from, to })
+        });
+        let candidates: Vec<Transition<'_>> = transitions.filter(|t| roles.is_pure(t, &schemas)).collect();
+        roles.find_positions(world, &schemas, &candidates, excluded);
+        for transition in candidates.iter().filter(|t| roles.positions.contains_key(&t.from.predicate)) {
+            if roles.positions.contains_key(&transition.to.predicate) {
+                roles.moves.insert(transition.schema.action.name.clone());
+                roles.occupancy.extend(transition.taken().into_iter().cloned());
+                roles.vehicles.extend(transition.ridden(&schemas).cloned());
+            }
+        }
+        roles.find_batteries(&schemas);
+        roles.find_enablers(&schemas);
+        roles
+    }
+
+    /// Whether an action is work: no move, enabler or refill.
+    pub fn is_work(&self, action: &Name) -> bool {
+        !(self.moves.contains(action) || self.enablers.contains(action) || self.refills.contains(action))
+    }
+
+    /// Whether a fact says where this robot is.
+    pub fn locates(&self, fact: &GroundAtom, robot: &Name) -> bool {
+        self.positions.get(&fact.predicate).is_some_and(|&at| fact.args.get(at) == Some(robot))
+    }
+
+    /// Whether actions change a predicate in one direction at most.
+    pub fn is_monotone(&self, predicate: &Name) -> bool {
+        !(self.added.contains(predicate) && self.deleted.contains(predicate))
+    }
+
+    /// Whether a conjunct of a move's precondition quantifies over positions: "no robot is at the target".
+    pub(crate) fn asks_for_room(&self, world: &World<'_>, condition: &Condition) -> bool {
+        let is_position = |atom: &Atom| self.positions.contains_key(&atom.predicate);
+        match condition {
+            Condition::Not(inner) => match &**inner {
+                Condition::Exists(_, body) => atoms(body).any(is_position),
+                Condition::Atom(atom) => {
+                    let axioms = world.domain.axioms.iter().filter(|axiom| axiom.head.name == atom.predicate);
+                    axioms.flat_map(|axiom| atoms(&axiom.body)).any(is_position)
+                }
+                _ => false,
+            },
+            Condition::Forall(_, body) => atoms(body).any(is_position),
+            _ => false,
+        }
+    }
+
+    fn find_tallies(&mut self, schemas: &[Schema<'_>]) {
+        let mut read: BTreeSet<&Name> = BTreeSet::new();
+        for schema in schemas {
+            let timed = schema.action.duration.iter().flat_map(|duration| duration.functions());
+            read.extend(schema.compared().into_iter().chain(timed).map(|term| &term.function));
+        }
+        let assigned = schemas.iter().flat_map(|schema| &schema.assigns).map(|(term, _)| &term.function);
+        self.tallies = assigned.filter(|function| !read.contains(function)).cloned().collect();
+    }
+
+    /// Whether all else that a transition changes goes with moving.
+    fn is_pure(&self, transition: &Transition<'_>, schemas: &[Schema<'_>]) -> bool {
+        let Transition { schema, from, to } = *transition;
+        let is_about_the_way = |atom: &Atom| {
+            atom.args.iter().all(|term| {
+                matches!(term, Term::Constant(_)) || from.args.contains(term) || to.args.contains(term)
+            })
+        };
+        let ridden: Vec<&Name> = transition.ridden(schemas).collect();
+        let goes_with_it = |&(atom, value): &Valued<'_>| {
+            let is_shared =
+                !schema.is_own(&atom.args) && ![from, to].iter().any(|own| own.predicate == atom.predicate);
+            // Another move takes what this one gives back.
+            let is_given_back = || {
+                schemas
+                    .iter()
+                    .flat_map(|other| other.transitions().into_iter().map(move |pair| (other, pair)))
+                    .any(|(schema, (from, to))| {
+                        Transition { schema, from, to }
+                            .takes()
+                            .any(|t| t.0.predicate == atom.predicate && t.1 != value)
+                    })
+            };
+            let is_room = transition.takes().any(|taken| taken == (atom, value))
+                || atom.args.iter().any(|term| from.args.contains(term)) && is_given_back();
+            atom == from
+                || atom == to
+                || self.is_monotone(&atom.predicate) && is_about_the_way(atom)
+                || is_shared && (is_room || ridden.contains(&&atom.predicate))
+        };
+        from != to && schema.writes.iter().all(goes_with_it)
+    }
+
+    /// A position is a predicate that a pure transition changes from one fact to another, or that such transitions link
+    /// to one. Of two that a robot has at once, such as its place and its tool, it is the one that more actions require.
+    fn find_positions(
+        &mut self,
+        world: &World<'_>,
+        schemas: &[Schema<'_>],
+        candidates: &[Transition<'_>],
+        excluded: &BTreeSet<Name>,
+    ) {
+        let same = candidates
+            .iter()
+            .filter(|t| t.from.predicate == t.to.predicate && !excluded.contains(&t.to.predicate));
+        let mut seeds: Vec<(&Name, usize)> =
+            same.filter_map(|t| Some((&t.to.predicate, t.schema.actor_in(&t.to.args)?))).collect();
+        let requires = |schema: &Schema<'_>, predicate: &Name| {
+            schema.requires.iter().any(|r| r.0.predicate == *predicate)
+        };
+        seeds.sort_by_key(|(predicate, _)| {
+            Reverse(schemas.iter().filter(|schema| requires(schema, predicate)).count())
+        });
+        let robots: BTreeSet<&Name> = world.robots.iter().map(|robot| &robot.name).collect();
+        let mut located: BTreeSet<&Name> = BTreeSet::new();
+        for (predicate, at) in seeds {
+            let facts = world.state.facts.iter().filter(|fact| fact.predicate == *predicate);
+            let owners: Vec<&Name> =
+                facts.filter_map(|fact| fact.args.get(at)).filter(|name| robots.contains(name)).collect();
+            if owners.iter().all(|owner| !located.contains(owner)) {
+                located.extend(owners);
+                self.positions.insert(predicate.clone(), at);
+            }
+        }
+        for _ in 0..candidates.len() {
+            for Transition { schema, from, to } in candidates {
+                if [from, to].iter().any(|atom| self.positions.contains_key(&atom.predicate)) {
+                    let linked = [from, to]
+                        .into_iter()
+                        .filter_map(|atom| Some((atom.predicate.clone(), schema.actor_in(&atom.args)?)));
+                    self.positions.extend(linked);
+                }
+            }
+        }
+    }
+
+    /// A battery is a robot's number that a move uses up, or else one that an action without other effects resets.
+    fn find_batteries(&mut self, schemas: &[Schema<'_>]) {
+        let used = |schema: &Schema<'_>| -> Vec<(Name, f64)> {
+            let compared = schema.compared();
+            let own = schema
+                .assigns
+                .iter()
+                .filter(|(term, _)| schema.is_own(&term.args) && compared.contains(term));
+            let signed = own.filter_map(|(term, op)| match op {
+                AssignOp::Decrease => Some((term.function.clone(), 1.0)),
+                AssignOp::Increase => Some((term.function.clone(), -1.0)),
+                AssignOp::Assign | AssignOp::ScaleUp | AssignOp::ScaleDown => None,
+            });
+            signed.collect()
+        };
+        let only_changes = |schema: &Schema<'_>, function: &Name| {
+            let changes = schema
+                .assigns
+                .iter()
+                .any(|(term, _)| term.function == *function && schema.is_own(&term.args));
+            let others = schema.assigns.iter().any(|(term, _)| {
+                term.function != *function
+                    && schema.is_own(&term.args)
+                    && !self.tallies.contains(&term.function)
+            });
+            schema.is_plain && schema.writes.is_empty() && changes && !others
+        };
+        let (moves, others): (Vec<_>, Vec<_>) =
+            schemas.iter().partition(|s| self.moves.contains(&s.action.name));
+        let mut batteries: BTreeMap<Name, f64> = moves.into_iter().flat_map(used).collect();
+        if batteries.is_empty() {
+            let by_work =
+                others.iter().filter(|schema| !schema.writes.is_empty()).flat_map(|schema| used(schema));
+            let mut refilled =
+                by_work.filter(|(function, _)| others.iter().any(|schema| only_changes(schema, function)));
+            batteries.extend(refilled.next());
+        }
+        let refills =
+            others.iter().filter(|schema| batteries.keys().any(|function| only_changes(schema, function)));
+        self.refills = refills.map(|schema| schema.action.name.clone()).collect();
+        self.batteries = batteries;
+    }
+
+    fn find_enablers(&mut self, schemas: &[Schema<'_>]) {
+        let moves = schemas.iter().filter(|schema| self.moves.contains(&schema.action.name));
+        let gates =
+            moves.flat_map(|schema| schema.requires.iter().filter(|(atom, _)| !schema.is_own(&atom.args)));
+        let mut gates: BTreeSet<&Name> = gates.map(|(atom, _)| &atom.predicate).collect();
+        gates.retain(|gate| !self.occupancy.contains(*gate) && !self.positions.contains_key(*gate));
+        let enablers = schemas.iter().filter(|schema| {
+            let opens =
+                |(atom, _): &Valued<'_>| gates.contains(&atom.predicate) && !schema.is_own(&atom.args);
+            schema.is_plain && !schema.writes.is_empty() && schema.writes.iter().all(opens)
+        });
+        self.enablers = enablers.map(|schema| schema.action.name.clone()).collect();
+    }
+}
+
+impl<'a> Transition<'a> {
+    /// Whether the terms name the target and not the origin.
+    fn names_target(&self, terms: &[Term]) -> bool {
+        let only = |own: &Atom, other: &Atom| {
+            terms.iter().any(|term| own.args.contains(term) && !other.args.contains(term))
+        };
+        only(self.to, self.from) && !only(self.from, self.to)
+    }
+
+    /// The shared facts about its target that it requires and reverses, with their new values.
+    fn takes(self) -> impl Iterator<Item = Valued<'a>> {
+        self.schema.writes.iter().copied().filter(move |&(atom, value)| {
+            !self.schema.is_own(&atom.args)
+                && self.names_target(&atom.args)
+                && self.schema.requires.contains(&(atom, !value))
+        })
+    }
+
+    /// The predicates and functions in which it takes room at its target.
+    fn taken(&self) -> Vec<&'a Name> {
+        let compared = self.schema.compared();
+        let counters = self.schema.assigns.iter().map(|(term, _)| *term);
+        let counters = counters.filter(|term| {
+            !self.schema.is_own(&term.args) && self.names_target(&term.args) && compared.contains(term)
+        });
+        self.takes().map(|(atom, _)| &atom.predicate).chain(counters.map(|term| &term.function)).collect()
+    }
+
+    /// The predicates of vehicles that it takes along, and that another action moves without a robot.
+    fn ridden(self, schemas: &'a [Schema<'a>]) -> impl Iterator<Item = &'a Name> {
+        let left = self.schema.writes.iter().filter(move |&&(atom, value)| {
+            let reversed = |schema: &Schema<'_>| {
+                schema.writes.iter().any(|w| w.0.predicate == atom.predicate && w.1 != value)
+            };
+            let calls = |other: &Schema<'_>| {
+                reversed(other) && other.writes.iter().all(|w| w.0.predicate == atom.predicate)
+            };
+            !self.schema.is_own(&atom.args)
+                && !self.names_target(&atom.args)
+                && self.schema.requires.contains(&(atom, !value))
+                && reversed(self.schema)
+                && schemas.iter().any(calls)
+        });
+        left.map(|(atom, _)| &atom.predicate)
+    }
+}

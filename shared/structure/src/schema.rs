@@ -1,0 +1,94 @@
+//! What a flat action requires and changes.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Effect, FunctionTerm, Term};
+
+/// An atom and a truth value.
+pub(crate) type Valued<'a> = (&'a Atom, bool);
+
+pub(crate) struct Schema<'a> {
+    pub action: &'a Action,
+    pub requires: Vec<Valued<'a>>,
+    /// The changes that last.
+    pub writes: Vec<Valued<'a>>,
+    /// What it takes at its start and gives back at its end.
+    pub holds: Vec<&'a Atom>,
+    pub assigns: Vec<(&'a FunctionTerm, AssignOp)>,
+    /// Whether it has no conditional or quantified effects.
+    pub is_plain: bool,
+}
+
+impl<'a> Schema<'a> {
+    pub fn new(action: &'a Action) -> Self {
+        let requires: Vec<Valued<'a>> =
+            action.precondition.conjuncts().into_iter().filter_map(literal).collect();
+        let (mut all, mut assigns) = (Vec::new(), Vec::new());
+        for effect in action.effect.leaves() {
+            match effect {
+                Effect::Add(atom) => all.push((atom, true)),
+                Effect::Delete(atom) => all.push((atom, false)),
+                Effect::Assign(op, term, _) => assigns.push((term, *op)),
+                Effect::And(_) | Effect::Forall(..) | Effect::When(..) => {}
+            }
+        }
+        // Flattening leaves of a hold either both effects, or the one that restores what was required.
+        let is_hold =
+            |&(atom, value): &Valued<'a>| all.contains(&(atom, !value)) || requires.contains(&(atom, value));
+        let (holds, writes): (Vec<Valued<'a>>, _) = all.iter().partition(|write| is_hold(write));
+        let is_plain = !action
+            .effect
+            .conjuncts()
+            .iter()
+            .any(|effect| matches!(effect, Effect::Forall(..) | Effect::When(..)));
+        Schema {
+            action,
+            requires,
+            writes,
+            holds: holds.into_iter().map(|(atom, _)| atom).collect(),
+            assigns,
+            is_plain,
+        }
+    }
+
+    /// The position of the actor among the terms.
+    pub fn actor_in(&self, terms: &[Term]) -> Option<usize> {
+        let actor = &self.action.params.first()?.name;
+        terms.iter().position(|term| matches!(term, Term::Variable(name) if name == actor))
+    }
+
+    pub fn is_own(&self, terms: &[Term]) -> bool {
+        self.actor_in(terms).is_some()
+    }
+
+    /// The pairs of an own fact that it requires and deletes, and one that it adds.
+    pub fn transitions(&self) -> Vec<(&'a Atom, &'a Atom)> {
+        let own = |value: bool| {
+            self.writes.iter().filter(move |w| w.1 == value && self.is_own(&w.0.args)).map(|w| w.0)
+        };
+        let left = own(false).filter(|atom| self.requires.contains(&(atom, true)));
+        left.flat_map(|from| own(true).map(move |to| (from, to))).collect()
+    }
+
+    /// The functions that its precondition compares.
+    pub fn compared(&self) -> Vec<&'a FunctionTerm> {
+        let sides = self.action.precondition.leaves().into_iter().flat_map(|leaf| match leaf {
+            Condition::Compare(_, left, right) => vec![left, right],
+            _ => Vec::new(),
+        });
+        sides.flat_map(|side| side.functions()).collect()
+    }
+}
+
+/// The condition as an atom and its truth value, if it is a literal.
+pub(crate) fn literal(condition: &Condition) -> Option<Valued<'_>> {
+    match condition {
+        Condition::Atom(atom) => Some((atom, true)),
+        Condition::Not(inner) => literal(inner).map(|(atom, value)| (atom, !value)),
+        _ => None,
+    }
+}
+
+pub(crate) fn name_of(term: &Term) -> &Name {
+    let (Term::Constant(name) | Term::Variable(name)) = term;
+    name
+}
