@@ -17,6 +17,12 @@ impl Arbiter {
         self.clocked_slot(request).map(|slot| self.is_turn_of(slot))
     }
 
+    /// The agent's steps that begin from now on take `factor` times as long. This is not journalled.
+    #[doc(hidden)]
+    pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
+        self.clock.set_slowdown(agent, factor);
+    }
+
     /// Applies an action now, or makes the agent's next step fail. This is not journalled.
     pub fn inject(&mut self, agent: AgentId, what: Happening) {
         match what {

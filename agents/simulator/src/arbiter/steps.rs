@@ -46,12 +46,13 @@ impl Arbiter {
         }
         let act = ground_act(&request.act);
         let action = self.timed.action(&act)?;
-        let duration = match slot {
+        let planned = match slot {
             Some(slot) => slot.duration.units(),
             None => self.interpreter.duration(&self.state, &self.interpreter.instantiate(&act)?)?,
         };
+        let duration = self.clock.actual_duration(agent, planned);
         let reserved = footprint(&self.timed, &self.state, &action);
-        let (change, undo) = self.start_effects(&action, duration)?;
+        let (change, undo) = self.start_effects(&action, planned, duration)?;
         let name = &self.agents[agent.index()].name;
         let attempt = session.map(|session| Attempt {
             id: format!("{name}-{}-{:08x}", self.requested, session.0 as u32),
@@ -99,7 +100,7 @@ impl Arbiter {
     /// A simulated classical step has nothing between begin and end, so it needs no reservation and no copy of the state.
     fn apply_at_once(&mut self, agent: AgentId, request: &Request) -> Result<(), BeginError> {
         let action = self.interpreter.instantiate(&ground_act(&request.act))?;
-        let duration = self.interpreter.duration(&self.state, &action)?;
+        let duration = self.clock.actual_duration(agent, self.interpreter.duration(&self.state, &action)?);
         let change = self.interpreter.apply(&mut self.state, &action)?;
         let start = self.clock.start(agent, &request.gates);
         self.commit(agent, request, (start, start + duration), &change);
@@ -108,7 +109,12 @@ impl Arbiter {
     }
 
     /// Applies what a durative action does at its start. An instantaneous one is only checked: it takes effect at its end.
-    fn start_effects(&mut self, action: &TimedAction, duration: f64) -> Result<(Change, Undo), BeginError> {
+    fn start_effects(
+        &mut self,
+        action: &TimedAction,
+        planned: f64,
+        duration: f64,
+    ) -> Result<(Change, Undo), BeginError> {
         let mut after = self.state.clone();
         let change = self.timed.apply(&mut after, action, Moment::Start, duration)?;
         let running = self.open.iter().map(|open| &open.action);
@@ -118,7 +124,7 @@ impl Arbiter {
         if !action.is_durative() {
             return Ok(Default::default());
         }
-        let fits = self.timed.check_duration(&self.state, action, Moment::Start, duration, SEPARATION);
+        let fits = self.timed.check_duration(&self.state, action, Moment::Start, planned, SEPARATION);
         fits.map_err(BeginError::Duration)?;
         let undo = Undo::of(&self.state, &change);
         self.state = after;
