@@ -146,3 +146,33 @@ fn a_cost_that_is_read_is_a_number_as_well() {
         cheapest(domain, "(:init) (:goal (and (there) (>= (total-cost) 6))) (:metric minimize (total-cost))");
     assert_eq!(plan.cost, 6.0, "three times cheap: {plan:?}");
 }
+
+#[test]
+fn comparisons_that_differ_in_a_constant_each_keep_their_supports() {
+    let domain = "(:predicates (seen ?p)) (:functions (fuel) (need ?p))
+        (:action refuel :effect (increase (fuel) 2))
+        (:action visit :parameters (?p) :precondition (>= (fuel) (need ?p))
+          :effect (and (seen ?p) (decrease (fuel) (need ?p))))";
+    let problem =
+        "(:objects a b) (:init (= (fuel) 0) (= (need a) 1) (= (need b) 5)) (:goal (and (seen a) (seen b)))";
+    assert_eq!(cheapest(domain, problem).acts.len(), 5);
+}
+
+#[test]
+fn the_proof_after_a_search_needs_time_left() {
+    // Each hand holds one thing; the lamps only make the search long.
+    let domain = "(define (domain d) (:predicates (free) (held ?x) (lit ?x))
+        (:action take :parameters (?x) :precondition (and (free) (lit ?x)) :effect (and (held ?x) (not (free))))
+        (:action drop :parameters (?x) :precondition (held ?x) :effect (and (free) (not (held ?x))))
+        (:action light :parameters (?x) :effect (lit ?x)))";
+    let problem = "(define (problem p) (:domain d) (:objects a b c d e f g h i j k l) (:init (free))
+        (:goal (and (held a) (held b) (forall (?x) (lit ?x)))))";
+    let (domain, problem) = parse(domain, problem);
+    let task = ground(&domain, &problem, &GroundLimits::default()).expect("a sound task");
+    let within = |time| {
+        let limits = Limits { expansions: Some(1), time, ..Limits::default() };
+        solve(&task, &SearchOptions::default(), &limits, &AtomicBool::new(false))
+    };
+    assert_eq!(within(None), Outcome::Unsolvable(Unsolvable::OnAPart));
+    assert!(matches!(within(Some(std::time::Duration::ZERO)), Outcome::GaveUp(_)));
+}

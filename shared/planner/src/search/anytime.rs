@@ -32,11 +32,11 @@ pub fn solve_anytime(
     cancel: &AtomicBool,
     better: &mut dyn FnMut(&Plan),
 ) -> Anytime {
+    let mut meter = Meter::new(limits, cancel);
     let prepared = match prepare(task) {
         Ok(prepared) => prepared,
         Err(reason) => return Anytime { outcome: Outcome::Unsolvable(reason), optimal: false },
     };
-    let mut meter = Meter::new(limits, cancel);
     let Prepared { graph, successors } = &prepared;
     let mut statistics = Statistics::default();
     let first = portfolio::first_plan(

@@ -117,6 +117,17 @@ impl<'a> Meter<'a> {
         }
     }
 
+    /// The same limits with an earlier deadline, which leaves a tenth of the time, and at most `most`, for later work.
+    pub fn leaving(&self, most: Duration) -> Meter<'a> {
+        let spare = self.limits.time.map_or(Duration::ZERO, |time| most.min(time / 10));
+        Meter { deadline: self.deadline.map(|deadline| deadline - spare), ..*self }
+    }
+
+    /// Whether the time is up or the search was cancelled.
+    pub fn is_over(&self) -> bool {
+        matches!(self.check(|| 0), Err(GaveUp::Cancelled | GaveUp::Time))
+    }
+
     /// The limit of memory, if there is one.
     pub fn memory_limit(&self) -> usize {
         self.limits.memory_bytes.unwrap_or(usize::MAX)

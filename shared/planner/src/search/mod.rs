@@ -18,6 +18,7 @@ mod windows;
 
 use std::rc::Rc;
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
 use lamma_pddl::ast::{Domain, Problem};
 
@@ -36,6 +37,9 @@ use crate::heuristic::{Blind, Costs, Graph, Heuristic, LandmarkCut, LandmarkGrap
 use crate::successor::Successors;
 use crate::task::{OperatorId, Task};
 use improve::{Effort, Improver};
+
+/// The most time that a search leaves for the attempt to prove that there is no plan.
+const PROOF_TIME: Duration = Duration::from_millis(500);
 
 /// How far a search came in its slice.
 enum Progress {
@@ -115,15 +119,16 @@ pub fn solve_with_statistics(
     cancel: &AtomicBool,
     statistics: &mut Statistics,
 ) -> Outcome {
+    let whole = Meter::new(limits, cancel);
     let Prepared { graph, successors } = match prepare(task) {
         Ok(prepared) => prepared,
         Err(reason) => return Outcome::Unsolvable(reason),
     };
     statistics.parts = graph.size();
-    let mut meter = Meter::new(limits, cancel);
+    let mut meter = whole.leaving(if task.has_numbers() { Duration::ZERO } else { PROOF_TIME });
     let landmarks = match options.engine {
-        Engine::Portfolio => LandmarkGraph::new(task, &graph),
-        Engine::AstarLmcut | Engine::AstarBlind => LandmarkGraph::default(),
+        Engine::Portfolio if !meter.is_over() => LandmarkGraph::new(task, &graph),
+        Engine::Portfolio | Engine::AstarLmcut | Engine::AstarBlind => LandmarkGraph::default(),
     };
     let optimal = |heuristic: &mut dyn Heuristic, meter: &mut Meter<'_>| {
         astar::astar(task, &successors, heuristic, meter).map(|progress| match progress {
@@ -141,9 +146,7 @@ pub fn solve_with_statistics(
     statistics.expanded = meter.expanded;
     match found {
         Ok(Some(path)) if options.engine != Engine::Portfolio => Outcome::Found(task.plan(&path)),
-        Err(reason) if reason != GaveUp::Cancelled && projection::is_out_of_reach(task) => {
-            Outcome::Unsolvable(Unsolvable::OnAPart)
-        }
+        Err(_) if projection::is_out_of_reach(task, &whole) => Outcome::Unsolvable(Unsolvable::OnAPart),
         Err(reason) => Outcome::GaveUp(reason),
         Ok(None) => Outcome::Unsolvable(Unsolvable::Exhausted),
         Ok(Some(path)) => {

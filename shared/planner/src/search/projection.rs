@@ -7,10 +7,14 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
+use super::limits::Meter;
 use crate::task::{FactId, OperatorId, Task};
 
 /// Steps that may be tried in abstract states, for each choice of variables: some hundredths of a second.
 const WORK: usize = 1_000_000;
+
+/// So many values of an abstract state cost as much to copy and hash as one step does to try.
+const VALUES_PER_STEP: usize = 8;
 
 /// Choices of variables that are tried.
 const TRIES: usize = 12;
@@ -21,8 +25,8 @@ const OUTCOMES: usize = 16;
 /// How deep conditions on derived facts are followed.
 const DEPTH: usize = 4;
 
-/// Whether the goal is proved to be out of reach on some part of the task.
-pub(super) fn is_out_of_reach(task: &Task) -> bool {
+/// Whether the goal is proved to be out of reach on some part of the task before the meter's deadline.
+pub(super) fn is_out_of_reach(task: &Task, meter: &Meter<'_>) -> bool {
     if task.has_numbers() {
         return false;
     }
@@ -30,7 +34,10 @@ pub(super) fn is_out_of_reach(task: &Task) -> bool {
     let mut unhelpful = BTreeSet::new();
     let mut newest = None;
     for _ in 0..TRIES {
-        match Projection::new(task, &kept).reaches_goal(WORK) {
+        if meter.is_over() {
+            return false;
+        }
+        match Projection::new(task, &kept).reaches_goal(WORK, meter) {
             Some(false) => return true,
             Some(true) => {}
             None => {
@@ -163,7 +170,7 @@ impl<'a> Projection<'a> {
     }
 
     /// `None` if there is too much to look at.
-    fn reaches_goal(&self, mut work: usize) -> Option<bool> {
+    fn reaches_goal(&self, mut work: usize, meter: &Meter<'_>) -> Option<bool> {
         let start: Vec<u32> = self
             .kept
             .iter()
@@ -174,13 +181,19 @@ impl<'a> Projection<'a> {
             .collect();
         let mut seen = HashSet::from([start.clone()]);
         let mut open = vec![start];
+        let per_outcome =
+            (self.kept.len() + self.exclusive.iter().map(Vec::len).sum::<usize>()) / VALUES_PER_STEP;
         while let Some(state) = open.pop() {
+            if meter.is_over() {
+                return None;
+            }
             if self.task.goal.iter().all(|&fact| self.may_hold(&state, fact, DEPTH)) {
                 return Some(true);
             }
             for step in &self.steps {
                 if step.needs.iter().all(|&(at, value)| state[at] == value) {
                     for next in outcomes(&state, step)? {
+                        work = work.checked_sub(per_outcome)?;
                         if self.is_possible(&next) && seen.insert(next.clone()) {
                             open.push(next);
                         }
@@ -218,30 +231,29 @@ impl<'a> Projection<'a> {
 
 /// The states that a step may lead to; `None` if there are too many.
 fn outcomes(state: &[u32], step: &Step) -> Option<Vec<Vec<u32>>> {
-    let mut values: Vec<Vec<u32>> = state.iter().map(|&value| vec![value]).collect();
-    let mut sure = vec![false; state.len()];
     let may_happen = |effect: &&Conditional| effect.needs.iter().all(|&(at, value)| state[at] == value);
-    let conditional: Vec<&Conditional> = step.may_set.iter().filter(may_happen).collect();
-    let certain = conditional.iter().filter(|effect| effect.whole).map(|effect| &effect.sets);
+    let conditional = step.may_set.iter().filter(may_happen);
+    let certain = conditional.clone().filter(|effect| effect.whole).map(|effect| &effect.sets);
+    // Of several values that are set for sure any may be the last.
+    let mut changes: BTreeMap<usize, BTreeSet<u32>> = BTreeMap::new();
     for &(at, value) in step.sets.iter().chain(certain) {
-        // Of several values that are set for sure any may be the last.
-        if !std::mem::replace(&mut sure[at], true) {
-            values[at].clear();
-        }
-        values[at].push(value);
+        changes.entry(at).or_default().insert(value);
     }
-    conditional.iter().for_each(|effect| values[effect.sets.0].push(effect.sets.1));
-    let mut states = vec![Vec::with_capacity(state.len())];
-    for mut choices in values {
-        choices.sort_unstable();
-        choices.dedup();
-        if states.len() * choices.len() > OUTCOMES {
+    for &Conditional { sets: (at, value), .. } in conditional {
+        changes.entry(at).or_insert_with(|| BTreeSet::from([state[at]])).insert(value);
+    }
+    let mut states = vec![state.to_vec()];
+    for (at, values) in changes {
+        if states.len() * values.len() > OUTCOMES {
             return None;
         }
-        let longer = |state: Vec<u32>| {
-            choices.iter().map(move |&value| [state.as_slice(), &[value]].concat()).collect::<Vec<_>>()
-        };
-        states = states.into_iter().flat_map(longer).collect();
+        for before in std::mem::take(&mut states) {
+            for &value in &values {
+                let mut after = before.clone();
+                after[at] = value;
+                states.push(after);
+            }
+        }
     }
     Some(states)
 }
