@@ -1,8 +1,11 @@
 //! PDDL files that the user names: one as a source, or a classical task of two, checked together.
 
+use std::collections::BTreeSet;
 use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use lamma_pddl::ast::{Domain, Problem};
+use lamma_pddl::check::internal::repair_domain;
 use lamma_pddl::{
     Report, Source, Timing, check_domain, check_timed_problem, parse_timed_domain, parse_timed_problem,
 };
@@ -45,14 +48,28 @@ pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
     let timed =
         parse_timed_domain(&domain_source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
     note(&timed.warnings, &mut warnings)?;
-    let timed = timed.value;
+    let mut timed = timed.value;
     let problem = parse_timed_problem(&problem_source)
         .map_err(|report| Failure::diagnosed(&report, warnings.clone()))?;
     note(&problem.warnings, &mut warnings)?;
+    note(&repair_domain(&mut timed, &domain_source, &problem_source), &mut warnings)?;
     note(&check_domain(&timed.domain, &domain_source), &mut warnings)?;
     note(&check_timed_problem(&timed.domain, &problem.value, &problem_source), &mut warnings)?;
     let timing = Timing::new(timed.durative, problem.value.literals);
     Ok(PddlTask { domain: timed.domain, timing, problem: problem.value.problem, warnings })
+}
+
+/// Prints what is repaired in a domain: once for each file, because a run loads its world several times.
+pub(crate) fn warn_of_repairs(domain: &Source, problem: &Source) {
+    static SEEN: Mutex<BTreeSet<Arc<str>>> = Mutex::new(BTreeSet::new());
+    if !SEEN.lock().unwrap_or_else(PoisonError::into_inner).insert(domain.name.clone()) {
+        return;
+    }
+    let Ok(mut parsed) = parse_timed_domain(domain) else { return };
+    let report = repair_domain(&mut parsed.value, domain, problem);
+    if !report.is_empty() {
+        eprintln!("{report}");
+    }
 }
 
 /// Takes down what a report says; its errors are the failure.

@@ -2,9 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use lamma_pddl::check::internal::repair_domain;
 use lamma_pddl::{Name, Source, TimedDomain, check_domain, parse_timed_domain};
 
 use crate::error::{WorldError, checked};
+use crate::goal::with_goal;
 use crate::settings::Settings;
 
 /// A domain and whom it is for.
@@ -35,11 +37,12 @@ impl Files {
             )
         };
         let problem = read(named("problem.pddl").ok_or_else(|| missing("a problem.pddl"))?)?;
-        let mut domains = Vec::from_iter(named("domain.pddl").map(|path| domain(path, None)).transpose()?);
+        let mut domains =
+            Vec::from_iter(named("domain.pddl").map(|path| domain(path, None, &problem)).transpose()?);
         for path in named("robots").map(|robots| self::entries(robots)).transpose()?.unwrap_or_default() {
             let stem = path.file_stem().unwrap_or_default().to_string_lossy();
             if !stem.starts_with('.') && path.extension().is_some_and(|e| e.eq_ignore_ascii_case("pddl")) {
-                domains.push(domain(&path, Some(Name::new(stem)))?);
+                domains.push(domain(&path, Some(Name::new(stem)), &problem)?);
             }
         }
         if domains.is_empty() {
@@ -51,9 +54,10 @@ impl Files {
     }
 
     pub fn of_task(domain_path: &Path, problem: &Path) -> Result<Self, WorldError> {
+        let problem = read(problem)?;
         Ok(Files {
-            domains: vec![domain(domain_path, None)?],
-            problem: read(problem)?,
+            domains: vec![domain(domain_path, None, &problem)?],
+            problem,
             settings: Settings::default(),
             settings_path: domain_path.to_owned(),
         })
@@ -72,9 +76,10 @@ fn read(path: &Path) -> Result<Source, WorldError> {
     Source::read(path).map_err(WorldError::io(path))
 }
 
-fn domain(path: &Path, owner: Option<Name>) -> Result<DomainFile, WorldError> {
+fn domain(path: &Path, owner: Option<Name>, problem: &Source) -> Result<DomainFile, WorldError> {
     let source = read(path)?;
-    let timed = parse_timed_domain(&source)?.value;
+    let mut timed = parse_timed_domain(&source)?.value;
+    repair_domain(&mut timed, &source, &with_goal(problem));
     checked(check_domain(&timed.domain, &source))?;
     Ok(DomainFile { owner, source, timed })
 }

@@ -138,3 +138,64 @@ fn an_interrupted_search_says_so() {
         );
     }
 }
+
+/// Plans, validates and runs a task as a team. Returns the plan and the warnings of `plan` and of `run`.
+fn plan_and_run(test: &str, domain: &str, problem: &str) -> (String, [String; 2]) {
+    let folder = Folder::new(test);
+    let files = [folder.file("domain.pddl", domain), folder.file("problem.pddl", problem)];
+    let succeeds = |args: &[&str]| {
+        let out = output(&folder, args);
+        assert!(out.status.success(), "{args:?}: {out:?}");
+        String::from_utf8(out.stderr).unwrap()
+    };
+    let planned = succeeds(&["plan", &files[0], &files[1], "--plan-file", "plan"]);
+    succeeds(&["validate", &files[0], &files[1], "plan"]);
+    let run = succeeds(&["run", "--pddl", &files[0], &files[1], "--agent-type", "auto", "--bus", "inproc"]);
+    (std::fs::read_to_string(folder.0.join("plan")).unwrap(), [planned, run])
+}
+
+const DOCKS: &str = "(define (problem swap) (:domain docks) (:objects r1 r2 - robot north south - dock)
+  (:init (at r1 north) (at r2 south) (joins north south)) (:goal (and (at r1 south) (at r2 north))))";
+
+/// A domain with a one-way `travel`, and this action.
+fn docks(action: &str) -> String {
+    format!(
+        "(define (domain docks) (:requirements :strips :typing) (:types robot dock)
+          (:predicates (at ?r - robot ?d - dock) (joins ?a ?b - dock) (tired ?r - robot))
+          (:action travel :parameters (?r - robot ?a ?b - dock) :precondition (and (at ?r ?a) (joins ?a ?b))
+            :effect (and (not (at ?r ?a)) (at ?r ?b)))
+          {action})"
+    )
+}
+
+#[test]
+fn two_actions_of_one_name_are_both_used_with_a_warning() {
+    for (more, step) in [("", "(travel r2 south north)"), ("(tired ?x)", "(travel-2 r2 south north)")] {
+        let back = format!(
+            "(:action travel :parameters (?x - robot ?b ?a - dock) :precondition (and (at ?x ?b) (joins ?a ?b))
+              :effect (and (not (at ?x ?b)) (at ?x ?a) {more}))"
+        );
+        let (plan, warnings) = plan_and_run("same-name", &docks(&back), DOCKS);
+        assert!(plan.contains("(travel r1 north south)") && plan.contains(step), "{plan}");
+        assert!(warnings.iter().all(|text| text.matches("is declared twice").count() == 1), "{warnings:?}");
+    }
+}
+
+#[test]
+fn a_domain_may_name_objects_of_the_problem_with_a_warning() {
+    let home = "(:action home :parameters (?r - robot) :precondition (and (at ?r south) (at r1 south))
+        :effect (and (not (at ?r south)) (at ?r north)))";
+    let (plan, warnings) = plan_and_run("problem-object", &docks(home), DOCKS);
+    assert!(plan.contains("(home r2)"), "{plan}");
+    assert!(warnings.iter().all(|text| text.contains("`north` is an object of the problem")), "{warnings:?}");
+}
+
+#[test]
+fn a_robot_whose_name_is_a_path_is_refused() {
+    let folder = Folder::new("robot-path");
+    folder.file("domain.pddl", &docks(""));
+    folder.file("problem.pddl", &DOCKS.replace("r1", "floor/2"));
+    let out = output(&folder, &["run", "--world", "."]);
+    let said = String::from_utf8_lossy(&out.stderr);
+    assert!(out.status.code() == Some(20) && said.contains("rename the robot `floor/2`"), "{out:?}");
+}

@@ -3,10 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use lamma_lm::world::Vocabulary;
+use lamma_pddl::multi_agent::TeamTask;
 use lamma_world::{World, WorldError};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{Failure, diagnostics};
+use crate::pddl_task::warn_of_repairs;
+
+/// The longest name of a robot, in bytes: with a suffix it must fit a file name.
+const LONGEST_NAME: usize = 200;
 
 /// Where a world's files are.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -56,8 +61,25 @@ impl UserWorld {
             Location::Folder(folder) => World::load_with(folder, &self.agent_types)?,
             Location::Task(domain, problem) => World::of_task(domain, problem, &self.agent_types)?,
         };
+        if let Some((problem, domains)) = world.sources.split_last() {
+            domains.iter().for_each(|domain| warn_of_repairs(domain, problem));
+            check_robot_names(&world.task, Path::new(&*problem.name))?;
+        }
         Ok(world.first(self.first.unwrap_or(usize::MAX)))
     }
+}
+
+/// A robot's name also names its files in the run's folder.
+pub(super) fn check_robot_names(task: &TeamTask, problem: &Path) -> Result<(), Failure> {
+    let mut names = task.agents.iter().map(|agent| agent.name.as_str());
+    let Some(name) = names.find(|name| name.contains('/') || name.len() > LONGEST_NAME) else {
+        return Ok(());
+    };
+    Err(Failure::bad_input(format!(
+        "{}: rename the robot `{name}`: its name is used for files, so it cannot contain `/` or have more than \
+         {LONGEST_NAME} characters",
+        problem.display()
+    )))
 }
 
 /// The words in which instructions for a world are read.

@@ -7,7 +7,14 @@
 mod axioms;
 mod formula;
 mod hierarchy;
+mod repair;
 mod requirements;
+
+/// For lamma's other crates. This is no interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::repair::repair_domain;
+}
 
 use std::collections::{BTreeMap, BTreeSet};
 
