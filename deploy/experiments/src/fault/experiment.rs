@@ -1,6 +1,6 @@
 //! The cases of an experiment, and running them beside their clean twins.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
@@ -8,14 +8,15 @@ use lamma_coordinator::Recovery;
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
-use lamma_team::fault::sweep::{Course, never, sweep};
+use lamma_team::fault::internal::{Injection, Slowdown};
+use lamma_team::fault::sweep::{Course, never};
 use lamma_team::inject::check::check;
 use lamma_team::inject::disturbance::draw;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::{Transport, exit};
 
-use super::judge::{Outlook, Tried};
+use super::judge::{Judged, Outlook, Tried};
 use super::trial::{NoTwin, Trial, Twin, clean};
 use super::verdict::Verdict;
 use crate::bench::batch::{self, Batch};
@@ -83,15 +84,31 @@ pub struct Case {
     pub never: Option<String>,
 }
 
+/// A case with its slowdowns.
+#[doc(hidden)]
+pub struct Scenario {
+    /// Its other faults.
+    pub case: Case,
+    slowdowns: Vec<Slowdown>,
+}
+
+impl Scenario {
+    /// Each fault as it is written, with the slowdowns last.
+    fn lines(&self) -> Vec<String> {
+        let faults = self.case.faults.iter().map(ToString::to_string);
+        faults.chain(self.slowdowns.iter().map(ToString::to_string)).collect()
+    }
+}
+
 /// All that was tried.
 pub struct Experiment {
     /// The plan.
     pub plan: Plan,
     /// The clean runs.
     pub pairs: Vec<Pair>,
-    cases: Vec<Case>,
+    cases: Vec<Scenario>,
     /// By case, a result for each policy; fewer cases if it was interrupted.
-    tried: Vec<(usize, Vec<Tried>)>,
+    tried: Vec<(usize, Vec<Judged>)>,
 }
 
 /// A case under one policy.
@@ -161,7 +178,7 @@ impl Plan {
                 for line in lines {
                     // Lists are expanded by now; the other choices differ only in robots and moments that exist.
                     inject.extend(
-                        sweep(line, &team, 0, &[])
+                        team.injections(line, 0, &[])
                             .map_err(Failure::bad_input)?
                             .first()
                             .map(ToString::to_string),
@@ -219,6 +236,18 @@ impl Plan {
 
     /// What is to be run, now that it is known how the tasks go.
     pub fn cases(&self, pairs: &[Pair]) -> Result<Vec<Case>, Failure> {
+        let case = |scenario: Scenario| match scenario.slowdowns.first() {
+            Some(slowdown) => {
+                Err(Failure::bad_input(format!("a `Case` cannot hold `{slowdown}`: use `lamma fault`")))
+            }
+            None => Ok(scenario.case),
+        };
+        self.scenarios(pairs)?.into_iter().map(case).collect()
+    }
+
+    /// As [`Plan::cases`], with slowdowns.
+    #[doc(hidden)]
+    pub fn scenarios(&self, pairs: &[Pair]) -> Result<Vec<Scenario>, Failure> {
         let mut cases = Vec::new();
         for (arm, lines) in self.arms.iter().enumerate() {
             for (index, pair) in pairs.iter().enumerate() {
@@ -226,26 +255,33 @@ impl Plan {
                     continue;
                 };
                 // The lines of one entry happen together: every choice of one with every choice of the others.
-                let mut together: Vec<Vec<Fault>> = vec![Vec::new()];
+                let mut together: Vec<Vec<Injection>> = vec![Vec::new()];
                 for line in lines {
                     for earlier in std::mem::take(&mut together) {
                         let choices =
-                            sweep(line, &twin.course, pair.seed, &earlier).map_err(Failure::bad_input)?;
+                            twin.course.injections(line, pair.seed, &earlier).map_err(Failure::bad_input)?;
                         together.extend(
                             choices.into_iter().map(|choice| [earlier.clone(), vec![choice]].concat()),
                         );
                         within_limit((cases.len() + together.len()) * self.policies.len())?;
                     }
                 }
-                for (more, fault) in (0..).zip(together.iter_mut().flatten()) {
-                    self.settle(pair, fault, twin, more)?;
+                let mut drawn = 0;
+                for injections in together {
+                    let (mut faults, mut slowdowns) = (Vec::new(), Vec::new());
+                    for injection in injections {
+                        match injection {
+                            Injection::Fault(mut fault) => {
+                                self.settle(pair, &mut fault, twin, drawn)?;
+                                drawn += 1;
+                                faults.push(fault);
+                            }
+                            Injection::Slowdown(slowdown) => slowdowns.push(slowdown),
+                        }
+                    }
+                    let never = faults.iter().find_map(|fault| never(fault, &twin.course));
+                    cases.push(Scenario { case: Case { pair: index, arm, faults, never }, slowdowns });
                 }
-                cases.extend(together.into_iter().map(|faults| Case {
-                    pair: index,
-                    arm,
-                    never: faults.iter().find_map(|fault| never(fault, &twin.course)),
-                    faults,
-                }));
             }
         }
         Ok(cases)
@@ -278,20 +314,31 @@ impl Plan {
         pairs: Vec<Pair>,
         cases: Vec<Case>,
     ) -> Result<Experiment, Failure> {
-        let title = |case: &Case| match self.subjects.len() > 1 || self.seeds.len() > 1 {
-            true => format!(
-                "{}: {}",
-                self.name_of(pairs[case.pair].subject, pairs[case.pair].seed),
-                faults_of(&case.faults)
-            ),
-            false => faults_of(&case.faults),
+        let scenarios = cases.into_iter().map(|case| Scenario { case, slowdowns: Vec::new() });
+        self.run_scenarios(place, pairs, scenarios.collect())
+    }
+
+    /// As [`Plan::carry_out`], with slowdowns.
+    #[doc(hidden)]
+    pub fn run_scenarios(
+        self,
+        place: &Workspace,
+        pairs: Vec<Pair>,
+        cases: Vec<Scenario>,
+    ) -> Result<Experiment, Failure> {
+        let title = |scenario: &Scenario| {
+            let (pair, faults) = (&pairs[scenario.case.pair], scenario.lines().join(" + "));
+            match self.subjects.len() > 1 || self.seeds.len() > 1 {
+                true => format!("{}: {faults}", self.name_of(pair.subject, pair.seed)),
+                false => faults,
+            }
         };
         let names: Vec<String> = cases.iter().map(title).collect();
         let run = |i: usize| {
             let first = i * self.policies.len() + 1;
-            let tried = self.run(place, &pairs[cases[i].pair], &cases[i], first)?;
+            let tried = self.run(place, &pairs[cases[i].case.pair], &cases[i], first)?;
             for (number, one) in (first..).zip(&tried) {
-                let verdict = one.score.verdict;
+                let verdict = one.tried.score.verdict;
                 if cases.len() * self.policies.len() > KEPT_FOLDERS
                     && (verdict.is_kept() || verdict == Verdict::Impossible)
                 {
@@ -303,20 +350,39 @@ impl Plan {
         };
         let batch = batch::each(&place.log, "case", &names, place.jobs, run, |i, tried| {
             let verdicts: Vec<String> =
-                tried.iter().map(|one| format!("{:<10}", one.score.verdict)).collect();
-            format!("{:<52} {} {}", names[i], verdicts.join(" "), tried.last().map_or("", |one| &one.why))
+                tried.iter().map(|one| format!("{:<10}", one.tried.score.verdict)).collect();
+            format!(
+                "{:<52} {} {}",
+                names[i],
+                verdicts.join(" "),
+                tried.last().map_or("", |one| &one.tried.why)
+            )
         })?;
         Ok(Experiment { plan: self, pairs, cases, tried: batch.done })
     }
 
     /// Runs a case under each policy; the runs are numbered from `first`.
-    fn run(&self, place: &Workspace, pair: &Pair, case: &Case, first: usize) -> Result<Vec<Tried>, Failure> {
+    fn run(
+        &self,
+        place: &Workspace,
+        pair: &Pair,
+        scenario: &Scenario,
+        first: usize,
+    ) -> Result<Vec<Judged>, Failure> {
+        let Scenario { case, slowdowns } = scenario;
         let twin = pair.twin.as_ref().map_err(|failure| Failure::fault(&failure.text))?;
         if let Some(why) = &case.never {
-            return Ok(vec![Tried::never(why, &case.faults, twin); self.policies.len()]);
+            return Ok(vec![Judged::never(why, scenario.lines(), twin); self.policies.len()]);
         }
         let run = |policy, faults: &[Fault], folder: &Path| {
-            Trial::run(&self.spec(pair.subject, pair.seed, policy), self.bus, folder, faults, Some(twin))
+            Trial::run(
+                &self.spec(pair.subject, pair.seed, policy),
+                self.bus,
+                folder,
+                faults,
+                slowdowns,
+                Some(twin),
+            )
         };
         let trials = (first..)
             .zip(&self.policies)
@@ -342,7 +408,8 @@ impl Plan {
         let makespan =
             |trial: &Trial| trial.failure(&twin.early).is_none().then_some(trial.result.plan.makespan);
         let mut clairvoyant = None;
-        if outlook.is_possible() {
+        // No planner here plans for slow robots, so with them there is no clairvoyant makespan.
+        if outlook.is_possible() && slowdowns.is_empty() {
             let known: Vec<Fault> = case.faults.iter().filter_map(from_the_start).collect();
             let cache = || pair.foreseen.lock().unwrap_or_else(|e| e.into_inner());
             let cached = cache().get(&faults_of(&known)).copied();
@@ -373,15 +440,22 @@ impl Experiment {
     pub fn runs(&self) -> impl Iterator<Item = Run<'_>> {
         let Plan { policies, subjects, .. } = &self.plan;
         self.tried.iter().flat_map(move |(i, tried)| {
-            let case = &self.cases[*i];
+            let case = &self.cases[*i].case;
             let pair = &self.pairs[case.pair];
             (i * policies.len() + 1..).zip(policies.iter().zip(tried)).filter_map(
-                move |(number, (recovery, tried))| {
+                move |(number, (recovery, Judged { tried, .. }))| {
                     let (task, twin) = (&subjects[pair.subject].name, pair.twin.as_ref().ok()?);
                     Some(Run { number, task, seed: pair.seed, recovery: *recovery, case, twin, tried })
                 },
             )
         })
+    }
+
+    /// The numbers of the runs in which everything was done but the goals of lost robots themselves.
+    pub(super) fn only_lost_goals_open(&self) -> BTreeSet<usize> {
+        let policies = self.plan.policies.len();
+        let numbered = self.tried.iter().flat_map(|(case, judged)| (case * policies + 1..).zip(judged));
+        numbered.filter(|(_, judged)| judged.only_lost_goals_open).map(|(number, _)| number).collect()
     }
 
     /// How many runs it has when it is complete.

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use lamma_coordinator::result::OutcomeKind;
 use lamma_team::error::Failure;
-use lamma_team::fault::grammar::Fault;
+use lamma_team::fault::internal::slowdowns;
 use lamma_team::inject::evidence::Evidence;
 use lamma_team::inject::story::Times;
 use serde::{Deserialize, Serialize};
@@ -77,11 +77,28 @@ pub struct Tried {
 }
 
 impl Tried {
+    /// The faults of the run in one line, slowdowns included.
+    #[doc(hidden)]
+    pub fn faults(&self) -> String {
+        self.evidence.iter().map(|one| one.fault.as_str()).collect::<Vec<_>>().join(" + ")
+    }
+}
+
+/// All that the judge says of a run.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Judged {
+    #[serde(flatten)]
+    pub tried: Tried,
+    /// The mission is impossible only because of goals about lost robots, such as their parking; the rest was done.
+    #[serde(default)]
+    pub only_lost_goals_open: bool,
+}
+
+impl Judged {
     /// Of a run that is not made, since its fault cannot land.
-    pub(super) fn never(why: &str, faults: &[Fault], twin: &Twin) -> Tried {
-        let of =
-            |fault: &Fault| Evidence { fault: fault.to_string(), proof: why.into(), ..Evidence::default() };
-        Tried {
+    pub fn never(why: &str, faults: Vec<String>, twin: &Twin) -> Judged {
+        let of = |fault| Evidence { fault, proof: why.into(), ..Evidence::default() };
+        let tried = Tried {
             score: Score {
                 verdict: Verdict::NotLanded,
                 makespan: twin.makespan,
@@ -93,11 +110,12 @@ impl Tried {
                 reassigned: 0,
             },
             why: why.into(),
-            evidence: faults.iter().map(of).collect(),
+            evidence: faults.into_iter().map(of).collect(),
             outcome: OutcomeKind::Success,
             times: Times::default(),
             took_ms: 0.0,
-        }
+        };
+        Judged { tried, only_lost_goals_open: false }
     }
 }
 
@@ -132,7 +150,8 @@ impl Outlook {
                 unreachable: 0,
             });
         }
-        let remaining = Remaining::new(world, &spec.timing()?, mission, &audit.after_faults)?;
+        let timing = spec.timing()?;
+        let remaining = Remaining::new(world, &timing, mission, &audit.after_faults)?;
         let unreachable: Vec<&str> = audit
             .parts
             .iter()
@@ -145,6 +164,13 @@ impl Outlook {
         let answer = match unreachable.is_empty() {
             true => remaining.whole(),
             false => Answer::Impossible(format!("no longer reachable: {}", unreachable.join(", "))),
+        };
+        let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+        let answer = match answer {
+            Answer::Possible(_) if slowed && !timing.literals.is_empty() => {
+                Answer::Open("the plan that was left may miss a deadline with slow robots".into())
+            }
+            answer => answer,
         };
         let impossible = matches!(answer, Answer::Impossible(_));
         if impossible {
@@ -159,7 +185,7 @@ impl Outlook {
     }
 
     /// Judges a run that met these faults.
-    pub fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Tried {
+    pub fn judge(&self, trial: &Trial, twin: &Twin, clairvoyant_makespan: Option<f64>) -> Judged {
         let Trial { result, story, audit, evidence, .. } = trial;
         let makespan = result.plan.makespan;
         let (verdict, why) = match (trial.failure(&twin.early), &self.missed, &self.answer) {
@@ -174,10 +200,13 @@ impl Outlook {
                 format!("{why}; the judge found neither a plan nor a proof that there is none: {limit}"),
             ),
         };
+        let only_lost_goals_open = verdict == Verdict::Impossible && trial.only_lost_goals_open();
+        let why =
+            if only_lost_goals_open { format!("only lost robots' own goals are open; {why}") } else { why };
         let (total, reached) = (audit.parts.len(), audit.parts.iter().filter(|part| part.reached).count());
         let steps = story.course(trial.spec.source.names()).of("the team");
         let first = evidence.iter().filter_map(|one| one.at_ms).min_by(f64::total_cmp);
-        Tried {
+        let tried = Tried {
             score: Score {
                 verdict,
                 makespan,
@@ -199,6 +228,7 @@ impl Outlook {
             outcome: result.outcome,
             times: first.map(|ms| story.times((ms * 1e3) as u64)).unwrap_or_default(),
             took_ms: trial.took_ms,
-        }
+        };
+        Judged { tried, only_lost_goals_open }
     }
 }

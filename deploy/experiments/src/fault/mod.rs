@@ -18,3 +18,9 @@ mod running;
 pub mod summary;
 pub mod trial;
 pub mod verdict;
+
+/// For lamma's other crates. This is no interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::experiment::Scenario;
+}

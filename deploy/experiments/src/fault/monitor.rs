@@ -17,6 +17,8 @@ pub struct Part {
     pub milestones: Vec<usize>,
     /// Whether the run achieved it.
     pub reached: bool,
+    /// What the final state lacks of its condition.
+    pub unmet: Vec<String>,
 }
 
 /// The sub-goals of which the final state does not tell: intermediate and ordered ones.
@@ -89,6 +91,7 @@ impl<'a> Monitor<'a> {
                     condition: item.condition.clone(),
                     milestones: owner.map(|(s, ..)| subgoals[*s].after.clone()).unwrap_or_default(),
                     reached: interpreter.holds(state, &ground),
+                    unmet: interpreter.missing(state, &ground).iter().map(ToString::to_string).collect(),
                 });
             }
             // Facts that hold, but not of the same objects, count one less.
@@ -105,6 +108,7 @@ impl<'a> Monitor<'a> {
                 condition: Condition::TRUE,
                 milestones: vec![s],
                 reached: self.reached.contains(&s),
+                unmet: Vec::new(),
             },
         ));
         Ok(parts)

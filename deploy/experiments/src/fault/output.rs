@@ -7,7 +7,7 @@ use lamma_team::error::Failure;
 use serde_json::{Value, json};
 
 use super::compare::{Contender, paired};
-use super::experiment::{Experiment, Run, Workspace, faults_of, folder_of};
+use super::experiment::{Experiment, Run, Workspace, folder_of};
 use super::pictures;
 use super::summary::{self, Row};
 use super::verdict::Verdict;
@@ -75,6 +75,7 @@ impl Output<'_> {
     /// All tables; with paired tests if several policies ran.
     pub fn tables(&self) -> Result<Vec<Table>, Failure> {
         let mut tables = summary::tables(self.rows);
+        tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));
         if let Some(notice) = self.experiment.partial() {
             tables.iter_mut().for_each(|table| table.title = format!("{}. {notice}", table.title));
@@ -86,12 +87,13 @@ impl Output<'_> {
     pub fn results(&self) -> Value {
         let Output { experiment, rows, .. } = self;
         let subjects = &experiment.plan.subjects;
-        let cases = experiment.runs().map(|Run { number, task, seed, recovery, case, twin, tried }| {
+        let only_lost_goals_open = experiment.only_lost_goals_open();
+        let cases = experiment.runs().map(|Run { number, task, seed, recovery, twin, tried, .. }| {
             let evidence: Vec<&str> = tried.evidence.iter().map(|one| one.proof.as_str()).collect();
             let run = json!({
-                "run": number, "task": task, "seed": seed, "fault": faults_of(&case.faults), "recovery": recovery,
+                "run": number, "task": task, "seed": seed, "fault": tried.faults(), "recovery": recovery,
                 "why": tried.why, "evidence": evidence.join("; "), "outcome": tried.outcome,
-                "clean_makespan": twin.makespan,
+                "clean_makespan": twin.makespan, "only_lost_goals_open": only_lost_goals_open.contains(&number),
             });
             merged(run, json!(tried.score))
         });
@@ -111,6 +113,7 @@ impl Output<'_> {
                 "verdicts": verdicts(&|verdict| row.count(verdict)), "possible": kept.of, "kept": kept.did,
                 "share": kept.share(), "interval": kept.interval().filter(|_| !row.whole),
                 "every_case": row.whole, "p": mcnemar(kept.of - kept.did, 0),
+                "only_lost_goals_open": row.count_among(&only_lost_goals_open),
             });
             merged(figures, json!(totals))
         });
@@ -132,13 +135,13 @@ impl Output<'_> {
     }
 
     fn csv(&self) -> String {
-        let rows = self.experiment.runs().map(|Run { number, task, seed, recovery, case, twin, tried }| {
+        let rows = self.experiment.runs().map(|Run { number, task, seed, recovery, twin, tried, .. }| {
             let score = &tried.score;
             json!([
                 number,
                 task,
                 seed,
-                faults_of(&case.faults),
+                tried.faults(),
                 score.verdict,
                 tried.outcome,
                 score.completed_in(),

@@ -1,5 +1,7 @@
 //! The tables of an experiment: a row for each line of faults and each recovery policy.
 
+use std::collections::BTreeSet;
+
 use lamma_coordinator::Recovery;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::sweep::is_drawn;
@@ -143,6 +145,11 @@ impl Row<'_> {
         self.runs.iter().filter(|run| run.tried.score.verdict == verdict).count()
     }
 
+    /// How many of its runs have one of these numbers.
+    pub(super) fn count_among(&self, numbers: &BTreeSet<usize>) -> usize {
+        self.runs.iter().filter(|run| numbers.contains(&run.number)).count()
+    }
+
     /// The makespans of completed missions, divided by those of their clean runs.
     pub fn ratios(&self) -> Vec<f64> {
         let runs = self.runs.iter().filter(|run| run.twin.makespan > 0.0);
@@ -165,6 +172,21 @@ fn spread(values: &[f64], digits: usize) -> String {
         (Some(half), Some(most)) => format!("{half:.digits$} / {most:.digits$}"),
         _ => "-".into(),
     }
+}
+
+/// The impossible runs, with those apart in which `only_lost_goals_open`; None if there are none of these.
+pub(super) fn impossible(rows: &[Row<'_>], only_lost_goals_open: &BTreeSet<usize>) -> Option<Table> {
+    let cells = |row: &Row<'_>| {
+        let (all, done) = (row.count(Verdict::Impossible), row.count_among(only_lost_goals_open));
+        vec![row.label.clone(), all.to_string(), done.to_string(), (all - done).to_string()]
+    };
+    (!only_lost_goals_open.is_empty()).then(|| Table {
+        title: "Impossible runs".into(),
+        heads: vec!["fault", "runs", "work done", "work left"],
+        rows: rows.iter().map(cells).collect(),
+        notes: vec!["work done: only goals about lost robots are open, such as their parking".into()],
+        ..Table::default()
+    })
 }
 
 /// Verdicts, scores and costs.

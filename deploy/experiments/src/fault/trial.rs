@@ -13,6 +13,7 @@ use lamma_protocol::message::Act;
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
+use lamma_team::fault::internal::Slowdown;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::evidence::{Evidence, gather};
 use lamma_team::inject::story::Story;
@@ -83,7 +84,7 @@ pub(super) struct Audit {
 
 /// Runs without faults.
 pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twin, NoTwin>, Failure> {
-    let trial = Trial::run(spec, bus, folder, &[], None)?;
+    let trial = Trial::run(spec, bus, folder, &[], &[], None)?;
     if let Some(why) = trial.failure(&trial.audit.early) {
         let code = exit::of(trial.result.outcome).max(exit::NOT_REACHED);
         return Ok(Err(NoTwin { code, text: format!("without any fault the goal is not reached: {why}") }));
@@ -108,13 +109,18 @@ impl Trial {
         bus: Transport,
         folder: &Path,
         faults: &[Fault],
+        slowdowns: &[Slowdown],
         twin: Option<&Twin>,
     ) -> Result<Trial, Failure> {
         // Runs at once need ids of their own.
         let id = format!("fault-{}-{}", std::process::id(), folder.file_name().unwrap_or_default().display());
         let spec = RunSpec {
             id,
-            inject: faults.iter().map(ToString::to_string).collect(),
+            inject: faults
+                .iter()
+                .map(ToString::to_string)
+                .chain(slowdowns.iter().map(ToString::to_string))
+                .collect(),
             unrecorded: false,
             ..spec.clone()
         };
@@ -135,6 +141,19 @@ impl Trial {
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
         let audit = audit(replay, &story, &mission, faults, &evidence)?;
         Ok(Trial { spec, world, result, story, took_ms, evidence, mission, audit })
+    }
+
+    /// Whether something is left of the mission, and all of that is about lost robots and no others.
+    pub fn only_lost_goals_open(&self) -> bool {
+        let team = self.spec.source.names();
+        let is_own = |unmet: &String| {
+            let words = unmet.split([' ', '(', ')']);
+            let robots: Vec<&&str> =
+                words.filter_map(|word| team.iter().find(|robot| robot.eq_ignore_ascii_case(word))).collect();
+            !robots.is_empty() && robots.iter().all(|robot| self.audit.after_faults.gone.contains(**robot))
+        };
+        let open: Vec<&Part> = self.audit.parts.iter().filter(|part| !part.reached).collect();
+        !open.is_empty() && open.iter().all(|part| !part.unmet.is_empty() && part.unmet.iter().all(is_own))
     }
 
     /// Why the run did not complete its mission. Sub-goals in `excused` may hold before their predecessors.

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use lamma_experiments::fault::campaign::{Campaign, Program};
-use lamma_experiments::fault::experiment::{Experiment, Pair, Run, Workspace, faults_of};
+use lamma_experiments::fault::experiment::{Experiment, Pair, Run, Workspace};
 use lamma_experiments::fault::output::Output;
 use lamma_experiments::fault::summary;
 use lamma_experiments::fault::verdict::Verdict;
@@ -117,8 +117,8 @@ fn carry_out(program: Program, way: &Way<'_>) -> Result<u8, Failure> {
         place.log.complete()?;
         return Err(Failure { code: failure.code, ..Failure::bad_input(&failure.text) });
     }
-    let cases = plan.cases(&pairs)?;
-    let experiment = plan.carry_out(&place, pairs, cases)?;
+    let cases = plan.scenarios(&pairs)?;
+    let experiment = plan.run_scenarios(&place, pairs, cases)?;
     let rows = summary::rows(&experiment);
     let output = Output { experiment: &experiment, rows: &rows, command: command_line(), unread: &unread };
     output.write(&place)?;
@@ -172,13 +172,13 @@ fn listing(experiment: &Experiment) -> Table {
         [] => evidence.proof.clone(),
         hit => format!("{} {}", hit.iter().map(|(_, count)| count).sum::<u64>(), evidence.proof),
     };
-    let row = |Run { number, task, case, twin, tried, .. }| {
+    let row = |Run { number, task, twin, tried, .. }| {
         let score = &tried.score;
         let evidence: Vec<String> = tried.evidence.iter().map(proof).collect();
         vec![
             number.to_string(),
             task.to_string(),
-            faults_of(&case.faults),
+            tried.faults(),
             score.verdict.to_string(),
             score
                 .goal_share()
@@ -205,7 +205,7 @@ fn dry_run(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
     program.plan.seeds.truncate(1);
     let plan = program.plan;
     let Some(pairs) = plan.twins(&place)? else { return Ok(exit::GAVE_UP) };
-    let cases = plan.cases(&pairs)?;
+    let cases = Vec::from_iter(plan.scenarios(&pairs)?.into_iter().map(|scenario| scenario.case));
     let never: Vec<String> = cases.iter().filter_map(|case| case.never.clone()).collect();
     // A run with a fault takes the clean run, the stillness before it, and planning again.
     let took = |pair: &Pair| pair.twin.as_ref().map_or(0.0, |twin| twin.took_ms);

@@ -126,3 +126,81 @@ fn suite_2_separates_the_recovery_policies() {
     let possible = compared["rows"][3]["possible"].as_u64().unwrap();
     assert!(kept[0] < kept[1] && kept[1] < kept[2] && kept[2..] == [possible; 2], "{compared}");
 }
+
+/// Two robots each check a room of their own and return, in three steps. Steps take 2 units if `durative`.
+fn rounds(test: &str, durative: bool) -> Folder {
+    let folder = Folder::new(test);
+    std::fs::create_dir(folder.0.join("w")).unwrap();
+    let action = |name: &str, rooms: &str, needs: &str, effect: &str| match durative {
+        true => format!(
+            "(:durative-action {name} :parameters (?r - robot {rooms} - room) :duration (= ?duration 2)
+              :condition (at start (and {needs})) :effect (at end (and {effect})))"
+        ),
+        false => format!(
+            "(:action {name} :parameters (?r - robot {rooms} - room) :precondition (and {needs}) :effect (and {effect}))"
+        ),
+    };
+    let domain = format!(
+        "(define (domain rounds) (:types robot room)
+          (:predicates (in ?r - robot ?x - room) (door ?a ?b - room) (checked ?x - room)) {} {})",
+        action("enter", "?a ?b", "(in ?r ?a) (door ?a ?b)", "(not (in ?r ?a)) (in ?r ?b)"),
+        action("check", "?x", "(in ?r ?x)", "(checked ?x)")
+    );
+    folder.file("w/domain.pddl", &domain);
+    folder.file(
+        "w/problem.pddl",
+        "(define (problem night) (:domain rounds) (:objects r1 r2 - robot lobby east west - room)
+          (:init (in r1 lobby) (in r2 lobby) (door lobby east) (door east lobby) (door lobby west) (door west lobby))
+          (:goal (and (checked east) (checked west) (in r1 lobby) (in r2 lobby))))",
+    );
+    folder
+}
+
+#[test]
+fn a_slow_robot_delays_its_own_steps_and_no_others() {
+    for (durative, fault, ends) in [
+        (false, "slow r1 at time 1 by 5", [11.0, 3.0]),
+        (false, "slow r1 at time 1 by 5 for 2", [7.0, 3.0]),
+        (true, "slow r2 at time 0 by 2.5 for 1", [6.0, 9.0]),
+    ] {
+        let folder = rounds("slow-robot", durative);
+        let (code, result) = in_world(&folder, "run", &["--fault", fault]);
+        assert_eq!((code, &result["injected"][0]["landed"]), (0, &json!(true)), "{result}");
+        let applied = entries(&folder, &result, "applied");
+        let end =
+            |robot| applied.iter().rfind(|step| step["robot"] == robot).unwrap()["end"].as_f64().unwrap();
+        assert_eq!(["r1", "r2"].map(|robot| end(robot).round()), ends, "{fault}: {applied:?}");
+        assert_eq!(result["plan"]["makespan"].as_f64().unwrap().round(), ends[0].max(ends[1]));
+    }
+}
+
+#[test]
+fn a_campaign_slows_shares_of_the_team_beside_other_faults() {
+    let folder = shipped("slow-shares", "hospital", 4, 4);
+    folder.file(
+        "slow.toml",
+        r#"world = "w"
+        faults = ["slow [0%, 50%, 100%] at time 0 by 3", ["slow any at time random by 4", "kill any at time 2"]]"#,
+    );
+    let (code, result) =
+        json(&output(&folder, &["fault", "run", "slow.toml", "--out", "out", "--format=json"]));
+    assert!(code == 0 && all_survived(&result), "{result}");
+    let slowdown = |run: usize| {
+        let figure = |key: &str| result["cases"][run][key].as_f64().unwrap();
+        figure("makespan") / figure("clean_makespan")
+    };
+    assert!(slowdown(0) == 1.0 && slowdown(1) <= slowdown(2) && (slowdown(2) - 3.0).abs() < 0.1, "{result}");
+    let again = json(&output(&folder, &["fault", "replay", "out", "4", "--format=json"])).1;
+    assert_eq!(again["cases"][0]["makespan"], result["cases"][3]["makespan"]);
+}
+
+#[test]
+fn runs_that_leave_only_a_lost_robots_parking_are_counted_apart() {
+    let folder = rounds("must-park", false);
+    let faults =
+        ["--fault", "kill r1 at time 1", "--fault", "disturb r1 at time 0 set (not (door lobby east))"];
+    let (code, result) = in_world(&folder, "fault", &[&faults[..], &["--out", "out"]].concat());
+    assert_eq!((code, &result["verdicts"]["impossible"]), (0, &json!(2)), "{result}");
+    assert_eq!([0, 1].map(|run| &result["cases"][run]["only_lost_goals_open"]), [true, false]);
+    assert!(std::fs::read_to_string(folder.0.join("out/tables.txt")).unwrap().contains("work done"));
+}

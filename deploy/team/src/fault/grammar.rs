@@ -118,7 +118,7 @@ pub struct Phase(pub(super) &'static str);
 /// Their names, as a run prints them.
 pub(super) const PHASES: [&str; 6] =
     ["joining", "decomposing", "allocating", "planning", "combining", "executing"];
-pub(super) const KINDS: [&str; 12] = [
+pub(super) const KINDS: [&str; 13] = [
     "kill",
     "pause",
     "cut",
@@ -130,6 +130,7 @@ pub(super) const KINDS: [&str; 12] = [
     "fail",
     "disturb",
     "unable",
+    "slow",
     "lm",
 ];
 pub(super) const NONSENSE: [(&str, Nonsense); 3] =

@@ -4,6 +4,14 @@ pub mod capability;
 pub mod grammar;
 pub mod partition;
 mod reading;
+mod slowdown;
 pub mod sweep;
 pub mod words;
 mod writing;
+
+/// For lamma's other crates. This is no interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::reading::slowdowns;
+    pub use super::slowdown::{Injection, Slowdown, Target};
+}

@@ -8,10 +8,14 @@ use std::time::Duration;
 use super::grammar::{
     Blow, Fault, KINDS, Mishap, Moment, NONSENSE, PHASES, Phase, Point, Trigger, Weather, Whom,
 };
+use super::slowdown::{Injection, Slowdown, Target};
 use super::words::{Word, Wrong, unknown, words};
 
 /// The longest time that anything may take: a day.
 const LONGEST: f64 = 86_400.0;
+
+/// The largest factor of a slowdown.
+const SLOWEST: f64 = 1000.0;
 
 impl FromStr for Fault {
     type Err = Wrong;
@@ -23,6 +27,26 @@ impl FromStr for Fault {
             return Err(Wrong { text: text.into(), place: list.place.clone(), what });
         }
         parse(text, &words)
+    }
+}
+
+/// The slowdowns among the faults of a run.
+pub fn slowdowns(lines: &[String]) -> Result<Vec<Slowdown>, Wrong> {
+    let mut found = Vec::new();
+    for line in lines {
+        if let Injection::Slowdown(slowdown) = parse_injection(line, &words(line)?)? {
+            found.push(slowdown);
+        }
+    }
+    Ok(found)
+}
+
+/// As [`parse`], for slowdowns too.
+pub(super) fn parse_injection(text: &str, words: &[Word]) -> Result<Injection, Wrong> {
+    let mut reader = Reader { text, words, next: 0 };
+    match reader.took("slow") {
+        true => reader.slowdown().map(Injection::Slowdown),
+        false => parse(text, words).map(Injection::Fault),
     }
 }
 
@@ -59,6 +83,7 @@ fn form(kind: &str) -> &'static str {
             "write `disturb ROBOT before 3`, with `move OBJECT to PLACE`, `close DOOR` or `set (FACT)`"
         }
         "unable" => "write `unable ROBOT SKILL before 3`",
+        "slow" => "write `slow ROBOT at time 3 by 5`, with `for 20` if it is to end",
         "lm" => "write `lm timeout`, `lm nonsense` or `lm wrong-name`",
         _ => "write `duplicate 50%`, with `of WHO`, `before 3`, `for 2s`",
     }
@@ -146,6 +171,7 @@ impl<'a> Reader<'a> {
                 let wrong = || self.at(self.next - 1, unknown(word, "fault of a language model", &known));
                 found.map(|(_, harm)| Fault::Model(*harm)).ok_or_else(wrong)
             }
+            "slow" => Err(self.at(0, "`Fault` cannot hold a slowdown: give it to `Team::fault` as text")),
             _ => Err(self.at(0, unknown(kind, "fault", &KINDS))),
         }
     }
@@ -214,6 +240,25 @@ impl<'a> Reader<'a> {
             _ => Mishap::Any,
         };
         Ok(Fault::World(robot, trigger, mishap))
+    }
+
+    fn slowdown(&mut self) -> Result<Slowdown, Wrong> {
+        let target = match self.peek() {
+            Some(word) if word.ends_with('%') => Target::Share(self.share()?),
+            _ => Target::Robot(self.take("the robot, or a share of the team such as 20%")?.into()),
+        };
+        self.expect("at", form("slow"))?;
+        self.expect("time", form("slow"))?;
+        let from = self.logical_time()?;
+        self.expect("by", form("slow"))?;
+        let word = self.take("the factor")?;
+        let wrong = || self.at(self.next - 1, format!("`{word}` is not a factor from 1 to {SLOWEST}"));
+        let factor = word.parse().ok().filter(|factor| (1.0..=SLOWEST).contains(factor)).ok_or_else(wrong)?;
+        let length = if self.took("for") { Some(self.logical_time()?) } else { None };
+        match self.peek() {
+            Some(word) => Err(self.here(format!("`{word}` does not belong to this fault: {}", form("slow")))),
+            None => Ok(Slowdown { target, from, length, factor }),
+        }
     }
 
     fn whom(&mut self) -> Result<Whom, Wrong> {
@@ -375,6 +420,26 @@ mod tests {
             assert_eq!(fault.to_string(), text);
         }
         assert_eq!("loss 0.3".parse::<Fault>().expect("a share").to_string(), "loss 30%");
+    }
+
+    #[test]
+    fn a_slowdown_is_read_as_it_is_written_or_refused_with_the_reason() {
+        for text in ["slow r1 at time 3 by 5", "slow 12.5% at time 0 by 1.5 for 20"] {
+            assert_eq!(slowdowns(&[text.into()]).expect(text)[0].to_string(), text);
+        }
+        for (text, says) in [
+            ("slow", "the robot"),
+            ("slow r1 before 3 by 5", "`at` is expected"),
+            ("slow r1 at time 3", "`by` is expected"),
+            ("slow r1 at time 3 by 0.5", "from 1 to 1000"),
+            ("slow r1 at time 3 by NaN", "from 1 to 1000"),
+            ("slow 120% at time 3 by 5", "write 30%"),
+            ("slow r1 at time 3 by 5 for 2s", "whole number"),
+            ("slow r1 at time 3 by 5 back", "does not belong"),
+        ] {
+            let wrong = slowdowns(&[text.into()]).expect_err(text);
+            assert!(wrong.what.contains(says), "{wrong}");
+        }
     }
 
     #[test]

@@ -1,12 +1,13 @@
 //! From one line to many faults: lists, `each` robot, `every` step, and what the seed draws (`any`, `random`).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_domains::seed::Seed;
 use serde::{Deserialize, Serialize};
 
 use super::grammar::{Fault, Point, Trigger};
-use super::reading::parse;
+use super::reading::{parse, parse_injection};
+use super::slowdown::Injection;
 use super::words::{Word, Wrong, words};
 
 /// Steps that most plans have: what is drawn from where no run is known.
@@ -14,6 +15,9 @@ const EARLY: u64 = 6;
 
 /// The most rows that the lists of a campaign may expand to.
 pub const MOST_LINES: usize = 10_000;
+
+/// Whose steps a fault counts that names no robot.
+const TEAM: &str = "the team";
 
 /// Words that expand, and so cannot name a robot.
 const RESERVED: [&str; 4] = ["each", "any", "every", "random"];
@@ -33,6 +37,13 @@ impl Course {
         Course { steps: team.into_iter().map(|name| (name.to_string(), 0)).collect(), ..Course::default() }
     }
 
+    /// As [`sweep`], for slowdowns too.
+    #[doc(hidden)]
+    pub fn injections(&self, text: &str, seed: u64, earlier: &[Injection]) -> Result<Vec<Injection>, Wrong> {
+        let taken: Vec<&str> = earlier.iter().filter_map(Injection::robot).collect();
+        expand(text, self, seed, &taken)?.iter().map(|line| parse_injection(text, line)).collect()
+    }
+
     /// Whether the steps are known.
     fn is_known(&self) -> bool {
         self.steps.iter().any(|(_, steps)| *steps > 0)
@@ -47,6 +58,12 @@ impl Course {
 
 /// All faults that a line stands for, in its order. `any` avoids the robots named by `earlier` faults of the same run.
 pub fn sweep(text: &str, course: &Course, seed: u64, earlier: &[Fault]) -> Result<Vec<Fault>, Wrong> {
+    let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
+    expand(text, course, seed, &taken)?.iter().map(|line| parse(text, line)).collect()
+}
+
+/// The words of each fault that a line stands for.
+fn expand(text: &str, course: &Course, seed: u64, taken: &[&str]) -> Result<Vec<Vec<Word>>, Wrong> {
     if let Some((name, _)) = course.steps.iter().find(|(name, _)| RESERVED.contains(&name.as_str())) {
         let what = format!("a robot is named `{name}`, which is a keyword in faults: rename it");
         return Err(Wrong { text: text.into(), place: 0..text.len(), what });
@@ -54,13 +71,12 @@ pub fn sweep(text: &str, course: &Course, seed: u64, earlier: &[Fault]) -> Resul
     lists(text)?;
     let mut faults = Vec::new();
     let mut open = vec![words(text)?];
-    let taken: Vec<&str> = earlier.iter().filter_map(Fault::robot).collect();
-    let mut random = Seed::new(seed, &[&["fault", text], taken.as_slice()].concat());
+    let mut random = Seed::new(seed, &[&["fault", text], taken].concat());
     while let Some(line) = open.pop() {
-        match widen(text, &line, course, &taken, &mut random)? {
+        match widen(text, &line, course, taken, &mut random)? {
             // The first of a list comes first.
             Some(lines) => open.extend(lines.into_iter().rev()),
-            None => faults.push(parse(text, &line)?),
+            None => faults.push(line),
         }
     }
     Ok(faults)
@@ -84,7 +100,9 @@ pub fn lists(text: &str) -> Result<Vec<String>, Wrong> {
 
 /// Whether chance has a part in what a line stands for.
 pub fn is_drawn(text: &str) -> bool {
-    words(text).is_ok_and(|line| line.iter().any(|word| matches!(word.text(), "any" | "random")))
+    let Ok(line) = words(text) else { return false };
+    let slows_a_share = line.windows(2).any(|pair| pair[0].text() == "slow" && pair[1].text().ends_with('%'));
+    slows_a_share || line.iter().any(|word| matches!(word.text(), "any" | "random"))
 }
 
 /// What the first open word of a line stands for; None if there is none.
@@ -134,14 +152,18 @@ fn widen(
         return Ok(None);
     };
     // Whose steps they are: with a step in place of the word the line is a fault and tells.
-    let one = parse(text, &with(at, vec!["1".into()])[0])?;
-    let steps = if course.is_known() { course.of(whose(&one)) } else { EARLY };
+    let one = parse_injection(text, &with(at, vec!["1".into()])[0])?;
+    let who = one.robot().unwrap_or(TEAM);
+    let steps = if course.is_known() { course.of(who) } else { EARLY };
     if steps == 0 {
-        let what = format!("{} takes no step in the fault-free run", whose(&one));
+        let what = format!("{who} takes no step in the fault-free run");
         return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
     }
-    let mut moments = match course.starts.get(whose(&one)) {
+    let mut moments = match course.starts.get(who) {
         Some(starts) if one.time().is_some() => starts.clone(),
+        None if one.time().is_some() && one.robot().is_none() && course.is_known() => {
+            Vec::from_iter(course.starts.values().flatten().copied().collect::<BTreeSet<u64>>())
+        }
         _ => (1..=steps).collect(),
     };
     moments.dedup();
@@ -162,7 +184,7 @@ fn prefer<T>(choices: &mut Vec<T>, fits: impl Fn(&T) -> bool) {
 
 /// Whose steps a fault counts.
 fn whose(fault: &Fault) -> &str {
-    fault.robot().unwrap_or("the team")
+    fault.robot().unwrap_or(TEAM)
 }
 
 /// Faults that cannot land in this course, with the reason: their step never comes.

@@ -20,7 +20,7 @@ impl fmt::Display for Time {
 }
 
 /// A share as it is read, without the noise of binary fractions.
-fn percent(share: f64) -> String {
+pub(super) fn percent(share: f64) -> String {
     format!("{}%", (share * 1e8).round() / 1e6)
 }
 

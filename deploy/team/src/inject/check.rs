@@ -7,6 +7,7 @@ use lamma_planner::Interpreter;
 use super::disturbance;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
+use crate::fault::internal::{Target, slowdowns};
 use crate::fault::partition::misleading;
 use crate::fault::words::Wrong;
 use crate::run::spec::RunSpec;
@@ -20,16 +21,28 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
     }
     let faults = spec.injected()?;
     let place = Place { team: spec.source.names(), world };
-    let timed = faults.iter().find(|fault| fault.time().is_some());
-    for (text, fault) in spec.inject.iter().zip(&faults) {
-        place.check(text, fault, faults.len()).map_err(Failure::bad_input)?;
+    let mut timed = faults.iter().find(|fault| fault.time().is_some()).map(ToString::to_string);
+    for slowdown in slowdowns(&spec.inject).map_err(Failure::bad_input)? {
+        let text = slowdown.to_string();
+        if let Target::Robot(name) = &slowdown.target {
+            place.robot(&text, name).map_err(Failure::bad_input)?;
+        }
+        if !spec.executors.is_empty() {
+            return Err(Failure::bad_input(format!(
+                "`{text}` is for simulated teams: leave --executor out, or slow the executor down"
+            )));
+        }
+        timed.get_or_insert(text);
+    }
+    for fault in &faults {
+        place.check(&fault.to_string(), fault, faults.len()).map_err(Failure::bad_input)?;
         let stops_time = matches!(
             fault,
             Fault::Process(_, Blow::Pause(_), _)
                 | Fault::Process(Whom::Simulator, ..)
                 | Fault::Link(_, Weather::Cut, ..)
         );
-        if let Some(timed) = timed.filter(|_| stops_time) {
+        if let Some(timed) = timed.as_ref().filter(|_| stops_time) {
             return Err(Failure::bad_input(format!(
                 "`{fault}` would stop the logical clock that `{timed}` waits for: tie that fault to a step instead"
             )));

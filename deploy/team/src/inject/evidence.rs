@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_bus::faulty::Board;
-use lamma_protocol::record::{Entry, Happened, Injected};
+use lamma_protocol::record::{Entry, Happened, Injected, StepEntry};
 use serde::{Deserialize, Serialize};
 
 use super::disturbance::action_name;
 use super::story::Story;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Trigger};
+use crate::fault::internal::{Slowdown, slowdowns};
 use crate::record::Chronicle;
 use crate::run::spec::RunSpec;
 
@@ -41,14 +42,14 @@ pub struct Evidence {
 /// have it from when they landed.
 pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<Vec<Evidence>, Failure> {
     let faults = spec.injected()?;
-    if faults.is_empty() {
+    if spec.inject.is_empty() {
         return Ok(Vec::new());
     }
     // A run may have no record.
     let story = Story::read(folder, &spec.source.names()).unwrap_or_default();
     let all = gather(spec, &faults, folder, &story);
-    for (one, fault) in all.iter().zip(&faults) {
-        if !one.landed || matches!(fault, Fault::World(..)) {
+    for (index, one) in all.iter().enumerate() {
+        if !one.landed || matches!(faults.get(index), Some(Fault::World(..)) | None) {
             let (fault, target) = (one.fault.clone(), one.who.clone());
             let (landed, evidence) = (one.landed, one.proof.clone());
             chronicle.write(&Entry::Injected(Injected { fault, target, landed, evidence }));
@@ -57,7 +58,7 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
     Ok(all)
 }
 
-/// What is known of the faults of the run in `folder`, in their order.
+/// What is known of the faults of the run in `folder`, in their order, and then of its slowdowns.
 pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) -> Vec<Evidence> {
     let board = Board::of(folder).ok();
     let name = |node: &str| name_of(spec, node);
@@ -98,7 +99,39 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
             ..not(proof)
         }
     };
-    (1..).zip(faults).map(one).collect()
+    // The lines were checked before the run began.
+    let slowdowns = slowdowns(&spec.inject).unwrap_or_default();
+    (1..).zip(faults).map(one).chain(slowdowns.iter().map(|slowdown| slowed(spec, story, slowdown))).collect()
+}
+
+/// A slowdown has landed if one of its robots began a step while it lasted. It has no moment to recover from.
+fn slowed(spec: &RunSpec, story: &Story, slowdown: &Slowdown) -> Evidence {
+    let robots = slowdown.robots(&spec.source.names(), spec.seed);
+    let mut steps = BTreeSet::new();
+    for line in &story.lines {
+        let step = match (&line.entry, line.entry.as_extension()) {
+            (Entry::Applied(step), _) => step.clone(),
+            (_, Some(StepEntry::Begun { step, .. })) => step,
+            _ => continue,
+        };
+        if robots.contains(&step.robot.as_str()) && slowdown.covers(step.start) {
+            steps.insert((step.robot, step.epoch, step.step));
+        }
+    }
+    let (who, factor) = (robots.join(", "), slowdown.factor);
+    let proof = match steps.len() {
+        _ if robots.is_empty() => "no robot is slow".into(),
+        0 => format!("{who} began no step in that time"),
+        1 => format!("1 step of {who} took {factor} times as long"),
+        count => format!("{count} steps of {who} took {factor} times as long"),
+    };
+    Evidence {
+        fault: slowdown.to_string(),
+        landed: robots.is_empty() || !steps.is_empty(),
+        who: (robots.len() == 1).then_some(who),
+        proof,
+        ..Evidence::default()
+    }
 }
 
 /// When a mishap happened, and what the simulator says of it; or why it did not. A line is `used` for one fault only.

@@ -10,10 +10,22 @@ use std::time::Duration;
 
 use lamma_bus::{Bus, PublishError, Received, Stats, WaitError};
 use lamma_protocol::message::{Directive, Gate, Order};
+use lamma_protocol::timing::Slot;
 use lamma_protocol::{Awaits, Epoch, Message, Node, Topic, codec};
+use serde::{Deserialize, Serialize};
 
 /// The gates of each step, by the robot's place in the roster.
 pub type Schedule = BTreeMap<u16, Vec<Vec<Gate>>>;
+
+/// What decides when a step starts.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ScheduledStep {
+    pub gates: Vec<Gate>,
+    pub slot: Option<Slot>,
+}
+
+/// The steps of each robot, by its place in the roster.
+pub(super) type Steps = BTreeMap<u16, Vec<ScheduledStep>>;
 
 fn file(folder: &Path, epoch: Epoch) -> PathBuf {
     folder.join("faults").join(format!("schedule-{}.json", epoch.0))
@@ -21,6 +33,11 @@ fn file(folder: &Path, epoch: Epoch) -> PathBuf {
 
 /// The schedule of an epoch, once it is written in full.
 pub fn read(folder: &Path, epoch: Epoch) -> Option<Schedule> {
+    let gates = |steps: Vec<ScheduledStep>| steps.into_iter().map(|step| step.gates).collect();
+    Some(read_steps(folder, epoch)?.into_iter().map(|(agent, steps)| (agent, gates(steps))).collect())
+}
+
+pub(super) fn read_steps(folder: &Path, epoch: Epoch) -> Option<Steps> {
     serde_json::from_slice(&std::fs::read(file(folder, epoch)).ok()?).ok()
 }
 
@@ -29,7 +46,7 @@ pub struct ScheduleTap<B> {
     inner: B,
     folder: Option<PathBuf>,
     written: Option<Epoch>,
-    pending: BTreeMap<Epoch, Schedule>,
+    pending: BTreeMap<Epoch, Steps>,
 }
 
 impl<B: Bus> ScheduleTap<B> {
@@ -62,10 +79,9 @@ impl<B: Bus> Bus for ScheduleTap<B> {
             && let Message::Directive(Directive { epoch, order: Order::Execute(steps) }) = envelope.message
             && Some(epoch) > self.written
         {
-            self.pending
-                .entry(epoch)
-                .or_default()
-                .insert(agent.0, steps.into_iter().map(|step| step.gates).collect());
+            let steps =
+                steps.into_iter().map(|step| ScheduledStep { slot: step.act.slot(), gates: step.gates });
+            self.pending.entry(epoch).or_default().insert(agent.0, steps.collect());
         }
         self.inner.publish_bytes(topic, bytes)
     }

@@ -8,15 +8,18 @@ use std::path::{Path, PathBuf};
 
 use lamma_bus::faulty::Board;
 use lamma_protocol::message::{Gate, Request};
+use lamma_protocol::timing::Slot;
 use lamma_protocol::{
     AgentId, Envelope, Epoch, Input, Machine, Message, Output, Revision, StepIndex, Tick, Topic,
 };
 use lamma_simulator::{Arbiter, Event, Happening, WorldConfig};
 
 use super::disturbance;
-use super::schedule::{self, Schedule};
+use super::retime::{StepId, retime};
+use super::schedule::{self, Steps};
 use crate::error::Failure;
 use crate::fault::grammar::{Fault, Trigger};
+use crate::fault::internal::{Slowdown, slowdowns};
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 
@@ -29,7 +32,15 @@ pub fn kill_mark(fault: u32) -> String {
 }
 
 /// A fault that waits for its logical time.
-pub struct TimedFault {
+pub struct TimedFault(Timed);
+
+enum Timed {
+    Once(Pending),
+    Slowdown(AgentId, Slowdown),
+}
+
+/// A fault that happens once.
+struct Pending {
     id: u32,
     time: f64,
     agent: AgentId,
@@ -50,13 +61,19 @@ pub fn configure(
         let Some((agent, _)) = spec.agents().find(|(_, name)| fault.robot() == Some(name)) else { continue };
         let happening = happenings.remove(&id);
         if let Some(time) = fault.time() {
-            timed.push(TimedFault { id, time: time as f64, agent, happening });
+            timed.push(Pending { id, time: time as f64, agent, happening });
         } else if let (Fault::World(_, Trigger::Step(step), _), Some(what)) = (fault, happening) {
             config.events.push(Event { agent, step, what });
         }
     }
     timed.sort_by(|a, b| a.time.total_cmp(&b.time));
-    Ok(timed)
+    let mut all: Vec<TimedFault> = timed.into_iter().map(Timed::Once).map(TimedFault).collect();
+    for slowdown in slowdowns(&spec.inject).map_err(Failure::bad_input)? {
+        let robots = slowdown.robots(&spec.source.names(), spec.seed);
+        let slow = spec.agents().filter(|(_, name)| robots.contains(name));
+        all.extend(slow.map(|(agent, _)| TimedFault(Timed::Slowdown(agent, slowdown.clone()))));
+    }
+    Ok(all)
 }
 
 /// The arbiter, behind the run's logical-time faults. Without any it forwards everything.
@@ -65,7 +82,8 @@ pub struct Sequencer {
     folder: PathBuf,
     /// None where nothing is sequenced.
     board: Option<Board>,
-    faults: Vec<TimedFault>,
+    faults: Vec<Pending>,
+    slowdowns: Vec<(AgentId, Slowdown)>,
     round: Round,
     now: Tick,
 }
@@ -74,7 +92,9 @@ pub struct Sequencer {
 #[derive(Default)]
 struct Round {
     epoch: Option<Epoch>,
-    schedule: Option<Schedule>,
+    schedule: Option<Steps>,
+    /// With slowdowns, the slots in which the steps of a temporal plan really start.
+    slots: BTreeMap<StepId, Slot>,
     held: BTreeMap<AgentId, (Revision, Request)>,
     /// The last step of each robot that the arbiter was given.
     released: BTreeMap<AgentId, StepIndex>,
@@ -82,16 +102,34 @@ struct Round {
     halted: bool,
 }
 
+impl Round {
+    /// Moves a request to the slot in which its step really starts.
+    fn retimed(&self, agent: AgentId, mut request: Request) -> Request {
+        if let Some(slot) = self.slots.get(&(agent, request.step.index())) {
+            request.act = request.act.plain().in_slot(*slot);
+        }
+        request
+    }
+}
+
 impl Sequencer {
     /// Changes of the world at time 0 happen now, before anybody plans.
     pub fn new(arbiter: Arbiter, faults: Vec<TimedFault>, folder: &Path) -> Result<Self, Failure> {
         let board = (!faults.is_empty()).then(|| Board::of(folder)).transpose();
         let board = board.map_err(|e| Failure::io("create", folder, &e))?;
+        let (mut pending, mut slowdowns) = (Vec::new(), Vec::new());
+        for TimedFault(fault) in faults {
+            match fault {
+                Timed::Once(fault) => pending.push(fault),
+                Timed::Slowdown(agent, slowdown) => slowdowns.push((agent, slowdown)),
+            }
+        }
         let mut sequencer = Sequencer {
             arbiter,
             folder: folder.into(),
             board,
-            faults,
+            faults: pending,
+            slowdowns,
             round: Round::default(),
             now: Tick(0),
         };
@@ -100,9 +138,9 @@ impl Sequencer {
     }
 
     /// Injects the faults that are due, up to the first kill.
-    fn inject(&mut self, is_due: impl Fn(&TimedFault) -> bool) {
+    fn inject(&mut self, is_due: impl Fn(&Pending) -> bool) {
         while let Some(at) = self.faults.iter().position(&is_due).filter(|_| !self.round.halted) {
-            let TimedFault { id, agent, happening, .. } = self.faults.remove(at);
+            let Pending { id, agent, happening, .. } = self.faults.remove(at);
             match happening {
                 Some(happening) => self.arbiter.inject(agent, happening),
                 // One death an epoch: the order in which two are detected would be a race.
@@ -139,7 +177,7 @@ impl Sequencer {
         for (agent, steps) in self.round.schedule.as_ref()? {
             let agent = AgentId(*agent);
             let next = *progress.get(agent.index())?;
-            if steps.get(next.index()).is_some_and(|gates| gates.iter().all(is_open)) {
+            if steps.get(next.index()).is_some_and(|step| step.gates.iter().all(is_open)) {
                 let (_, request) = self.round.held.get(&agent).filter(|(_, request)| request.step == next)?;
                 enabled.push((agent, request));
             }
@@ -153,9 +191,29 @@ impl Sequencer {
         ))
     }
 
+    /// How many times as long as planned a step takes that starts at this time.
+    fn factor(&self, agent: AgentId, start: f64) -> f64 {
+        let active =
+            self.slowdowns.iter().filter(|(slow, slowdown)| *slow == agent && slowdown.covers(start));
+        active.map(|(_, slowdown)| slowdown.factor).fold(1.0, f64::max)
+    }
+
+    fn read_schedule(&mut self) {
+        self.round.schedule = schedule::read_steps(&self.folder, self.arbiter.epoch());
+        let Some(steps) = self.round.schedule.as_ref().filter(|_| !self.slowdowns.is_empty()) else { return };
+        self.round.slots = retime(steps, |agent, start| self.factor(agent, start));
+        for (agent, (revision, request)) in std::mem::take(&mut self.round.held) {
+            let request = self.round.retimed(agent, request);
+            self.round.held.insert(agent, (revision, request));
+        }
+    }
+
     fn advance(&mut self) {
         if self.awaits_schedule() {
-            self.round.schedule = schedule::read(&self.folder, self.arbiter.epoch());
+            self.read_schedule();
+        }
+        if self.round.schedule.is_none() && !self.slowdowns.is_empty() {
+            return;
         }
         while let Some((time, agents)) = self.earliest() {
             self.inject(|fault| fault.time <= time && fault.happening != Some(Happening::Fail));
@@ -171,6 +229,7 @@ impl Sequencer {
                     .find(|fault| fault.agent == agent && fault.time <= time)
                     .map(|fault| fault.id);
                 self.inject(|fault| Some(fault.id) == failure);
+                self.arbiter.set_slowdown(agent, self.factor(agent, time));
                 self.round.released.insert(agent, request.step);
                 let envelope = Envelope { revision, message: Message::Request(request) };
                 self.arbiter.handle(self.now, Input::Message(Topic::Request(agent), envelope));
@@ -196,10 +255,14 @@ impl Machine for Sequencer {
             Input::Message(
                 Topic::Request(agent),
                 Envelope { revision, message: Message::Request(request) },
-            ) if Some(request.epoch) == self.round.epoch
-                && Some(&request.step) > self.round.released.get(&agent) =>
-            {
-                self.round.held.insert(agent, (revision, request));
+            ) if Some(request.epoch) == self.round.epoch => {
+                let request = self.round.retimed(agent, request);
+                if Some(&request.step) > self.round.released.get(&agent) {
+                    self.round.held.insert(agent, (revision, request));
+                } else {
+                    let repeated = Envelope { revision, message: Message::Request(request) };
+                    self.arbiter.handle(now, Input::Message(Topic::Request(agent), repeated));
+                }
             }
             other => self.arbiter.handle(now, other),
         }

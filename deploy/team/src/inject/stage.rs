@@ -15,6 +15,7 @@ use super::schedule::ScheduleTap;
 use super::sequencer::kill_mark;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
+use crate::fault::internal::slowdowns;
 use crate::run::spec::RunSpec;
 
 /// Actions after which a robot holds the thing they are done to, and those after which it does not.
@@ -30,11 +31,12 @@ pub fn staged<B: Bus>(
 ) -> Result<Result<ScheduleTap<StagedBus<B>>, B>, Failure> {
     let always = spec.faults()?;
     let faults = spec.injected()?;
-    if faults.is_empty() && always.is_none() {
+    if spec.inject.is_empty() && always.is_none() {
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
-    let sequenced = faults.iter().any(|fault| fault.time().is_some());
+    let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+    let sequenced = slowed || faults.iter().any(|fault| fault.time().is_some());
     let traps = traps(spec, &faults, bus.node());
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
     let tell = move |landing: &Landing| {

@@ -2,14 +2,14 @@
 
 use super::spec::RunSpec;
 use crate::error::Failure;
-use crate::fault::sweep::{Course, sweep};
+use crate::fault::sweep::Course;
 
 /// The faults of `--fault`, settled: who `any` is, the seed says.
 pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
     let team = Course::unknown(spec.source.names());
     let mut earlier = Vec::new();
     let one = |line: &String| {
-        let faults = sweep(line, &team, spec.seed, &earlier).map_err(Failure::bad_input)?;
+        let faults = team.injections(line, spec.seed, &earlier).map_err(Failure::bad_input)?;
         earlier.extend(faults.first().cloned());
         match faults.as_slice() {
             [one] => Ok(one.to_string()),

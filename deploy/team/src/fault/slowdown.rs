@@ -1,0 +1,99 @@
+//! The fault `slow`, which the released [`Fault`] has no variant for.
+
+use std::fmt;
+
+use lamma_domains::seed::Seed;
+
+use super::grammar::Fault;
+use super::writing::percent;
+
+/// Steps take longer than planned.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Slowdown {
+    /// Whose steps.
+    pub target: Target,
+    /// Steps that start from this logical time on.
+    pub from: u64,
+    /// For so many units, or to the end of the run.
+    pub length: Option<u64>,
+    /// How many times as long they take.
+    pub factor: f64,
+}
+
+/// The robots that are slow.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Target {
+    /// One, by name.
+    Robot(String),
+    /// This share of the team.
+    Share(f64),
+}
+
+/// Anything that `--fault` takes.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Injection {
+    /// Any other fault.
+    Fault(Fault),
+    /// `slow`.
+    Slowdown(Slowdown),
+}
+
+impl Slowdown {
+    /// Whether a step that starts at this logical time is slow.
+    pub fn covers(&self, start: f64) -> bool {
+        let from = self.from as f64;
+        start >= from && self.length.is_none_or(|length| start < from + length as f64)
+    }
+
+    /// The slow robots. With one seed, a larger share includes those of a smaller one, so that rows can be compared.
+    pub fn robots<'a>(&self, team: &[&'a str], seed: u64) -> Vec<&'a str> {
+        let mut left = team.to_vec();
+        match &self.target {
+            Target::Robot(name) => left.into_iter().filter(|known| known == name).collect(),
+            Target::Share(share) => {
+                let count = ((share * team.len() as f64).round() as usize).max(usize::from(*share > 0.0));
+                let mut random = Seed::new(seed, &["slow"]);
+                (0..count.min(team.len())).map(|_| left.swap_remove(random.below(left.len()))).collect()
+            }
+        }
+    }
+}
+
+impl Injection {
+    /// The robot that it names.
+    pub fn robot(&self) -> Option<&str> {
+        match self {
+            Injection::Fault(fault) => fault.robot(),
+            Injection::Slowdown(Slowdown { target: Target::Robot(name), .. }) => Some(name),
+            Injection::Slowdown(_) => None,
+        }
+    }
+
+    /// Its logical time, if it has one.
+    pub fn time(&self) -> Option<u64> {
+        match self {
+            Injection::Fault(fault) => fault.time(),
+            Injection::Slowdown(slowdown) => Some(slowdown.from),
+        }
+    }
+}
+
+impl fmt::Display for Slowdown {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let target = match &self.target {
+            Target::Robot(name) => name.clone(),
+            Target::Share(share) => percent(*share),
+        };
+        write!(f, "slow {target} at time {} by {}", self.from, self.factor)?;
+        self.length.map_or(Ok(()), |length| write!(f, " for {length}"))
+    }
+}
+
+impl fmt::Display for Injection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Injection::Fault(fault) => fault.fmt(f),
+            Injection::Slowdown(slowdown) => slowdown.fmt(f),
+        }
+    }
+}
