@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use crate::timed_teams::{alone, team};
 use crate::tools::{Folder, json, output};
 
 fn file(case: &str, name: &str) -> String {
@@ -49,4 +50,30 @@ fn close_steps_need_a_smaller_tolerance() {
     let reason = verdict["reason"].to_string();
     assert!(code == 1 && reason.contains("too close") && reason.contains("--tolerance"), "{verdict}");
     assert_eq!(answer(&folder, "validate", case, &[&plan, "--tolerance", "0.0001"]).0, 0);
+}
+
+#[test]
+fn a_step_may_end_exactly_at_its_bound_or_take_no_time() {
+    let folder = Folder::new("temporal-bounds");
+    folder.file(
+        "problem.pddl",
+        "(define (problem p) (:domain d) (:objects r - robot) (:init (= (x) 0)) (:goal (done)))",
+    );
+    for (duration, invariant, rate, planned) in [
+        ("5", "(< (x) 10)", 2, "[5.000]"),
+        ("5", "(not (<= (x) 0))", 2, "[5.000]"),
+        ("(/ 10 3)", "(<= (x) 10)", 3, "[3.333]"),
+        ("(x)", "(<= (x) 10)", 3, "[0.000]"),
+    ] {
+        let domain = format!(
+            "(define (domain d) (:types robot) (:predicates (done)) (:functions (x))
+              (:durative-action charge :parameters (?r - robot) :duration (= ?duration {duration})
+                :condition (over all {invariant}) :effect (and (increase (x) (* #t {rate})) (at end (done)))))"
+        );
+        folder.file("domain.pddl", &domain);
+        let (code, said) = alone(&folder, "plan", &[]);
+        assert!(code == 0 && said.contains(planned), "{invariant}: {said}");
+        let (code, result) = team(&folder, "run", &["--agent-type", "robot", "--bus", "inproc"]);
+        assert_eq!(code, 0, "{invariant}: {result}");
+    }
 }

@@ -18,6 +18,11 @@ pub(super) fn ticks_above(time: f64) -> Ticks {
     ticks(time + 0.000_499_999)
 }
 
+/// Rounds down, so that charging for this long does not pass that level.
+pub(super) fn ticks_below(time: f64) -> Ticks {
+    ticks(time - 0.000_499_999)
+}
+
 pub(super) fn seconds(ticks: Ticks) -> f64 {
     ticks as f64 / 1e3
 }

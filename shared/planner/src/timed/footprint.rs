@@ -105,9 +105,6 @@ impl TimedInterpreter {
         at: Moment,
     ) -> Footprint {
         let mut uses = self.discrete_footprint(state.filter(|_| !action.reads_duration), action, at);
-        for (.., value) in action.bounds.iter().filter(|bound| bound.0 == at) {
-            reads_number(value, Use::Reads, &mut uses);
-        }
         if let Some(during) = &action.during {
             reads(&during.precondition, Use::Holds, &mut uses);
             during.effects.iter().for_each(|effect| writes(&effect.outcome, Use::Holds, &mut uses));
@@ -115,7 +112,7 @@ impl TimedInterpreter {
         self.with_derived(uses)
     }
 
-    /// The conditions and discrete effects alone, which decide whether happenings may be simultaneous.
+    /// The conditions, duration constraints and discrete effects, which decide whether happenings may be simultaneous.
     pub(super) fn discrete_footprint(
         &self,
         state: Option<&WorldState>,
@@ -123,6 +120,9 @@ impl TimedInterpreter {
         at: Moment,
     ) -> Footprint {
         let mut uses = Footprint::new();
+        for (.., value) in action.bounds.iter().filter(|bound| bound.0 == at) {
+            reads_number(value, Use::Reads, &mut uses);
+        }
         let Some(half) = action.half(at) else { return uses };
         reads(&half.precondition, Use::Reads, &mut uses);
         for effect in &half.effects {

@@ -8,7 +8,7 @@ use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, TimedDomain, TimedLiteral, Timing};
 
 use super::action::{TimedAction, TimedInterpreter, set_fact};
-use super::clock::{SEPARATION, Ticks, seconds, ticks, ticks_above};
+use super::clock::{SEPARATION, Ticks, seconds, ticks, ticks_above, ticks_below};
 use super::footprint::{DERIVED, Footprint, Release, Target, Use};
 use super::verdict::{Fault, Phase, StepFault};
 use crate::interpreter::{InterpretError, Violation, WorldState};
@@ -85,13 +85,37 @@ impl TimedInterpreter {
         plan: &[(GroundAct, Option<f64>)],
         constraints: &Constraints<'_>,
     ) -> Result<Vec<TimedStep>, StepFault> {
+        // A duration that was rounded up may carry a number past the step's own bound.
+        let mut rounded_down = BTreeSet::new();
+        loop {
+            let scheduled = self.schedule_rounded(state, now, plan, constraints, &rounded_down);
+            let Err(StepFault { step, fault: Fault::Unmet(Phase::During(_) | Phase::End, _), .. }) =
+                &scheduled
+            else {
+                return scheduled;
+            };
+            let reads_duration = self.action(&plan[*step].0).is_ok_and(|action| action.reads_duration);
+            if !reads_duration || !rounded_down.insert(*step) {
+                return scheduled;
+            }
+        }
+    }
+
+    fn schedule_rounded(
+        &self,
+        state: &WorldState,
+        now: f64,
+        plan: &[(GroundAct, Option<f64>)],
+        constraints: &Constraints<'_>,
+        rounded_down: &BTreeSet<usize>,
+    ) -> Result<Vec<TimedStep>, StepFault> {
         let mut scheduler = Scheduler::new(self, state, now);
         let predecessors = constraints.predecessors(plan.len());
         let (mut steps, mut ends) = (Vec::with_capacity(plan.len()), Vec::<Ticks>::with_capacity(plan.len()));
         for (step, (act, chosen)) in plan.iter().enumerate() {
             let fault = |fault| StepFault::new(step, fault);
             let action = self.action(act).map_err(|error| fault(Fault::NoSuchAction(error)))?;
-            let length = scheduler.length(&action, *chosen).map_err(fault)?;
+            let length = scheduler.length(&action, *chosen, rounded_down.contains(&step)).map_err(fault)?;
             let actors: Footprint = constraints.occupied(act).collect();
             let after = predecessors[step].iter().filter_map(|&before| ends.get(before)).map(|end| end + 1);
             let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors)), Ticks::max);
@@ -135,13 +159,18 @@ impl<'a> Scheduler<'a> {
         }
     }
 
-    fn length(&self, action: &TimedAction, chosen: Option<f64>) -> Result<Ticks, Fault> {
+    fn length(&self, action: &TimedAction, chosen: Option<f64>, round_down: bool) -> Result<Ticks, Fault> {
         if !action.is_durative() {
             return Ok(0);
         }
         let duration = chosen.map_or_else(|| self.timed.duration(&self.state, action), Ok);
         let duration = duration.map_err(unmet(Phase::Start))?;
-        Ok(if action.reads_duration { ticks_above(duration) } else { ticks(duration) }.max(1))
+        let length = match (round_down, action.reads_duration) {
+            (true, _) => ticks_below(duration),
+            (false, true) => ticks_above(duration),
+            (false, false) => ticks(duration),
+        };
+        Ok(length.max(1))
     }
 
     fn earliest(&self, uses: &Footprint) -> Ticks {

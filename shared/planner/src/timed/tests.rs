@@ -83,6 +83,9 @@ fn at_one_moment_nothing_touches_what_another_needs() {
     assert!(together("check", "watch"), "both only add");
     assert!(!together("leak", "check") && !together("check", "leak"), "one reads what the other changes");
     assert!(!together("turn", "shut"), "one adds what the other deletes");
+    let full = "(:init (= (level) 5) (open)) (:goal (open))";
+    assert!(valid(TANK, full, "0: (drain) [5]\n0.001: (leak)"));
+    assert!(!valid(TANK, full, "0: (drain) [5]\n0: (leak)"), "one changes what the other's duration reads");
     let told = told(TANK, goal, "0: (light)\n0: (dim)");
     assert_eq!(told, "step 2 (dim) at 0.000: (lit) does not hold when it starts");
 }

@@ -3,7 +3,7 @@
 //! Later conditions are regressed through the action's own unconditional effects, matching terms by their text.
 //! That is exact for the usual actions; the validator rejects the plans where it is not.
 
-use lamma_pddl::ast::{Action, Atom, Condition, Domain, Effect, NumericExpr};
+use lamma_pddl::ast::{Action, Atom, Comparison, Condition, Domain, Effect, NumericExpr};
 use lamma_pddl::durative::{Around, DurativeAction, Moment, TimedEffect};
 
 use super::syntax::{all, as_literal, constant, extended, not, number};
@@ -57,6 +57,24 @@ impl<'a> Regression<'a> {
         })
     }
 
+    /// The condition with the boundaries of the comparisons that these continuous effects change: a number may be at
+    /// a strict bound at either end of the open interval.
+    fn closure(&self, condition: &Condition) -> Condition {
+        condition.map_leaves(true, &|leaf, positive| {
+            let Condition::Compare(is, left, right) = leaf else { return leaf.clone() };
+            let changes = self.number(left) != *left || self.number(right) != *right;
+            let is = match (is, positive) {
+                _ if !changes => *is,
+                (Comparison::Less, true) => Comparison::LessEqual,
+                (Comparison::Greater, true) => Comparison::GreaterEqual,
+                (Comparison::LessEqual, false) => Comparison::Less,
+                (Comparison::GreaterEqual, false) => Comparison::Greater,
+                _ => *is,
+            };
+            Condition::Compare(is, left.clone(), right.clone())
+        })
+    }
+
     fn effect(&self, timed: &TimedEffect) -> TimedEffect {
         let around = timed.around.iter().map(|around| match around {
             Around::When(Moment::End, condition) => Around::When(Moment::End, self.condition(condition)),
@@ -81,9 +99,10 @@ pub(super) fn discretise(action: &DurativeAction, duration: &NumericExpr) -> Dur
     let (start, flow) = (Regression::of(&discrete, Moment::Start), Regression::of(&continuous, Moment::End));
     let after_flow =
         discrete.iter().map(|timed| if timed.at == Moment::End { flow.effect(timed) } else { timed.clone() });
+    let invariant = flow.closure(&action.over_all);
     DurativeAction {
-        at_start: all(vec![action.at_start.clone(), start.condition(&action.over_all)]),
-        at_end: all(vec![flow.condition(&action.over_all), flow.condition(&action.at_end)]),
+        at_start: all(vec![action.at_start.clone(), start.condition(&invariant)]),
+        at_end: all(vec![flow.condition(&invariant), flow.condition(&action.at_end)]),
         effects: continuous.iter().cloned().chain(after_flow).collect(),
         ..action.clone()
     }

@@ -138,9 +138,23 @@ impl<'a> Incumbent<'a> {
         let rank = |plan: &TimedPlan| (sign * plan.cost, plan.makespan, plan.steps.len());
         let plan = TimedPlan { steps, cost, makespan };
         if self.best.as_ref().is_none_or(|best| rank(&plan) < rank(best)) {
+            let plan = self.with_zero_durations(&plan).unwrap_or(plan);
             (self.better)(&plan);
             self.best = Some(plan);
         }
         true
+    }
+
+    /// The search gives every durative step at least one tick. Other validators want a duration of 0 as it is.
+    fn with_zero_durations(&self, plan: &TimedPlan) -> Option<TimedPlan> {
+        let is_one_tick = |step: &TimedStep| step.duration.is_some_and(|duration| ticks(duration) == 1);
+        plan.steps.iter().find(|step| is_one_tick(step))?;
+        let mut steps = plan.steps.clone();
+        steps.iter_mut().filter(|step| is_one_tick(step)).for_each(|step| step.duration = Some(0.0));
+        let Input { timed, problem, now, .. } = self.input;
+        match timed.validate_from(problem, *now, &steps, 0.99 * SEPARATION).ok()?.verdict {
+            TimedVerdict::Valid { cost, makespan, .. } => Some(TimedPlan { steps, cost, makespan }),
+            _ => None,
+        }
     }
 }
