@@ -30,12 +30,13 @@ impl Report {
 
     fn render_with(&self, theme: GraphicalTheme) -> String {
         let handler = GraphicalReportHandler::new_themed(theme).with_links(false).with_width(100);
+        let source = printable_source(self.source());
         let mut text = String::new();
         for diagnostic in self.diagnostics() {
             if !text.is_empty() {
                 text.push('\n');
             }
-            let rendered = Rendered { diagnostic, source: self.source() };
+            let rendered = Rendered { diagnostic, source: &source };
             // Writing to a string does not fail; a snippet that cannot be shown shows its message at least.
             if handler.render_report(&mut text, &rendered).is_err() {
                 text.push_str(&format!("{}: {}\n", diagnostic.code, rendered));
@@ -46,6 +47,34 @@ impl Report {
         }
         text
     }
+}
+
+/// Whether a terminal might take the character for a command.
+fn is_unprintable(c: char) -> bool {
+    c.is_control() && !matches!(c, '\n' | '\r' | '\t')
+}
+
+/// Text that may quote the user's, with control characters written as escapes.
+fn printable(text: &str) -> String {
+    text.chars()
+        .map(|c| if is_unprintable(c) { c.escape_default().to_string() } else { c.to_string() })
+        .collect()
+}
+
+/// The source with a `?` for each byte of a control character, so that spans stay where they are.
+fn printable_source(source: &Source) -> Source {
+    let mut shown = Source { name: printable(&source.name).into(), text: source.text.clone() };
+    if source.text.contains(is_unprintable) {
+        let mut text = String::with_capacity(source.text.len());
+        for c in source.text.chars() {
+            match is_unprintable(c) {
+                true => text.extend(std::iter::repeat_n('?', c.len_utf8())),
+                false => text.push(c),
+            }
+        }
+        shown.text = text.into();
+    }
+    shown
 }
 
 /// One diagnostic with its source, as `miette` wants to see it.
@@ -67,7 +96,7 @@ impl Rendered<'_> {
 
 impl fmt::Display for Rendered<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.diagnostic.message)
+        f.write_str(&printable(&self.diagnostic.message))
     }
 }
 
@@ -86,7 +115,7 @@ impl miette::Diagnostic for Rendered<'_> {
     }
 
     fn help<'a>(&'a self) -> Option<Box<dyn fmt::Display + 'a>> {
-        self.diagnostic.help.as_ref().map(|help| Box::new(help) as Box<dyn fmt::Display>)
+        self.diagnostic.help.as_ref().map(|help| Box::new(printable(help)) as Box<dyn fmt::Display>)
     }
 
     fn source_code(&self) -> Option<&dyn SourceCode> {
@@ -95,9 +124,9 @@ impl miette::Diagnostic for Rendered<'_> {
 
     fn labels(&self) -> Option<Box<dyn Iterator<Item = LabeledSpan> + '_>> {
         let main = self.source_span(self.diagnostic.span)?;
-        let text = Some(self.diagnostic.label.clone()).filter(|label| !label.is_empty());
+        let text = Some(printable(&self.diagnostic.label)).filter(|label| !label.is_empty());
         let others = self.diagnostic.secondary.iter().take(LABELS_SHOWN).filter_map(|label| {
-            Some(LabeledSpan::new_with_span(Some(label.text.clone()), self.source_span(label.span)?))
+            Some(LabeledSpan::new_with_span(Some(printable(&label.text)), self.source_span(label.span)?))
         });
         Some(Box::new(std::iter::once(LabeledSpan::new_primary_with_span(text, main)).chain(others)))
     }

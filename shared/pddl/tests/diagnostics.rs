@@ -181,3 +181,10 @@ fn a_flood_of_findings_is_bounded() {
     assert_eq!(report.diagnostics().len(), Report::MAX_DIAGNOSTICS);
     assert_eq!(report.omitted(), 100_000 - Report::MAX_DIAGNOSTICS);
 }
+
+#[test]
+fn control_characters_of_a_file_do_not_reach_the_terminal() {
+    let text = domain("(define (domain d) ; \u{1b}[2J \u{9b}\n(:predicates (p\u{1b}q)))").render();
+    assert!(text.contains("`\\u{1b}` cannot be part of a name") && text.contains("; ?[2J ??"), "{text}");
+    assert!(!text.contains(['\u{1b}', '\u{9b}']), "{text:?}");
+}

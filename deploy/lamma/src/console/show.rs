@@ -4,6 +4,7 @@ use std::fmt::Write;
 
 use anstyle::{AnsiColor, Style};
 use lamma_coordinator::result::{ActionResult, OutcomeKind, Reference, RunResult};
+use lamma_team::text::plain;
 
 const GOOD: Style = AnsiColor::Green.on_default().bold();
 const BAD: Style = AnsiColor::Red.on_default().bold();
@@ -39,22 +40,29 @@ fn outcome(out: &mut String, result: &RunResult) -> std::fmt::Result {
     writeln!(
         out,
         "\n{style}{word}{style:#}{}",
-        result.reason.as_ref().map(|r| format!(": {r}")).unwrap_or_default()
+        result.reason.as_ref().map(|r| format!(": {}", plain_lines(r))).unwrap_or_default()
     )
+}
+
+/// Text that may quote the user's, with its line breaks and indentation but no other control characters.
+fn plain_lines(text: &str) -> String {
+    let escaped =
+        |c: char| if c.is_control() && c != '\n' { c.escape_default().to_string() } else { c.to_string() };
+    text.chars().map(escaped).collect()
 }
 
 fn clarification(out: &mut String, ask: &serde_json::Value) -> std::fmt::Result {
     for (key, title) in [("understood", "understood"), ("not_understood", "not understood")] {
         let list = ask.get(key).and_then(|v| v.as_array()).into_iter().flatten();
         for item in list.filter_map(|v| v.as_str()) {
-            writeln!(out, "  {title}: {item}")?;
+            writeln!(out, "  {title}: {}", plain(item))?;
         }
     }
     let readings = ask.get("readings").and_then(|v| v.as_array()).into_iter().flatten();
     for (i, reading) in readings.enumerate() {
         let subtasks = reading.get("subtasks").and_then(|v| v.as_array()).into_iter().flatten();
         let texts: Vec<&str> = subtasks.filter_map(|s| s.get("text")?.as_str()).collect();
-        writeln!(out, "  reading {}: {}", i + 1, texts.join("; "))?;
+        writeln!(out, "  reading {}: {}", i + 1, plain(&texts.join("; ")))?;
     }
     writeln!(out, "  (rephrase it, or pass --assume to use the most likely interpretation)")
 }
@@ -118,7 +126,7 @@ fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
     let goal = &result.goal;
     writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;
     for missing in &goal.missing {
-        writeln!(out, "         missing: {missing}")?;
+        writeln!(out, "         missing: {}", plain(missing))?;
     }
     let m = &result.metrics;
     let optional = |v: Option<f64>| v.map_or("-".to_string(), |v| format!("{v:.2}"));

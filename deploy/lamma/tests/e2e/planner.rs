@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::tools::{Folder, finish, output, signal, start};
+use crate::tools::{Folder, finish, lamma, output, signal, start};
 
 const DOMAIN: &str = "(define (domain ferry) (:requirements :strips :typing)
   (:types place car)
@@ -198,4 +198,20 @@ fn a_robot_whose_name_is_a_path_is_refused() {
     let out = output(&folder, &["run", "--world", "."]);
     let said = String::from_utf8_lossy(&out.stderr);
     assert!(out.status.code() == Some(20) && said.contains("rename the robot `floor/2`"), "{out:?}");
+}
+
+#[test]
+fn escape_sequences_in_an_instruction_do_not_reach_the_terminal() {
+    let folder = Folder::new("escapes");
+    let args = [
+        "solve",
+        "Frobnicate the \u{1b}]0;title\u{7}widget",
+        "--scene=FloorPlan6",
+        "--team=robot1",
+        "--bus=inproc",
+    ];
+    let out = lamma(&folder, &args).env("CLICOLOR_FORCE", "1").output().unwrap();
+    let said = String::from_utf8([out.stdout, out.stderr].concat()).unwrap();
+    assert!(out.status.code() == Some(12) && said.contains("widget"), "{said}");
+    assert!(!said.contains("\u{1b}]") && !said.contains('\u{7}'), "{said:?}");
 }
