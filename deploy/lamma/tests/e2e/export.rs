@@ -10,6 +10,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::timed_teams::{case, team};
 use crate::tools::{Folder, README, json, missing, output, run_args};
 
 /// What each format has to escape, put into the record in the place of what was said.
@@ -234,5 +235,39 @@ fn what_cannot_be_handed_on_is_told() {
         let out = output(&folder, args);
         let text = String::from_utf8_lossy(&out.stderr);
         assert!(out.status.code() == Some(20) && text.contains(says), "{args:?}: {text}");
+    }
+}
+
+#[test]
+fn a_tree_waits_for_the_start_that_a_step_needs_and_refuses_a_name_in_braces() {
+    let folder = case("run-needs-overlap", "tree");
+    let export = |run: &str| {
+        assert_eq!(team(&folder, "solve", &["--bus", "inproc", "--run-dir", run]).0, 0);
+        output(&folder, &["export", run, "--to", "bt", "--out", "-"])
+    };
+    let tree = String::from_utf8(export("plain").stdout).unwrap();
+    let (porter, cart) = tree.split_once("<BehaviorTree ID=\"Robot_1\">").unwrap();
+    let in_order = |text: &str, first, second| {
+        text.split_once(first).is_some_and(|(_, rest)| rest.contains::<&str>(second))
+    };
+    assert!(
+        in_order(porter, "@begun_0 := 1", "hold-door") && in_order(cart, "@begun_0 &gt;= 1", "roll-in"),
+        "{tree}"
+    );
+
+    let problem = std::fs::read_to_string(folder.0.join("problem.pddl")).unwrap();
+    folder.file("problem.pddl", &problem.replace("cart", "{cart}"));
+    let refused = export("braces");
+    assert!(
+        refused.status.code() == Some(20) && String::from_utf8_lossy(&refused.stderr).contains("blackboard")
+    );
+}
+
+#[test]
+fn the_ai2thor_script_evaluates_no_union_of_types() {
+    // Python 3.9, which LaMMA-P prescribes, raises on `X | None`.
+    let script = std::fs::read_to_string(Done::new("python-39").export("ai2thor", "plan.py")).unwrap();
+    for line in script.lines().filter(|line| line.contains("| None")) {
+        assert!(line.split('"').step_by(2).all(|code| !code.contains('|')), "{line}");
     }
 }

@@ -5,13 +5,14 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+# LaMMA-P runs on Python 3.9, so unions of types are quoted.
 Position = tuple[float, float, float]
 
 
 class Scene:
     """Maps the plan's objects to AI2-THOR's ids, and performs the actions that LaMMA-P's connector lacks."""
 
-    def __init__(self, controller: Any, queue: list[Any], objects: dict[str, Position | None]) -> None:
+    def __init__(self, controller: Any, queue: list[Any], objects: "dict[str, Position | None]") -> None:
         self.controller, self.queue = controller, queue
         self.ids: dict[str, str] = {}
         if controller is None:
@@ -63,7 +64,7 @@ class Scene:
     def action(self, action: str, **fixed: Any) -> Callable[..., None]:
         """An AI2-THOR action with the calling convention of the connector's."""
 
-        def perform(robot: dict[str, Any], pattern: str, liquid: str | None = None) -> None:
+        def perform(robot: dict[str, Any], pattern: str, liquid: "str | None" = None) -> None:
             parameters = {"agentId": int(robot["name"][-1]) - 1, "forceAction": True, **fixed}
             if action != "DropHandObject":
                 parameters["objectId"] = next(i for i in self.present() if re.match(pattern, i))
@@ -78,7 +79,7 @@ class Scene:
 class Robot(threading.Thread):
     """One robot's task. Its failure is kept, so that the others do not wait for it for ever."""
 
-    error: Exception | None = None
+    error: "Exception | None" = None
 
     def run(self) -> None:
         try:

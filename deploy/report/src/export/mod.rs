@@ -7,15 +7,19 @@ mod dot;
 mod ma_pddl;
 #[cfg(feature = "mcap")]
 mod mcap;
+mod overlap;
 mod perfetto;
 mod protobuf;
 
 use std::path::Path;
 
 use lamma_team::error::Failure;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::run::world::World;
 
 use crate::look::reader::read;
 use course::Course;
+use overlap::StartWaits;
 
 /// Formats of other tools.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +50,18 @@ fn one(name: &'static str, bytes: impl Into<Vec<u8>>) -> Vec<Export> {
     vec![Export { name, bytes: bytes.into() }]
 }
 
+fn start_waits(folder: &Path, course: &Course) -> Result<StartWaits, Failure> {
+    let spec = RunSpec::read(folder)?;
+    let timing = spec.timing()?;
+    if timing.durative.is_empty() {
+        return Ok(StartWaits::new());
+    }
+    Ok(match spec.world()? {
+        World::Team(task) => overlap::start_waits(course, &task, &timing),
+        World::Household(_) => StartWaits::new(),
+    })
+}
+
 /// What the run in `folder` is in another tool's format: one file, or a domain and a problem.
 pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
     let (begin, lines) = read(folder)?;
@@ -63,7 +79,15 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
         ExportTo::Mcap => one("run.mcap", recording(folder)?),
         ExportTo::Dot => one("plan.dot", dot::graph(&course()?)),
         ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course()?)),
-        ExportTo::Bt => one("plan.xml", behaviour_tree::tree(&course()?)),
+        ExportTo::Bt => {
+            let course = course()?;
+            behaviour_tree::check(&course).map_err(Failure::bad_input)?;
+            let waits = start_waits(folder, &course).unwrap_or_else(|failure| {
+                eprintln!("warning: {failure}; without the task, the tree waits only for the ends of steps");
+                StartWaits::new()
+            });
+            one("plan.xml", behaviour_tree::tree(&course, &waits))
+        }
         ExportTo::Mapddl => {
             let (domain, problem) = ma_pddl::task(folder, &lines)?;
             vec![
