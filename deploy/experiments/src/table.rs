@@ -101,6 +101,9 @@ impl Table {
         for note in &self.notes {
             out += &format!("% {}\n", note.replace(['\n', '\r'], " "));
         }
+        if !self.title.is_empty() {
+            out += &format!("\\noindent{{\\small {}}}\\par\\nobreak\n", escaped(&self.title));
+        }
         out += &format!(
             "\\noindent\\sbox0{{\\small\\setlength{{\\tabcolsep}}{{4pt}}%\n\\begin{{tabular}}{{{columns}}}\n\\toprule\n"
         );
@@ -122,7 +125,7 @@ impl Table {
 }
 
 fn is_figure(cell: &str) -> bool {
-    cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '+')
+    cell.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '-' | '+' | '<'))
         && !cell.contains(char::is_alphabetic)
 }
 

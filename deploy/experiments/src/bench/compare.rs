@@ -50,14 +50,16 @@ impl<'a> Pair<'a> {
     }
 
     /// By how much the other succeeds more often, with the interval of 95 % for pairs (A. Agresti and Y. Min, "Simple
-    /// improved confidence intervals for comparing matched proportions", Statistics in Medicine 24, 2005).
+    /// improved confidence intervals for comparing matched proportions", Statistics in Medicine 24, 2005). It is
+    /// widened to zero where the exact test, which is more conservative, shows no difference.
     fn difference(&self) -> (f64, f64, f64) {
         let n = self.both as f64 + 2.0;
         let (more, less) = (self.only_other as f64 + 0.5, self.only_first as f64 + 0.5);
         let middle = (more - less) / n;
         let half = 1.96 * ((more + less) - (more - less).powi(2) / n).max(0.0).sqrt() / n;
         let exact = (self.only_other as f64 - self.only_first as f64) / self.both as f64;
-        (exact, (middle - half).max(-1.0), (middle + half).min(1.0))
+        let (low, high) = ((middle - half).max(-1.0), (middle + half).min(1.0));
+        if self.p() > 0.05 { (exact, low.min(0.0), high.max(0.0)) } else { (exact, low, high) }
     }
 
     /// How likely such a difference is if there is none.
@@ -86,7 +88,7 @@ pub fn pairs(pairs: &[Pair<'_>]) -> Table {
             format!("{difference:+.2}"),
             format!("{low:+.2} to {high:+.2}"),
             format!("{}, {}", pair.only_first, pair.only_other),
-            format!("{:.3}", pair.p()),
+            if pair.p() < 0.001 { "<0.001".into() } else { format!("{:.3}", pair.p()) },
             format!("{:+.2}", pair.goals),
         ]
     };
@@ -98,5 +100,23 @@ pub fn pairs(pairs: &[Pair<'_>]) -> Table {
             "p: McNemar's exact test of the successes that only the first, and only this one has".into(),
         ],
         ..Table::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The table of 40 tasks, of which only the other method solves so many.
+    fn table(only_other: u64) -> Table {
+        pairs(&[Pair { first: "base", other: "new", both: 40, only_first: 0, only_other, goals: 0.0 }])
+    }
+
+    #[test]
+    fn interval_and_p_agree_and_every_form_names_the_baseline() {
+        let (few, many) = (table(5), table(20));
+        assert!(few.rows[0][3].starts_with("+0.00 to") && few.rows[0][5] == "0.062", "{:?}", few.rows);
+        assert_eq!(many.rows[0][5], "<0.001");
+        assert!(many.latex().lines().any(|line| !line.starts_with('%') && line.contains("against base")));
     }
 }
