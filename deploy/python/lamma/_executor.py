@@ -9,6 +9,7 @@ import io
 import json
 import os
 import socket
+import sqlite3
 import sys
 import threading
 import traceback
@@ -78,9 +79,19 @@ class Step:
         end = {"type": "end", "id": self.id, "ok": ok, "observations": self._observations}
         return end if ok else {**end, "reason": reason[:_MAX_TEXT]}
 
+    def _unknown(self, reason: str) -> Message:
+        return {"type": "unknown", "id": self.id, "reason": reason[:_MAX_TEXT]}
+
 
 def _key(action: str) -> str:
     return action.lower().replace("-", "_")
+
+
+def _boolean(value: object) -> bool | None:
+    """The value of a boolean, NumPy's included; `None` for anything else."""
+    kind = type(value)
+    is_numpy = kind.__module__ == "numpy" and kind.__name__ in ("bool", "bool_")
+    return bool(value) if kind is bool or is_numpy else None
 
 
 def _interrupted(_: Step) -> bool:
@@ -104,7 +115,8 @@ class Executor:
     def action(self, named: str | F, /) -> F | Callable[[F], F]:
         """Decorate `function(step, *args)` for the action of its name, or of the name given.
 
-        The arguments are the action's without the robot. Returning `False` or raising is a failure.
+        The arguments are the action's without the robot. Returning `None` or `True` is a success, and returning `False`
+        or raising is a failure. Any other value leaves the step in doubt.
         """
 
         def register(function: F) -> F:
@@ -187,10 +199,15 @@ class Executor:
             running.progress("still running")
             return
         step = Step(message, link)
-        covered, new = ledger.covers(step.robot), ledger.claim(step.id, step.robot)
-        if new and covered and kind == "recover":
-            # The entry also bars a `start` that is still in transit.
-            ledger.close(step._end(False, "it was never started"))
+        try:
+            covered, new = ledger.covers(step.robot), ledger.claim(step.id, step.robot)
+            if new and covered and kind == "recover":
+                # The entry also bars a `start` that is still in transit.
+                ledger.close(step._end(False, "it was never started"))
+        except sqlite3.Error as error:
+            reason = f"the executor's ledger cannot be written: {error}"
+            link.send(step._end(False, reason) if kind == "start" else step._unknown(reason))
+            return
         if end := ledger.outcome(step.id):
             link.send(end)
             return
@@ -203,16 +220,23 @@ class Executor:
         if function is None:
             raise Failed(f"the executor has no function for the action {step.action}")
         result = function(step, *step.args)
-        return (asyncio.run(result) if inspect.iscoroutine(result) else result) is not False
+        if inspect.iscoroutine(result):
+            result = asyncio.run(result)
+        if inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise Failed(f"the function for {step.action} is a generator, so it did not run: remove its `yield`")
+        done = True if result is None else _boolean(result)
+        if done is None:
+            raise Unknown(f"the function for {step.action} returned {result!r}: return None, True or False")
+        return done
 
     def _investigate(self, step: Step) -> bool:
         try:
-            done = self._recover(step)
+            done = _boolean(self._recover(step))
         except (Failed, Unknown):
             raise
-        except Exception as error:
+        except BaseException as error:
             raise Unknown(f"the recovery function raised {error!r}") from error
-        if not isinstance(done, bool):
+        if done is None:
             raise Unknown("the recovery function returned neither True nor False")
         return done
 
@@ -220,10 +244,10 @@ class Executor:
         try:
             answer = step._end(work(step), "the executor's function returned False")
         except Unknown as error:
-            answer = {"type": "unknown", "id": step.id, "reason": str(error)[:_MAX_TEXT]}
+            answer = step._unknown(str(error))
         except Failed as error:
             answer = step._end(False, str(error))
-        except (Exception, SystemExit) as error:  # noqa: BLE001
+        except BaseException as error:  # noqa: BLE001 - a cancelled coroutine or `sys.exit` must end the step too
             traceback.print_exc()
             answer = step._end(False, repr(error))
         with self._lock:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import json
 import os
@@ -13,6 +14,9 @@ Message = dict[str, Any]
 
 # lamma asks only about a robot's last attempt.
 _KEPT_PER_ROBOT = 100
+# Disk space held in advance, in the database and in its rollback journal, so that steps go on when the disk fills up.
+_RESERVED_BYTES = 1 << 20
+_JOURNAL_BYTES = 256 << 10
 
 
 class Ledger:
@@ -25,7 +29,20 @@ class Ledger:
         self.existed = path.exists()
         self._db = sqlite3.connect(path, check_same_thread=False)
         self._db.execute("PRAGMA synchronous = EXTRA")
+        self._db.execute("PRAGMA journal_mode = PERSIST")
         self._db.execute("CREATE TABLE IF NOT EXISTS attempt (id TEXT PRIMARY KEY, robot TEXT, outcome TEXT)")
+        with contextlib.suppress(OSError, sqlite3.OperationalError):
+            self._reserve(path)
+
+    def _reserve(self, path: Path) -> None:
+        (size,), (free,) = (self._db.execute(f"PRAGMA {name}").fetchone() for name in ("page_size", "freelist_count"))
+        if size * free < _RESERVED_BYTES // 2:
+            # SQLite keeps the pages of a deleted row for later ones.
+            with self._db:
+                self._db.execute("INSERT INTO attempt VALUES ('', '', zeroblob(?))", (_RESERVED_BYTES,))
+                self._db.execute("DELETE FROM attempt WHERE id = ''")
+        with open(f"{path}-journal", "ab") as journal:
+            os.posix_fallocate(journal.fileno(), 0, _JOURNAL_BYTES)
 
     def covers(self, robot: str) -> bool:
         """Whether a missing attempt was never started: a new file may have replaced a lost one."""

@@ -5,15 +5,43 @@ import queue
 import sys
 import threading
 import unittest
+from types import SimpleNamespace
 from typing import Any
+from unittest import mock
 
 import rclpy
+from lamma import Unknown
 from lamma._team import command
 from rclpy.action import ActionServer, CancelResponse
 from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.executors import MultiThreadedExecutor
 from support import HANG, PACKAGE, InFolder, crash_and_resume, eventually
 from test_msgs.action import Fibonacci
+
+sys.path.append(f"{PACKAGE}/examples/ros2")
+import ros2_adapter
+
+
+class Adapter(unittest.TestCase):
+    """The adapter alone, with a mock in place of the node's clients."""
+
+    def setUp(self) -> None:
+        with mock.patch.object(ros2_adapter, "ActionClient"):
+            self.server: Any = ros2_adapter.Server(mock.Mock(), Fibonacci, "drive", Fibonacci.Goal)
+        self.step = SimpleNamespace(id="r1-1", stop=threading.Event())
+        self.unanswered = mock.Mock(done=lambda: False)
+
+    def test_an_error_after_sending_leaves_the_step_in_doubt(self) -> None:
+        self.server.results.call_async.return_value = self.unanswered
+        self.server.results.service_is_ready.side_effect = RuntimeError("the context is not valid")
+        with self.assertRaisesRegex(Unknown, "the goal was sent"):
+            self.server.perform(self.step)
+
+    def test_a_respawned_server_is_asked_again(self) -> None:
+        forgotten = mock.Mock(result=Fibonacci.Impl.GetResultService.Response)
+        self.server.results.call_async.side_effect = [self.unanswered, forgotten]
+        with mock.patch.object(ros2_adapter, "REPEAT_SECONDS", 0.02), self.assertRaisesRegex(Unknown, "not remember"):
+            self.server.perform(self.step)
 
 
 @unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs a network namespace of its own")

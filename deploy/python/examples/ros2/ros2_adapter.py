@@ -1,20 +1,25 @@
 """Maps PDDL actions to ROS 2 action servers, on the rclpy that you have sourced. See `fibonacci.py` for its use."""
 
+import contextlib
 import os
 import threading
 import time
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import rclpy
 from action_msgs.msg import GoalStatus
 from lamma import Executor, Failed, Step, Unknown
 from rclpy.action import ActionClient
+from rclpy.signals import SignalHandlerOptions
 from unique_identifier_msgs.msg import UUID
 
 # How long a server may take to appear, and to accept a goal.
 TIMEOUT_SECONDS = 10.0
+# How often a result is asked for again. A server that was respawned has not heard the last request, and Kilted keeps a
+# result for only 10 s.
+REPEAT_SECONDS = 3.0
 
 
 def goal_id(step: Step) -> UUID:
@@ -22,13 +27,24 @@ def goal_id(step: Step) -> UUID:
     return UUID(uuid=list(uuid.uuid5(uuid.NAMESPACE_OID, step.id).bytes))
 
 
-def answer(future: Any, alive: Callable[[], bool]) -> Any:
+def answered(future: Any, seconds: float, meanwhile: Callable[[], None] = lambda: None) -> bool:
     """ROS does not complete a future whose server has died."""
-    while not future.done():
-        if not alive():
-            raise Unknown("the action server does not answer")
+    deadline = time.monotonic() + seconds
+    while not future.done() and time.monotonic() < deadline:
+        meanwhile()
         time.sleep(0.01)
-    return future.result()
+    return bool(future.done())
+
+
+@contextlib.contextmanager
+def goal_may_be_running() -> Iterator[None]:
+    """Once a goal is sent, an error of ours says nothing about it."""
+    try:
+        yield
+    except (Failed, Unknown):
+        raise
+    except Exception as error:
+        raise Unknown(f"the goal was sent, and then the adapter raised {error!r}") from error
 
 
 class Server:
@@ -44,24 +60,30 @@ class Server:
     def perform(self, step: Step, *args: str) -> bool:
         if not self.goals.wait_for_server(TIMEOUT_SECONDS):
             raise Failed(f"there is no action server {self.name}")
-        deadline = time.monotonic() + TIMEOUT_SECONDS
-        sent = self.goals.send_goal_async(self.goal(*args), lambda m: step.progress(str(m.feedback)), goal_id(step))
-        if not answer(sent, lambda: time.monotonic() < deadline).accepted:
-            raise Failed(f"{self.name} rejected the goal")
-        return self.outcome(step)
+        goal = self.goal(*args)
+        with goal_may_be_running():
+            sent = self.goals.send_goal_async(goal, lambda m: step.progress(str(m.feedback)), goal_id(step))
+            if not answered(sent, TIMEOUT_SECONDS):
+                raise Unknown(f"{self.name} does not answer")
+            if not sent.result().accepted:
+                raise Failed(f"{self.name} rejected the goal")
+            return self.outcome(step)
 
     def outcome(self, step: Step) -> bool:
-        def alive() -> bool:
+        def watch() -> None:
             if step.stop.is_set():
                 step.stop.clear()
                 cancel = self.kind.Impl.CancelGoalService.Request()
                 cancel.goal_info.goal_id = goal_id(step)
                 self.cancels.call_async(cancel)
-            return bool(self.results.service_is_ready())
+            if not self.results.service_is_ready():
+                raise Unknown(f"{self.name} does not answer")
 
         self.results.wait_for_service(TIMEOUT_SECONDS)
         request = self.kind.Impl.GetResultService.Request(goal_id=goal_id(step))
-        status = answer(self.results.call_async(request), alive).status
+        while not answered(asked := self.results.call_async(request), REPEAT_SECONDS, watch):
+            self.results.remove_pending_request(asked)
+        status = asked.result().status
         if status == GoalStatus.STATUS_UNKNOWN:
             # Sending it again is no remedy: a restarted server runs the same id a second time.
             raise Unknown(f"{self.name} does not remember the goal")
@@ -73,7 +95,8 @@ class Server:
 def run(actions: dict[str, tuple[Any, str, Callable[..., object]]]) -> None:
     """Serve one robot. Each PDDL action has a ROS action type, a server in the robot's namespace, and a function from
     the action's arguments to the goal."""
-    rclpy.init()
+    # rclpy's handler of SIGTERM would invalidate the node under a running step. Dying leaves the step to the ledger.
+    rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
     node = rclpy.create_node("lamma_executor", namespace=os.environ.get("LAMMA_ROBOT", "").replace("-", "_"))
     servers = {action.lower(): Server(node, *mapping) for action, mapping in actions.items()}
     executor = Executor()
