@@ -2,12 +2,13 @@
 
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixListener;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
 use crate::timed_property::carried_out;
 use crate::timed_teams::{alone, case, entries, team};
-use crate::tools::{Folder, output};
+use crate::tools::{Folder, HANG, eventually, finish, output, pid_of, signal, start};
 
 fn with_script(name: &str, test: &str) -> Folder {
     let folder = case(name, test);
@@ -115,4 +116,22 @@ fn wrong_values_are_refused_before_anything_starts() {
         let errors = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.code() == Some(20) && errors.contains(message), "{errors}");
     }
+}
+
+#[test]
+fn what_an_executor_has_forked_dies_with_its_robot() {
+    let folder = case("run-number-goal", "forked-executor");
+    let executor = "r1=sleep 100 & echo $! > forked; wait";
+    let mut run = start(&folder, &["run", "--pddl", "domain.pddl", "problem.pddl", "--executor", executor]);
+    let read = |path: &std::path::Path| std::fs::read_to_string(path).ok();
+    let forked: u32 =
+        eventually(HANG, "the executor", || read(&folder.0.join("forked"))?.trim().parse().ok());
+    signal(pid_of(&folder, "robot", Some(0)).unwrap(), "KILL");
+    // A zombie has no command line.
+    let is_gone = || read(format!("/proc/{forked}/cmdline").as_ref()).unwrap_or_default().is_empty();
+    eventually(Duration::from_secs(60), "the end of the forked process", || is_gone().then_some(()));
+    if run.try_wait().unwrap().is_none() {
+        signal(run.id(), "INT");
+    }
+    finish(run, HANG);
 }

@@ -8,7 +8,6 @@ use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use lamma_robot::executor::wire::{FromExecutor, LinkEvent, ToExecutor};
-use rustix::process::{Pid, Signal, kill_process_group};
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
@@ -18,6 +17,7 @@ use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 use super::endpoint::Endpoint;
+use super::group::Group;
 
 /// The longest line of an executor, in bytes.
 const MAX_LINE: u64 = 64 << 10;
@@ -27,15 +27,27 @@ pub(super) const QUEUE: usize = 64;
 const RETRY: Duration = Duration::from_millis(200);
 /// How long a child has to exit after its input is closed.
 const GRACE: Duration = Duration::from_millis(500);
-/// A command is given up after so many starts in a row that ended no step and lasted less than [`SHORT_LIFE`].
+/// A command is unavailable after so many starts in a row that ended no step and lasted less than [`SHORT_LIFE`].
 const MAX_FAILED_STARTS: u32 = 3;
 const SHORT_LIFE: Duration = Duration::from_secs(10);
+/// The longest pause between two starts of an unavailable command.
+const LONGEST_PAUSE: Duration = Duration::from_secs(30);
+/// How long such a command must run before it counts as connected.
+const PROBATION: Duration = Duration::from_secs(1);
 
 /// What the connection tells the robot's thread.
 pub(super) enum Notice {
     /// Each connection has its own queue, so that no command reaches a later one.
     Connected(mpsc::Sender<ToExecutor>),
     Event(LinkEvent),
+}
+
+/// How far a child came.
+#[derive(Clone, Copy, PartialEq)]
+enum Life {
+    NeverConnected,
+    Connected,
+    EndedAStep,
 }
 
 pub(super) struct Connection {
@@ -76,25 +88,43 @@ impl Connection {
     }
 
     async fn supervise(&self, line: &str, directory: &Path) {
-        let mut failed = 0;
+        let (mut failed, mut pause) = (0, RETRY);
         loop {
-            let started = Instant::now();
-            let ran = self.run_child(line, directory).await;
-            let (worked, how) = ran.unwrap_or_else(|error| (false, format!("cannot be started: {error}")));
-            let why = format!("the executor `{line}` {how}; its error output is in {}'s log", self.robot);
-            self.tell(Notice::Event(LinkEvent::Closed(why.clone()))).await;
-            failed = if worked || started.elapsed() > SHORT_LIFE { 0 } else { failed + 1 };
-            if failed == MAX_FAILED_STARTS {
-                return self.tell(Notice::Event(LinkEvent::Unavailable(why))).await;
+            let (started, unavailable) = (Instant::now(), failed >= MAX_FAILED_STARTS);
+            let ran = self.run_child(line, directory, unavailable).await;
+            let (life, how) =
+                ran.unwrap_or_else(|error| (Life::NeverConnected, format!("cannot be started: {error}")));
+            failed = if life == Life::EndedAStep || started.elapsed() > SHORT_LIFE { 0 } else { failed + 1 };
+            if !unavailable || life != Life::NeverConnected {
+                let why = format!("the executor `{line}` {how}; its error output is in {}'s log", self.robot);
+                self.tell(Notice::Event(LinkEvent::Closed(why.clone()))).await;
+                if failed >= MAX_FAILED_STARTS {
+                    self.tell(Notice::Event(LinkEvent::Unavailable(why))).await;
+                }
             }
-            if timeout(RETRY, self.notices.closed()).await.is_ok() {
-                return;
+            pause = if failed >= MAX_FAILED_STARTS { LONGEST_PAUSE.min(2 * pause) } else { RETRY };
+            tokio::select! {
+                () = self.notices.closed() => return,
+                () = sleep(pause) => {}
+                () = self.retry_requested() => pause = RETRY,
             }
         }
     }
 
-    /// Gives whether the child ended any step, and how it exited.
-    async fn run_child(&self, line: &str, directory: &Path) -> io::Result<(bool, String)> {
+    /// Waits for the file with which `lamma join` asks for a start at once.
+    async fn retry_requested(&self) {
+        while std::fs::remove_file(self.ledger.with_extension("retry")).is_err() {
+            sleep(RETRY).await;
+        }
+    }
+
+    /// Gives how far the child came, and how it exited.
+    async fn run_child(
+        &self,
+        line: &str,
+        directory: &Path,
+        on_probation: bool,
+    ) -> io::Result<(Life, String)> {
         self.ledger.parent().map(std::fs::create_dir_all).transpose()?;
         let mut command = std::process::Command::new("sh");
         command.args(["-c", line]).env("LAMMA_ROBOT", &self.robot);
@@ -102,25 +132,29 @@ impl Connection {
         if directory.is_dir() {
             command.current_dir(directory);
         }
-        lamma_bus::process::tie_to_parent(&mut command).stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut child = command.spawn()?;
-        let group = Pid::from_child(&child);
+        let group = Group::new()?;
+        let mut child = group.spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()))?;
         let (output, input) = child.stdout.take().zip(child.stdin.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         let output = pipe::Receiver::from_owned_fd(output.into())?;
         let input = pipe::Sender::from_owned_fd(input.into())?;
-        let worked = tokio::select! {
-            worked = self.converse(output, input) => worked,
-            // A process that the child started may hold its output open.
-            () = async { exit_of(&mut child, RETRY).await; sleep(GRACE).await } => false,
+        let life = if on_probation && timeout(PROBATION, exit_of(&mut child, RETRY)).await.is_ok() {
+            Life::NeverConnected
+        } else {
+            tokio::select! {
+                worked = self.converse(output, input) => if worked { Life::EndedAStep } else { Life::Connected },
+                // A process that the child started may hold its output open.
+                () = async { exit_of(&mut child, RETRY).await; sleep(GRACE).await } => Life::Connected,
+            }
         };
         let _ = timeout(GRACE, exit_of(&mut child, GRACE / 100)).await;
-        // As a rule nothing is left of the group.
-        let _ = kill_process_group(group, Signal::KILL);
+        drop(group);
+        // It may have left the group; as a rule it has ended.
+        let _ = child.kill();
         let status = child.wait()?;
         Ok(match status.code() {
-            Some(127) => (worked, "ended with status 127 (command not found)".into()),
-            Some(code) => (worked, format!("ended with status {code}")),
-            None => (worked, format!("was killed by signal {}", status.signal().unwrap_or_default())),
+            Some(127) => (life, "ended with status 127 (command not found)".into()),
+            Some(code) => (life, format!("ended with status {code}")),
+            None => (life, format!("was killed by signal {}", status.signal().unwrap_or_default())),
         })
     }
 

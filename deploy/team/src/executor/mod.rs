@@ -2,6 +2,7 @@
 
 mod connection;
 mod endpoint;
+mod group;
 mod port;
 
 pub use endpoint::{Endpoint, EndpointError, Executors};
