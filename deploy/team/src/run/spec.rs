@@ -233,9 +233,10 @@ impl RunSpec {
         self.fault_bus.as_deref().map(plan).transpose().map_err(Failure::bad_input)
     }
 
-    /// What is done to the run on purpose.
+    /// What is done to the run on purpose, except for slowdowns.
     pub fn injected(&self) -> Result<Vec<Fault>, Failure> {
-        self.inject.iter().map(|text| text.parse().map_err(Failure::bad_input)).collect()
+        let faults = self.inject.iter().filter(|text| text.split_whitespace().next() != Some("slow"));
+        faults.map(|text| text.parse().map_err(Failure::bad_input)).collect()
     }
 
     /// Writes the spec and each robot's own domain into the folder of the run.
