@@ -5,6 +5,7 @@ mod cli;
 mod commands;
 mod console;
 mod doctor;
+mod help;
 #[cfg(not(feature = "zenoh"))]
 mod network;
 mod out;
@@ -29,6 +30,8 @@ pub fn main() -> ExitCode {
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
         Err(error) => {
+            // Only a command line that leads to a message pays for building the grouped help.
+            let error = help::grouped(Cli::command()).try_get_matches().err().unwrap_or(error);
             let code = if error.use_stderr() { exit::BAD_INPUT } else { exit::SUCCESS };
             // Nothing is left to do if not even this can be printed.
             let _ = error.print();

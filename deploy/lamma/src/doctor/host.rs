@@ -1,6 +1,7 @@
 //! What a host must have for a team, looked at one by one.
 
 use std::fs;
+use std::path::Path;
 use std::time::{Duration, SystemTime};
 
 use lamma_bus::iceoryx::{Mib, Space, stale};
@@ -16,7 +17,24 @@ const ORDINARY: u16 = 16;
 pub fn examine() -> Vec<Check> {
     // As a run does before it begins.
     let _ = raise_open_files_limit();
-    vec![shared_memory(), open_files(), processes(), leftovers(), clock()]
+    let mut checks = vec![shared_memory(), open_files(), processes(), leftovers(), clock()];
+    let in_session = std::env::var_os("XDG_SESSION_ID").is_some();
+    if let (true, Ok(user)) =
+        (in_session && rustix::process::getuid().as_raw() >= FIRST_ORDINARY_USER, std::env::var("USER"))
+    {
+        checks.extend(logout(&user, Path::new("/var/lib/systemd/linger")));
+    }
+    checks
+}
+
+/// logind leaves the shared memory of root and of system users alone.
+const FIRST_ORDINARY_USER: u32 = 1000;
+
+/// With logind's default, `RemoveIPC=yes`, a user's last logout empties their part of /dev/shm, unless they linger.
+fn logout(user: &str, lingering: &Path) -> Option<Check> {
+    let found = "systemd may remove a standing team's shared memory when you log out";
+    let cure = format!("run `loginctl enable-linger {user}`");
+    (!lingering.join(user).exists()).then(|| Check::ok("logout", found).needs(Status::Warning, cure))
 }
 
 /// So many robots; nobody counts on past a thousand.
@@ -106,5 +124,19 @@ fn clock() -> Check {
     match clock_is_synchronised() {
         true => Check::ok(NAME, "is synchronised"),
         false => Check::ok(NAME, "is not synchronised, which matters only for a team on several hosts"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_user_who_does_not_linger_is_warned() {
+        let lingering = tempfile::tempdir().expect("a folder");
+        fs::write(lingering.path().join("ada"), "").expect("a file");
+        assert!(logout("ada", lingering.path()).is_none());
+        let cure = logout("ben", lingering.path()).and_then(|check| check.cure);
+        assert_eq!(cure.as_deref(), Some("run `loginctl enable-linger ben`"));
     }
 }

@@ -133,7 +133,9 @@ fn the_doctor_says_what_is_there_and_what_to_do() {
     let out = command.env("OPENAI_API_KEY", "sk-secret").output().unwrap();
     let (code, found) = json(&out);
     let checks = found["checks"].as_array().unwrap();
-    let names: Vec<&str> = checks.iter().map(|check| check["name"].as_str().unwrap()).collect();
+    // That one depends on how the tests were started.
+    let names: Vec<&str> =
+        checks.iter().map(|check| check["name"].as_str().unwrap()).filter(|name| *name != "logout").collect();
     assert_eq!(names, ["shared memory", "open files", "processes", "dead runs", "clock", "language model"]);
     assert_eq!((code, &found["ok"]), (0, &true.into()), "{found:#}");
     let model = checks.last().unwrap();

@@ -1,0 +1,70 @@
+//! The commands in `lamma --help`, grouped by use. clap has only one heading for all of them.
+
+use std::fmt::Write;
+
+use clap::Command;
+
+use crate::out::{columns, wrap};
+
+const GROUPS: [(&str, &[&str]); 8] = [
+    ("Worlds and tasks", &["new", "show", "list", "run", "solve"]),
+    (
+        "Standing teams",
+        &["up", "submit", "status", "cancel", "observe", "resolve", "add", "remove", "leave", "join", "down"],
+    ),
+    ("PDDL tools", &["plan", "validate", "explain"]),
+    ("Looking at runs", &["top", "logs", "report", "export"]),
+    ("Experiments", &["bench", "fault", "scale", "compare"]),
+    ("Several hosts", &["prepare", "host", "router"]),
+    ("Single processes", &["coordinator", "robot", "simulator"]),
+    ("This host", &["doctor", "clean", "completions"]),
+];
+
+const WIDEST: usize = 100;
+const NAME_WIDTH: usize = 13;
+
+/// The command with a help text in groups. A subcommand that no group names is listed last.
+pub fn grouped(command: Command) -> Command {
+    let visible = Vec::from_iter(command.get_subcommands().filter(|sub| !sub.is_hide_set()));
+    let named = |name: &&str| visible.iter().copied().find(|sub| sub.get_name() == *name);
+    let mut groups =
+        Vec::from_iter(GROUPS.map(|(title, names)| (title, Vec::from_iter(names.iter().filter_map(named)))));
+    let is_grouped = |sub: &&Command| GROUPS.iter().any(|(_, names)| names.contains(&sub.get_name()));
+    groups.push(("Other", visible.iter().copied().filter(|sub| !is_grouped(sub)).collect()));
+
+    let (heading, literal) = (command.get_styles().get_header(), command.get_styles().get_literal());
+    let width = columns().min(WIDEST).saturating_sub(NAME_WIDTH + 2);
+    let mut template = String::from("{about-with-newline}\n{usage-heading} {usage}\n");
+    // Writing to a string does not fail.
+    for (title, subs) in groups.iter().filter(|(_, subs)| !subs.is_empty()) {
+        let _ = writeln!(template, "\n{heading}{title}:{heading:#}");
+        for sub in subs {
+            let about = sub.get_about().map(ToString::to_string).unwrap_or_default();
+            let lines = wrap(&Vec::from_iter(about.split_whitespace().map(String::from)), " ", width);
+            let text = lines.join(&format!("\n  {:NAME_WIDTH$}", ""));
+            let _ = writeln!(template, "  {literal}{:NAME_WIDTH$}{literal:#}{text}", sub.get_name());
+        }
+    }
+    let _ = write!(
+        template,
+        "\n{heading}Options:{heading:#}\n{{options}}\n\n`lamma help COMMAND` describes one command."
+    );
+    command.help_template(template)
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    use crate::cli::Cli;
+
+    #[test]
+    fn every_command_is_listed_once_in_a_group() {
+        let help = super::grouped(Cli::command()).render_help().to_string();
+        for sub in Cli::command().get_subcommands() {
+            let listed = help.matches(&format!("\n  {} ", sub.get_name())).count();
+            assert_eq!(listed, usize::from(!sub.is_hide_set()), "{}: {help}", sub.get_name());
+        }
+        assert!(help.contains("Standing teams:\n  up ") && help.contains("--verbose"), "{help}");
+    }
+}
