@@ -1,5 +1,8 @@
 //! The household: robots, scenes, union domain, task files.
 //!
+//! For users: [`setup`] makes a scene with a team, [`condition()`] turns goal entries into PDDL, [`robots`] has the
+//! catalogue, and [`tasks`] reads task files. The rest serves lamma's other crates.
+//!
 //! ```
 //! let kitchen = lamma_domains::setup("FloorPlan6", &[], None, 0)?;
 //! let entry = serde_json::from_str(r#"{"object": "Fridge", "contains": ["Apple"]}"#)?;

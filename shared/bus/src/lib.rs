@@ -1,5 +1,7 @@
 //! Transports under one trait, and the driver that runs a machine on one.
 //!
+//! For users: [`Bus`], its three implementations, and [`driver`]. The rest serves lamma's launcher.
+//!
 //! A [`Bus`] is the endpoint of one node of a run. Messages are levels: on every topic the newest wins, and
 //! who joins late still gets it. Everything that knows clocks, threads, shared memory or file descriptors
 //! is in this crate; the machines know none of it.

@@ -1,6 +1,8 @@
 //! Grounding, heuristics, search, validation and partial-order plans for PDDL tasks.
 //!
-//! [`plan()`] solves classical and numeric tasks, [`timed::TemporalPlanner`] temporal ones.
+//! For users: [`plan()`] solves classical and numeric tasks within [`Limits`], and [`timed::TemporalPlanner`] temporal
+//! ones. [`validate()`] and [`validate_timed`] check plans, and an [`Interpreter`] applies actions to states. The rest
+//! serves lamma's other crates.
 //!
 //! ```
 //! use lamma_pddl::{Source, parse_domain, parse_problem};
