@@ -267,3 +267,27 @@ fn a_team_spread_over_two_hosts_is_bridged() {
     assert!(out.status.success(), "{}", String::from_utf8_lossy(&out.stderr));
     assert_eq!(processes_of(&folder), []);
 }
+
+#[test]
+fn messages_of_megabytes_cross_a_tls_router() {
+    let folder = Folder::new("large-messages");
+    // Long names make the list of facts larger than a link's queue.
+    let names = Vec::from_iter((0..1500).map(|n| format!("lamp{n}-{}", "x".repeat(900))));
+    let lit = |names: &[String]| names.iter().map(|name| format!("(lit {name})")).collect::<String>();
+    folder.file(
+        "domain.pddl",
+        "(define (domain d) (:types robot lamp) (:predicates (lit ?l - lamp) (done))
+          (:action finish :agent ?r - robot :parameters () :effect (done))
+          (:action light :agent ?r - robot :parameters (?l - lamp) :precondition (done) :effect (lit ?l)))",
+    );
+    let (objects, init, goal) = (names.join(" "), lit(&names[1..]), lit(&names[..1]));
+    let problem = format!(
+        "(define (problem p) (:domain d) (:objects r - robot {objects} - lamp) (:init {init}) (:goal {goal}))"
+    );
+    folder.file("problem.pddl", &problem);
+    let mut hosts = Hosts::of(&folder, &["--pddl", "domain.pddl", "problem.pddl"], true);
+    hosts.start("simulator", 0);
+    hosts.start("robot", 0);
+    let (code, result) = hosts.finish();
+    assert_eq!((code, &result["plan"]["length"]), (0, &2.into()), "{}", result["reason"]);
+}

@@ -97,9 +97,6 @@ const LARGEST: usize = codec::MAX_MESSAGE_BYTES + (64 << 10);
 /// From this size on a message is large: the queue of a link may well have no room for all its parts at once.
 pub(super) const LARGE: usize = 256 << 10;
 
-/// A router on one thread cannot send while it routes, so it passes on only what fits into the queue of a link.
-pub(super) const ONE_THREAD_LIMIT: usize = 700 << 10;
-
 /// What a session does with a message for which the queue of its link has no room.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Room {

@@ -1,7 +1,7 @@
 //! The endpoint of one process.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -15,6 +15,7 @@ use zenoh::{Session, Wait};
 
 use super::keys::{Keys, Stamp};
 use super::mailbox::{Content, Mail, Mailbox, words};
+use super::parts::{Label, PART_BYTES, Reassembly};
 use super::{Join, OpenError, config, validity};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
@@ -51,6 +52,9 @@ struct Said {
     on: Publisher<'static>,
     large: bool,
     payload: ZBytes,
+    /// If it is sent in parts, how often it was: each time another part leads, so that a slow link does not always
+    /// lose the same ones.
+    in_parts: Option<usize>,
     number: u64,
     again: Instant,
     pause: Duration,
@@ -126,21 +130,15 @@ impl Endpoint {
         let (again, pause) = (Instant::now() + FIRST_REPEAT, FIRST_REPEAT);
         let number = self.inbox.stats.published + 1;
         let large = payload.len() >= config::LARGE;
-        let was_over =
-            self.said.get(&topic).is_some_and(|said| said.payload.len() > config::ONE_THREAD_LIMIT);
-        if self.join.identity.is_some() && payload.len() > config::ONE_THREAD_LIMIT && !was_over {
-            tracing::warn!(
-                "{topic} has {} KiB, which a TLS router on one thread drops: start it with ZENOH_RUNTIME='()'",
-                payload.len() >> 10
-            );
-        }
+        // A TLS router has one thread and cannot send while it routes, so it drops what exceeds a link's queue.
+        let in_parts = (large && self.join.identity.is_some()).then_some(0);
         let same = |said: &Said| said.large == large;
         let on = match self.said.get(&topic).is_some_and(same).then(|| self.said.remove(&topic)).flatten() {
             Some(said) => said.on,
             None => self.declare(topic, large).map_err(fail)?,
         };
-        let said = Said { on, large, payload: payload.into(), number, again, pause };
-        let sent = said.send(self.opened);
+        let mut said = Said { on, large, payload: payload.into(), in_parts, number, again, pause };
+        let sent = said.send(self.opened, || is_routed(self.large.as_ref(), &self.keys, self.node));
         self.said.insert(topic, said);
         self.inbox.stats.published = number;
         sent.map_err(fail)
@@ -166,21 +164,44 @@ impl Endpoint {
             if !welcome && said.again > now {
                 continue;
             }
-            if let Err(error) = said.send(self.opened) {
+            if let Err(error) =
+                said.send(self.opened, || is_routed(self.large.as_ref(), &self.keys, self.node))
+            {
                 tracing::debug!(%topic, "not republished: {error}");
             }
             said.pause = if welcome { FIRST_REPEAT } else { (said.pause * 2).min(LAST_REPEAT) };
-            said.again = now + said.pause;
+            said.again = Instant::now() + said.pause;
         }
         self.said.values().map(|said| said.again).min()
     }
 }
 
 impl Said {
-    fn send(&self, opened: u64) -> zenoh::Result<()> {
+    /// After each part `is_routed` waits for the router. If that does not answer, the rest is left to a repetition.
+    fn send(&mut self, opened: u64, is_routed: impl Fn() -> bool) -> zenoh::Result<()> {
         let stamp = Stamp { session: opened, number: self.number };
-        self.on.put(self.payload.clone()).attachment(&stamp.to_bytes()[..]).wait()
+        let Some(times) = &mut self.in_parts else {
+            return self.on.put(self.payload.clone()).attachment(&stamp.to_bytes()[..]).wait();
+        };
+        let bytes = self.payload.to_bytes();
+        let mut parts: Vec<(u16, &[u8])> = (0..).zip(bytes.chunks(PART_BYTES)).collect();
+        let count = parts.len();
+        parts.rotate_left(*times % count);
+        *times += 1;
+        for (index, part) in parts {
+            let label = Label { stamp, index, count: count as u16 };
+            self.on.put(part).attachment(label.to_bytes()).wait()?;
+            if !is_routed() {
+                break;
+            }
+        }
+        Ok(())
     }
+}
+
+/// Waits until the router has passed on what the session for large messages has sent.
+fn is_routed(large: Option<&Session>, keys: &Keys, node: Node) -> bool {
+    large.is_some_and(|session| sync(session, keys, node, LAST_PATIENCE) == Heard::Answered)
 }
 
 /// Microseconds since 1970.
@@ -195,13 +216,22 @@ fn refused(node: Node, key: String, reason: &zenoh::Error) -> OpenError {
 
 /// What a subscription does with what arrives, in a thread of Zenoh's.
 fn deliver(keys: Keys, mailbox: Arc<Mailbox>) -> impl Fn(Sample) + Send + Sync + 'static {
+    let reassembly = Mutex::new(Reassembly::default());
     move |sample| {
         let Some(topic) = keys.topic_of(sample.key_expr()) else { return };
         if sample.kind() != SampleKind::Put {
             return;
         }
-        let stamp = sample.attachment().and_then(|a| Stamp::from_bytes(&a.to_bytes()));
-        let payload = sample.payload();
+        let (attachment, payload) =
+            (sample.attachment().map(ZBytes::to_bytes).unwrap_or_default(), sample.payload());
+        if let Some(label) = Label::from_bytes(&attachment) {
+            let mut reassembly = reassembly.lock().unwrap_or_else(PoisonError::into_inner);
+            if let Some(whole) = reassembly.add(topic, label, &payload.to_bytes()) {
+                mailbox.deliver(topic, Some(label.stamp), whole.len(), |to| *to = whole);
+            }
+            return;
+        }
+        let stamp = Stamp::from_bytes(&attachment);
         mailbox.deliver(topic, stamp, payload.len(), |to| {
             payload.slices().for_each(|slice| to.extend_from_slice(slice));
         });

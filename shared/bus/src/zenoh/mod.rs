@@ -14,6 +14,7 @@ mod config;
 mod endpoint;
 pub mod keys;
 mod mailbox;
+mod parts;
 mod router;
 mod validity;
 mod wire;
