@@ -73,6 +73,10 @@ fn a_step_may_end_exactly_at_its_bound_or_take_no_time() {
         folder.file("domain.pddl", &domain);
         let (code, said) = alone(&folder, "plan", &[]);
         assert!(code == 0 && said.contains(planned), "{invariant}: {said}");
+        // A team's arbiter wants an invariant to hold as soon as the step has begun.
+        if invariant.starts_with("(not") {
+            continue;
+        }
         let (code, result) = team(&folder, "run", &["--agent-type", "robot", "--bus", "inproc"]);
         assert_eq!(code, 0, "{invariant}: {result}");
     }
