@@ -158,13 +158,13 @@ fn comparisons_that_differ_in_a_constant_each_keep_their_supports() {
 
 #[test]
 fn the_proof_after_a_search_needs_time_left() {
-    // Each hand holds one thing; the lamps only make the search long.
-    let domain = "(define (domain d) (:predicates (free) (held ?x) (lit ?x))
-        (:action take :parameters (?x) :precondition (and (free) (lit ?x)) :effect (and (held ?x) (not (free))))
-        (:action drop :parameters (?x) :precondition (held ?x) :effect (and (free) (not (held ?x))))
+    // Two switches only move together; the lamps make the search long.
+    let domain = "(define (domain d) (:predicates (left) (right) (lit ?x))
+        (:action up :effect (and (left) (right)))
+        (:action down :effect (and (not (left)) (not (right))))
         (:action light :parameters (?x) :effect (lit ?x)))";
-    let problem = "(define (problem p) (:domain d) (:objects a b c d e f g h i j k l) (:init (free))
-        (:goal (and (held a) (held b) (forall (?x) (lit ?x)))))";
+    let problem = "(define (problem p) (:domain d) (:objects a b c d e f) (:init)
+        (:goal (and (left) (not (right)) (forall (?x) (lit ?x)))))";
     let (domain, problem) = parse(domain, problem);
     let task = ground(&domain, &problem, &GroundLimits::default()).expect("a sound task");
     let within = |time| {
