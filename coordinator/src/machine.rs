@@ -21,9 +21,10 @@ use std::sync::Arc;
 use lamma_pddl::Timing;
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
+use lamma_protocol::internal::Payload;
 use lamma_protocol::liveness::Liveness;
-use lamma_protocol::message::{Command, EventKind, Message, Report};
-use lamma_protocol::{AgentId, Input, JobId, Output, Revision, Tick, Topic};
+use lamma_protocol::message::{EventKind, Report};
+use lamma_protocol::{AgentId, Input, JobId, Output, Revision, Tick};
 
 use crate::allocation::AllocationRule;
 use crate::fleet::Fleet;
@@ -195,20 +196,36 @@ impl Coordinator {
         }
     }
 
-    pub(crate) fn command(&mut self, revision: Revision, command: Command) {
-        if self.fleet.commanded.is_some_and(|seen| revision <= seen) {
-            return;
+    fn message(&mut self, revision: Revision, payload: Payload) {
+        if matches!(payload, Payload::Stop | Payload::Liveness(_)) {
+            if self.fleet.commanded.is_some_and(|seen| revision <= seen) {
+                return;
+            }
+            self.fleet.commanded = Some(revision);
         }
-        self.fleet.commanded = Some(revision);
-        if command.stop {
+        match payload {
+            Payload::Stop => self.stop(),
+            Payload::Liveness(liveness) => self.liveness(liveness),
+            Payload::Report(agent, report) => self.report(agent, revision, report),
+            Payload::FactTable { facts, .. } => self.fleet.view.learn(&facts),
+            _ => {
+                self.outbox.outputs.push_back(Output::Log("a message that is not for the coordinator".into()))
+            }
+        }
+    }
+
+    fn stop(&mut self) {
+        // A standing team's missions stay open.
+        if !self.fleet.standing {
             if !matches!(self.phase, Phase::Finished) {
                 self.finish(OutcomeKind::GaveUp, Some("interrupted".into()));
             }
             self.say_outcome();
-            self.outbox.outputs.push_back(Output::Finish);
-            return;
         }
-        let Liveness { dead, paused, .. } = Liveness::of(&command);
+        self.outbox.outputs.push_back(Output::Finish);
+    }
+
+    fn liveness(&mut self, Liveness { dead, paused, .. }: Liveness) {
         let dead: Vec<AgentId> = dead.into_iter().collect();
         self.fleet.roster.declare_dead(&dead);
         let mut news = false;
@@ -264,17 +281,9 @@ impl Coordinator {
             self.fleet.active_at = now;
         }
         match input {
-            Input::Message(topic, envelope) => match (topic, envelope.message) {
-                (Topic::Command, Message::Command(command)) => self.command(envelope.revision, command),
-                (Topic::Report(agent), Message::Report(report)) => {
-                    self.report(agent, envelope.revision, report);
-                }
-                (Topic::Vocabulary, Message::Vocabulary(vocabulary)) => {
-                    self.fleet.view.learn(&vocabulary.facts)
-                }
-                (topic, _) => {
-                    self.outbox.outputs.push_back(Output::Log(format!("unexpected message on {topic}")))
-                }
+            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
+                Some(payload) => self.message(envelope.revision, payload),
+                None => self.outbox.outputs.push_back(Output::Log(format!("unexpected message on {topic}"))),
             },
             Input::Frame(frame) => {
                 self.fleet.view.see(&frame);

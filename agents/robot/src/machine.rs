@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use lamma_pddl::ast::Domain;
+use lamma_protocol::internal::Payload;
 use lamma_protocol::message::{
-    Directive, Message, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
+    Ack, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
 use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::{
     AgentId, Awaits, Epoch, Frame, Input, JobId, Machine, Output, PackageId, Repeat, Revision, StepIndex,
-    Tick, Topic,
+    Tick,
 };
 
 use crate::execute::Execution;
@@ -122,6 +123,19 @@ impl Robot {
         }
     }
 
+    fn ack(&mut self, revision: Revision, ack: &Ack) {
+        if self.answered.is_some_and(|seen| revision < seen) {
+            return;
+        }
+        self.answered = Some(revision);
+        if let Phase::Executing(execution) = &mut self.phase
+            && execution.answer(ack)
+            && (execution.refused().is_some() || execution.finished())
+        {
+            self.report();
+        }
+    }
+
     fn leave(&mut self) -> bool {
         self.cancel_jobs();
         self.phase = Phase::Left;
@@ -213,8 +227,7 @@ impl Robot {
         if let Some(request) = request {
             self.repeat.news(self.now);
             self.write(Entry::Requested { epoch: request.epoch.0, step: request.step.0 + 1 });
-            self.outputs
-                .push_back(Output::Publish(Topic::Request(self.config.id), Message::Request(request)));
+            self.outputs.push_back(Payload::Request(self.config.id, request).publish());
         }
         if self.finished() {
             self.seen = frame.without_facts();
@@ -251,7 +264,7 @@ impl Robot {
             broken: self.config.domain.as_ref().err().cloned(),
             share: self.config.share.clone().filter(|_| self.epoch == Epoch(0)),
         };
-        self.outputs.push_back(Output::Publish(Topic::Report(self.config.id), Message::Report(report)));
+        self.outputs.push_back(Payload::Report(self.config.id, report).publish());
     }
 
     fn repeat(&mut self) {
@@ -260,8 +273,7 @@ impl Robot {
         }
         self.say_report();
         if let Some(request) = self.pending() {
-            let topic = Topic::Request(self.config.id);
-            self.outputs.push_back(Output::Publish(topic, Message::Request(request)));
+            self.outputs.push_back(Payload::Request(self.config.id, request).publish());
         }
     }
 }
@@ -276,32 +288,15 @@ impl Machine for Robot {
         }
         self.now = now;
         match input {
-            Input::Message(_, envelope) => match envelope.message {
-                Message::Directive(directive) => self.directive(envelope.revision, directive),
-                Message::Ack(ack) => {
-                    if self.answered.is_some_and(|seen| envelope.revision < seen) {
-                        return;
-                    }
-                    self.answered = Some(envelope.revision);
-                    if let Phase::Executing(execution) = &mut self.phase
-                        && execution.answer(&ack)
-                        && (execution.refused().is_some() || execution.finished())
-                    {
-                        self.report();
-                    }
-                }
-                Message::Command(command) if command.stop => {
+            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
+                Some(Payload::Directive(_, directive)) => self.directive(envelope.revision, directive),
+                Some(Payload::Ack(_, ack)) => self.ack(envelope.revision, &ack),
+                Some(Payload::Stop) => {
                     self.leave();
                 }
                 // Who is lost is the coordinator's affair.
-                Message::Command(_) => {}
-                Message::Outcome(_)
-                | Message::Grant(_)
-                | Message::Report(_)
-                | Message::Request(_)
-                | Message::Vocabulary(_) => {
-                    self.outputs.push_back(Output::Log("a message that is not for a robot".into()));
-                }
+                Some(Payload::Liveness(_)) => {}
+                _ => self.outputs.push_back(Output::Log("a message that is not for a robot".into())),
             },
             Input::Frame(frame) => self.frame(&frame),
             Input::Done(job, done) => self.planned(job, done),

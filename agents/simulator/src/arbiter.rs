@@ -17,15 +17,15 @@ use lamma_pddl::Name;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::control::Control;
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::message::{Ack, Grant, Message, Refusal, Vocabulary};
+use lamma_protocol::internal::{ObjectChanges, Payload};
+use lamma_protocol::message::{Ack, Grant, Refusal};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{
     AgentId, Epoch, FrameHeader, Input, Machine, Output, Repeat, Revision, SaidToEach, Status, StepIndex,
-    Tick, Topic,
+    Tick,
 };
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -216,7 +216,7 @@ impl Arbiter {
             self.say_frame();
         }
         let acks = self.acks.due(self.now);
-        self.outputs.extend(acks.map(|(agent, ack)| Output::Publish(Topic::Ack(agent), Message::Ack(ack))));
+        self.outputs.extend(acks.map(|(agent, ack)| Payload::Ack(agent, ack).publish()));
     }
 
     /// Lets happen what happens before the agent's next step; true if that step fails.
@@ -298,7 +298,7 @@ impl Arbiter {
         self.vocabulary_owed = false;
         self.vocabulary_free = self.now.after_us(VOCABULARY_PAUSE_US * self.facts.facts().len() as u64);
         let facts = self.facts.facts().to_vec();
-        self.outputs.push_back(Output::Publish(Topic::Vocabulary, Message::Vocabulary(Vocabulary { facts })));
+        self.outputs.push_back(Payload::FactTable { facts, objects: ObjectChanges::default() }.publish());
     }
 
     fn say_frame(&mut self) {
@@ -344,22 +344,22 @@ impl Machine for Arbiter {
         self.now = now;
         let version = self.version;
         match input {
-            Input::Message(topic, envelope) => match (topic, envelope.message) {
-                (Topic::Grant, message) => {
-                    if let Some(control) = Control::from_message(message) {
-                        self.control(envelope.revision, control);
-                    }
+            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
+                Some(Payload::Control { grant, carry_over, inputs }) => {
+                    self.control(envelope.revision, grant, carry_over, inputs);
                 }
-                (Topic::Request(agent), Message::Request(request)) => {
-                    self.request(agent, envelope.revision, request);
+                Some(Payload::Request(agent, step)) => {
+                    self.request(agent, envelope.revision, None, Some(step))
                 }
-                (Topic::Command, Message::Command(command)) => {
-                    if command.stop {
-                        self.write(self.start.tell_end(&self.state));
-                        self.outputs.push_back(Output::Finish);
-                    }
+                Some(Payload::ExecutorReport { agent, report, step }) => {
+                    self.request(agent, envelope.revision, Some(report), step);
                 }
-                (topic, _) => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
+                Some(Payload::Stop) => {
+                    self.write(self.start.tell_end(&self.state));
+                    self.outputs.push_back(Output::Finish);
+                }
+                Some(Payload::Liveness(_)) => {}
+                _ => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
             },
             Input::Timeout => {
                 if self.held.values().any(|held| held.due.is_some_and(|at| at <= now)) {

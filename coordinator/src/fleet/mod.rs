@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lamma_pddl::multi_agent::Part;
-use lamma_protocol::control::Intervention;
+use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, Revision, Tick};
 
@@ -38,7 +38,7 @@ pub(crate) struct Fleet {
     /// The count of disturbances against which the plan was last checked.
     pub disturbances: u64,
     /// Input for the arbiter that it has not acknowledged.
-    pub interventions: Vec<(u64, Intervention)>,
+    pub interventions: Vec<(u64, OperatorInput)>,
 }
 
 impl Fleet {

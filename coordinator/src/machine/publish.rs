@@ -2,10 +2,11 @@
 
 use std::collections::VecDeque;
 
-use lamma_protocol::control::{Control, Intervention, MAX_INTERVENTIONS};
-use lamma_protocol::message::{Directive, Event, EventKind, Grant, Message, Order, Outcome, Refusal};
+use lamma_protocol::control::MAX_INTERVENTIONS;
+use lamma_protocol::internal::{OperatorInput, Payload};
+use lamma_protocol::message::{Directive, Event, EventKind, Grant, Order, Outcome, Refusal};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{AgentId, Epoch, JobId, Output, SaidToEach, Tick, Topic};
+use lamma_protocol::{AgentId, Epoch, JobId, Output, SaidToEach, Tick};
 
 use crate::allocation::Allocation;
 use crate::job::CoordinatorJob;
@@ -123,21 +124,21 @@ impl Coordinator {
             events: self.outbox.events.iter().cloned().collect(),
             result: self.mission.result.clone(),
         };
-        self.outbox.outputs.push_back(Output::Publish(Topic::Outcome, Message::Outcome(outcome)));
+        self.outbox.outputs.push_back(Payload::Outcome(outcome).publish());
     }
 
     pub(crate) fn say_grant(&mut self) {
         let grant = Grant { epoch: self.fleet.epoch, lost: self.fleet.granted_lost.clone() };
-        let control = Control {
+        let control = Payload::Control {
             grant,
             carry_over: self.may_carry_over(),
-            interventions: self.fleet.interventions.clone(),
+            inputs: self.fleet.interventions.clone(),
         };
-        self.outbox.outputs.push_back(Output::Publish(Topic::Grant, control.into_message()));
+        self.outbox.outputs.push_back(control.publish());
     }
 
     /// Sends input to the arbiter and returns its number; `None` if too much is waiting.
-    pub(crate) fn intervene(&mut self, intervention: Intervention) -> Option<u64> {
+    pub(crate) fn intervene(&mut self, intervention: OperatorInput) -> Option<u64> {
         let pending = &mut self.fleet.interventions;
         if pending.len() >= MAX_INTERVENTIONS {
             return None;
@@ -156,9 +157,7 @@ impl Coordinator {
             return;
         }
         self.outbox.directives.news(agent, directive.clone(), self.now);
-        self.outbox
-            .outputs
-            .push_back(Output::Publish(Topic::Directive(agent), Message::Directive(directive)));
+        self.outbox.outputs.push_back(Payload::Directive(agent, directive).publish());
     }
 
     pub(crate) fn spawn(&mut self, job: CoordinatorJob) -> JobId {
@@ -178,9 +177,7 @@ impl Coordinator {
             self.say_grant();
         }
         let due = self.outbox.directives.due(self.now);
-        self.outbox
-            .outputs
-            .extend(due.map(|(agent, d)| Output::Publish(Topic::Directive(agent), Message::Directive(d))));
+        self.outbox.outputs.extend(due.map(|(agent, d)| Payload::Directive(agent, d).publish()));
         self.say_outcome();
     }
 }

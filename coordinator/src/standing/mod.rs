@@ -17,7 +17,7 @@ mod store;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_protocol::record::Entry;
-use lamma_protocol::{AgentId, Envelope, Input, Machine, Message, Output, Tick};
+use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
 
 use crate::machine::Coordinator;
 pub use api::{
@@ -102,9 +102,6 @@ impl Machine for Standing {
     fn handle(&mut self, now: Tick, input: Input<'_, StandingDone>) {
         self.core.now = now;
         match input {
-            Input::Message(_, Envelope { message: Message::Command(command), .. }) if command.stop => {
-                return self.outputs.push_back(Output::Finish);
-            }
             Input::Message(topic, envelope) => self.core.input(now, Input::Message(topic, envelope)),
             Input::Frame(frame) => self.core.input(now, Input::Frame(frame)),
             Input::PeerHint(agent) => self.core.input(now, Input::PeerHint(agent)),

@@ -3,7 +3,8 @@
 use lamma_domains::nearest;
 use lamma_pddl::{Name, Source, check_problem, parse_condition};
 use lamma_protocol::AgentId;
-use lamma_protocol::control::{Intervention, MAX_INTERVENTIONS};
+use lamma_protocol::control::MAX_INTERVENTIONS;
+use lamma_protocol::internal::OperatorInput;
 
 use super::Standing;
 use super::api::{
@@ -33,10 +34,10 @@ impl Standing {
                 self.mission(&id)
             }
             Request::Observe { observations } => {
-                return self.forward(ticket, Intervention::Observe(observations));
+                return self.forward(ticket, OperatorInput::Observe(observations));
             }
             Request::Resolve { attempt, done, observations: observed } => {
-                return self.forward(ticket, Intervention::Resolve { attempt, done, observed });
+                return self.forward(ticket, OperatorInput::Resolve { attempt, done, observed });
             }
             Request::Leave { robot } => self.set_duty(&robot, false),
             Request::Join { robot } => self.set_duty(&robot, true),
@@ -150,7 +151,7 @@ impl Standing {
     }
 
     /// Passes a request on to the arbiter. It is answered when a frame shows it, and so once it is journalled there.
-    fn forward(&mut self, ticket: Ticket, intervention: Intervention) {
+    fn forward(&mut self, ticket: Ticket, intervention: OperatorInput) {
         if let Some(number) = self.core.intervene(intervention) {
             self.intervening.insert(number, ticket);
         } else {

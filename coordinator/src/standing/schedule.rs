@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::control::Intervention;
+use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::{AgentId, Epoch, Tick};
 
 use super::Standing;
@@ -325,7 +325,7 @@ impl Standing {
                 continue;
             }
             let own = self.core.running_attempts().filter(|a| !a.stop && mission.attempts.contains(&a.id));
-            let stops: Vec<_> = own.map(|a| Intervention::Stop { attempt: a.id.clone() }).collect();
+            let stops: Vec<_> = own.map(|a| OperatorInput::Stop { attempt: a.id.clone() }).collect();
             for stop in stops {
                 if !self.core.fleet.interventions.iter().any(|(_, pending)| *pending == stop) {
                     // If the list is full it is asked at the next input.

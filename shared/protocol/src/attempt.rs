@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::{Epoch, StepIndex};
-use crate::message::{Act, Refusal, Request};
 use crate::status::Session;
 
 /// How the reason of a refusal begins when the step was tried and failed.
@@ -38,29 +36,4 @@ pub struct Ending {
     pub failure: Option<String>,
     /// PDDL literals and assignments, applied after the action's effects.
     pub observed: Vec<String>,
-}
-
-impl ExecutorReport {
-    /// The report as a request, together with the step that the robot wants to begin, if any.
-    pub fn attach(&self, step: Option<Request>) -> Request {
-        let act = Act { action: String::new(), args: Vec::new() };
-        let mut request =
-            step.unwrap_or(Request { epoch: Epoch(0), step: StepIndex(0), act, gates: Vec::new() });
-        request.act.annotate("executor", self);
-        request
-    }
-
-    /// The inverse of [`ExecutorReport::attach`]. A simulated robot's request has no report.
-    pub fn detach(mut request: Request) -> (Option<ExecutorReport>, Option<Request>) {
-        let Some(report) = request.act.annotation("executor") else { return (None, Some(request)) };
-        request.act.args.pop();
-        (Some(report), (!request.act.action.is_empty()).then_some(request))
-    }
-}
-
-impl Refusal {
-    /// Whether the step was applicable, and failed when it was tried.
-    pub fn is_failure(&self) -> bool {
-        self.reason.starts_with(FAILED)
-    }
 }

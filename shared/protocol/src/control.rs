@@ -2,8 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::PackageId;
-use crate::message::{Directive, Grant, Message, Order, Package};
+use crate::message::Grant;
 
 /// How many interventions may be unacknowledged at once. The frame keeps as many refusals.
 pub const MAX_INTERVENTIONS: usize = 64;
@@ -13,8 +12,8 @@ pub const MAX_INTERVENTIONS: usize = 64;
 pub struct Control {
     /// The epoch to open.
     pub grant: Grant,
-    /// Open it at once, and let running attempts go on with their reservations. Otherwise, and always in a temporal
-    /// plan, the arbiter first waits for them.
+    /// Open it at once, and let running attempts go on with their reservations. Otherwise the arbiter first waits
+    /// for them.
     pub carry_over: bool,
     /// Numbered in increasing order. Each is repeated until [`Status::handled`](crate::Status::handled) reaches it.
     pub interventions: Vec<(u64, Intervention)>,
@@ -40,27 +39,4 @@ pub enum Intervention {
         /// The attempt's id.
         attempt: String,
     },
-}
-
-impl Control {
-    /// A plain grant if that says it all; otherwise JSON in the one package of a directive.
-    pub fn into_message(self) -> Message {
-        if self.interventions.is_empty() && !self.carry_over {
-            return Message::Grant(self.grant);
-        }
-        // Names and numbers do encode.
-        let package = Package { id: PackageId(0), problem: serde_json::to_string(&self).unwrap_or_default() };
-        Message::Directive(Directive { epoch: self.grant.epoch, order: Order::Plan(vec![package]) })
-    }
-
-    /// The inverse of [`Control::into_message`].
-    pub fn from_message(message: Message) -> Option<Control> {
-        match message {
-            Message::Grant(grant) => Some(Control { grant, carry_over: false, interventions: Vec::new() }),
-            Message::Directive(Directive { order: Order::Plan(packages), .. }) => {
-                serde_json::from_str(&packages.first()?.problem).ok()
-            }
-            _ => None,
-        }
-    }
 }

@@ -12,16 +12,17 @@
 //! # Ok::<(), codec::CodecError>(())
 //! ```
 
-mod annotation;
 pub mod attempt;
 pub mod codec;
 pub mod control;
+mod convert;
 pub mod frame;
 pub mod id;
 pub mod journal;
 pub mod liveness;
 pub mod machine;
 pub mod message;
+mod payload;
 pub mod record;
 pub mod repeat;
 pub mod status;
@@ -35,3 +36,9 @@ pub use message::{Act, Envelope, Message};
 pub use repeat::{Repeat, SaidToEach};
 pub use status::Status;
 pub use topic::Topic;
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::payload::{AddedRobot, Cause, Object, ObjectChanges, OperatorInput, Payload};
+}

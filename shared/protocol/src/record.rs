@@ -5,7 +5,6 @@
 //! be added within a version.
 
 mod deeds;
-mod extension;
 mod setting;
 mod steps;
 mod thoughts;

@@ -54,6 +54,12 @@ impl<T: Clone> SaidToEach<T> {
         self.0.len()
     }
 
+    /// Makes room for a team that has grown.
+    #[doc(hidden)]
+    pub fn grow(&mut self, agents: usize) {
+        self.0.resize(agents.max(self.0.len()), None);
+    }
+
     /// What was said last to `agent`.
     pub fn last(&self, agent: AgentId) -> Option<&T> {
         self.0.get(agent.index())?.as_ref().map(|(said, _)| said)

@@ -38,6 +38,15 @@ pub struct Status {
     pub disturbances: u64,
     /// The steps that were refused for good in the last closed epoch. Their robots' reports may come too late.
     pub refused: Vec<(AgentId, Refusal)>,
+    /// The generation of the fact table that the frame's bits refer to.
+    #[doc(hidden)]
+    pub generation: u64,
+    /// If logical time follows the wall clock: the microseconds of one unit.
+    #[doc(hidden)]
+    pub time_unit_us: Option<u64>,
+    /// In that case, the time of the next timed literal. Steps that are planned to end after it wait for their time.
+    #[doc(hidden)]
+    pub next_literal: Option<f64>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.

@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::message::Act;
-
 /// A point or span of logical time, in millionths of the domain's unit, so that sums and comparisons are exact.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Time(i64);
@@ -54,17 +52,4 @@ pub struct Slot {
     pub overlapped: bool,
     /// The gates alone keep the whole plan valid, however long its steps really take.
     pub flexible: bool,
-}
-
-impl Act {
-    /// The same action, scheduled.
-    pub fn in_slot(mut self, slot: Slot) -> Act {
-        self.annotate("slot", &slot);
-        self
-    }
-
-    /// Its place in a temporal plan, if it has one.
-    pub fn slot(&self) -> Option<Slot> {
-        self.annotation("slot")
-    }
 }

@@ -153,7 +153,8 @@ impl Link {
     pub fn event(&mut self, now: Tick, event: LinkEvent) {
         match event {
             LinkEvent::Connected => {
-                self.connection = Some(Connection { heard_at: now, ..Connection::default() })
+                self.connection = Some(Connection { heard_at: now, ..Connection::default() });
+                self.broken = None;
             }
             LinkEvent::Message(message) => self.message(now, message),
             LinkEvent::Malformed(why) => {

@@ -5,9 +5,9 @@ pub mod wire;
 
 use std::collections::VecDeque;
 
-use lamma_protocol::message::Request;
+use lamma_protocol::internal::Payload;
 use lamma_protocol::status::Session;
-use lamma_protocol::{Awaits, Input, Machine, Message, Output, Repeat, Tick, Topic};
+use lamma_protocol::{Awaits, Input, Machine, Message, Output, Repeat, Tick};
 
 use crate::machine::Robot;
 use crate::planning::{RobotDone, RobotJob};
@@ -29,7 +29,7 @@ pub struct LinkedRobot {
     robot: Robot,
     /// `None` for a simulated robot, which may share a process with real ones.
     link: Option<Link>,
-    published: Option<Request>,
+    published: Option<Payload>,
     /// `None` while the arbiter has nothing to acknowledge.
     repeat: Option<Repeat>,
     outputs: VecDeque<Output<RobotJob>>,
@@ -72,14 +72,15 @@ impl LinkedRobot {
             (self.published, self.repeat) = (None, None);
             return;
         }
-        let (request, repeat) = (report.attach(step), self.repeat.get_or_insert_default());
+        let request = Payload::ExecutorReport { agent: self.robot.id(), report, step };
+        let repeat = self.repeat.get_or_insert_default();
         if self.published.as_ref() != Some(&request) {
             repeat.news(now);
         } else if !repeat.take(now) {
             return;
         }
         self.published = Some(request.clone());
-        self.outputs.push_back(Output::Publish(Topic::Request(self.robot.id()), Message::Request(request)));
+        self.outputs.push_back(request.publish());
     }
 }
 

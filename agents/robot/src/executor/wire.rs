@@ -109,6 +109,6 @@ pub enum LinkEvent {
     Malformed(String),
     /// The connection has ended, for this reason.
     Closed(String),
-    /// There will be no further connection, for this reason.
+    /// No connection can be made for now, for this reason.
     Unavailable(String),
 }

@@ -4,7 +4,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::Change;
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::control::Control;
+use lamma_protocol::internal::{Cause, OperatorInput};
 use lamma_protocol::message::Grant;
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::timing::Time;
@@ -15,13 +15,18 @@ use crate::observation::Observation;
 use crate::record;
 
 impl Arbiter {
-    pub(super) fn control(&mut self, revision: Revision, control: Control) {
+    pub(super) fn control(
+        &mut self,
+        revision: Revision,
+        grant: Grant,
+        carry_over: bool,
+        inputs: Vec<(u64, OperatorInput)>,
+    ) {
         if self.granted.is_some_and(|seen| revision <= seen) {
             return;
         }
         self.granted = Some(revision);
-        let Control { grant, carry_over, interventions } = control;
-        self.intervene(interventions);
+        self.intervene(inputs);
         if grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |pending| pending.epoch) {
             self.close_epoch(grant.clone(), carry_over);
             self.keep_granted(grant, carry_over);
@@ -36,7 +41,7 @@ impl Arbiter {
             let robots = if real { vec![begun.agent] } else { self.robots_in(&begun.request.act) };
             let Some(lost) = robots.iter().find(|robot| grant.lost.contains(robot)) else { continue };
             let reason = format!("{} was lost during the step", self.agents[lost.index()].name);
-            if real { self.doubt(index, reason) } else { self.abort(index, reason) }
+            if real { self.doubt(index, reason) } else { self.abort(index, Cause::Precondition, &reason) }
         }
         self.steps.draining = Some(grant);
         if carry_over && !self.temporal {

@@ -4,8 +4,9 @@ use lamma_pddl::durative::Moment;
 use lamma_planner::interpreter::Change;
 use lamma_planner::timed::{Target, Use};
 use lamma_protocol::AgentId;
-use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport, FAILED};
-use lamma_protocol::control::{Intervention, MAX_INTERVENTIONS};
+use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
+use lamma_protocol::control::MAX_INTERVENTIONS;
+use lamma_protocol::internal::{Cause, OperatorInput};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
 use serde::{Deserialize, Serialize};
@@ -25,7 +26,7 @@ const SILENCE_MS: u64 = 10_000;
 pub(super) enum Outside {
     Attempt { id: String, state: AttemptState },
     Observed { agent: AgentId, session: Session, number: u64, texts: Vec<String> },
-    Intervention { number: u64, what: Intervention },
+    Intervention { number: u64, what: OperatorInput },
 }
 
 #[derive(Debug, Error)]
@@ -36,6 +37,8 @@ enum Rejection {
     NoAttempt(String),
     #[error("the attempt `{0}` is running; only one that is in doubt can be resolved")]
     Running(String),
+    #[error("this simulator does not take such input")]
+    Unsupported,
 }
 
 impl Arbiter {
@@ -60,7 +63,7 @@ impl Arbiter {
         }
     }
 
-    pub(super) fn intervene(&mut self, interventions: Vec<(u64, Intervention)>) {
+    pub(super) fn intervene(&mut self, interventions: Vec<(u64, OperatorInput)>) {
         for (number, what) in interventions {
             if number > self.steps.handled {
                 self.accept(Outside::Intervention { number, what });
@@ -120,10 +123,10 @@ impl Arbiter {
         self.keep_outside(input);
     }
 
-    fn intervention(&mut self, what: Intervention) -> Result<(), Rejection> {
+    fn intervention(&mut self, what: OperatorInput) -> Result<(), Rejection> {
         match what {
-            Intervention::Observe(texts) => self.observe(None, &texts)?,
-            Intervention::Resolve { attempt, done, observed } => {
+            OperatorInput::Observe(texts) => self.observe(None, &texts)?,
+            OperatorInput::Resolve { attempt, done, observed } => {
                 let index = self.find_attempt(&attempt)?;
                 if !self.open[index].is_in_doubt() {
                     return Err(Rejection::Running(attempt));
@@ -132,10 +135,11 @@ impl Arbiter {
                 let failure = (!done).then(|| "the operator says so".into());
                 self.conclude(index, Ending { failure, observed });
             }
-            Intervention::Stop { attempt } => {
+            OperatorInput::Stop { attempt } => {
                 let index = self.find_attempt(&attempt)?;
                 self.open[index].ask_to_stop();
             }
+            _ => return Err(Rejection::Unsupported),
         }
         Ok(())
     }
@@ -158,9 +162,8 @@ impl Arbiter {
         self.steps.disturbances += u64::from(attempt.doubt.is_some());
         match ending.failure {
             Some(why) => {
-                let reason = format!("{FAILED}: {why}");
-                self.steps.failed.push((attempt, reason.clone()));
-                self.abort(index, reason);
+                self.steps.failed.push((attempt, Cause::Failed.reason(&why)));
+                self.abort(index, Cause::Failed, &why);
             }
             None if begun.on_clock => {}
             None => self.end(index),

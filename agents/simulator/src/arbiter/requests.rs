@@ -1,9 +1,10 @@
 //! From a robot's request to the begin of its step: fencing, ordering, reservations and permissions.
 
-use lamma_protocol::attempt::{ExecutorReport, FAILED};
-use lamma_protocol::message::{Ack, Act, Gate, Message, Refusal, RefusalKind, Request, Verdict};
+use lamma_protocol::attempt::ExecutorReport;
+use lamma_protocol::internal::{Cause, Payload};
+use lamma_protocol::message::{Ack, Act, Gate, Refusal, Request, Verdict};
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Output, Revision, Tick, Topic};
+use lamma_protocol::{AgentId, Revision, Tick};
 
 use super::Arbiter;
 use crate::open_step::{OpenStep, footprint, ground_act};
@@ -18,13 +19,18 @@ pub(super) struct Held {
 }
 
 impl Arbiter {
-    pub(super) fn request(&mut self, agent: AgentId, revision: Revision, request: Request) {
+    pub(super) fn request(
+        &mut self,
+        agent: AgentId,
+        revision: Revision,
+        report: Option<ExecutorReport>,
+        request: Option<Request>,
+    ) {
         let Some(heard) = self.heard.get_mut(agent.index()) else { return };
         if heard.is_some_and(|seen| revision < seen) {
             return;
         }
         *heard = Some(revision);
-        let (report, request) = ExecutorReport::detach(request);
         let session = report.as_ref().map(|report| report.session);
         let known = self.held.remove(&agent);
         if let Some(report) = report {
@@ -104,7 +110,7 @@ impl Arbiter {
     pub(super) fn settle(&mut self, agent: AgentId, request: &Request, session: Option<Session>) {
         if request.epoch != self.epoch {
             let reason = format!("epoch {} is over, {} is open", request.epoch.0, self.epoch.0);
-            return self.refuse(agent, request, RefusalKind::StaleEpoch, reason);
+            return self.refuse(agent, request, Cause::StaleEpoch, &reason);
         }
         let next = self.progress[agent.index()];
         if request.step < next || self.is_answered(agent, request) {
@@ -112,22 +118,17 @@ impl Arbiter {
         }
         if request.step > next || !request.gates.iter().all(|gate| self.is_open(*gate)) {
             let reason = format!("step {} before its time", request.step.0);
-            return self.refuse(agent, request, RefusalKind::TooEarly, reason);
+            return self.refuse(agent, request, Cause::TooEarly, &reason);
         }
         self.requested += 1;
         let failed = self.happen(agent);
         self.events.judged(agent);
         if failed {
-            self.refuse(
-                agent,
-                request,
-                RefusalKind::Precondition,
-                format!("{FAILED}, by no fault of the plan"),
-            );
+            self.refuse(agent, request, Cause::Failed, "by no fault of the plan");
         } else if let Some(reason) = self.objection(agent, request, session) {
-            self.refuse(agent, request, RefusalKind::NotAllowed, reason);
+            self.refuse(agent, request, Cause::NotAllowed, &reason);
         } else if let Err(error) = self.begin(agent, request, session) {
-            self.refuse(agent, request, RefusalKind::Precondition, error.to_string());
+            self.refuse(agent, request, Cause::Precondition, &error.to_string());
         }
         self.changed();
         self.keep_judged(agent, request, session);
@@ -172,8 +173,8 @@ impl Arbiter {
         self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
     }
 
-    pub(super) fn refuse(&mut self, agent: AgentId, request: &Request, kind: RefusalKind, reason: String) {
-        let refusal = Refusal { step: request.step, act: request.act.plain(), kind, reason };
+    pub(super) fn refuse(&mut self, agent: AgentId, request: &Request, cause: Cause, details: &str) {
+        let refusal = cause.refusal(request, details);
         let entry = record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal);
         let ack = Ack { epoch: request.epoch, step: request.step, verdict: Verdict::Refused(refusal) };
         if self.acks.last(agent) != Some(&ack) {
@@ -187,7 +188,7 @@ impl Arbiter {
         let stays = |last: &Ack| is_final(last) && matches!(last.verdict, Verdict::Refused(_));
         if is_final(&ack) || !self.acks.last(agent).is_some_and(stays) {
             self.acks.news(agent, ack.clone(), self.now);
-            self.outputs.push_back(Output::Publish(Topic::Ack(agent), Message::Ack(ack)));
+            self.outputs.push_back(Payload::Ack(agent, ack).publish());
         }
     }
 }
@@ -195,8 +196,6 @@ impl Arbiter {
 fn is_final(ack: &Ack) -> bool {
     match &ack.verdict {
         Verdict::Applied { .. } => true,
-        Verdict::Refused(refusal) => {
-            matches!(refusal.kind, RefusalKind::Precondition | RefusalKind::NotAllowed)
-        }
+        Verdict::Refused(refusal) => !matches!(Cause::of(refusal), Cause::StaleEpoch | Cause::TooEarly),
     }
 }

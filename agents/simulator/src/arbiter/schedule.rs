@@ -3,6 +3,7 @@
 //! At one time, ends come first, then timed literals, then begins.
 
 use lamma_planner::interpreter::Violation;
+use lamma_protocol::internal::Cause;
 use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
 
@@ -65,7 +66,7 @@ impl Arbiter {
         };
         let begun = &mut self.open[index].begun;
         if !self.executors.contains(&begun.agent) {
-            self.abort(index, broken.to_string());
+            self.abort(index, Cause::Precondition, &broken.to_string());
             return false;
         }
         // Only its executor can end a real step.

@@ -4,7 +4,8 @@ use lamma_pddl::durative::Moment;
 use lamma_planner::interpreter::{ActError, Change, Violation};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
-use lamma_protocol::message::{Ack, RefusalKind, Request, Verdict};
+use lamma_protocol::internal::Cause;
+use lamma_protocol::message::{Ack, Request, Verdict};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
@@ -137,7 +138,7 @@ impl Arbiter {
         let Begun { agent, reached, end, .. } = self.open[index].begun;
         let real = self.executors.contains(&agent);
         if let (Err((_, broken)), false) = (self.flow(&[index], reached, end), real) {
-            return self.abort(index, broken.to_string());
+            return self.abort(index, Cause::Precondition, &broken.to_string());
         }
         let open = &self.open[index];
         let (action, moment, duration) = (&open.action, open.last_moment(), open.duration());
@@ -147,7 +148,7 @@ impl Arbiter {
         };
         let change = match change {
             Ok(change) => change,
-            Err(broken) => return self.abort(index, broken.to_string()),
+            Err(broken) => return self.abort(index, Cause::Precondition, &broken.to_string()),
         };
         let begun = self.open.remove(index).begun;
         self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
@@ -161,19 +162,19 @@ impl Arbiter {
     }
 
     /// Ends an open step without its end effects. Its start effects are undone; continuous effects so far stay.
-    pub(super) fn abort(&mut self, index: usize, reason: String) {
+    pub(super) fn abort(&mut self, index: usize, cause: Cause, details: &str) {
         let begun = self.open.remove(index).begun;
         let (agent, times) = (begun.agent, (begun.start.units(), begun.reached.units()));
         let change = begun.undo.in_state(&self.state).apply(&mut self.state);
         let step = record::step(&self.agents[agent.index()].name, &begun.request, times, &change);
-        self.write_step(&StepEntry::Aborted { step, reason: reason.clone() });
+        self.write_step(&StepEntry::Aborted { step, reason: cause.reason(details) });
         self.follow(begun.reached, begun.reached, &change);
         if begun.request.epoch == self.epoch {
             self.steps.halted = true;
             let own = self.open.iter_mut().filter(|open| open.begun.agent == agent);
             own.for_each(|open| open.begun.awaited = false);
             let current = Request { step: self.progress[agent.index()], ..begun.request };
-            self.refuse(agent, &current, RefusalKind::Precondition, reason);
+            self.refuse(agent, &current, cause, details);
         } else {
             self.steps.disturbances += 1;
         }

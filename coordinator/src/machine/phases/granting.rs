@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_protocol::internal::Cause;
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
@@ -36,7 +37,8 @@ impl Coordinator {
                 .collect();
             self.record(&plan, &done);
             let refused = self.fleet.view.status().refused.clone();
-            for (agent, refusal) in refused.iter().filter(|(_, refusal)| refusal.is_failure()) {
+            for (agent, refusal) in refused.iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed)
+            {
                 let is_it = |step: &&TimedStep| (step.member, step.index) == (agent.index(), refusal.step);
                 plan.timeline.iter().filter(is_it).for_each(|step| self.count_failure(step.act.clone()));
             }
