@@ -245,7 +245,7 @@ impl Robot {
         matches!(&self.phase, Phase::Executing(execution) if execution.finished())
     }
 
-    fn report(&mut self) {
+    pub(crate) fn report(&mut self) {
         self.repeat.news(self.now);
         self.say_report();
     }

@@ -3,13 +3,16 @@
 //! It interprets the lifted domain directly (the plain semantics), so a grounding bug of a planner shows
 //! up here as a refusal, not as a wrong world.
 
+pub(crate) mod edits;
 mod epochs;
 mod injection;
 mod journal;
+mod objects;
 mod outside;
 mod requests;
 mod schedule;
 mod steps;
+mod wall_clock;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -38,6 +41,7 @@ use crate::observation::Observable;
 use crate::open_step::OpenStep;
 use crate::record;
 use crate::vocabulary::FactTable;
+use objects::Declared;
 use requests::Held;
 
 /// How often the arbiter looks whether something is to be said again, in milliseconds.
@@ -81,6 +85,11 @@ pub struct Arbiter {
     timed: TimedInterpreter,
     /// Whether there are durative actions or timed literals.
     temporal: bool,
+    /// The microseconds of a unit of logical time, if that follows the wall clock.
+    time_unit_us: Option<u64>,
+    /// `None` where the objects are fixed.
+    declared: Option<Declared>,
+    objects: ObjectChanges,
     observable: Observable,
     state: WorldState,
     numbers: Numbers,
@@ -134,6 +143,8 @@ impl Arbiter {
     pub fn with_options(config: WorldConfig, options: WorldOptions) -> Result<Self, ArbiterError> {
         let invalid = |error: InterpretError| ArbiterError(error.to_string());
         let interpreter = Interpreter::new(&config.domain, &config.objects).map_err(invalid)?;
+        let declared = options.site.map(|site| Declared::new(site, &config, &options.timing));
+        let follows_wall = !options.executors.is_empty() && !options.timing.literals.is_empty();
         let interpreter = interpreter.with_travel(config.travel);
         let timed =
             TimedInterpreter::new(&config.domain, &config.objects, &options.timing).map_err(invalid)?;
@@ -145,6 +156,9 @@ impl Arbiter {
             start: record::Start::new(&config.domain, timed.literals(), &state),
             timed,
             temporal: !options.timing.is_empty(),
+            time_unit_us: options.time_unit_us.filter(|_| follows_wall),
+            declared,
+            objects: ObjectChanges::default(),
             observable: Observable::of(&config.domain),
             numbers: Numbers::of(&state),
             open: Vec::new(),
@@ -205,7 +219,7 @@ impl Arbiter {
 
     /// The logical time of the latest happening.
     fn time(&self) -> Time {
-        self.steps.time.max(Time::from_units(self.clock.last()))
+        self.wall_time().unwrap_or(self.steps.time.max(Time::from_units(self.clock.last())))
     }
 
     fn repeat(&mut self) {
@@ -298,7 +312,7 @@ impl Arbiter {
         self.vocabulary_owed = false;
         self.vocabulary_free = self.now.after_us(VOCABULARY_PAUSE_US * self.facts.facts().len() as u64);
         let facts = self.facts.facts().to_vec();
-        self.outputs.push_back(Payload::FactTable { facts, objects: ObjectChanges::default() }.publish());
+        self.outputs.push_back(Payload::FactTable { facts, objects: self.objects.clone() }.publish());
     }
 
     fn say_frame(&mut self) {
@@ -332,6 +346,9 @@ impl Arbiter {
         status.observed = self.steps.observed.clone();
         status.disturbances = self.steps.disturbances;
         status.refused.clone_from(&self.steps.refused);
+        status.generation = self.objects.generation;
+        status.time_unit_us = self.time_unit_us;
+        status.next_literal = self.next_wall_literal().map(Time::units);
         status
     }
 }
@@ -343,6 +360,7 @@ impl Machine for Arbiter {
     fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
         self.now = now;
         let version = self.version;
+        self.follow_wall_clock();
         match input {
             Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
                 Some(Payload::Control { grant, carry_over, inputs }) => {
@@ -362,7 +380,8 @@ impl Machine for Arbiter {
                 _ => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
             },
             Input::Timeout => {
-                if self.held.values().any(|held| held.due.is_some_and(|at| at <= now)) {
+                let is_due = self.held.values().any(|held| held.due.is_some_and(|at| at <= now));
+                if is_due || self.next_wall_literal().is_some() {
                     self.release();
                 }
                 self.tell_new_words();

@@ -63,6 +63,10 @@ impl LogicalClock {
         self.last = self.last.max(end);
     }
 
+    pub fn grow(&mut self, agents: usize) {
+        self.ends.resize(agents, Vec::new());
+    }
+
     pub fn new_epoch(&mut self) {
         self.base = self.last;
         self.ends.iter_mut().for_each(Vec::clear);

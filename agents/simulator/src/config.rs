@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use lamma_pddl::ast::{Domain, Init, TypedName};
 use lamma_pddl::{Name, Timing};
@@ -47,6 +48,29 @@ pub struct WorldOptions {
     pub(crate) timing: Timing,
     pub(crate) executors: BTreeSet<AgentId>,
     pub(crate) reset_on_return: BTreeSet<Name>,
+    pub(crate) site: Option<Site>,
+    pub(crate) time_unit_us: Option<u64>,
+}
+
+/// What the arbiter needs to add and remove objects.
+#[derive(Clone, Debug)]
+pub struct Site {
+    /// The types whose objects are robots.
+    pub agent_types: Vec<Name>,
+    /// How many robots the bus has room for.
+    pub robot_slots: u16,
+    /// An added robot gets an executor.
+    pub executor_for_all: bool,
+}
+
+/// Lets objects come and go.
+pub fn with_site(options: WorldOptions, site: Site) -> WorldOptions {
+    WorldOptions { site: Some(site), ..options }
+}
+
+/// Lets timed literals follow the wall clock, if there are executors.
+pub fn with_time_unit(options: WorldOptions, unit: Duration) -> WorldOptions {
+    WorldOptions { time_unit_us: u64::try_from(unit.as_micros().max(1)).ok(), ..options }
 }
 
 impl WorldOptions {

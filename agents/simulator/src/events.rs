@@ -46,6 +46,10 @@ impl Events {
         Events { pending, judged: vec![0; agents], ..Events::default() }
     }
 
+    pub fn grow(&mut self, agents: usize) {
+        self.judged.resize(agents, 0);
+    }
+
     /// Whether something happens before the agent's next step.
     pub fn is_due(&self, agent: AgentId) -> bool {
         self.pending.iter().any(|e| self.is_now(e, agent))

@@ -37,3 +37,10 @@ mod vocabulary;
 pub use arbiter::{Arbiter, ArbiterError};
 pub use config::{AgentSpec, WorldConfig, WorldOptions};
 pub use events::{Event, Happening};
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::arbiter::edits::{EditError, Edited, apply_edits};
+    pub use crate::config::{Site, with_site, with_time_unit};
+}

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::record::StepEntry;
@@ -40,6 +41,12 @@ impl Numbers {
         }
         let samples = [(from, before), (to, after)].into_iter().filter(|(_, values)| !values.is_empty());
         samples.map(|(time, values)| StepEntry::Numbers { time: time.units(), values }).collect()
+    }
+
+    /// An object is gone. Its numbers count as changed if it is added again.
+    pub fn forget(&mut self, object: &Name) {
+        self.initial.retain(|term, _| !term.args.contains(object));
+        self.changed.retain(|term, _| !term.args.contains(object));
     }
 
     pub fn changed(&self) -> Vec<(String, f64)> {

@@ -30,7 +30,7 @@ fn collect(effect: &Effect, predicates: &mut BTreeSet<Name>) {
 /// The facts of a state that something may change.
 #[derive(Debug)]
 pub(crate) struct Start {
-    changing: BTreeSet<Name>,
+    pub changing: BTreeSet<Name>,
     pub facts: BTreeSet<GroundAtom>,
 }
 

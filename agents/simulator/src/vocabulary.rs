@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::{Change, WorldState};
 
-/// Facts by bit, bits by fact, and the bits of the state. Grows when a fact becomes true for the first time,
-/// never shrinks: a bit keeps its meaning for the whole run. It follows the changes, so that an action costs
+/// Facts by bit, bits by fact, and the bits of the state. Grows when a fact becomes true for the first time;
+/// a bit keeps its meaning until the objects change. It follows the changes, so that an action costs
 /// what it changes and not what the world holds.
 #[derive(Debug, Default)]
 pub(crate) struct FactTable {

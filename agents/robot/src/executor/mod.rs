@@ -91,7 +91,15 @@ impl Machine for LinkedRobot {
     fn handle(&mut self, now: Tick, input: Input<'_, LinkedDone>) {
         let link = self.link.iter_mut();
         match input {
-            Input::Done(_, LinkedDone::Link(event)) => link.for_each(|link| link.event(now, event.clone())),
+            Input::Done(_, LinkedDone::Link(event)) => {
+                for link in link {
+                    let was_broken = link.broken.is_some();
+                    link.event(now, event.clone());
+                    if link.broken.is_some() != was_broken {
+                        self.robot.report();
+                    }
+                }
+            }
             Input::Done(job, LinkedDone::Planned(done)) => self.robot.handle(now, Input::Done(job, done)),
             Input::Message(topic, envelope) => self.robot.handle(now, Input::Message(topic, envelope)),
             Input::PeerHint(agent) => self.robot.handle(now, Input::PeerHint(agent)),

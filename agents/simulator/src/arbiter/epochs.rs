@@ -44,10 +44,14 @@ impl Arbiter {
             if real { self.doubt(index, reason) } else { self.abort(index, Cause::Precondition, &reason) }
         }
         self.steps.draining = Some(grant);
-        if carry_over && !self.temporal {
-            self.open_epoch()
+        if carry_over {
+            // Reservations protect an executor's step from here on, not the clock. Simulated steps end now.
+            let running = self.open.iter_mut().filter(|open| open.begun.attempt.is_some());
+            running.for_each(|open| open.begun.on_clock = false);
+            self.run_until(None);
+            self.open_epoch();
         } else {
-            self.proceed()
+            self.proceed();
         }
         self.changed();
     }
@@ -86,6 +90,7 @@ impl Arbiter {
             // The next plan may depend on the last happening, so it may not share its time.
             self.run_until(Some(self.time() + Time::from_units(SEPARATION)));
         }
+        self.steps.time = self.wall_time().unwrap_or(self.steps.time);
         (self.steps.next_rank, self.steps.horizon, self.steps.halted) = (0, None, false);
         self.clock.new_epoch();
         let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::parse_ground_atom;
+use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
+use lamma_protocol::internal::ObjectChanges;
 use lamma_protocol::message::{Ack, Grant, Request};
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
@@ -44,8 +45,12 @@ enum Entry {
         at: Tick,
         grant: Grant,
         version: u64,
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        /// Only read. Where it was written, a temporal plan waited for its steps all the same.
+        #[serde(default, skip_serializing)]
         carry_over: bool,
+        /// The epoch opened without waiting for running steps.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        at_once: bool,
     },
     /// Input came from an executor or the operator.
     Outside { at: Tick, input: Outside, version: u64 },
@@ -76,6 +81,8 @@ struct Whole {
     steps: StepState,
     #[serde(default)]
     open: Vec<Begun>,
+    #[serde(default)]
+    objects: ObjectChanges,
 }
 
 impl Arbiter {
@@ -124,9 +131,9 @@ impl Arbiter {
                 self.settle(agent, &request, session);
                 version
             }
-            Entry::Granted { at, grant, version, carry_over } => {
+            Entry::Granted { at, grant, version, carry_over, at_once } => {
                 self.now = at;
-                self.close_epoch(grant, carry_over);
+                self.close_epoch(grant, at_once || carry_over && !self.temporal);
                 version
             }
             Entry::Outside { at, input, version } => {
@@ -151,9 +158,9 @@ impl Arbiter {
     }
 
     /// Keeps that an epoch was opened.
-    pub(super) fn keep_granted(&mut self, grant: Grant, carry_over: bool) {
+    pub(super) fn keep_granted(&mut self, grant: Grant, at_once: bool) {
         let (at, version) = (self.now, self.version);
-        self.keep(|| Entry::Granted { at, grant, version, carry_over });
+        self.keep(|| Entry::Granted { at, grant, version, carry_over: false, at_once });
     }
 
     pub(super) fn keep_outside(&mut self, input: Outside) {
@@ -179,8 +186,6 @@ impl Arbiter {
 
     fn whole(&self) -> Whole {
         let agents = (0..self.agents.len() as u16).map(AgentId);
-        let values =
-            self.state.values.iter().map(|(function, value)| (function.to_string(), value.to_bits()));
         Whole {
             at: self.now,
             version: self.version,
@@ -195,15 +200,42 @@ impl Arbiter {
             judged: self.events.counts().to_vec(),
             facts: self.facts.facts().to_vec(),
             words: self.facts.words().to_vec(),
-            values: values.collect(),
+            values: bits_of(&self.state),
             steps: self.steps.clone(),
             open: self.open.iter().map(|open| open.begun.clone()).collect(),
+            objects: self.objects.clone(),
         }
     }
 
+    /// The snapshot of this new arbiter once it has taken over from `before`, with another state and other objects.
+    pub(super) fn continue_from(
+        &mut self,
+        before: &Arbiter,
+        state: &WorldState,
+        objects: ObjectChanges,
+    ) -> Result<String, String> {
+        let table = FactTable::of(state);
+        let mut whole = before.whole();
+        whole.version += 1;
+        whole.steps.disturbances += 1;
+        whole.facts = table.facts().to_vec();
+        whole.words = table.words().to_vec();
+        whole.values = bits_of(state);
+        whole.objects = objects;
+        self.become_whole(whole)?;
+        serde_json::to_string(&Entry::Whole(Box::new(self.whole()))).map_err(|e| e.to_string())
+    }
+
     fn become_whole(&mut self, whole: Whole) -> Result<(), String> {
+        if let Some(declared) = &self.declared {
+            let interpreters = declared.interpreters(&whole.objects).map_err(|e| e.to_string())?;
+            whole.objects.removed.iter().for_each(|name| self.numbers.forget(&Name::new(name)));
+            self.adopt(whole.objects, interpreters);
+        }
         let agents = self.agents.len();
-        if [whole.progress.len(), whole.closed.len(), whole.acks.len(), whole.judged.len()] != [agents; 4] {
+        let sizes = [whole.progress.len(), whole.closed.len(), whole.acks.len(), whole.judged.len()];
+        let may_grow = self.declared.is_some();
+        if sizes.iter().any(|&size| size > agents || size < agents && !may_grow) {
             return Err(format!("it is of another team than this one of {agents}"));
         }
         let atom = |text: &String| parse_ground_atom(text).map_err(|e| e.to_string());
@@ -221,7 +253,8 @@ impl Arbiter {
         self.numbers.restore(&self.state);
         self.steps = whole.steps;
         for begun in whole.open {
-            let action = self.timed.action(&ground_act(&begun.request.act)).map_err(|e| e.to_string())?;
+            let act = ground_act(&begun.request.act);
+            let action = self.timed.action(&act).map_err(|e| format!("the step {act} is open: {e}"))?;
             self.open.push(OpenStep {
                 reserved: footprint(&self.timed, &self.state, &action),
                 begun,
@@ -230,6 +263,7 @@ impl Arbiter {
         }
         self.clock.remember(whole.clock);
         self.events.skip_to(whole.judged);
+        self.fit_roster();
         self.acks.forget();
         for (agent, ack) in (0..).map(AgentId).zip(whole.acks) {
             if let Some(ack) = ack {
@@ -238,4 +272,8 @@ impl Arbiter {
         }
         Ok(())
     }
+}
+
+fn bits_of(state: &WorldState) -> Vec<(String, u64)> {
+    state.values.iter().map(|(function, value)| (function.to_string(), value.to_bits())).collect()
 }

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::Arbiter;
+use super::objects::ObjectError;
 use crate::observation::{Observation, ObservationError};
 use crate::open_step::OpenStep;
 use crate::record;
@@ -24,15 +25,30 @@ const SILENCE_MS: u64 = 10_000;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Outside {
-    Attempt { id: String, state: AttemptState },
-    Observed { agent: AgentId, session: Session, number: u64, texts: Vec<String> },
-    Intervention { number: u64, what: OperatorInput },
+    Attempt {
+        id: String,
+        state: AttemptState,
+    },
+    Observed {
+        agent: AgentId,
+        session: Session,
+        number: u64,
+        texts: Vec<String>,
+    },
+    Intervention {
+        number: u64,
+        what: OperatorInput,
+    },
+    /// The wall clock has reached the next timed literal.
+    TimedLiteral,
 }
 
 #[derive(Debug, Error)]
 enum Rejection {
     #[error(transparent)]
     Observation(#[from] ObservationError),
+    #[error(transparent)]
+    Object(#[from] ObjectError),
     #[error("no attempt `{0}` is open; `lamma status` lists those that are")]
     NoAttempt(String),
     #[error("the attempt `{0}` is running; only one that is in doubt can be resolved")]
@@ -109,6 +125,10 @@ impl Arbiter {
                 self.steps.observed.push((agent, session, number));
                 self.observed_by(agent, &texts);
             }
+            Outside::TimedLiteral => {
+                self.timed_literal();
+                self.disturbed(None);
+            }
             Outside::Intervention { number, what } => {
                 self.steps.handled = number;
                 if let Err(rejection) = self.intervention(what) {
@@ -139,6 +159,8 @@ impl Arbiter {
                 let index = self.find_attempt(&attempt)?;
                 self.open[index].ask_to_stop();
             }
+            OperatorInput::Add { object, facts } => self.add_object(object, &facts)?,
+            OperatorInput::Remove { name } => self.remove_object(&name)?,
             _ => return Err(Rejection::Unsupported),
         }
         Ok(())
@@ -194,15 +216,20 @@ impl Arbiter {
         if change == Change::default() {
             return Ok(());
         }
+        self.disturbed(source);
+        let source = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
+        self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
+        Ok(())
+    }
+
+    /// The state has changed outside the plan. Others' steps that it invalidates are asked to stop.
+    fn disturbed(&mut self, source: Option<AgentId>) {
         self.steps.disturbances += 1;
         for index in 0..self.open.len() {
             if source != Some(self.open[index].begun.agent) && !self.may_go_on(&self.open[index]) {
                 self.open[index].ask_to_stop();
             }
         }
-        let source = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
-        self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
-        Ok(())
     }
 
     /// Whether the observation states every fact that the step achieves and that did not hold before it.

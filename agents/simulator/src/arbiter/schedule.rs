@@ -20,7 +20,7 @@ impl Arbiter {
     /// Whether everything before the slot has happened.
     pub(super) fn is_turn_of(&self, slot: Slot) -> bool {
         let ended = self.next_end().is_none_or(|(end, _)| end > slot.start);
-        ended && slot.rank == self.steps.next_rank && !self.steps.halted
+        ended && slot.rank == self.steps.next_rank && !self.steps.halted && !self.is_early(slot)
     }
 
     /// The step of this slot has begun.
@@ -36,6 +36,7 @@ impl Arbiter {
             let end = self.next_end().filter(|(end, _)| horizon.is_none_or(|horizon| *end <= horizon));
             let limit = end.map(|(time, _)| time).or(horizon).unwrap_or(self.steps.time);
             let literal = self.timed.literals().get(self.steps.literals).map(|l| Time::from_units(l.time));
+            let literal = literal.filter(|_| self.time_unit_us.is_none());
             let literal = literal.filter(|time| *time < limit || *time == limit && end.is_none());
             if !self.pass_time(literal.unwrap_or(limit)) {
                 // The plan has failed: no more time may be spent on it, except to drain.
@@ -97,8 +98,8 @@ impl Arbiter {
         Ok(())
     }
 
-    fn timed_literal(&mut self) {
-        let literal = &self.timed.literals()[self.steps.literals];
+    pub(super) fn timed_literal(&mut self) {
+        let Some(literal) = self.timed.literals().get(self.steps.literals) else { return };
         self.steps.literals += 1;
         let what = match literal.holds {
             true => format!("at {} {}", literal.time, literal.atom),

@@ -1,0 +1,169 @@
+//! Edits of the world's files while a team is down, carried over to the state that the team has reached.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Decimal, GroundAtom, Init};
+use lamma_planner::WorldState;
+use lamma_protocol::internal::{AddedRobot, ObjectChanges};
+use thiserror::Error;
+
+use super::Arbiter;
+use super::objects::Declared;
+use crate::open_step::ground_act;
+
+/// An edit that cannot be applied.
+#[derive(Debug, Error)]
+#[error("{why}")]
+pub struct EditError {
+    /// The fact, term or name that it is about, to look for in the files.
+    pub subject: Option<String>,
+    why: String,
+}
+
+impl EditError {
+    fn about(subject: impl ToString, why: String) -> Self {
+        EditError { subject: Some(subject.to_string()), why }
+    }
+
+    fn of(why: impl ToString) -> Self {
+        EditError { subject: None, why: why.to_string() }
+    }
+}
+
+/// What a state says of a fact or a function term.
+#[derive(Clone, Copy, PartialEq)]
+enum Value {
+    Absent,
+    Holds,
+    Number(f64),
+}
+
+impl Value {
+    fn of(atom: &GroundAtom, state: &WorldState) -> Value {
+        match state.values.get(atom) {
+            Some(number) => Value::Number(*number),
+            None if state.facts.contains(atom) => Value::Holds,
+            None => Value::Absent,
+        }
+    }
+
+    fn set(self, atom: &GroundAtom, state: &mut WorldState) {
+        state.facts.remove(atom);
+        state.values.remove(atom);
+        match self {
+            Value::Absent => {}
+            Value::Holds => state.facts.extend([atom.clone()]),
+            Value::Number(number) => state.values.extend([(atom.clone(), number)]),
+        }
+    }
+}
+
+fn atoms(state: &WorldState) -> impl Iterator<Item = &GroundAtom> {
+    state.facts.iter().chain(state.values.keys())
+}
+
+/// What a team goes on from in its edited world.
+#[derive(Debug)]
+pub struct Edited {
+    /// The snapshot that replaces the arbiter's journal.
+    pub record: String,
+    /// The robots that the files still do not declare, with their skills now.
+    pub added_robots: Vec<AddedRobot>,
+}
+
+/// Applies the difference between two initial states to the present one. `before` has replayed the journal in the world
+/// whose initial state was `initial`, and `after` is a new arbiter of the edited one.
+///
+/// Applying the same edits to the result changes nothing, so a crash while the files are replaced does no harm.
+pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -> Result<Edited, EditError> {
+    let (Some(old), Some(new)) = (&before.declared, &after.declared) else {
+        return Err(EditError::of("this team's world cannot be edited"));
+    };
+    let changes = carried_changes(&before.objects, old, new)?;
+    let names = |declared: &Declared, changes: &ObjectChanges| -> BTreeSet<Name> {
+        let objects = declared.living(changes).into_iter().chain(declared.domain.constants.clone());
+        objects.map(|object| object.name).collect()
+    };
+    let (known, living) = (names(old, &before.objects), names(new, &changes));
+    for act in before.open.iter().map(|open| ground_act(&open.begun.request.act)) {
+        if let Some(gone) = act.args.iter().find(|name| !living.contains(name)) {
+            return Err(EditError::about(gone, format!("{gone} is gone, but the step {act} is open")));
+        }
+    }
+    let happened = before.steps.literals;
+    if let Some(literal) =
+        (0..happened).find(|&i| after.timed.literals().get(i) != before.timed.literals().get(i))
+    {
+        let literal = &before.timed.literals()[literal];
+        let why =
+            format!("the timed literals up to that of {} at {} have happened", literal.atom, literal.time);
+        return Err(EditError::about(&literal.atom, why));
+    }
+    let signatures = || new.domain.predicates.iter().chain(&new.domain.functions);
+    let exists = |atom: &GroundAtom| {
+        atom.args.iter().all(|name| living.contains(name)) && signatures().any(|s| s.name == atom.predicate)
+    };
+    let mut state = before.state.clone();
+    state.facts.retain(&exists);
+    state.values.retain(|term, _| exists(term));
+    let interpreters = new.interpreters(&changes).map_err(EditError::of)?;
+    let values = state.values.keys().map(|term| Init::Value(term.clone(), Decimal("0".into())));
+    let items: Vec<Init> = state.facts.iter().cloned().map(Init::Fact).chain(values).collect();
+    let misfit = |error| EditError::of(format!("the team's state does not fit the domain: {error}"));
+    interpreters.flat.initial(&items).map_err(misfit)?;
+
+    let edited: BTreeSet<&GroundAtom> = atoms(initial)
+        .chain(atoms(&after.state))
+        .filter(|atom| exists(atom) && Value::of(atom, initial) != Value::of(atom, &after.state))
+        .collect();
+    let is_tracked = |atom: &GroundAtom| {
+        before.start.changing.contains(&atom.predicate) && atom.args.iter().all(|name| known.contains(name))
+    };
+    // The team knows better than the file where an object is that it has had since `lamma add`.
+    let is_adopted = |name: &Name| {
+        known.contains(name)
+            && !old.objects.iter().any(|o| o.name == *name)
+            && new.objects.iter().any(|o| o.name == *name)
+    };
+    let edited = edited.into_iter().filter(|atom| !(is_tracked(atom) && atom.args.iter().any(is_adopted)));
+    let edited: Vec<&GroundAtom> = edited.collect();
+    let differs_from = |file: &WorldState| {
+        edited.iter().find(|atom| is_tracked(atom) && Value::of(atom, &state) != Value::of(atom, file))
+    };
+    if let (Some(moved), Some(pending)) = (differs_from(initial), differs_from(&after.state)) {
+        let why = format!(
+            "{pending} is edited, but {moved} has changed since the team began; say what is so with `lamma observe`"
+        );
+        return Err(EditError::about(pending, why));
+    }
+    for atom in edited {
+        Value::of(atom, &after.state).set(atom, &mut state);
+    }
+    let added_robots = changes.robots.clone();
+    let record = after.continue_from(before, &state, changes).map_err(EditError::of)?;
+    Ok(Edited { record, added_robots })
+}
+
+/// The additions and removals that still differ from the edited files.
+fn carried_changes(
+    changes: &ObjectChanges,
+    old: &Declared,
+    new: &Declared,
+) -> Result<ObjectChanges, EditError> {
+    let has = |declared: &Declared, name: &str| declared.objects.iter().any(|object| object.name == name);
+    let mut changes = changes.clone();
+    changes.generation += 1;
+    changes.removed.retain(|name| has(new, name));
+    changes.added.retain(|object| has(old, &object.name) || !has(new, &object.name));
+    for mut robot in std::mem::take(&mut changes.robots) {
+        if let Some(object) =
+            changes.added.iter().find(|object| object.name.eq_ignore_ascii_case(&robot.name))
+        {
+            let lacking = |_| EditError::of(format!("{} needs a declared robot of its type", robot.name));
+            robot.skills = new.skills_of(object).map_err(lacking)?;
+            changes.robots.push(robot);
+        }
+    }
+    Ok(changes)
+}

@@ -1,0 +1,267 @@
+//! Objects and robots that are added and removed while the team is up.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::ast::{Domain, GroundAtom, TypedName};
+use lamma_pddl::suggest::did_you_mean;
+use lamma_pddl::{Name, Timing};
+use lamma_planner::interpreter::{Change, InterpretError, Interpreter};
+use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::codec::MAX_MESSAGE_BYTES;
+use lamma_protocol::internal::{AddedRobot, Object, ObjectChanges};
+use lamma_protocol::record::StepEntry;
+use lamma_protocol::{AgentId, StepIndex};
+use thiserror::Error;
+
+use super::Arbiter;
+use crate::config::{AgentSpec, Site, WorldConfig};
+use crate::observation::{Observation, ObservationError};
+use crate::open_step::ground_act;
+use crate::record;
+use crate::vocabulary::FactTable;
+
+const MAX_NAME_BYTES: usize = 128;
+/// A robot's name is also that of its process and its log.
+const PROCESSES: [&str; 4] = ["launcher", "coordinator", "simulator", "bridge"];
+/// The fact table is one message, and needs room for the facts that steps add.
+const MAX_TABLE_BYTES: usize = MAX_MESSAGE_BYTES / 2;
+
+#[derive(Debug, Error)]
+pub(super) enum ObjectError {
+    #[error("objects can be added and removed only in a standing team of a PDDL world")]
+    Fixed,
+    #[error("`{0}` is no name: use a letter, then letters, digits, `-` and `_`, {MAX_NAME_BYTES} at most")]
+    Name(String),
+    #[error("`{0}` is the name of a process: give the robot another")]
+    Reserved(String),
+    #[error("`{0}` is no type of this world; {1}")]
+    Type(String, String),
+    #[error("{0} exists already: change its facts with `lamma observe`, or remove it first")]
+    Exists(String),
+    #[error("there is no object `{0}`")]
+    Unknown(String),
+    #[error("{0} cannot be removed: {1}")]
+    Needed(String, String),
+    #[error(
+        "the world's files declare no robot of the type {0}: declare the first one there while the team is down"
+    )]
+    FirstOfType(String),
+    #[error(
+        "the team has no room for another robot's process: declare it in the world's files while the team is down"
+    )]
+    NoSlot,
+    #[error("the world has {} MiB of facts, which is the limit: remove objects first", MAX_TABLE_BYTES >> 20)]
+    Full,
+    #[error(transparent)]
+    Facts(#[from] ObservationError),
+    #[error(transparent)]
+    World(#[from] InterpretError),
+}
+
+/// The world as its files declare it, from which the interpreters are built again.
+pub(super) struct Declared {
+    pub site: Site,
+    pub domain: Domain,
+    pub timing: Timing,
+    pub objects: Vec<TypedName>,
+    /// For each type, the skills that most of its robots have.
+    skills: BTreeMap<Name, BTreeSet<Name>>,
+}
+
+pub(super) struct Interpreters {
+    pub flat: Interpreter,
+    timed: TimedInterpreter,
+}
+
+impl Declared {
+    pub fn new(site: Site, config: &WorldConfig, timing: &Timing) -> Self {
+        let mut counts: BTreeMap<(Name, &BTreeSet<Name>), usize> = BTreeMap::new();
+        for robot in config.agents.iter().filter(|robot| !robot.skills.is_empty()) {
+            let mut objects = config.objects.iter().chain(&config.domain.constants);
+            if let Some(object) = objects.find(|object| object.name == robot.name) {
+                *counts.entry((type_of(object), &robot.skills)).or_default() += 1;
+            }
+        }
+        let mut counts = Vec::from_iter(counts);
+        counts.sort_by_key(|(_, count)| *count);
+        Declared {
+            site,
+            domain: config.domain.clone(),
+            timing: timing.clone(),
+            objects: config.objects.clone(),
+            skills: counts.into_iter().map(|((kind, skills), _)| (kind, skills.clone())).collect(),
+        }
+    }
+
+    pub fn skills_of(&self, object: &Object) -> Result<Vec<String>, ObjectError> {
+        let skills = self.skills.get(&Name::new(&object.object_type));
+        let skills = skills.ok_or_else(|| ObjectError::FirstOfType(object.object_type.clone()))?;
+        Ok(skills.iter().map(Name::to_string).collect())
+    }
+
+    /// The objects that exist, without the domain's constants.
+    pub fn living(&self, changes: &ObjectChanges) -> Vec<TypedName> {
+        let removed: BTreeSet<Name> = changes.removed.iter().map(Name::new).collect();
+        let kept = self.objects.iter().filter(|object| !removed.contains(&object.name)).cloned();
+        kept.chain(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type)))
+            .collect()
+    }
+
+    pub fn interpreters(&self, changes: &ObjectChanges) -> Result<Interpreters, InterpretError> {
+        let objects = self.living(changes);
+        Ok(Interpreters {
+            flat: Interpreter::new(&self.domain, &objects)?,
+            timed: TimedInterpreter::new(&self.domain, &objects, &self.timing)?,
+        })
+    }
+
+    fn check(&self, object: &Object) -> Result<(), ObjectError> {
+        let Object { name, object_type } = object;
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+        let begins_well = name.starts_with(|c: char| c.is_ascii_alphabetic());
+        if !begins_well || !name.chars().all(is_allowed) || name.len() > MAX_NAME_BYTES {
+            return Err(ObjectError::Name(name.clone()));
+        }
+        let types = || self.domain.types.iter().flat_map(|kind| kind.types.iter().chain([&kind.name]));
+        if !object_type.eq_ignore_ascii_case("object") && !types().any(|kind| kind == object_type.as_str()) {
+            let hint = did_you_mean(object_type, types(), "use one that the domain declares, or `object`");
+            return Err(ObjectError::Type(object_type.clone(), hint));
+        }
+        Ok(())
+    }
+
+    /// An agent type is a type, or in untyped PDDL a predicate of one argument.
+    fn is_robot(&self, interpreter: &Interpreter, name: &Name, facts: &Observation) -> bool {
+        self.site.agent_types.iter().any(|kind| {
+            interpreter.objects_of(kind).any(|object| object == name)
+                || facts.facts.get(&GroundAtom::new(kind.clone(), [name.clone()])) == Some(&true)
+        })
+    }
+}
+
+fn type_of(object: &TypedName) -> Name {
+    object.types.first().cloned().unwrap_or_else(|| Name::new("object"))
+}
+
+impl Arbiter {
+    /// On an error nothing has changed. Adding what exists with the same facts is no error, so a client may repeat it.
+    pub(super) fn add_object(&mut self, object: Object, facts: &[String]) -> Result<(), ObjectError> {
+        let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
+        declared.check(&object)?;
+        let name = Name::new(&object.name);
+        let living = declared.living(&self.objects);
+        if let Some(known) = living.iter().chain(&declared.domain.constants).find(|known| known.name == name)
+        {
+            let stated = self.observable.parse(&self.interpreter, facts)?;
+            let is_same = type_of(known) == object.object_type.as_str()
+                && stated.apply(&mut self.state.clone()) == Change::default();
+            return if is_same { Ok(()) } else { Err(ObjectError::Exists(object.name)) };
+        }
+        if self.facts.facts().iter().map(String::len).sum::<usize>() > MAX_TABLE_BYTES {
+            return Err(ObjectError::Full);
+        }
+        let mut changes = self.objects.clone();
+        changes.added.push(object.clone());
+        let interpreters = declared.interpreters(&changes)?;
+        let stated = self.observable.parse(&interpreters.flat, facts)?;
+        if declared.is_robot(&interpreters.flat, &name, &stated) {
+            changes.robots.push(self.new_robot(declared, &object)?);
+        } else if self.ids.contains_key(&name) {
+            return Err(ObjectError::Reserved(object.name));
+        }
+        self.adopt(changes, interpreters);
+        let change = self.impose(&stated);
+        self.objects_changed(&change);
+        Ok(())
+    }
+
+    fn new_robot(&self, declared: &Declared, object: &Object) -> Result<AddedRobot, ObjectError> {
+        if PROCESSES.iter().any(|process| process.eq_ignore_ascii_case(&object.name)) {
+            return Err(ObjectError::Reserved(object.name.clone()));
+        }
+        let agent = match self.ids.get(&Name::new(&object.name)) {
+            Some(agent) => *agent,
+            None if self.agents.len() < usize::from(declared.site.robot_slots) => {
+                AgentId(self.agents.len() as u16)
+            }
+            None => return Err(ObjectError::NoSlot),
+        };
+        let name = self.agents.get(agent.index()).map_or(object.name.clone(), |known| known.name.to_string());
+        Ok(AddedRobot { agent, name, skills: declared.skills_of(object)? })
+    }
+
+    pub(super) fn remove_object(&mut self, text: &str) -> Result<(), ObjectError> {
+        let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
+        let name = Name::new(text);
+        if let Some(why) = self.need_of(declared, &name) {
+            return Err(ObjectError::Needed(text.into(), why));
+        }
+        if !declared.living(&self.objects).iter().any(|object| object.name == name) {
+            return Err(ObjectError::Unknown(text.into()));
+        }
+        let mut changes = self.objects.clone();
+        changes.added.retain(|object| name != object.name.as_str());
+        changes.robots.retain(|robot| name != robot.name.as_str());
+        let own = declared.objects.iter().filter(|object| object.name == name);
+        changes.removed.extend(own.map(|object| object.name.to_string()));
+        let interpreters = declared.interpreters(&changes)?;
+        self.adopt(changes, interpreters);
+        let deleted: Vec<GroundAtom> =
+            self.state.facts.iter().filter(|f| f.args.contains(&name)).cloned().collect();
+        self.state.facts.retain(|fact| !fact.args.contains(&name));
+        self.state.values.retain(|term, _| !term.args.contains(&name));
+        self.numbers.forget(&name);
+        self.objects_changed(&Change { deleted, ..Change::default() });
+        Ok(())
+    }
+
+    fn need_of(&self, declared: &Declared, name: &Name) -> Option<String> {
+        if declared.domain.constants.iter().any(|constant| constant.name == *name) {
+            return Some("it is a constant of the domain".into());
+        }
+        if declared.timing.literals.iter().any(|literal| literal.atom.args.contains(name)) {
+            return Some("a timed literal of the problem names it".into());
+        }
+        let mut steps = self.open.iter().map(|open| ground_act(&open.begun.request.act));
+        steps.find(|act| act.args.contains(name)).map(|act| format!("the step {act} is open"))
+    }
+
+    /// Takes over other objects, with their interpreters and a place in the roster for each robot.
+    pub(super) fn adopt(&mut self, changes: ObjectChanges, interpreters: Interpreters) {
+        for robot in &changes.robots {
+            let agents = self.agents.len().max(robot.agent.index() + 1);
+            self.agents.resize(agents, AgentSpec { name: Name::new(""), skills: BTreeSet::new() });
+            let name = Name::new(&robot.name);
+            self.ids.insert(name.clone(), robot.agent);
+            self.agents[robot.agent.index()] =
+                AgentSpec { name, skills: robot.skills.iter().map(Name::new).collect() };
+            if self.declared.as_ref().is_some_and(|declared| declared.site.executor_for_all) {
+                self.executors.insert(robot.agent);
+            }
+        }
+        self.fit_roster();
+        self.interpreter = interpreters.flat;
+        self.timed = interpreters.timed;
+        self.objects = changes;
+    }
+
+    /// Gives every table with a row for each robot the size of the roster.
+    pub(super) fn fit_roster(&mut self) {
+        let agents = self.agents.len();
+        self.progress.resize(agents, StepIndex(0));
+        self.closed.resize(agents, StepIndex(0));
+        self.heard.resize(agents, None);
+        self.acks.grow(agents);
+        self.clock.grow(agents);
+        self.events.grow(agents);
+    }
+
+    /// Numbers the facts afresh, so that the table holds nothing of objects that are gone.
+    fn objects_changed(&mut self, change: &Change) {
+        self.objects.generation += 1;
+        self.facts = FactTable::of(&self.state);
+        self.steps.disturbances += 1;
+        self.vocabulary_owed = true;
+        self.write_step(&StepEntry::Observed { source: "operator".into(), change: record::change(change) });
+    }
+}
