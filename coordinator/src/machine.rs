@@ -10,17 +10,20 @@ mod deadline;
 mod drive;
 mod loss;
 mod memory;
+mod objects;
 mod options;
 mod phases;
 mod publish;
 mod record;
 mod returning;
+pub(crate) mod service;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use lamma_pddl::Timing;
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
+use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::internal::Payload;
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::{EventKind, Report};
@@ -79,6 +82,8 @@ pub struct Coordinator {
     pub(crate) options: Options,
     pub(crate) interpreter: Interpreter,
     pub(crate) timing: Arc<Timing>,
+    /// Built when an executor's durative step is first seen.
+    timed: OnceLock<Option<TimedInterpreter>>,
     pub(crate) fleet: Fleet,
     pub(crate) mission: MissionState,
     pub(crate) phase: Phase,
@@ -104,6 +109,7 @@ impl Coordinator {
             interpreter,
             options: Options::default(),
             timing: Arc::default(),
+            timed: OnceLock::new(),
             fleet: Fleet::new(members),
             mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,
@@ -207,7 +213,11 @@ impl Coordinator {
             Payload::Stop => self.stop(),
             Payload::Liveness(liveness) => self.liveness(liveness),
             Payload::Report(agent, report) => self.report(agent, revision, report),
-            Payload::FactTable { facts, .. } => self.fleet.view.learn(&facts),
+            Payload::FactTable { facts, objects } => {
+                if self.fleet.view.learn(&facts, objects) {
+                    self.follow_objects();
+                }
+            }
             _ => {
                 self.outbox.outputs.push_back(Output::Log("a message that is not for the coordinator".into()))
             }
@@ -248,6 +258,12 @@ impl Coordinator {
         if self.fleet.roster.hear(agent, revision, report.clone()) && news {
             self.write_heard(self.name_of(agent), &report);
         }
+        let broken = self.fleet.roster.report(agent).and_then(|report| report.broken.clone());
+        if let Some(why) = broken.filter(|_| self.fleet.standing)
+            && self.lose(agent, format!("cannot work: {why}"))
+        {
+            self.after_loss();
+        }
     }
 
     pub(crate) fn done(&mut self, job: JobId, done: CoordinatorDone) {
@@ -277,7 +293,7 @@ impl Coordinator {
 impl Coordinator {
     pub(crate) fn input(&mut self, now: Tick, input: Input<'_, WorkDone>) {
         self.now = now;
-        if self.running_attempts().next().is_some() {
+        if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
             self.fleet.active_at = now;
         }
         match input {
@@ -286,11 +302,15 @@ impl Coordinator {
                 None => self.outbox.outputs.push_back(Output::Log(format!("unexpected message on {topic}"))),
             },
             Input::Frame(frame) => {
-                self.fleet.view.see(&frame);
+                if self.fleet.view.see(&frame) {
+                    self.fleet.seen_at = now;
+                }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }
             Input::Done(job, WorkDone(Done::Job(done))) => self.done(job, done),
             Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
+            // Only a standing team asks for it, and takes the answer itself.
+            Input::Done(_, WorkDone(Done::Alone(_))) => {}
             Input::Timeout => self.timeout(),
             // Certainty comes from the supervisor and from progress.
             Input::PeerHint(_) => {}

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Decimal, GroundAtom, Init};
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::WorldState;
+use lamma_protocol::internal::ObjectChanges;
 use lamma_protocol::message::Step;
 use lamma_protocol::{AgentId, Epoch, Frame, Status, StepIndex};
 
@@ -14,16 +15,44 @@ use crate::team::Team;
 #[derive(Debug, Default)]
 pub(crate) struct WorldView {
     facts: Vec<Option<GroundAtom>>,
+    /// `None` before the first fact table.
+    objects: Option<ObjectChanges>,
     words: Vec<u64>,
     status: Status,
 }
 
 impl WorldView {
-    /// Takes a vocabulary; the list only grows, so only its new part is read.
-    pub fn learn(&mut self, facts: &[String]) {
+    /// Takes a fact table, of which only the new part is read. True if the objects have changed.
+    pub fn learn(&mut self, facts: &[String], objects: ObjectChanges) -> bool {
+        let known = self.generation().unwrap_or(0);
+        if objects.generation < known {
+            return false;
+        }
+        let changed = objects.generation > known;
+        if changed {
+            self.facts.clear();
+        }
+        self.objects = Some(objects);
         for text in facts.iter().skip(self.facts.len()) {
             self.facts.push(parse_ground_atom(text).ok());
         }
+        changed
+    }
+
+    /// How the objects differ from the declared ones.
+    pub fn objects(&self) -> Option<&ObjectChanges> {
+        self.objects.as_ref()
+    }
+
+    /// The generation of the fact table.
+    pub fn generation(&self) -> Option<u64> {
+        self.objects().map(|objects| objects.generation)
+    }
+
+    /// Whether the fact table covers the newest frame.
+    pub fn is_readable(&self) -> bool {
+        self.generation().unwrap_or(0) == self.status.generation
+            && self.frame().is_some_and(|frame| frame.facts() as usize <= self.facts.len())
     }
 
     /// Takes a frame, unless it is older than the one known. True if it is newer.
@@ -44,10 +73,7 @@ impl WorldView {
 
     /// What holds, once the vocabulary covers the frame.
     pub fn state(&self) -> Option<BTreeSet<GroundAtom>> {
-        let frame = self.frame()?;
-        if (frame.facts() as usize) > self.facts.len() {
-            return None;
-        }
+        let frame = self.frame().filter(|_| self.is_readable())?;
         Some(frame.true_facts().filter_map(|bit| self.facts.get(bit as usize)?.clone()).collect())
     }
 

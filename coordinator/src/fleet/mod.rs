@@ -11,6 +11,7 @@ use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, Revision, Tick};
 
+use crate::team::Team;
 use crate::world_view::WorldView;
 use roster::Roster;
 
@@ -21,6 +22,10 @@ pub(crate) struct Fleet {
     pub standing: bool,
     pub roster: Roster,
     pub view: WorldView,
+    /// When the newest frame arrived.
+    pub seen_at: Tick,
+    /// The team as the world's files declare it, once its objects have changed.
+    pub declared: Option<Arc<Team>>,
     /// The epoch last requested from the arbiter.
     pub epoch: Epoch,
     /// The members that this request named as lost.
@@ -47,6 +52,8 @@ impl Fleet {
             standing: false,
             roster: Roster::new(members),
             view: WorldView::default(),
+            seen_at: Tick(0),
+            declared: None,
             epoch: Epoch(0),
             granted_lost: Vec::new(),
             shares: BTreeMap::new(),

@@ -22,6 +22,12 @@ pub(crate) struct Roster {
     pub in_doubt: BTreeSet<AgentId>,
     /// Those that the operator has taken off duty.
     pub off_duty: BTreeSet<AgentId>,
+    /// Those that pause after failed steps.
+    pub resting: BTreeSet<AgentId>,
+    /// Places whose robot was removed from the world.
+    vacant: BTreeSet<AgentId>,
+    /// Those that were added, and whose process has not reported since.
+    joining: BTreeSet<AgentId>,
 }
 
 /// Who is lost, and who has come back: what of the roster nobody would say again.
@@ -43,6 +49,9 @@ struct Loss {
     /// Its last report, while it is worth waiting for a newer one.
     #[serde(default)]
     awaited: Option<Revision>,
+    /// It had reported that it cannot work, and is back when it no longer does.
+    #[serde(default)]
+    broken: bool,
 }
 
 impl Roster {
@@ -54,7 +63,39 @@ impl Roster {
             paused: BTreeSet::new(),
             in_doubt: BTreeSet::new(),
             off_duty: BTreeSet::new(),
+            resting: BTreeSet::new(),
+            vacant: BTreeSet::new(),
+            joining: BTreeSet::new(),
         }
+    }
+
+    /// Robots were added or removed: the roster has so many places, of which these are vacant.
+    pub fn reseat(&mut self, places: usize, vacant: BTreeSet<AgentId>) {
+        let new = (self.reports.len()..places).map(|place| AgentId(place as u16));
+        self.joining.extend(new.chain(self.vacant.iter().copied()));
+        self.joining.retain(|agent| !vacant.contains(agent));
+        self.reports.resize(places, None);
+        self.losses.lost.retain(|agent, _| !vacant.contains(agent));
+        self.off_duty.retain(|agent| !vacant.contains(agent));
+        self.vacant = vacant;
+    }
+
+    pub fn is_vacant(&self, agent: AgentId) -> bool {
+        self.vacant.contains(&agent)
+    }
+
+    pub fn is_joining(&self, agent: AgentId) -> bool {
+        self.joining.contains(&agent) || self.report(agent).is_none()
+    }
+
+    /// Whether a robot is out that may return by itself.
+    pub fn is_short_handed(&self) -> bool {
+        let sets = [&self.in_doubt, &self.resting, &self.joining];
+        !self.losses.lost.is_empty() || sets.iter().any(|set| !set.is_empty())
+    }
+
+    fn is_member(&self, agent: AgentId) -> bool {
+        agent.index() < self.reports.len() && !self.vacant.contains(&agent) && !self.joining.contains(&agent)
     }
 
     pub fn losses(&self) -> Losses {
@@ -72,6 +113,9 @@ impl Roster {
             return false;
         }
         *slot = Some((revision, report));
+        if !self.dead.contains(&agent) {
+            self.joining.remove(&agent);
+        }
         true
     }
 
@@ -114,14 +158,15 @@ impl Roster {
 
     /// Counts a member as lost, with the reason. True if it was not before.
     pub fn lose(&mut self, agent: AgentId, reason: impl Into<String>) -> bool {
-        if agent.index() >= self.reports.len() || self.losses.lost.contains_key(&agent) {
+        if !self.is_member(agent) || self.losses.lost.contains_key(&agent) {
             return false;
         }
         let (dead, heard) = (self.dead.contains(&agent), self.incarnation(agent));
         let working = self.reports[agent.index()].as_ref().filter(|(_, report)| report.broken.is_none());
         let unheard = self.paused.contains(&agent).then_some(Revision { incarnation: 0, number: 0 });
         let awaited = working.map(|(revision, _)| *revision).or(unheard).filter(|_| !dead);
-        self.losses.lost.insert(agent, Loss { reason: reason.into(), dead, heard, awaited });
+        let broken = self.report(agent).is_some_and(|report| report.broken.is_some());
+        self.losses.lost.insert(agent, Loss { reason: reason.into(), dead, heard, awaited, broken });
         true
     }
 
@@ -135,7 +180,7 @@ impl Roster {
         let is_back = |(agent, loss): &(&AgentId, &Loss)| {
             let works = self.report(**agent).is_some_and(|report| report.broken.is_none());
             let returns = self.losses.returns.get(*agent).copied().unwrap_or_default();
-            let speaks = loss.dead || self.incarnation(**agent) > loss.heard;
+            let speaks = loss.dead || loss.broken || self.incarnation(**agent) > loss.heard;
             works && speaks && !self.dead.contains(*agent) && returns < RETURNS
         };
         let back: Vec<AgentId> = self.losses.lost.iter().filter(is_back).map(|(agent, _)| *agent).collect();
@@ -158,12 +203,15 @@ impl Roster {
     pub fn available(&self) -> Vec<usize> {
         self.alive()
             .filter(|agent| !self.in_doubt.contains(agent) && !self.off_duty.contains(agent))
+            .filter(|agent| !self.resting.contains(agent))
             .map(AgentId::index)
             .collect()
     }
 
     pub fn alive(&self) -> impl Iterator<Item = AgentId> + '_ {
-        (0..self.reports.len() as u16).map(AgentId).filter(|a| !self.losses.lost.contains_key(a))
+        (0..self.reports.len() as u16)
+            .map(AgentId)
+            .filter(|a| self.is_member(*a) && !self.losses.lost.contains_key(a))
     }
 
     pub fn report(&self, agent: AgentId) -> Option<&Report> {

@@ -1,12 +1,15 @@
 //! Steps that executors carry out: running, in doubt, or failed.
 
+use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
+use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 
 use crate::combine::ground_act;
 use crate::machine::Coordinator;
+use crate::phase::Phase;
 use crate::result::OutcomeKind;
 
 /// After so many failures in a row plans avoid a ground action.
@@ -26,9 +29,33 @@ impl Coordinator {
         let mut state = self.fleet.view.world_state(&self.config.team)?;
         for attempt in self.running_attempts().filter(|attempt| attempt.epoch < self.fleet.view.epoch()) {
             // One that an observation has invalidated is being stopped.
-            self.simulate(&mut state, &attempt.act);
+            self.conclude(&mut state, attempt);
         }
         Some(state)
+    }
+
+    /// Applies what is left of an open step; false if it cannot be. A durative one has had its start effects.
+    pub(crate) fn conclude(&self, state: &mut WorldState, attempt: &Attempt) -> bool {
+        if self.timing.durative.iter().all(|action| action.name != attempt.act.action.as_str()) {
+            return self.simulate(state, &attempt.act);
+        }
+        let team = &self.config.team;
+        let timed =
+            self.timed.get_or_init(|| TimedInterpreter::new(&team.domain, &team.objects, &self.timing).ok());
+        let Some(timed) = timed else { return false };
+        let Ok(action) = timed.action(&ground_act(&attempt.act)) else { return false };
+        timed.advance(state, &[(&action, attempt.duration)], attempt.duration).is_ok()
+            && timed.force(state, &action, Moment::End, attempt.duration).is_ok()
+    }
+
+    /// Whether the arbiter may be holding a step back until the wall clock reaches its time.
+    pub(crate) fn awaits_timed_literal(&self) -> bool {
+        let (Some(time), Phase::Executing(following)) = (self.fleet.view.status().next_literal, &self.phase)
+        else {
+            return false;
+        };
+        let mut last_slots = following.plan.steps.iter().filter_map(|steps| steps.last()?.act.slot());
+        last_slots.any(|slot| (slot.start + slot.duration).units() >= time)
     }
 
     /// Whether the next epoch may open while steps are in flight. Reservations do not keep a requested order, so a step

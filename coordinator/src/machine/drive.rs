@@ -50,6 +50,8 @@ impl Machine for Coordinator {
                     continue;
                 }
                 Output::Spawn(id, Work(Task::Job(job))) => Output::Spawn(id, job),
+                // Only a standing team asks for it.
+                Output::Spawn(_, Work(Task::Alone(_))) => continue,
                 Output::Publish(topic, message) => Output::Publish(topic, message),
                 Output::PublishFrame(words) => Output::PublishFrame(words),
                 Output::Cancel(id) => Output::Cancel(id),

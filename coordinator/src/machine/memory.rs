@@ -162,7 +162,9 @@ impl Coordinator {
     }
 
     /// Goes on following a plan that the team may still be carrying out. Who has the steps already does not heed them.
-    fn adopt(&mut self, plan: TeamPlan) -> Phase {
+    fn adopt(&mut self, mut plan: TeamPlan) -> Phase {
+        // A standing team may have grown since.
+        plan.steps.resize(plan.steps.len().max(self.config.team.members.len()), Vec::new());
         for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
             self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
         }

@@ -16,11 +16,21 @@ pub struct Options {
     pub best_effort: bool,
     /// What is done after a fault.
     pub recovery: Recovery,
+    /// How many robots a standing team's bus has room for, if more than it has.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub robot_slots: Option<u16>,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Options { return_timeout_ms: 10_000, improve: true, best_effort: false, recovery: Recovery::Repair }
+        Options {
+            return_timeout_ms: 10_000,
+            improve: true,
+            best_effort: false,
+            recovery: Recovery::Repair,
+            robot_slots: None,
+        }
     }
 }
 

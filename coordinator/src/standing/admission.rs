@@ -3,6 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use lamma_protocol::Tick;
+
 use super::api::State;
 use super::store::{Key, Open, Store};
 use crate::bans::Ban;
@@ -23,8 +25,21 @@ pub(super) struct Admission {
     pub held: Vec<(Key, String)>,
 }
 
+/// How many missions the team can take.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Room {
+    /// So many may run at once.
+    pub capacity: usize,
+    /// So many may begin now. Nobody knows how long an executor's step takes, so a mission waits for a robot that is
+    /// free instead of being bound to a busy one.
+    pub free_robots: usize,
+}
+
 fn rank(mission: &Open) -> i64 {
-    if mission.overtaken >= MAX_OVERTAKEN { i64::MAX } else { mission.status.submission.priority.into() }
+    if mission.overtaken >= MAX_OVERTAKEN {
+        return i64::MAX;
+    }
+    2 * i64::from(mission.status.submission.priority) + i64::from(mission.pressed)
 }
 
 fn bans(mission: &Open) -> Option<&[Ban]> {
@@ -35,66 +50,108 @@ fn competes(mission: &Open) -> bool {
     mission.is(State::Running) || mission.is(State::Queued)
 }
 
-/// Goes through the missions by rank and age. At most `capacity` run at once.
-pub(super) fn admit(store: &Store, capacity: usize) -> Admission {
-    let mut order: Vec<&Open> = store.open().filter(|mission| competes(mission)).collect();
-    order.sort_by_key(|mission| (Reverse(rank(mission)), mission.is(State::Queued), mission.key));
+/// The competing missions by rank, then earliest due time, then age. A mission inherits the due time of a later one
+/// that it conflicts with, so these two keep their order.
+fn in_order(store: &Store) -> Vec<&Open> {
+    let mut due_by_subject: BTreeMap<&String, Tick> = BTreeMap::new();
+    let mut order = Vec::new();
+    for mission in store.submitted().rev().filter(|mission| competes(mission)) {
+        let inherited = mission.subjects.iter().filter_map(|subject| due_by_subject.get(subject).copied());
+        let due = inherited.chain(mission.due()).min();
+        due_by_subject.extend(mission.subjects.iter().filter_map(|subject| Some((subject, due?))));
+        order.push((due.unwrap_or(Tick(u64::MAX)), mission));
+    }
+    order
+        .sort_by_key(|(due, mission)| (Reverse(rank(mission)), mission.is(State::Queued), *due, mission.key));
+    order.into_iter().map(|(_, mission)| mission).collect()
+}
+
+/// Decides for each queued mission, in their order.
+pub(super) fn admit(store: &Store, mut room: Room) -> Admission {
+    let order = in_order(store);
+    let least_running = order.iter().filter(|mission| mission.is(State::Running)).map(|m| rank(m)).min();
     let mut admission = Admission::default();
     let mut planned: Vec<&Open> = Vec::new();
     // A mission with a step in doubt keeps its place: another one about its objects would only wait at the arbiter.
-    let unsettled = store.open().filter(|mission| !competes(mission) && !mission.attempts.is_empty());
+    let unsettled = store.submitted().filter(|mission| !competes(mission) && !mission.attempts.is_empty());
     let mut claims: BTreeMap<&String, &Open> = unsettled
         .flat_map(|mission| mission.subjects.iter().map(move |subject| (subject, mission)))
         .collect();
+    // The rank of the first mission that is admitted or waits for a robot. No other rank is admitted with it.
     let mut tier = None;
-    for &mission in &order {
+    // Why no further mission is admitted.
+    let mut barrier: Option<String> = None;
+    for mission in order {
         let rival = mission.subjects.iter().find_map(|subject| Some((subject, *claims.get(subject)?)));
         claims.extend(mission.subjects.iter().map(|subject| (subject, mission)));
         if mission.is(State::Running) {
             planned.push(mission);
             continue;
         }
-        // What an unread instruction contradicts is not known, so nothing passes it.
-        let unread = mission.understanding.is_none();
-        if unread || planned.len() >= capacity || tier.is_some_and(|tier| tier != rank(mission)) {
-            break;
+        if mission.understanding.is_none() {
+            // What an unread instruction contradicts is not known, so nothing passes it.
+            barrier.get_or_insert_with(|| "waits for an earlier instruction to be read".into());
+            continue;
         }
-        let mut hold = |other: &Open, why: &str| {
-            admission.held.push((mission.key, format!("waits for {}: {why}", other.id())));
-        };
-        if let Some((subject, rival)) = rival {
-            hold(rival, &format!("both concern {subject}"));
+        if mission.hold.is_some() {
+            continue;
+        }
+        let outranks = least_running.is_some_and(|least| rank(mission) > least);
+        let needs_robot =
+            !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
+        let waits_for = |other: &Open, why: &str| format!("waits for {}: {why}", other.id());
+        let why = if let Some((subject, rival)) = rival {
+            waits_for(rival, &format!("both concern {subject}"))
+        } else if let Some(why) = &barrier {
+            why.clone()
+        } else if tier.is_some_and(|tier| tier != rank(mission)) {
+            "waits for more urgent missions".into()
+        } else if planned.len() >= room.capacity {
+            format!("waits for its turn: {} missions run at once", room.capacity)
         } else if let Some(other) = planned.iter().find(|other| bans(other) != bans(mission)) {
-            hold(other, "their prohibitions differ");
-            break;
+            barrier = Some("waits for an earlier mission with other prohibitions".into());
+            waits_for(other, "their prohibitions differ")
         } else if let Some(other) = planned.iter().find(|other| mission.behind.contains(&other.key)) {
-            hold(other, "no plan was found for both");
             if mission.misfits >= MAX_MISFITS {
-                break;
+                barrier = Some(waits_for(mission, "it needs the team to itself"));
             }
-        } else if !mission.needs_check {
+            waits_for(other, "no plan was found for both")
+        } else if mission.needs_check {
+            "waits for a check that it is possible".into()
+        } else if needs_robot && room.free_robots == 0 {
+            tier = Some(rank(mission));
+            "waits for a free robot".into()
+        } else {
             // After a failed plan missions are admitted one by one, which finds the one that does not fit.
-            if mission.misfits == 0 || tier.is_none() {
+            if mission.misfits > 0 {
+                barrier = Some("waits for earlier missions to be planned one by one".into());
+            }
+            if mission.misfits == 0 || admission.admitted.is_empty() {
                 tier = Some(rank(mission));
+                room.free_robots = room.free_robots.saturating_sub(1);
+                admission.preempts |= outranks;
                 admission.admitted.push(mission.key);
                 planned.push(mission);
             }
-            if mission.misfits > 0 {
-                break;
-            }
-        }
+            continue;
+        };
+        admission.held.push((mission.key, why));
     }
-    admission.preempts = order.iter().any(|other| other.is(State::Running) && Some(rank(other)) < tier);
     admission
 }
 
-/// Credits the oldest less urgent mission for having waited for `finished`.
+/// Credits the oldest mission that `finished` has passed, by its rank or by its due time.
 pub(super) fn age(store: &mut Store, finished: Key) {
-    let Some(ahead) = store.get(finished).filter(|mission| mission.overtaken < MAX_OVERTAKEN).map(rank)
-    else {
+    let Some(ahead) = store.get(finished).filter(|m| m.overtaken < MAX_OVERTAKEN && !m.is_idle_job()) else {
         return;
     };
-    let oldest = store.open().find(|mission| competes(mission) && rank(mission) < ahead);
+    let passed_in_queue = |mission: &Open| {
+        ahead.due().is_some()
+            && mission.is(State::Queued)
+            && mission.key < ahead.key
+            && rank(mission) == rank(ahead)
+    };
+    let oldest = store.submitted().find(|m| competes(m) && (rank(m) < rank(ahead) || passed_in_queue(m)));
     if let Some(key) = oldest.map(|mission| mission.key) {
         store.edit(key, |mission| mission.overtaken += 1);
     }
@@ -109,6 +166,10 @@ mod tests {
     use crate::Understanding;
     use crate::result::OutcomeKind;
     use crate::standing::{Objective, Submission};
+
+    fn room(capacity: usize) -> Room {
+        Room { capacity, free_robots: usize::MAX }
+    }
 
     fn add(store: &mut Store, subject: &str, priority: i32) -> Key {
         let submission = Submission { priority, ..Submission::new(subject, Objective::Goal(String::new())) };
@@ -126,9 +187,21 @@ mod tests {
         let [first, second, other] = ["a", "a", "b"].map(|subject| add(&mut store, subject, 0));
         store.set(first, State::Running, None, Tick(0));
         let held = vec![(second, "waits for a: both concern a".into())];
-        assert_eq!(admit(&store, 8), Admission { admitted: vec![other], preempts: false, held });
+        assert_eq!(admit(&store, room(8)), Admission { admitted: vec![other], preempts: false, held });
         let urgent = add(&mut store, "a", 1);
-        assert_eq!(admit(&store, 1), Admission { admitted: vec![urgent], preempts: true, held: Vec::new() });
+        let admission = admit(&store, room(1));
+        assert_eq!((admission.admitted, admission.preempts), (vec![urgent], true));
+        assert_eq!(Vec::from_iter(admission.held.iter().map(|(key, _)| *key)), [second, other]);
+    }
+
+    #[test]
+    fn what_is_due_first_gets_the_free_robot_but_passes_no_mission_that_it_contradicts() {
+        let mut store = Store::default();
+        let [plain, rival, due] = ["a", "b", "b"].map(|subject| add(&mut store, subject, 0));
+        store.edit(due, |mission| mission.status.submission.time_limit_ms = Some(5_000));
+        let admission = admit(&store, Room { capacity: 8, free_robots: 1 });
+        assert_eq!(admission.admitted, [rival]);
+        assert!(admission.held.contains(&(plain, "waits for a free robot".into())), "{admission:?}");
     }
 
     #[test]
@@ -137,11 +210,11 @@ mod tests {
         let humble = add(&mut store, "a", i32::MIN);
         for _ in 0..MAX_OVERTAKEN {
             let urgent = add(&mut store, "a", i32::MAX);
-            assert_eq!(admit(&store, 8).admitted, [urgent]);
+            assert_eq!(admit(&store, room(8)).admitted, [urgent]);
             age(&mut store, urgent);
             store.end(urgent, State::Done, OutcomeKind::Success, None, Tick(0));
         }
         add(&mut store, "a", i32::MAX);
-        assert_eq!(admit(&store, 8).admitted, [humble]);
+        assert_eq!(admit(&store, room(8)).admitted, [humble]);
     }
 }

@@ -51,6 +51,21 @@ pub enum Request {
         /// Its name.
         robot: String,
     },
+    /// Adds an object. One of an agent type becomes a robot with a process of its own.
+    Add {
+        /// Its name.
+        name: String,
+        /// Its PDDL type.
+        object_type: String,
+        /// PDDL literals and assignments that are so from now on.
+        #[serde(default)]
+        facts: Vec<String>,
+    },
+    /// Forgets an object or a robot with its facts, unless an open mission or step needs it.
+    Remove {
+        /// Its name.
+        name: String,
+    },
     /// Ends the team's processes. Open missions continue when it is resumed.
     Down,
 }
@@ -92,12 +107,22 @@ pub struct Submission {
     /// The mission fails if it is not done this long after its submission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_limit_ms: Option<u64>,
+    /// The mission should be done this long after its submission. That is planned for, and aborts nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deadline_ms: Option<u64>,
 }
 
 impl Submission {
     /// A mission of priority 0 without a time limit.
     pub fn new(id: impl Into<String>, objective: Objective) -> Self {
-        Submission { id: id.into(), objective, priority: 0, assume: false, time_limit_ms: None }
+        Submission {
+            id: id.into(),
+            objective,
+            priority: 0,
+            assume: false,
+            time_limit_ms: None,
+            deadline_ms: None,
+        }
     }
 }
 
@@ -153,6 +178,9 @@ pub struct MissionStatus {
     pub first_step_ms: Option<f64>,
     /// From its submission to its final state.
     pub total_ms: Option<f64>,
+    /// With a deadline: from its submission to the end of its plan.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expected_ms: Option<f64>,
 }
 
 /// What a robot is doing.
@@ -174,6 +202,10 @@ pub enum RobotState {
     OffDuty,
     /// Its process is dead or silent.
     Lost,
+    /// It gets no work for a while, because its steps keep failing.
+    Resting,
+    /// It has too little left of what moving uses up to reach a place where it can refill.
+    Stranded,
 }
 
 /// A robot as clients see it.
@@ -184,7 +216,7 @@ pub struct RobotStatus {
     pub name: String,
     /// What it is doing.
     pub state: RobotState,
-    /// Why it is lost or in doubt.
+    /// Why it is in that state, or what it does by the idle rule.
     pub reason: Option<String>,
     /// Its process.
     pub pid: Option<u32>,
@@ -192,6 +224,9 @@ pub struct RobotStatus {
     pub step: Option<String>,
     /// The id of its executor's attempt at that step.
     pub attempt: Option<String>,
+    /// The objects that it carries.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub load: Vec<String>,
 }
 
 /// The answer to a request: the missions that it concerns, and for `status` the robots.

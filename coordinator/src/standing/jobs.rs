@@ -1,29 +1,33 @@
-//! Work on one mission that goes on beside the team's plan: reading its instruction, and checking that it is possible.
+//! Work on one mission that goes on beside the team's plan: reading its instruction, checking that it is possible, and
+//! planning it if that takes long.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_protocol::{JobId, Output};
+use lamma_protocol::{AgentId, JobId, Output, StepIndex};
 
 use super::Standing;
 use super::api::{Request, State, Submission, Ticket};
-use super::store::{Key, Open};
-use crate::auction;
-use crate::phase::Phase;
+use super::range::RangeCheck;
+use super::store::{Hold, Key, Open};
+use crate::allocation::NoAllocation;
+use crate::auction::{self, Planned};
+use crate::machine::service::Activity;
 use crate::result::OutcomeKind;
-use crate::understand::{Understanding, Understood};
-use crate::work::{Work, WorkDone};
+use crate::understand::Understood;
+use crate::work::{Task, Work, WorkDone};
 
-/// The id of the one job that runs beside the coordinator's, whose ids count up from 0.
+/// The id of the one short job that runs beside the coordinator's, whose ids count up from 0. Those of long plans follow.
 const SIDE_JOB: JobId = JobId(1 << 63);
 /// The states that a check may expand.
 const CHECK_EXPANSIONS: u64 = 5_000;
 
-/// Long work of a standing team. With two workers, planning never waits for the other kinds.
+/// Long work of a standing team. With three workers, an auction never waits for the other kinds.
 #[derive(Debug)]
 pub enum StandingJob {
-    /// The coordinator's.
+    /// The coordinator's, or the planning of one mission beside it.
     Core(Work),
     /// Decompose this submission's instruction in a world where these facts hold.
     Read(Submission, BTreeSet<GroundAtom>),
@@ -44,60 +48,148 @@ pub enum StandingDone {
     Request(Ticket, Request),
 }
 
-/// A bounded search for one mission alone.
+/// A bounded search about one mission or one robot.
 #[derive(Clone, Debug)]
-pub struct Check(Box<auction::Request>);
+pub struct Check(Box<Question>);
+
+#[derive(Clone, Debug)]
+enum Question {
+    Mission(Box<auction::Request>),
+    Range(RangeCheck),
+}
 
 impl Check {
-    /// Why the mission is impossible, if that can be proved.
+    /// Why the mission is impossible or the robot stranded, if that can be proved.
     pub fn run(&self, cancel: &AtomicBool) -> Option<String> {
-        auction::refute(&self.0, cancel)
+        match &*self.0 {
+            Question::Mission(request) => auction::refute(request, cancel),
+            Question::Range(check) => check.run(cancel),
+        }
     }
+}
+
+/// What the short job is about.
+#[derive(Clone, Copy, Debug)]
+enum Subject {
+    /// With the generation of the circumstances when the job started.
+    Mission(Key, u64),
+    Robot(AgentId),
+}
+
+/// A mission that is being planned beside the others.
+#[derive(Clone, Copy, Debug)]
+struct LongPlan {
+    job: JobId,
+    key: Key,
+    generation: u64,
+    short_handed: bool,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Jobs {
-    /// The mission of the running job, and the generation of the circumstances when it started.
-    running: Option<(Key, u64)>,
+    running: Option<Subject>,
     /// Blocked missions are checked in turn.
     last_checked: Key,
+    long_plan: Option<LongPlan>,
+    long_plans: u64,
 }
 
 impl Standing {
-    pub(super) fn start_job(&mut self) {
-        if self.jobs.running.is_some() {
+    pub(super) fn start_jobs(&mut self) {
+        if !self.core.view().is_readable() {
             return;
         }
+        self.start_long_plan();
+        if self.jobs.running.is_none()
+            && let Some((subject, job)) = self.mission_job().or_else(|| self.range_job())
+        {
+            self.jobs.running = Some(subject);
+            self.outputs.push_back(Output::Spawn(SIDE_JOB, job));
+        }
+    }
+
+    fn mission_job(&self) -> Option<(Subject, StandingJob)> {
         // The loss or return of a robot changes the world state when the arbiter opens the next epoch.
-        let fleet = &self.core.fleet;
-        let current =
-            fleet.roster.lost() == fleet.granted_lost && !matches!(self.core.phase, Phase::Granting);
+        let current = self.core.has_granted_losses() && self.core.activity() != Activity::Granting;
         let is_due = |mission: &&Open| mission.understanding.is_none() || (mission.needs_check && current);
-        let due = self.store.open().filter(is_due);
         let turn = |mission: &&Open| match mission.is(State::Blocked) {
             true => (true, i64::from(mission.key <= self.jobs.last_checked)),
             false => (false, -i64::from(mission.status.submission.priority)),
         };
-        let Some(mission) = due.min_by_key(turn) else { return };
-        let Some(state) = self.core.expected_state() else { return };
+        let mission = self.store.submitted().filter(is_due).min_by_key(turn)?;
         let job = match &mission.understanding {
-            None => StandingJob::Read(mission.status.submission.clone(), state.facts),
-            Some(understanding) => StandingJob::Check(Check(Box::new(auction::Request {
-                timing: self.core.timing.clone(),
-                now: self.core.fleet.view.time(),
-                available: self.core.fleet.roster.available(),
-                subgoals: understanding.subgoals.clone(),
-                bans: understanding.bans.clone(),
-                expansions: CHECK_EXPANSIONS,
-                ..auction::Request::new(self.core.config.team.clone(), state)
-            }))),
+            None => StandingJob::Read(mission.status.submission.clone(), self.core.expected_state()?.facts),
+            Some(task) => {
+                let request = self.core.request_for(task, &mission.reached)?;
+                let request = auction::Request { expansions: CHECK_EXPANSIONS, ..request };
+                StandingJob::Check(Check(Box::new(Question::Mission(Box::new(request)))))
+            }
         };
-        self.jobs.running = Some((mission.key, self.scheduling.generation));
-        self.outputs.push_back(Output::Spawn(SIDE_JOB, job));
+        Some((Subject::Mission(mission.key, self.scheduling.generation), job))
+    }
+
+    fn range_job(&mut self) -> Option<(Subject, StandingJob)> {
+        let agent =
+            self.ranges.unchecked.pop_first().filter(|agent| !self.core.roster().is_vacant(*agent))?;
+        let check = RangeCheck {
+            team: self.core.team().clone(),
+            member: agent.index(),
+            state: self.core.world_state()?,
+        };
+        Some((Subject::Robot(agent), StandingJob::Check(Check(Box::new(Question::Range(check))))))
+    }
+
+    fn start_long_plan(&mut self) {
+        let is_waiting = |mission: &&Open| mission.is(State::Queued) && mission.hold == Some(Hold::Planning);
+        if let Some(LongPlan { job, key, .. }) = self.jobs.long_plan {
+            if self.store.get(key).filter(is_waiting).is_some() {
+                return;
+            }
+            self.jobs.long_plan = None;
+            self.outputs.push_back(Output::Cancel(job));
+        }
+        let Some(mission) = self.store.submitted().find(is_waiting) else { return };
+        let request =
+            mission.understanding.as_ref().and_then(|task| self.core.request_for(task, &mission.reached));
+        let Some(mut request) = request else { return };
+        request.time = Duration::from_millis(self.scheduling.planning_limit_ms);
+        self.jobs.long_plans += 1;
+        let job = JobId(SIDE_JOB.0 + self.jobs.long_plans);
+        let (generation, short_handed) = (self.scheduling.generation, self.is_short_handed());
+        self.jobs.long_plan = Some(LongPlan { job, key: mission.key, generation, short_handed });
+        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Alone(Box::new(request))))));
+    }
+
+    /// The plan is kept by the next auction, as far as it still works then.
+    pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
+        let Some(LongPlan { key, generation, short_handed, .. }) =
+            self.jobs.long_plan.take_if(|long| long.job == job)
+        else {
+            return;
+        };
+        self.store.edit(key, |mission| mission.hold = None);
+        if !self.store.is(key, State::Queued) {
+            return;
+        }
+        match planned {
+            Ok(planned) => {
+                let steps =
+                    self.core.steps_left(&planned.plan, &vec![StepIndex(0); planned.plan.steps.len()]);
+                self.store.edit(key, |mission| mission.prepared = steps);
+                self.store.set(key, State::Queued, None, self.core.now());
+            }
+            Err(NoAllocation::Infeasible(why)) => self.block(key, why, generation),
+            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if short_handed => {
+                self.block(key, why, generation);
+            }
+            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => {
+                self.give_up(key, OutcomeKind::GaveUp, why);
+            }
+        }
     }
 
     pub(super) fn read(&mut self, understood: Understood) {
-        let Some((key, _)) = self.jobs.running.take() else { return };
+        let Some(Subject::Mission(key, _)) = self.jobs.running.take() else { return };
         let (state, outcome, why) = match understood {
             Understood::Yes(understanding) => return self.understand(key, understanding),
             Understood::Ask(ask) => {
@@ -106,33 +198,25 @@ impl Standing {
             Understood::NoAnswer(why) => (State::Failed, OutcomeKind::GaveUp, why),
             Understood::Failed(why) => (State::Failed, OutcomeKind::Error, why),
         };
-        self.store.end(key, state, outcome, Some(why), self.core.now);
+        self.store.end(key, state, outcome, Some(why), self.core.now());
     }
 
-    /// Notes what a mission means. The subject of a fact is its first argument, or else its predicate.
-    pub(super) fn understand(&mut self, key: Key, understanding: Understanding) {
-        let mut subjects = BTreeSet::new();
-        for subgoal in &understanding.subgoals {
-            let Ok(goal) = self.core.interpreter.ground_condition(&subgoal.goal) else { continue };
-            let atoms = goal.literals().into_iter().map(|literal| &literal.atom);
-            subjects.extend(
-                atoms.map(|atom| atom.args.first().unwrap_or(&atom.predicate).as_str().to_lowercase()),
-            );
+    pub(super) fn checked(&mut self, proof: Option<String>) {
+        match (self.jobs.running.take(), proof) {
+            (Some(Subject::Mission(key, generation)), proof) => self.mission_checked(key, generation, proof),
+            (Some(Subject::Robot(agent)), Some(why)) => drop(self.ranges.stranded.insert(agent, why)),
+            (Some(Subject::Robot(agent)), None) => drop(self.ranges.stranded.remove(&agent)),
+            (None, _) => {}
         }
-        self.store.edit(key, |mission| {
-            mission.status.assumptions.clone_from(&understanding.assumptions);
-            (mission.understanding, mission.subjects) = (Some(understanding), subjects);
-        });
     }
 
-    pub(super) fn checked(&mut self, impossible: Option<String>) {
-        let Some((key, generation)) = self.jobs.running.take() else { return };
+    fn mission_checked(&mut self, key: Key, generation: u64, impossible: Option<String>) {
         self.jobs.last_checked = key;
         self.store.edit(key, |mission| mission.needs_check = false);
         if self.store.is(key, State::Blocked) || self.store.is(key, State::Queued) {
             match impossible {
                 Some(why) => self.block(key, why, generation),
-                None => self.store.set(key, State::Queued, None, self.core.now),
+                None => self.store.set(key, State::Queued, None, self.core.now()),
             }
         }
     }

@@ -6,11 +6,10 @@ use lamma_protocol::{AgentId, Epoch, Output};
 use serde::{Deserialize, Serialize};
 
 use super::Standing;
-use super::api::State;
+use super::api::{MissionStatus, State};
 use super::lineup::Lineup;
-use super::store::Changes;
-use crate::machine::Coordinator;
-use crate::phase::Phase;
+use super::store::{Changes, Store};
+use crate::machine::service::Activity;
 
 /// Bytes of changes after which a snapshot is written.
 const SNAPSHOT_AFTER: usize = 1 << 20;
@@ -29,6 +28,32 @@ struct Contents {
     core: Option<(String, Lineup)>,
     leaving: BTreeSet<AgentId>,
     off_duty: BTreeSet<AgentId>,
+    /// The plan of earlier records is void.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    start_over: bool,
+}
+
+/// The record that voids the plan and takes all of so many robots off duty: for a team that has lost part of its state.
+pub fn standstill_record(robots: u16) -> String {
+    let contents = Contents {
+        missions: Changes::default(),
+        core: None,
+        leaving: BTreeSet::new(),
+        off_duty: (0..robots).map(AgentId).collect(),
+        start_over: true,
+    };
+    // Numbers do encode.
+    serde_json::to_string(&Record::Changed(contents)).unwrap_or_default()
+}
+
+/// The missions in a coordinator's journal that have not reached a final state.
+pub fn open_missions<'a>(records: impl IntoIterator<Item = &'a str>) -> Vec<MissionStatus> {
+    let mut store = Store::default();
+    for record in records.into_iter().filter_map(|record| serde_json::from_str(record).ok()) {
+        let (Record::Whole(contents) | Record::Changed(contents)) = record;
+        store.apply(contents.missions);
+    }
+    store.submitted().map(|mission| mission.status.clone()).collect()
 }
 
 /// How far the journal is.
@@ -37,23 +62,26 @@ pub(super) struct Journalled {
     /// The coordinator's epoch and whether it was executing. Planning is not journalled, and starts over.
     core: (Epoch, bool),
     bytes: usize,
+    pub off_duty: BTreeSet<AgentId>,
     pub duty_changed: bool,
 }
 
 impl Standing {
     pub(super) fn persist(&mut self) {
-        let core = (self.core.fleet.epoch, matches!(self.core.phase, Phase::Executing(_)));
+        let core = (self.core.epoch(), self.core.activity() == Activity::Executing);
         let moved = std::mem::replace(&mut self.journalled.core, core) != core;
         if !(std::mem::take(&mut self.journalled.duty_changed) || moved || self.store.has_changes()) {
             return;
         }
         let whole = self.journalled.bytes >= SNAPSHOT_AFTER;
         let changes = self.store.take_changes();
+        self.journalled.off_duty.clone_from(&self.core.roster().off_duty);
         let contents = Contents {
             missions: if whole { self.store.snapshot() } else { changes },
             core: (moved || whole).then(|| (self.core.snapshot(), self.lineup.clone())),
             leaving: self.leaving.clone(),
-            off_duty: self.core.fleet.roster.off_duty.clone(),
+            off_duty: self.journalled.off_duty.clone(),
+            start_over: false,
         };
         let record = if whole { Record::Whole(contents) } else { Record::Changed(contents) };
         // Names, numbers and texts do encode.
@@ -74,22 +102,20 @@ impl Standing {
                 }
             };
             self.store.apply(contents.missions);
-            (self.leaving, self.core.fleet.roster.off_duty) = (contents.leaving, contents.off_duty);
-            core = contents.core.or(core);
+            self.leaving = contents.leaving;
+            self.core.roster_mut().off_duty = contents.off_duty;
+            core = contents.core.or(core).filter(|_| !contents.start_over);
         }
-        let Some((record, lineup)) = core else { return Ok(()) };
-        // Losses are not taken over: every process may be new, and who is still gone is found out again.
-        let kept = Coordinator::resume(self.core.config.clone(), [record.as_str()], self.core.now)?;
-        (self.core.fleet.epoch, self.core.fleet.granted_lost) = (kept.fleet.epoch, kept.fleet.granted_lost);
-        (self.core.mission, self.core.phase, self.core.outbox) = (kept.mission, kept.phase, kept.outbox);
-        self.core.mission.result = None;
-        // Robots may hold calls for bids of this epoch.
-        self.scheduling.used_epoch = self.core.fleet.epoch;
-        let planned = lineup.missions();
+        if let Some((record, lineup)) = core {
+            self.core.restore(&record)?;
+            // Robots may hold calls for bids of this epoch.
+            self.scheduling.used_epoch = self.core.epoch();
+            self.lineup = lineup;
+        }
+        let planned = self.lineup.missions();
         for key in self.store.keys(|mission| mission.is(State::Running) && !planned.contains(&mission.key)) {
-            self.store.set(key, State::Queued, None, self.core.now);
+            self.store.set(key, State::Queued, None, self.core.now());
         }
-        self.lineup = lineup;
         Ok(())
     }
 }

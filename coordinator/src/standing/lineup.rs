@@ -28,7 +28,9 @@ impl Lineup {
                 });
             }
             reached.extend(mission.reached.iter().map(|index| index + offset));
-            bans.clone_from(&understanding.bans);
+            if !mission.is_idle_job() {
+                bans.clone_from(&understanding.bans);
+            }
         }
         let task = Understanding { subgoals, goal: ScoreGoal::default(), assumptions: Vec::new(), bans };
         (Lineup(lineup), task, reached)
@@ -44,6 +46,11 @@ impl Lineup {
 
     pub fn owners<'a>(&'a self, subgoals: &'a [usize]) -> impl Iterator<Item = Key> + 'a {
         subgoals.iter().filter_map(|subgoal| Some(self.owner(*subgoal)?.0))
+    }
+
+    /// The sub-goals of a mission.
+    pub fn subgoals(&self, key: Key) -> impl Iterator<Item = usize> {
+        self.0.iter().enumerate().filter(move |(_, (owner, _))| *owner == key).map(|(subgoal, _)| subgoal)
     }
 
     pub fn missions(&self) -> BTreeSet<Key> {

@@ -6,32 +6,89 @@
 
 mod admission;
 mod api;
+mod deadlines;
+mod failures;
+mod idle;
 mod jobs;
 mod journal;
 mod lineup;
+mod loads;
+mod objects;
 mod progress;
+mod range;
 mod requests;
+mod robots;
+mod rounds;
 mod schedule;
 mod store;
+mod variables;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use lamma_pddl::Name;
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
 
 use crate::machine::Coordinator;
+use crate::work::{Done, WorkDone};
 pub use api::{
     Answer, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState, RobotStatus,
     State, Submission, Ticket,
 };
+use deadlines::Pace;
+use failures::Failures;
+use idle::Setbacks;
+use internal::Rules;
 use jobs::Jobs;
 pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journalled;
 use lineup::Lineup;
 use progress::Progress;
+use robots::Ranges;
+use rounds::Rounds;
 use schedule::Scheduling;
 use store::Store;
 pub use store::{MAX_FINISHED, MAX_OPEN};
+use variables::Variables;
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    use std::sync::Arc;
+    use std::time::Duration;
+
+    use lamma_protocol::AgentId;
+
+    use super::Standing;
+    pub use super::idle::{IDLE_ROBOT, IdleRule};
+    pub use super::journal::{open_missions, standstill_record};
+    use crate::team::Team;
+    pub use crate::work::run_without_model;
+
+    /// What `world.toml` says about a standing team.
+    #[derive(Clone, Debug, Default)]
+    pub struct Rules {
+        /// The wall time of one unit of logical time.
+        pub time_unit: Option<Duration>,
+        /// What a robot without work does.
+        pub idle: Option<IdleRule>,
+    }
+
+    /// Sets the rules, before the first input.
+    pub fn with_rules(standing: Standing, rules: Rules) -> Standing {
+        Standing { rules, ..standing }
+    }
+
+    /// The team with its present objects; `None` until the arbiter has said which exist.
+    pub fn team(standing: &Standing) -> Option<&Arc<Team>> {
+        standing.generation.map(|_| standing.core.team())
+    }
+
+    /// The members of [`team`] that have not been removed.
+    pub fn robots(standing: &Standing) -> Vec<AgentId> {
+        standing.agents()
+    }
+}
 
 /// The state machine of a standing team's coordinator. Requests arrive as [`StandingDone::Request`].
 pub struct Standing {
@@ -40,7 +97,23 @@ pub struct Standing {
     lineup: Lineup,
     progress: Progress,
     scheduling: Scheduling,
+    rounds: Rounds,
     jobs: Jobs,
+    rules: Rules,
+    /// What the domain's actions show.
+    variables: Variables,
+    carrying: BTreeSet<Name>,
+    has_consumables: bool,
+    failures: Failures,
+    pace: Pace,
+    setbacks: Setbacks,
+    ranges: Ranges,
+    /// When the robots without work were last looked at, and in which version of the world state.
+    looked: (Tick, Option<u64>),
+    /// The generation of the objects that the missions were last checked against.
+    generation: Option<u64>,
+    /// Requests that wait for the first one.
+    deferred: Vec<(Ticket, Request)>,
     journalled: Journalled,
     /// Robots that go off duty when their steps are done.
     leaving: BTreeSet<AgentId>,
@@ -60,14 +133,27 @@ impl Standing {
         records: impl IntoIterator<Item = &'a str>,
         now: Tick,
     ) -> Result<Self, JournalMismatch> {
-        (core.fleet.standing, core.mission.understanding, core.now) = (true, None, now);
+        core.stand(now);
+        let domain = core.team().domain.clone();
         let mut standing = Standing {
-            scheduling: Scheduling::new(core.config.time_limit_ms),
+            scheduling: Scheduling::new(core.settings().0.time_limit_ms),
             core,
             store: Store::default(),
             lineup: Lineup::default(),
             progress: Progress::default(),
+            rounds: Rounds::default(),
             jobs: Jobs::default(),
+            rules: Rules::default(),
+            variables: Variables::of(&domain),
+            carrying: loads::carrying_predicates(&domain),
+            has_consumables: !range::consumables(&domain).is_empty(),
+            failures: Failures::default(),
+            pace: Pace::default(),
+            setbacks: Setbacks::new(),
+            ranges: Ranges::default(),
+            looked: (Tick(0), None),
+            generation: None,
+            deferred: Vec::new(),
             journalled: Journalled::default(),
             leaving: BTreeSet::new(),
             intervening: BTreeMap::new(),
@@ -100,7 +186,7 @@ impl Machine for Standing {
     type Done = StandingDone;
 
     fn handle(&mut self, now: Tick, input: Input<'_, StandingDone>) {
-        self.core.now = now;
+        self.core.set_now(now);
         match input {
             Input::Message(topic, envelope) => self.core.input(now, Input::Message(topic, envelope)),
             Input::Frame(frame) => self.core.input(now, Input::Frame(frame)),
@@ -109,16 +195,20 @@ impl Machine for Standing {
                 self.core.input(now, Input::Timeout);
                 self.enforce_time_limits();
             }
+            Input::Done(job, StandingDone::Core(WorkDone(Done::Alone(planned)))) => {
+                self.planned_alone(job, planned)
+            }
             Input::Done(job, StandingDone::Core(done)) => self.core.input(now, Input::Done(job, done)),
             Input::Done(_, StandingDone::Read(understood)) => self.read(*understood),
             Input::Done(_, StandingDone::Checked(impossible)) => self.checked(impossible),
             Input::Done(_, StandingDone::Request(ticket, request)) => self.request(ticket, request),
         }
+        self.follow_objects();
         self.follow();
         self.schedule();
         self.answer_interventions();
         self.go_down();
-        self.start_job();
+        self.start_jobs();
         self.persist();
         for status in std::mem::take(&mut self.store.news) {
             self.core.write(Entry::extension(&MissionEntry::Mission(status.clone())));
@@ -128,7 +218,7 @@ impl Machine for Standing {
 
     fn poll_output(&mut self) -> Option<Output<StandingJob>> {
         self.outputs.pop_front().or_else(|| {
-            Some(match self.core.outbox.outputs.pop_front()? {
+            Some(match self.core.next_output()? {
                 Output::Spawn(id, job) => Output::Spawn(id, StandingJob::Core(job)),
                 Output::Publish(topic, message) => Output::Publish(topic, message),
                 Output::PublishFrame(words) => Output::PublishFrame(words),

@@ -2,39 +2,65 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::ast::Condition;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use super::Standing;
 use super::admission::age;
 use super::api::{Notice, State};
+use super::deadlines::lateness;
 use super::store::Key;
-use crate::phase::Phase;
 use crate::result::OutcomeKind;
+
+#[derive(Clone, Debug)]
+struct PlannedStep {
+    act: Act,
+    /// The missions that it serves.
+    owners: BTreeSet<Key>,
+    /// In logical time since the plan began.
+    start: f64,
+    end: f64,
+}
 
 /// The last plan that was handed out. It is followed until the next one, since steps outlive their epoch.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
     epoch: Epoch,
-    /// Each robot's steps, with the missions that they serve.
-    steps: Vec<Vec<(Act, BTreeSet<Key>)>>,
+    /// By robot.
+    steps: Vec<Vec<PlannedStep>>,
     /// How many of them each robot has done; `None` before the first look.
     done: Vec<Option<usize>>,
     /// The version of the world state that was looked at last.
     version: Option<u64>,
+    /// It has been compared with the deadlines.
+    pub judged: bool,
 }
 
 impl Progress {
     pub fn owners(&self, epoch: Epoch, agent: AgentId, step: StepIndex) -> BTreeSet<Key> {
         let steps = self.steps.get(agent.index()).filter(|_| epoch == self.epoch);
-        steps.and_then(|steps| steps.get(step.index())).map(|(_, owners)| owners.clone()).unwrap_or_default()
+        steps.and_then(|steps| steps.get(step.index())).map(|step| step.owners.clone()).unwrap_or_default()
     }
 
     /// The robot's steps that are not done.
-    fn rest(&self, agent: AgentId) -> &[(Act, BTreeSet<Key>)] {
+    fn rest(&self, agent: AgentId) -> &[PlannedStep] {
         let done = self.done.get(agent.index()).copied().flatten().unwrap_or(0);
         self.steps.get(agent.index()).and_then(|steps| steps.get(done..)).unwrap_or_default()
+    }
+
+    /// Whether the robot has steps left for the mission.
+    pub fn serves(&self, agent: AgentId, key: Key) -> bool {
+        self.rest(agent).iter().any(|step| step.owners.contains(&key))
+    }
+
+    /// The logical time until the mission's last step ends.
+    pub fn time_left(&self, key: Key) -> f64 {
+        let rests = || (0..self.steps.len() as u16).map(|agent| self.rest(AgentId(agent)));
+        let has_begun = self.done.iter().any(|done| done.is_some_and(|done| done > 0));
+        let next_start = rests().filter_map(|rest| rest.first()).map(|step| step.start).reduce(f64::min);
+        let now = next_start.filter(|_| has_begun).unwrap_or(0.0);
+        let own = rests().flatten().filter(|step| step.owners.contains(&key));
+        own.map(|step| step.end - now).fold(0.0, f64::max)
     }
 }
 
@@ -42,33 +68,42 @@ impl Standing {
     /// Brings the missions up to date with the newest frame.
     pub(super) fn follow(&mut self) {
         self.adopt_plan();
-        let version = self.core.fleet.view.frame().map(|frame| frame.version());
+        let version = self.core.view().frame().map(|frame| frame.version());
         if version == self.progress.version {
             return;
         }
         self.follow_steps();
+        self.follow_failures();
         self.follow_attempts();
         let mut finished = BTreeSet::new();
-        if let Phase::Executing(following) = &self.core.phase {
-            let open = following.plan.ends.iter().filter(|end| following.told[end.member] < end.done);
-            let open: BTreeSet<Key> = open.flat_map(|end| self.lineup.owners(&end.subgoals)).collect();
-            finished = &self.lineup.missions() - &open;
+        if let Some(open) = self.core.open_subgoals() {
+            finished = &self.lineup.missions() - &self.lineup.owners(&open).collect();
+            self.judge_deadlines();
         }
         if self.complete_reached(finished).is_some() {
             self.progress.version = version;
         }
     }
 
-    /// The robot's next step for a running mission.
+    /// The robot's steps for running missions that are not done, without those of its idle job.
+    pub(super) fn steps_ahead(&self, agent: AgentId) -> impl Iterator<Item = &Act> {
+        let is_work =
+            |key: &Key| self.store.get(*key).is_some_and(|m| m.is(State::Running) && !m.is_idle_job());
+        self.progress
+            .rest(agent)
+            .iter()
+            .filter(move |step| step.owners.iter().any(is_work))
+            .map(|step| &step.act)
+    }
+
     pub(super) fn next_step(&self, agent: AgentId) -> Option<&Act> {
-        let running = |owners: &BTreeSet<Key>| owners.iter().any(|key| self.store.is(*key, State::Running));
-        self.progress.rest(agent).iter().find(|(_, owners)| running(owners)).map(|(act, _)| act)
+        self.steps_ahead(agent).next()
     }
 
     fn adopt_plan(&mut self) {
-        let epoch = self.core.fleet.epoch;
-        let (plan, epoch) = match (&self.core.phase, &self.core.mission.closing) {
-            (Phase::Executing(following), _) if self.progress.epoch != epoch => (&following.plan, epoch),
+        let epoch = self.core.epoch();
+        let (plan, epoch) = match (self.core.running_plan(), self.core.closing_plan()) {
+            (Some(running), _) if self.progress.epoch != epoch => (running, epoch),
             // After a restart between two plans.
             (_, Some(closing)) if self.progress.steps.is_empty() => {
                 (closing, Epoch(epoch.0.saturating_sub(1)))
@@ -81,15 +116,17 @@ impl Standing {
             let next = later().map(|end| end.done).min();
             let ends = later().filter(|end| Some(end.done) == next && !end.idle);
             let owners = ends.flat_map(|end| self.lineup.owners(&end.subgoals)).collect();
-            steps[step.member].push((step.act.clone(), owners));
+            let (start, end) = (step.start, step.start + step.duration);
+            steps[step.member].push(PlannedStep { act: step.act.clone(), owners, start, end });
         }
-        self.progress = Progress { epoch, done: vec![None; steps.len()], steps, version: None };
+        self.progress =
+            Progress { epoch, done: vec![None; steps.len()], steps, version: None, judged: false };
         self.planned();
     }
 
     fn follow_steps(&mut self) {
         for agent in (0..self.progress.steps.len() as u16).map(AgentId) {
-            let done = match self.core.fleet.view.frame() {
+            let done = match self.core.view().frame() {
                 Some(frame) if frame.epoch() == self.progress.epoch => frame.progress(agent).index(),
                 Some(frame) if frame.epoch() == self.progress.epoch.next() => frame.closed(agent).index(),
                 _ => return,
@@ -98,14 +135,15 @@ impl Standing {
             if before == Some(done) {
                 continue;
             }
-            for step in before.unwrap_or(0)..done {
-                for key in self.progress.owners(self.progress.epoch, agent, StepIndex(step as u32)) {
-                    self.credit(key, agent);
-                }
+            for index in before.unwrap_or(0)..done {
+                let Some(step) = self.progress.steps[agent.index()].get(index).cloned() else { break };
+                self.failures.succeeded(agent, &step.act);
+                step.owners.into_iter().for_each(|key| self.credit(key, agent));
             }
             for index in before.map_or(0, |before| before + 1)..=done {
-                let step = self.progress.steps[agent.index()].get(index).and_then(|(act, owners)| {
-                    Some((self.store.get(*owners.first()?)?.id().to_owned(), act.to_string()))
+                let step = self.progress.steps[agent.index()].get(index).and_then(|step| {
+                    let mission = self.store.get(*step.owners.first()?)?;
+                    Some((mission.id().to_owned(), step.act.to_string()))
                 });
                 self.notices.push_back(Notice::Step { robot: self.core.name_of(agent), step });
             }
@@ -113,7 +151,7 @@ impl Standing {
     }
 
     fn credit(&mut self, key: Key, agent: AgentId) {
-        let (name, now) = (self.core.name_of(agent), self.core.now);
+        let (name, now) = (self.core.name_of(agent), self.core.now());
         if self.store.get(key).is_some_and(|mission| !mission.status.robots.contains(&name)) {
             self.store.edit(key, |mission| {
                 mission.status.robots.push(name);
@@ -123,7 +161,9 @@ impl Standing {
     }
 
     fn follow_attempts(&mut self) {
-        let attempts = self.core.fleet.view.status().attempts.clone();
+        let status = self.core.view().status();
+        self.pace.follow(&status.attempts, &status.failed, self.core.now());
+        let attempts = status.attempts.clone();
         for attempt in &attempts {
             for key in self.progress.owners(attempt.epoch, attempt.agent, attempt.step) {
                 self.credit(key, attempt.agent);
@@ -147,10 +187,10 @@ impl Standing {
         if keys.is_empty() {
             return Some(());
         }
-        let mut states = vec![self.core.fleet.view.world_state(&self.core.config.team)?];
-        for attempt in &self.core.fleet.view.status().attempts {
+        let mut states = vec![self.core.world_state()?];
+        for attempt in &self.core.view().status().attempts {
             let mut after = states[0].clone();
-            if self.core.simulate(&mut after, &attempt.act) {
+            if self.core.conclude(&mut after, attempt) {
                 states.push(after);
             }
         }
@@ -165,14 +205,12 @@ impl Standing {
 
     fn complete(&mut self, key: Key) {
         age(&mut self.store, key);
-        self.store.end(key, State::Done, OutcomeKind::Success, None, self.core.now);
-        self.core.mission.replans = 0;
-        // Done stays done: the plan no longer answers for this goal.
-        let subgoals = self.core.mission.understanding.iter_mut().flat_map(|task| &mut task.subgoals);
-        for (index, subgoal) in subgoals.enumerate() {
-            if self.lineup.owner(index).is_some_and(|(owner, _)| owner == key) {
-                subgoal.goal = Condition::TRUE;
-            }
-        }
+        let now = self.core.now();
+        let late = self.store.get(key).and_then(|mission| lateness(mission, mission.age_ms(now)));
+        let reason = late.map(|late| format!("done {late:.1} s after its deadline"));
+        self.store.end(key, State::Done, OutcomeKind::Success, reason, now);
+        self.core.forget_replans();
+        // Done stays done.
+        self.lineup.subgoals(key).for_each(|subgoal| self.core.retire(subgoal));
     }
 }

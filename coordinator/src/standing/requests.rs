@@ -1,19 +1,16 @@
 //! Clients' requests.
 
-use lamma_domains::nearest;
-use lamma_pddl::{Name, Source, check_problem, parse_condition};
-use lamma_protocol::AgentId;
+use lamma_bidding::schema::named_objects;
+use lamma_pddl::ast::Condition;
+use lamma_pddl::{Source, check_problem, parse_condition};
 use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::internal::{Object, OperatorInput};
 
 use super::Standing;
-use super::api::{
-    Answer, Notice, Objective, Rejection, Request, RobotState, RobotStatus, State, Submission, Ticket,
-};
+use super::api::{Answer, Notice, Objective, Rejection, Request, State, Submission, Ticket};
 use super::store::MAX_OPEN;
-use crate::phase::Phase;
+use crate::machine::service::Activity;
 use crate::problem::joint_problem;
-use crate::result::{OutcomeKind, RunResult};
 use crate::understand::Understanding;
 
 const MAX_ID_BYTES: usize = 128;
@@ -23,6 +20,11 @@ const DRAIN_MS: u64 = 10_000;
 
 impl Standing {
     pub(super) fn request(&mut self, ticket: Ticket, request: Request) {
+        // Until the arbiter has been heard, it is not known which objects exist.
+        let names_objects = matches!(request, Request::Submit(_) | Request::Remove { .. });
+        if names_objects && self.generation.is_none() {
+            return self.deferred.push((ticket, request));
+        }
         let answer = match request {
             Request::Submit(submission) => self.submit(submission),
             Request::Status { id } => self.status(id.as_deref()),
@@ -39,11 +41,19 @@ impl Standing {
             Request::Resolve { attempt, done, observations: observed } => {
                 return self.forward(ticket, OperatorInput::Resolve { attempt, done, observed });
             }
+            Request::Add { name, object_type, facts } => {
+                return self
+                    .forward(ticket, OperatorInput::Add { object: Object { name, object_type }, facts });
+            }
+            Request::Remove { name } => match self.may_remove(&name) {
+                Ok(()) => return self.forward(ticket, OperatorInput::Remove { name }),
+                Err(rejection) => Err(rejection),
+            },
             Request::Leave { robot } => self.set_duty(&robot, false),
             Request::Join { robot } => self.set_duty(&robot, true),
             Request::Down => {
-                self.stopping.get_or_insert(self.core.now);
-                self.interrupt();
+                self.stopping.get_or_insert(self.core.now());
+                self.core.interrupt();
                 Ok(Answer::default())
             }
         };
@@ -70,25 +80,28 @@ impl Standing {
                 format!("an instruction or goal must not be empty or longer than {MAX_TEXT_BYTES} bytes");
             return Err(Rejection::BadRequest(why));
         }
-        if self.store.open().len() >= MAX_OPEN {
+        if self.store.submitted().count() >= MAX_OPEN {
             return Err(Rejection::Limit(format!(
                 "{MAX_OPEN} missions are open: wait for some, or cancel them"
             )));
         }
         let understanding = match &submission.objective {
-            Objective::Goal(goal) => Some(self.goal(goal).map_err(Rejection::BadRequest)?),
+            Objective::Goal(goal) => {
+                Some(Understanding::of_parts(&self.condition(goal).map_err(Rejection::BadRequest)?))
+            }
             Objective::Instruction(_) => None,
         };
-        let key = self.store.add(submission, self.core.now);
+        let key = self.store.add(submission, self.core.now());
         if let Some(understanding) = understanding {
             self.understand(key, understanding);
         }
         self.mission(&id)
     }
 
-    fn goal(&self, text: &str) -> Result<Understanding, String> {
+    /// Parses a condition and checks it against the world.
+    pub(super) fn condition(&self, text: &str) -> Result<Condition, String> {
         let goal = parse_condition(text).map_err(|report| report.to_string())?;
-        let team = &self.core.config.team;
+        let team = self.core.team();
         let mut problem = joint_problem(team, &Default::default(), &[], &goal);
         problem.init.clear();
         let report = check_problem(&team.domain, &problem, &Source::new("<goal>", text));
@@ -96,8 +109,11 @@ impl Standing {
             let help = error.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
             return Err(format!("in the goal: {}{help}", error.message));
         }
-        self.core.interpreter.ground_condition(&goal).map_err(|error| error.to_string())?;
-        Ok(Understanding::of_parts(&goal))
+        if let Some(gone) = self.pending_removals().find(|name| named_objects(&goal).contains(name)) {
+            return Err(format!("in the goal: {gone} is being removed"));
+        }
+        self.core.interpreter().ground_condition(&goal).map_err(|error| error.to_string())?;
+        Ok(goal)
     }
 
     fn status(&self, id: Option<&str>) -> Result<Answer, Rejection> {
@@ -105,49 +121,7 @@ impl Standing {
             Some(id) => self.mission(id)?.missions,
             None => self.store.all().cloned().collect(),
         };
-        let agents = (0..self.core.config.team.members.len() as u16).map(AgentId);
-        Ok(Answer { missions, robots: agents.map(|agent| self.robot(agent)).collect() })
-    }
-
-    fn robot(&self, agent: AgentId) -> RobotStatus {
-        let (roster, view) = (&self.core.fleet.roster, &self.core.fleet.view);
-        let attempt = view.status().attempts.iter().find(|attempt| attempt.agent == agent);
-        let (doubt, lost) = (attempt.and_then(|attempt| attempt.doubt.as_deref()), roster.lost_reason(agent));
-        let step = attempt.map(|attempt| &attempt.act).or_else(|| self.next_step(agent));
-        let state = match () {
-            () if doubt.is_some() => RobotState::InDoubt,
-            () if lost.is_some() => RobotState::Lost,
-            () if roster.report(agent).is_none() || view.frame().is_none() => RobotState::Joining,
-            () if roster.off_duty.contains(&agent) => RobotState::OffDuty,
-            () if self.leaving.contains(&agent) => RobotState::Leaving,
-            () if step.is_some() => RobotState::Busy,
-            () => RobotState::Idle,
-        };
-        RobotStatus {
-            name: self.core.name_of(agent),
-            state,
-            reason: doubt.or(lost).map(String::from),
-            pid: roster.report(agent).filter(|_| lost.is_none()).map(|report| report.pid),
-            step: step.map(ToString::to_string),
-            attempt: attempt.map(|attempt| attempt.id.clone()),
-        }
-    }
-
-    fn set_duty(&mut self, robot: &str, on: bool) -> Result<Answer, Rejection> {
-        let team = &self.core.config.team;
-        let Some(agent) = team.member(&Name::new(robot)).map(|member| AgentId(member as u16)) else {
-            let hint = nearest::hint(robot, team.members.iter().map(|member| member.name.as_str()));
-            return Err(Rejection::NotFound(format!("the world declares no robot {robot:?}{hint}")));
-        };
-        if on {
-            self.leaving.remove(&agent);
-            self.core.fleet.roster.off_duty.remove(&agent);
-        } else {
-            self.leaving.insert(agent);
-        }
-        (self.journalled.duty_changed, self.scheduling.stale) = (true, true);
-        self.schedule();
-        Ok(Answer { missions: Vec::new(), robots: vec![self.robot(agent)] })
+        Ok(Answer { missions, robots: self.robot_statuses(&self.agents()) })
     }
 
     /// Passes a request on to the arbiter. It is answered when a frame shows it, and so once it is journalled there.
@@ -161,8 +135,12 @@ impl Standing {
     }
 
     pub(super) fn answer_interventions(&mut self) {
-        let status = self.core.fleet.view.status();
-        self.core.fleet.interventions.retain(|(number, _)| *number > status.handled);
+        // A client may name an added object in its next request, so the fact table has to be here too.
+        if !self.core.view().is_readable() {
+            return;
+        }
+        self.core.drop_handled_inputs();
+        let status = self.core.view().status();
         while let Some(waiting) =
             self.intervening.first_entry().filter(|first| *first.key() <= status.handled)
         {
@@ -176,12 +154,10 @@ impl Standing {
 
     /// Once the steps in flight have ended, publishes a result: that makes the supervisor end the processes.
     pub(super) fn go_down(&mut self) {
-        let Some(since) = self.stopping.filter(|_| self.core.mission.result.is_none()) else { return };
-        let drained = matches!(self.core.phase, Phase::Idle) && self.core.running_attempts().next().is_none();
-        if drained || self.core.now >= since.after_ms(DRAIN_MS) {
-            let result = RunResult::unfinished(OutcomeKind::Success, "the team is down");
-            self.core.mission.result = serde_json::to_string(&result).ok();
-            self.core.say_outcome();
+        let Some(since) = self.stopping else { return };
+        let drained = self.core.activity() == Activity::Idle && self.core.running_attempts().next().is_none();
+        if drained || self.core.now() >= since.after_ms(DRAIN_MS) {
+            self.core.shut_down();
         }
     }
 }

@@ -2,10 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_protocol::Tick;
+use lamma_bidding::schema::named_objects;
+use lamma_pddl::Name;
+use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::api::{MissionStatus, State, Submission};
+use crate::auction::KeptStep;
 use crate::result::OutcomeKind;
 use crate::understand::Understanding;
 
@@ -17,6 +20,13 @@ pub const MAX_FINISHED: usize = 500;
 /// A mission's place in the order of submission.
 pub(super) type Key = u64;
 
+/// The job that the idle rule gives a robot has this key plus its id. It is not journalled, and clients do not see it.
+const IDLE_KEYS: Key = 1 << 62;
+
+pub(super) fn idle_key(agent: AgentId) -> Key {
+    IDLE_KEYS + Key::from(agent.0)
+}
+
 /// A mission that has not reached a final state.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Open {
@@ -27,7 +37,7 @@ pub(super) struct Open {
     pub since: Tick,
     /// `None` until its instruction is read.
     pub understanding: Option<Understanding>,
-    /// The objects whose state its goal prescribes.
+    /// The state variables that its goal prescribes.
     pub subjects: BTreeSet<String>,
     /// Its intermediate sub-goals that have been reached.
     pub reached: BTreeSet<usize>,
@@ -43,9 +53,58 @@ pub(super) struct Open {
     pub behind: BTreeSet<Key>,
     /// A search has to tell whether it is possible by itself.
     pub needs_check: bool,
+    /// Where the objects of its goal were when it first ran, as facts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origins: Option<Vec<String>>,
+    /// It would miss its deadline otherwise, so it outranks the other missions of its priority.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub pressed: bool,
+    /// How often planning for it has overrun the budget.
+    #[serde(default)]
+    pub overruns: u32,
+    #[serde(skip)]
+    pub hold: Option<Hold>,
+    /// The plan that was made for it beside the others.
+    #[serde(skip)]
+    pub prepared: Vec<KeptStep>,
+}
+
+/// What keeps a queued mission from being admitted, beside other missions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Hold {
+    /// It is being planned beside the others.
+    Planning,
+    /// The robot that carries its load rests.
+    Resting(AgentId),
 }
 
 impl Open {
+    /// The robot whose idle job it is.
+    pub fn idle_robot(&self) -> Option<AgentId> {
+        self.key.checked_sub(IDLE_KEYS).map(|agent| AgentId(agent as u16))
+    }
+
+    pub fn is_idle_job(&self) -> bool {
+        self.idle_robot().is_some()
+    }
+
+    /// Whether its goal names the object.
+    pub fn names(&self, object: &Name) -> bool {
+        let mut subgoals = self.understanding.iter().flat_map(|task| &task.subgoals);
+        subgoals.any(|subgoal| named_objects(&subgoal.goal).contains(object))
+    }
+
+    /// Whether a robot has worked on it.
+    pub fn has_begun(&self) -> bool {
+        !self.status.robots.is_empty()
+    }
+
+    /// When it should be done, or else is aborted.
+    pub fn due(&self) -> Option<Tick> {
+        let Submission { deadline_ms, time_limit_ms, .. } = self.status.submission;
+        deadline_ms.into_iter().chain(time_limit_ms).min().map(|ms| self.submitted.after_ms(ms))
+    }
+
     pub fn id(&self) -> &str {
         &self.status.submission.id
     }
@@ -85,6 +144,11 @@ impl Store {
     pub fn add(&mut self, submission: Submission, now: Tick) -> Key {
         let key = self.next;
         self.next += 1;
+        self.insert(key, submission, now);
+        key
+    }
+
+    pub fn insert(&mut self, key: Key, submission: Submission, now: Tick) {
         let status = MissionStatus {
             submission,
             state: State::Queued,
@@ -94,8 +158,8 @@ impl Store {
             robots: Vec::new(),
             first_step_ms: None,
             total_ms: None,
+            expected_ms: None,
         };
-        self.news.push(status.clone());
         let mission = Open {
             key,
             status,
@@ -110,15 +174,27 @@ impl Store {
             misfits: 0,
             behind: BTreeSet::new(),
             needs_check: false,
+            origins: None,
+            pressed: false,
+            overruns: 0,
+            hold: None,
+            prepared: Vec::new(),
         };
+        if !mission.is_idle_job() {
+            self.news.push(mission.status.clone());
+        }
         self.open.insert(key, mission);
         self.edited.insert(key);
-        key
     }
 
-    /// The open missions, oldest first.
-    pub fn open(&self) -> impl ExactSizeIterator<Item = &Open> {
+    /// The open missions, oldest first, and then the idle jobs.
+    pub fn open(&self) -> impl Iterator<Item = &Open> {
         self.open.values()
+    }
+
+    /// The same without the idle jobs.
+    pub fn submitted(&self) -> impl DoubleEndedIterator<Item = &Open> {
+        self.open.range(..IDLE_KEYS).map(|(_, mission)| mission)
     }
 
     pub fn keys(&self, wanted: impl Fn(&Open) -> bool) -> Vec<Key> {
@@ -135,7 +211,7 @@ impl Store {
 
     pub fn all(&self) -> impl DoubleEndedIterator<Item = &MissionStatus> {
         let finished = self.finished.iter().map(|(_, status)| status);
-        finished.chain(self.open.values().map(|mission| &mission.status))
+        finished.chain(self.submitted().map(|mission| &mission.status))
     }
 
     pub fn find(&self, id: &str) -> Option<&MissionStatus> {
@@ -148,7 +224,7 @@ impl Store {
         let visible = |status: &MissionStatus| (status.state, status.reason.clone(), status.outcome);
         let before = visible(&mission.status);
         change(mission);
-        if visible(&mission.status) != before {
+        if visible(&mission.status) != before && !mission.is_idle_job() {
             self.news.push(mission.status.clone());
         }
         self.edited.insert(key);
@@ -166,7 +242,7 @@ impl Store {
 
     /// Moves a mission to a final state.
     pub fn end(&mut self, key: Key, state: State, outcome: OutcomeKind, reason: Option<String>, now: Tick) {
-        let Some(mission) = self.open.remove(&key) else { return };
+        let Some(mission) = self.open.remove(&key).filter(|mission| !mission.is_idle_job()) else { return };
         let total_ms = Some(mission.age_ms(now));
         let status = MissionStatus { state, outcome: Some(outcome), reason, total_ms, ..mission.status };
         self.news.push(status.clone());
@@ -180,12 +256,15 @@ impl Store {
 
     pub fn take_changes(&mut self) -> Changes {
         let edited = std::mem::take(&mut self.edited);
-        let open = edited.iter().filter_map(|key| self.open.get(key)).cloned().collect();
+        let open = edited.range(..IDLE_KEYS).filter_map(|key| self.open.get(key)).cloned().collect();
         Changes { open, finished: std::mem::take(&mut self.ended) }
     }
 
     pub fn snapshot(&self) -> Changes {
-        Changes { open: self.open().cloned().collect(), finished: self.finished.iter().cloned().collect() }
+        Changes {
+            open: self.submitted().cloned().collect(),
+            finished: self.finished.iter().cloned().collect(),
+        }
     }
 
     pub fn apply(&mut self, changes: Changes) {

@@ -82,7 +82,7 @@ impl Coordinator {
     }
 
     /// The steps of a closed plan that are still to be done, as far as the recovery policy keeps them.
-    fn steps_left(&self, plan: &TeamPlan, done: &[StepIndex]) -> Vec<KeptStep> {
+    pub(crate) fn steps_left(&self, plan: &TeamPlan, done: &[StepIndex]) -> Vec<KeptStep> {
         if self.options.recovery == Recovery::Replan {
             return Vec::new();
         }

@@ -1,0 +1,61 @@
+//! The team follows the objects and robots that the arbiter has added and removed.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Domain, Init, TypedName};
+use lamma_protocol::AgentId;
+
+use crate::machine::Coordinator;
+use crate::team::{Member, Team};
+
+impl Coordinator {
+    pub(super) fn follow_objects(&mut self) {
+        let Some(changes) = self.fleet.view.objects() else { return };
+        let declared = self.fleet.declared.get_or_insert_with(|| self.config.team.clone());
+        let removed: BTreeSet<Name> = changes.removed.iter().map(Name::new).collect();
+        let mut team = Team { members: self.config.team.members.clone(), ..Team::clone(declared) };
+        team.objects.retain(|object| !removed.contains(&object.name));
+        team.objects
+            .extend(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type)));
+        team.numbers.retain(|(Init::Fact(atom) | Init::Value(atom, _))| {
+            !atom.args.iter().any(|a| removed.contains(a))
+        });
+        for robot in &changes.robots {
+            while team.members.len() <= robot.agent.index() {
+                let name = Name::new(format!("lamma-vacant-{}", team.members.len()));
+                team.members.push(Member { name, domain: domain_with(&team, &[]) });
+            }
+            let member = Member { name: Name::new(&robot.name), domain: domain_with(&team, &robot.skills) };
+            team.members[robot.agent.index()] = member;
+        }
+        self.interpreter = match team.interpreter() {
+            Ok(interpreter) => interpreter,
+            Err(error) => {
+                return self.fault(format!("the simulator's objects do not fit the domain: {error}"));
+            }
+        };
+        let living: BTreeSet<&Name> =
+            team.objects.iter().chain(&team.domain.constants).map(|o| &o.name).collect();
+        let places = (0..).map(AgentId).zip(&team.members);
+        let vacant = places.filter(|(_, member)| !living.contains(&member.name)).map(|(agent, _)| agent);
+        self.fleet.roster.reseat(team.members.len(), vacant.collect());
+        self.outbox.directives.grow(team.members.len());
+        let has_grown = team.members.len() > self.config.team.members.len();
+        self.config.team = Arc::new(team);
+        self.timed = OnceLock::new();
+        // A plan has a list of steps for each member.
+        if has_grown {
+            self.interrupt();
+        }
+    }
+}
+
+/// The team's domain with these actions alone. Robots of one kind share it.
+fn domain_with(team: &Team, skills: &[String]) -> Arc<Domain> {
+    let mut domain = Domain::clone(&team.domain);
+    domain.actions.retain(|action| skills.iter().any(|skill| action.name == skill.as_str()));
+    let same = team.members.iter().find(|member| member.domain.actions == domain.actions);
+    same.map_or_else(|| Arc::new(domain), |member| member.domain.clone())
+}

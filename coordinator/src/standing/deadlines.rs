@@ -1,0 +1,87 @@
+//! Deadlines: when a mission's plan ends on the wall clock, and what follows if that is too late.
+
+use std::collections::BTreeMap;
+
+use lamma_protocol::Tick;
+use lamma_protocol::status::Attempt;
+
+use super::Standing;
+use super::api::State;
+use super::store::Open;
+
+/// How long a unit of logical time has taken in executors' steps.
+#[derive(Debug, Default)]
+pub(super) struct Pace {
+    /// When each running attempt was first seen, and its planned duration.
+    running: BTreeMap<String, (Tick, f64)>,
+    elapsed_ms: f64,
+    units: f64,
+}
+
+impl Pace {
+    pub fn follow(&mut self, attempts: &[Attempt], failed: &[(Attempt, String)], now: Tick) {
+        for (id, (since, duration)) in std::mem::take(&mut self.running) {
+            if attempts.iter().any(|attempt| attempt.id == id) {
+                self.running.insert(id, (since, duration));
+            } else if failed.iter().all(|(attempt, _)| attempt.id != id) {
+                self.elapsed_ms += now.since_us(since) as f64 / 1e3;
+                self.units += duration;
+            }
+        }
+        for attempt in attempts {
+            match attempt.doubt {
+                Some(_) => drop(self.running.remove(&attempt.id)),
+                None => drop(self.running.entry(attempt.id.clone()).or_insert((now, attempt.duration))),
+            }
+        }
+    }
+}
+
+/// By how many seconds a mission that is done `ms` after its submission misses its deadline.
+pub(super) fn lateness(mission: &Open, ms: f64) -> Option<f64> {
+    let late = ms - mission.status.submission.deadline_ms? as f64;
+    (late > 0.0).then_some(late / 1e3)
+}
+
+impl Standing {
+    /// The wall time of one unit, in milliseconds: as set, or else as simulated or measured.
+    fn time_unit_ms(&self) -> Option<f64> {
+        match self.rules.time_unit {
+            Some(unit) => Some(unit.as_secs_f64() * 1e3),
+            None if !self.core.view().status().has_executors => Some(self.core.settings().0.step_ms as f64),
+            None => (self.pace.units > 0.0).then(|| self.pace.elapsed_ms / self.pace.units),
+        }
+    }
+
+    /// Compares the plan with the deadlines, once. A mission that it makes late gets the first choice of robots; one
+    /// that is late all the same says so, and goes on.
+    pub(super) fn judge_deadlines(&mut self) {
+        let Some(unit) = self.time_unit_ms() else { return };
+        if std::mem::replace(&mut self.progress.judged, true) {
+            return;
+        }
+        let now = self.core.now();
+        let has_deadline = |mission: &Open| mission.status.submission.deadline_ms.is_some();
+        for key in self.store.keys(|mission| mission.is(State::Running) && has_deadline(mission)) {
+            let Some(mission) = self.store.get(key) else { continue };
+            let expected = mission.age_ms(now) + unit * self.progress.time_left(key);
+            let late = lateness(mission, expected);
+            let is_in_the_way = |other: &Open| {
+                let same_priority = other.status.submission.priority == mission.status.submission.priority;
+                other.key != key && other.is(State::Running) && same_priority && !other.pressed
+            };
+            if late.is_some() && !mission.pressed && self.store.submitted().any(is_in_the_way) {
+                self.store.set(key, State::Queued, None, now);
+                self.store.edit(key, |mission| mission.pressed = true);
+                self.core.interrupt();
+                continue;
+            }
+            let why =
+                late.map(|late| format!("its deadline will be missed: the plan ends {late:.1} s after it"));
+            self.store.edit(key, |mission| {
+                mission.status.expected_ms = Some(expected.round());
+                mission.status.reason = why;
+            });
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! The idle rule: a robot without work whose condition holds gets a job that any mission preempts.
+
+use std::collections::BTreeMap;
+
+use lamma_planner::WorldState;
+use lamma_protocol::{AgentId, Tick};
+
+use super::Standing;
+use super::api::{Objective, State, Submission};
+use super::store::{Key, idle_key};
+use crate::result::OutcomeKind;
+use crate::understand::Understanding;
+
+/// Stands for the robot in the conditions of an [`IdleRule`].
+pub const IDLE_ROBOT: &str = "lamma-idle-robot";
+
+/// The pause after an idle job without a plan. It doubles while the robot's condition goes on holding.
+const FIRST_PAUSE_MS: u64 = 5_000;
+const LONGEST_PAUSE_MS: u64 = 300_000;
+
+/// Two PDDL conditions about [`IDLE_ROBOT`].
+#[derive(Clone, Debug)]
+pub struct IdleRule {
+    /// When a robot without work gets the job.
+    pub when: String,
+    /// What the job is to achieve.
+    pub goal: String,
+}
+
+/// A robot whose idle job has no plan.
+#[derive(Debug)]
+pub(super) struct Setback {
+    pub why: String,
+    pause_ms: u64,
+    retry_at: Tick,
+}
+
+pub(super) type Setbacks = BTreeMap<AgentId, Setback>;
+
+impl Standing {
+    /// Gives each robot without work its idle job, or takes it from one that has got work.
+    pub(super) fn apply_idle_rule(&mut self, state: &WorldState) {
+        let Some(rule) = self.rules.idle.clone() else { return };
+        let (available, now) = (self.core.roster().available(), self.core.now());
+        for agent in self.agents() {
+            let key = idle_key(agent);
+            if !available.contains(&agent.index())
+                || self.leaving.contains(&agent)
+                || self.next_step(agent).is_some()
+            {
+                if self.store.is(key, State::Running) {
+                    self.core.interrupt();
+                }
+                self.store.end(key, State::Cancelled, OutcomeKind::GaveUp, None, now);
+                continue;
+            }
+            if self.store.get(key).is_some() || self.has_attempt(agent) {
+                continue;
+            }
+            let name = self.core.name_of(agent);
+            // The rule may not fit this kind of robot.
+            let [Ok(when), Ok(goal)] =
+                [&rule.when, &rule.goal].map(|text| self.condition(&text.replace(IDLE_ROBOT, &name)))
+            else {
+                continue;
+            };
+            if !self.core.reaches(state, &when) || self.core.reaches(state, &goal) {
+                self.setbacks.remove(&agent);
+            } else if self.setbacks.get(&agent).is_none_or(|setback| setback.retry_at <= now) {
+                let mut task = Understanding::of_goal(&goal);
+                task.subgoals[0].text = goal.to_string();
+                task.subgoals[0].meant_for = vec![name.clone()];
+                self.store.insert(
+                    key,
+                    Submission::new(format!("idle/{name}"), Objective::Goal(goal.to_string())),
+                    now,
+                );
+                self.store.edit(key, |job| job.understanding = Some(task));
+            }
+        }
+    }
+
+    /// The next idle job to admit. One at a time, so that it is clear which has no plan.
+    pub(super) fn queued_idle_job(&self) -> Option<Key> {
+        let mut jobs = self.store.open().filter(|job| job.is_idle_job() && job.is(State::Queued));
+        let is_free = |agent| self.next_step(agent).is_none();
+        jobs.find(|job| job.hold.is_none() && job.idle_robot().is_some_and(is_free)).map(|job| job.key)
+    }
+
+    /// Drops the robot's idle job, and tries again later.
+    pub(super) fn set_back(&mut self, agent: AgentId, why: String) {
+        let now = self.core.now();
+        let last = self.setbacks.get(&agent).map(|setback| setback.pause_ms);
+        let pause_ms = last.map_or(FIRST_PAUSE_MS, |last| (2 * last).min(LONGEST_PAUSE_MS));
+        self.setbacks.insert(agent, Setback { why, pause_ms, retry_at: now.after_ms(pause_ms) });
+        self.store.end(idle_key(agent), State::Failed, OutcomeKind::GaveUp, None, now);
+    }
+}

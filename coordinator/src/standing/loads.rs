@@ -1,0 +1,94 @@
+//! What robots carry, and taking it back when its mission is withdrawn.
+
+use std::collections::BTreeSet;
+
+use lamma_bidding::schema::{destinations, has_actor};
+use lamma_pddl::ast::{Condition, Domain, GroundAtom};
+use lamma_pddl::{Name, parse_condition, parse_ground_atom};
+use lamma_protocol::AgentId;
+
+use super::Standing;
+use super::api::{Objective, Submission};
+use super::store::{Key, Open};
+use super::variables::changes;
+use crate::understand::Understanding;
+
+/// The predicates that say that a robot carries an object: an action adds such a fact about its actor and the object,
+/// and deletes one that ties the object to something else.
+pub(super) fn carrying_predicates(domain: &Domain) -> BTreeSet<Name> {
+    let places: BTreeSet<&Name> =
+        domain.actions.iter().flat_map(destinations).map(|to| &to.predicate).collect();
+    let mut predicates = BTreeSet::new();
+    for action in &domain.actions {
+        let (added, mut deleted) = changes(action);
+        deleted.retain(|atom| atom.args.len() > 1 && !has_actor(action, &atom.args));
+        for atom in
+            added.iter().filter(|atom| has_actor(action, &atom.args) && !places.contains(&atom.predicate))
+        {
+            if deleted.iter().any(|before| before.args.iter().any(|arg| atom.args.contains(arg))) {
+                predicates.insert(atom.predicate.clone());
+            }
+        }
+    }
+    predicates
+}
+
+impl Standing {
+    /// Each robot with each object that it carries.
+    pub(super) fn loads(&self, facts: &BTreeSet<GroundAtom>) -> Vec<(AgentId, Name)> {
+        let team = self.core.team();
+        let mut loads = Vec::new();
+        for fact in facts.iter().filter(|fact| self.carrying.contains(&fact.predicate)) {
+            for carrier in fact.args.iter().filter_map(|arg| team.member(arg)) {
+                let objects = fact.args.iter().filter(|arg| team.member(arg).is_none());
+                loads.extend(objects.map(|object| (AgentId(carrier as u16), object.clone())));
+            }
+        }
+        loads
+    }
+
+    /// Notes, for each argument of each fact of the mission's goal, the one fact of that predicate that it has now.
+    pub(super) fn note_origins(&mut self, key: Key, facts: &BTreeSet<GroundAtom>) {
+        let Some(mission) = self.store.get(key).filter(|mission| mission.origins.is_none()) else { return };
+        let mut origins = BTreeSet::new();
+        for goal in self.ground_goals(mission).unwrap_or_default() {
+            for atom in goal.literals().into_iter().map(|literal| &literal.atom) {
+                let first = GroundAtom { predicate: atom.predicate.clone(), args: Vec::new() };
+                let kin = facts.range(first..).take_while(|fact| fact.predicate == atom.predicate);
+                for (at, object) in atom.args.iter().enumerate().filter(|_| atom.args.len() > 1) {
+                    let mut own = kin.clone().filter(|fact| fact.args.get(at) == Some(object));
+                    if let (Some(only), None) = (own.next(), own.next()) {
+                        origins.insert(only.to_string());
+                    }
+                }
+            }
+        }
+        self.store.edit(key, |mission| mission.origins = Some(origins.into_iter().collect()));
+    }
+
+    /// Hands in a mission that takes the loads of a withdrawn one back, unless another open mission is about them.
+    pub(super) fn return_loads(&mut self, withdrawn: &Open, facts: &BTreeSet<GroundAtom>) {
+        let mut loads = self.loads(facts);
+        loads.retain(|(carrier, object)| {
+            withdrawn.status.robots.contains(&self.core.name_of(*carrier))
+                && !self.store.submitted().any(|other| other.names(object))
+        });
+        let is_of_load = |origin: &&String| {
+            parse_ground_atom(origin)
+                .is_ok_and(|fact| loads.iter().any(|(_, object)| fact.args.contains(object)))
+        };
+        let origins = withdrawn.origins.iter().flatten().filter(is_of_load);
+        let mut parts: Vec<Condition> = origins.filter_map(|origin| parse_condition(origin).ok()).collect();
+        let id = format!("{}/return", withdrawn.id());
+        if parts.is_empty() || self.store.find(&id).is_some() {
+            return;
+        }
+        let goal = if parts.len() == 1 { parts.remove(0) } else { Condition::And(parts) };
+        let mut submission = Submission::new(id, Objective::Goal(goal.to_string()));
+        submission.priority = withdrawn.status.submission.priority;
+        let key = self.store.add(submission, self.core.now());
+        self.understand(key, Understanding::of_parts(&goal));
+        // It goes on where the withdrawn mission has stopped, so it waits for no free robot.
+        self.store.edit(key, |mission| mission.status.robots.clone_from(&withdrawn.status.robots));
+    }
+}

@@ -1,0 +1,99 @@
+//! Objects that come and go, as they concern the missions. The arbiter keeps the objects themselves.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_planner::GroundCondition;
+use lamma_planner::interpreter::InterpretError;
+use lamma_protocol::internal::OperatorInput;
+
+use super::Standing;
+use super::api::{Rejection, State};
+use super::store::{Key, Open};
+use crate::understand::Understanding;
+
+impl Standing {
+    pub(super) fn ground_goals(&self, mission: &Open) -> Result<Vec<GroundCondition>, InterpretError> {
+        let subgoals = mission.understanding.iter().flat_map(|task| &task.subgoals);
+        subgoals.map(|subgoal| self.core.interpreter().ground_condition(&subgoal.goal)).collect()
+    }
+
+    /// Notes what a mission means.
+    pub(super) fn understand(&mut self, key: Key, understanding: Understanding) {
+        self.store.edit(key, |mission| {
+            mission.status.assumptions.clone_from(&understanding.assumptions);
+            mission.understanding = Some(understanding);
+        });
+        self.note_subjects(key);
+    }
+
+    fn note_subjects(&mut self, key: Key) {
+        let Some(mission) = self.store.get(key) else { return };
+        let goals = match self.ground_goals(mission) {
+            Ok(goals) => goals,
+            Err(error) => {
+                return self.withdraw(key, Some(format!("its goal no longer fits the world: {error}")));
+            }
+        };
+        let mut subjects = BTreeSet::new();
+        goals.iter().for_each(|goal| self.variables.collect(goal, &mut subjects));
+        if subjects != mission.subjects {
+            self.store.edit(key, |mission| mission.subjects = subjects);
+        }
+    }
+
+    /// A quantified goal means something else among other objects.
+    pub(super) fn follow_objects(&mut self) {
+        let generation = self.core.view().generation();
+        if std::mem::replace(&mut self.generation, generation) == generation {
+            return;
+        }
+        for key in self.store.keys(|mission| !mission.is(State::Cancelling)) {
+            self.note_subjects(key);
+        }
+        let off_duty = &self.core.roster().off_duty;
+        if *off_duty != self.journalled.off_duty {
+            self.duty_changed();
+        }
+        for (ticket, request) in std::mem::take(&mut self.deferred) {
+            self.request(ticket, request);
+        }
+    }
+
+    /// The objects that the arbiter has been asked to remove.
+    pub(super) fn pending_removals(&self) -> impl Iterator<Item = Name> {
+        self.core.pending_inputs().filter_map(|input| match input {
+            OperatorInput::Remove { name } => Some(Name::new(name)),
+            _ => None,
+        })
+    }
+
+    /// Refuses to remove what a mission, a planned step or a carrier needs. The arbiter knows the open steps.
+    pub(super) fn may_remove(&self, text: &str) -> Result<(), Rejection> {
+        let (name, team) = (Name::new(text), self.core.team());
+        let refuse = |why: String| Err(Rejection::BadRequest(format!("{text} cannot be removed: {why}")));
+        if !team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name) {
+            let hint =
+                lamma_domains::nearest::hint(text, team.objects.iter().map(|object| object.name.as_str()));
+            return Err(Rejection::NotFound(format!("the world has no object {text:?}{hint}")));
+        }
+        if let Some(mission) = self.store.submitted().find(|mission| mission.names(&name)) {
+            return refuse(format!("the mission {} names it; wait for it, or cancel it", mission.id()));
+        }
+        let mut steps = self.agents().into_iter().flat_map(|agent| self.steps_ahead(agent));
+        if let Some(step) = steps.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
+            return refuse(format!(
+                "the step {step} is planned; wait for it, after `lamma leave` for a robot"
+            ));
+        }
+        let loads = self.loads(&self.core.view().state().unwrap_or_default());
+        match loads.iter().find(|(carrier, load)| *load == name || team.members[carrier.index()].name == name)
+        {
+            Some((carrier, load)) => refuse(format!(
+                "{} carries {load}; have it put down, or say where it is with `lamma observe`",
+                self.core.name_of(*carrier)
+            )),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,93 @@
+//! Whether a robot is stranded: it has too little left of what moving uses up to reach a place where it can refill.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use lamma_bidding::schema::{destinations, effects, has_actor};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, GroundAtom, Signature};
+use lamma_planner::{Limits, Outcome, SearchOptions, WorldState, ground, solve};
+
+use crate::problem::joint_problem;
+use crate::team::Team;
+
+const REFILLED: &str = "lamma-refilled";
+const EXPANSIONS: u64 = 20_000;
+/// More than any way uses up.
+const PLENTY: f64 = 1e9;
+
+/// The actor's numbers that the action changes in one of these ways.
+fn own_numbers<'a>(action: &'a Action, ways: &'a [AssignOp]) -> impl Iterator<Item = &'a Name> {
+    effects(&action.effect).into_iter().filter_map(move |effect| match effect {
+        Effect::Assign(way, term, _) if ways.contains(way) && has_actor(action, &term.args) => {
+            Some(&term.function)
+        }
+        _ => None,
+    })
+}
+
+fn refills(action: &Action) -> impl Iterator<Item = &Name> {
+    own_numbers(action, &[AssignOp::Increase, AssignOp::Assign])
+}
+
+/// The functions that moving uses up and that can be refilled.
+pub(super) fn consumables(domain: &Domain) -> BTreeSet<Name> {
+    let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
+    let used: BTreeSet<&Name> = moves.flat_map(|action| own_numbers(action, &[AssignOp::Decrease])).collect();
+    domain.actions.iter().flat_map(refills).filter(|name| used.contains(name)).cloned().collect()
+}
+
+/// A search for one robot's way to a refill.
+#[derive(Clone, Debug)]
+pub(super) struct RangeCheck {
+    pub team: Arc<Team>,
+    pub member: usize,
+    pub state: WorldState,
+}
+
+impl RangeCheck {
+    /// Why the robot is stranded: there is no way with what it has, and there would be one with more.
+    pub fn run(&self, cancel: &AtomicBool) -> Option<String> {
+        let (robot, consumables) = (&self.team.members[self.member].name, consumables(&self.team.domain));
+        if !matches!(self.search(&self.state, &consumables, cancel)?, Outcome::Unsolvable(_)) {
+            return None;
+        }
+        let mut full = self.state.clone();
+        let mut levels = Vec::new();
+        for (term, value) in &mut full.values {
+            if consumables.contains(&term.predicate) && term.args.contains(robot) {
+                levels.push(format!("{term} is {value}"));
+                *value = PLENTY;
+            }
+        }
+        let found = matches!(self.search(&full, &consumables, cancel)?, Outcome::Found(_));
+        found.then(|| format!("{}: too little to reach a place to refill", levels.join(", ")))
+    }
+
+    fn search(
+        &self,
+        state: &WorldState,
+        consumables: &BTreeSet<Name>,
+        cancel: &AtomicBool,
+    ) -> Option<Outcome> {
+        let team = self.team.with_numbers(state);
+        let (mut domain, skills): (Domain, Vec<GroundAtom>) = team.joint(&[self.member]);
+        let refilled = Atom { predicate: Name::new(REFILLED), args: Vec::new() };
+        domain.predicates.push(Signature { name: Name::new(REFILLED), params: Vec::new(), private_to: None });
+        for action in &mut domain.actions {
+            if refills(action).any(|name| consumables.contains(name)) {
+                action.effect = Effect::Add(refilled.clone());
+            }
+        }
+        let problem = joint_problem(&team, &state.facts, &skills, &Condition::Atom(refilled));
+        let limits = Limits { expansions: Some(EXPANSIONS), ..Limits::default() };
+        let task = ground(&domain, &problem, &limits.for_grounding(cancel)).ok()?;
+        Some(solve(
+            &task,
+            &SearchOptions { improvement: Some(0), ..SearchOptions::default() },
+            &limits,
+            cancel,
+        ))
+    }
+}

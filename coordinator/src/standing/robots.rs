@@ -1,0 +1,179 @@
+//! The robots as the scheduler and its clients see them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_domains::nearest;
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+use lamma_protocol::AgentId;
+
+use super::Standing;
+use super::api::{Answer, Rejection, RobotState, RobotStatus};
+use super::store::idle_key;
+
+/// How often robots without work are looked at while the world state changes, and while it does not.
+const LOOK_MS: u64 = 200;
+const LOOK_AGAIN_MS: u64 = 1_000;
+
+/// What a robot's range depends on: the facts and numbers that name it.
+#[derive(Debug, Default, PartialEq)]
+struct Situation {
+    facts: Vec<GroundAtom>,
+    values: Vec<f64>,
+}
+
+/// Which robots are stranded.
+#[derive(Debug, Default)]
+pub(super) struct Ranges {
+    situations: BTreeMap<AgentId, Situation>,
+    /// Robots whose situation has changed since it was checked.
+    pub unchecked: BTreeSet<AgentId>,
+    pub stranded: BTreeMap<AgentId, String>,
+}
+
+impl Standing {
+    /// The robots that exist.
+    pub(super) fn agents(&self) -> Vec<AgentId> {
+        let places = (0..self.core.team().members.len() as u16).map(AgentId);
+        places.filter(|agent| !self.core.roster().is_vacant(*agent)).collect()
+    }
+
+    pub(super) fn has_attempt(&self, agent: AgentId) -> bool {
+        self.core.running_attempts().any(|attempt| attempt.agent == agent)
+    }
+
+    /// The robots that could begin a mission now. An idle job does not count as work.
+    pub(super) fn free_robots(&self) -> Vec<AgentId> {
+        let is_working = |agent: AgentId| {
+            let idle_job = self.store.get(idle_key(agent));
+            let mut own = self.core.running_attempts().filter(|attempt| attempt.agent == agent);
+            self.next_step(agent).is_some()
+                || own.any(|attempt| idle_job.is_none_or(|job| !job.attempts.contains(&attempt.id)))
+        };
+        let available = self.core.roster().available().into_iter().map(|member| AgentId(member as u16));
+        available.filter(|agent| !self.leaving.contains(agent) && !is_working(*agent)).collect()
+    }
+
+    /// Applies the idle rule, and notes whose range has to be checked.
+    pub(super) fn look_at_robots(&mut self) {
+        let (now, version) = (self.core.now(), self.core.view().frame().map(|frame| frame.version()));
+        let pause = if version == self.looked.1 { LOOK_AGAIN_MS } else { LOOK_MS };
+        let has_rules = self.rules.idle.is_some() || self.has_consumables;
+        if !has_rules || now < self.looked.0.after_ms(pause) || self.stopping.is_some() {
+            return;
+        }
+        let Some(state) = self.core.world_state() else { return };
+        self.looked = (now, version);
+        self.apply_idle_rule(&state);
+        if self.has_consumables {
+            self.agents().into_iter().for_each(|agent| self.note_situation(agent, &state));
+        }
+    }
+
+    fn note_situation(&mut self, agent: AgentId, state: &WorldState) {
+        if self.has_attempt(agent) || self.next_step(agent).is_some() {
+            self.ranges.situations.remove(&agent);
+            self.ranges.unchecked.remove(&agent);
+            self.ranges.stranded.remove(&agent);
+            return;
+        }
+        let name = &self.core.team().members[agent.index()].name;
+        let situation = Situation {
+            facts: state.facts.iter().filter(|fact| fact.args.contains(name)).cloned().collect(),
+            values: state
+                .values
+                .iter()
+                .filter(|(term, _)| term.args.contains(name))
+                .map(|(_, v)| *v)
+                .collect(),
+        };
+        if self.ranges.situations.get(&agent) != Some(&situation) {
+            self.ranges.situations.insert(agent, situation);
+            self.ranges.unchecked.insert(agent);
+        }
+    }
+
+    pub(super) fn robot_statuses(&self, agents: &[AgentId]) -> Vec<RobotStatus> {
+        let loads = self.loads(&self.core.view().state().unwrap_or_default());
+        agents.iter().map(|agent| self.robot_status(*agent, &loads)).collect()
+    }
+
+    fn robot_status(&self, agent: AgentId, loads: &[(AgentId, Name)]) -> RobotStatus {
+        let (roster, view) = (self.core.roster(), self.core.view());
+        let attempt = view.status().attempts.iter().find(|attempt| attempt.agent == agent);
+        let step = attempt.map(|attempt| &attempt.act).or_else(|| self.next_step(agent));
+        let lost = roster.lost_reason(agent);
+        let idle_job = self.store.get(idle_key(agent)).map(|job| job.status.submission.objective.text());
+        let idle_job = idle_job.map(|goal| format!("by the idle rule: {goal}"));
+        let (state, reason) = if let Some(doubt) = attempt.and_then(|attempt| attempt.doubt.clone()) {
+            (RobotState::InDoubt, Some(doubt))
+        } else if let Some(why) = lost {
+            (RobotState::Lost, Some(why.into()))
+        } else if roster.is_joining(agent) || view.frame().is_none() || view.generation().is_none() {
+            (RobotState::Joining, None)
+        } else if roster.off_duty.contains(&agent) {
+            (RobotState::OffDuty, self.ranges.stranded.get(&agent).cloned())
+        } else if self.leaving.contains(&agent) {
+            (RobotState::Leaving, None)
+        } else if let Some(why) = self.failures.rest_reason(agent) {
+            (RobotState::Resting, Some(why.into()))
+        } else if step.is_some() {
+            (RobotState::Busy, idle_job)
+        } else if let Some(why) = self.ranges.stranded.get(&agent) {
+            (RobotState::Stranded, Some(why.clone()))
+        } else {
+            let setback =
+                self.setbacks.get(&agent).map(|setback| format!("its idle job has no plan: {}", setback.why));
+            (RobotState::Idle, idle_job.or(setback))
+        };
+        RobotStatus {
+            name: self.core.name_of(agent),
+            state,
+            reason,
+            pid: roster.report(agent).filter(|_| lost.is_none()).map(|report| report.pid),
+            step: step.map(ToString::to_string),
+            attempt: attempt.map(|attempt| attempt.id.clone()),
+            load: loads
+                .iter()
+                .filter(|(carrier, _)| *carrier == agent)
+                .map(|(_, object)| object.to_string())
+                .collect(),
+        }
+    }
+
+    pub(super) fn set_duty(&mut self, robot: &str, on: bool) -> Result<Answer, Rejection> {
+        let (team, agents) = (self.core.team(), self.agents());
+        let name_of = |agent: &AgentId| team.members[agent.index()].name.as_str();
+        let Some(&agent) = agents.iter().find(|agent| name_of(agent).eq_ignore_ascii_case(robot)) else {
+            let hint = nearest::hint(robot, agents.iter().map(name_of));
+            return Err(Rejection::NotFound(format!("the world has no robot {robot:?}{hint}")));
+        };
+        if on {
+            self.leaving.remove(&agent);
+            self.core.roster_mut().off_duty.remove(&agent);
+            self.failures.pardon(agent);
+            self.setbacks.remove(&agent);
+        } else {
+            self.leaving.insert(agent);
+        }
+        self.duty_changed();
+        self.schedule();
+        Ok(Answer { missions: Vec::new(), robots: self.robot_statuses(&[agent]) })
+    }
+
+    pub(super) fn release_leavers(&mut self) {
+        let is_done = |agent: &AgentId| self.next_step(*agent).is_none() && !self.has_attempt(*agent);
+        let done: Vec<AgentId> = self.leaving.iter().copied().filter(is_done).collect();
+        for agent in done {
+            self.leaving.remove(&agent);
+            self.core.roster_mut().off_duty.insert(agent);
+            self.duty_changed();
+        }
+    }
+
+    pub(super) fn duty_changed(&mut self) {
+        self.journalled.duty_changed = true;
+        self.scheduling.stale = true;
+    }
+}

@@ -1,0 +1,280 @@
+//! A round of planning: which missions it is for, which robots may get them, and what its failure means for each.
+
+use std::collections::BTreeSet;
+
+use lamma_planner::GroundCondition;
+use lamma_protocol::{AgentId, Tick};
+
+use super::Standing;
+use super::api::State;
+use super::lineup::Lineup;
+use super::store::{Hold, Key, Open, idle_key};
+use crate::auction::KeptStep;
+use crate::machine::service::Round;
+use crate::result::OutcomeKind;
+
+/// How long several missions may be planned for together. One alone has the team's time limit.
+const SHARED_PLANNING_MS: u64 = 10_000;
+/// How long a round may hold up other missions: this long, or so many times as long as the last successful one took.
+const BUDGET_MS: u64 = 2_000;
+const BUDGET_FACTOR: u64 = 4;
+
+#[derive(Debug, Default)]
+pub(super) struct Rounds {
+    /// Running missions that have not been part of a plan since their admission.
+    newcomers: BTreeSet<Key>,
+    began: Tick,
+    /// How long the last successful round took.
+    took_us: u64,
+    offer: Offer,
+    /// The generation of the circumstances when the round began.
+    generation: u64,
+    /// A robot has been out since then. It may be back by the time the verdict is read.
+    pub short_handed: bool,
+}
+
+/// To whom the newcomers are offered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Offer {
+    /// To the free robots, if there are enough.
+    #[default]
+    Undecided,
+    FreeRobots,
+    /// The free robots have failed.
+    AllRobots,
+}
+
+fn parts(goal: &GroundCondition) -> usize {
+    match goal {
+        GroundCondition::And(conjuncts) => conjuncts.iter().map(parts).sum(),
+        _ => 1,
+    }
+}
+
+impl Standing {
+    pub(super) fn running(&self) -> Vec<Key> {
+        self.store.keys(|mission| mission.is(State::Running))
+    }
+
+    pub(super) fn begin(&mut self, key: Key) {
+        self.store.set(key, State::Running, None, self.core.now());
+        self.rounds.newcomers.insert(key);
+    }
+
+    /// A plan for the running missions has been handed out.
+    pub(super) fn planned(&mut self) {
+        let now = self.core.now();
+        // A plan that was restored from the journal had no round in this process.
+        self.rounds.took_us = if self.rounds.began == Tick(0) { 0 } else { now.since_us(self.rounds.began) };
+        self.rounds.offer = Offer::Undecided;
+        self.scheduling.protected_until = now.after_us(self.rounds.took_us.clamp(2_000, 1_000_000));
+        self.scheduling.stale = true;
+        for key in std::mem::take(&mut self.rounds.newcomers) {
+            if self.store.get(key).is_some_and(|mission| mission.misfits > 0 || mission.overruns > 0) {
+                self.store.edit(key, |mission| {
+                    mission.misfits = 0;
+                    mission.overruns = 0;
+                    mission.behind.clear();
+                    mission.prepared.clear();
+                });
+            }
+        }
+    }
+
+    /// The newcomers that are tied to no robot yet.
+    fn unbound(&self) -> impl Iterator<Item = &Open> {
+        let newcomers = self.rounds.newcomers.iter().filter_map(|key| self.store.get(*key));
+        newcomers.filter(|mission| {
+            let is_named =
+                mission.understanding.iter().flat_map(|task| &task.subgoals).any(|s| !s.meant_for.is_empty());
+            mission.is(State::Running)
+                && !(is_named || mission.has_begun() || mission.pressed || mission.overruns > 0)
+        })
+    }
+
+    /// The robots to which the unbound missions are offered first, if there is one for each part of their goals. Those
+    /// with an idle job are among them only if they are needed.
+    fn first_choice(&self) -> Option<Vec<AgentId>> {
+        if self.rounds.offer == Offer::AllRobots || !self.core.view().status().has_executors {
+            return None;
+        }
+        let goals = self.unbound().flat_map(|mission| self.ground_goals(mission).unwrap_or_default());
+        let needed: usize = goals.map(|goal| parts(&goal)).sum();
+        let free = self.free_robots();
+        let unoccupied = free.iter().copied().filter(|agent| self.store.get(idle_key(*agent)).is_none());
+        let choice =
+            [unoccupied.collect(), free].into_iter().find(|robots: &Vec<_>| robots.len() >= needed)?;
+        (needed > 0 && choice.len() < self.core.roster().available().len()).then_some(choice)
+    }
+
+    /// Has the coordinator plan for the running missions.
+    pub(super) fn plan_round(&mut self) {
+        let (choice, now) = (self.first_choice(), self.core.now());
+        if self.rounds.newcomers.iter().filter_map(|key| self.store.get(*key)).any(|m| !m.is_idle_job()) {
+            let may_be_needed = |agent| choice.as_ref().is_none_or(|choice| choice.contains(&agent));
+            for key in
+                self.store.keys(|job| job.is(State::Running) && job.idle_robot().is_some_and(may_be_needed))
+            {
+                self.store.set(key, State::Queued, None, now);
+            }
+        }
+        let running = self.running();
+        let (lineup, task, reached) = Lineup::of(running.iter().filter_map(|key| self.store.get(*key)));
+        let mut excluded = BTreeSet::new();
+        for &agent in &self.leaving {
+            let others = running.iter().filter(|key| !self.progress.serves(agent, **key));
+            excluded
+                .extend(others.flat_map(|key| lineup.subgoals(*key)).map(|subgoal| (subgoal, agent.index())));
+        }
+        if let Some(choice) = &choice {
+            for busy in self.agents().into_iter().filter(|agent| !choice.contains(agent)) {
+                let subgoals = self.unbound().flat_map(|mission| lineup.subgoals(mission.key));
+                excluded.extend(subgoals.map(|subgoal| (subgoal, busy.index())));
+            }
+            self.rounds.offer = Offer::FreeRobots;
+        } else if self.rounds.offer == Offer::FreeRobots {
+            self.rounds.offer = Offer::Undecided;
+        }
+        if self.store.open().all(|mission| mission.failures == 0) {
+            self.core.forget_failures();
+        }
+        let limit = self.scheduling.planning_limit_ms;
+        let time_limit_ms = if running.len() > 1 { limit.min(SHARED_PLANNING_MS) } else { limit };
+        self.rounds.began = now;
+        self.rounds.generation = self.scheduling.generation;
+        self.rounds.short_handed = self.is_short_handed();
+        self.scheduling.used_epoch = self.core.epoch();
+        let kept = self.kept_steps(&lineup);
+        self.core.plan_round(Round { task, reached, kept, excluded, time_limit_ms });
+        if lineup != self.lineup {
+            self.core.write_understanding();
+        }
+        self.lineup = lineup;
+        self.follow();
+    }
+
+    /// What is left of the last plan, then the plans that were made beside it, in the sub-goals of the new lineup.
+    fn kept_steps(&mut self, lineup: &Lineup) -> Vec<KeptStep> {
+        let mut kept = self.core.take_kept_steps();
+        for step in &mut kept {
+            step.subgoals =
+                step.subgoals.iter().filter_map(|&s| lineup.position(self.lineup.owner(s)?)).collect();
+        }
+        for key in self.store.keys(|mission| mission.is(State::Running) && !mission.prepared.is_empty()) {
+            let first_job = kept.iter().map(|step| step.job + 1).max().unwrap_or(0);
+            self.store.edit(key, |mission| {
+                for mut step in std::mem::take(&mut mission.prepared) {
+                    step.job += first_job;
+                    step.subgoals = step.subgoals.iter().filter_map(|&s| lineup.position((key, s))).collect();
+                    kept.push(step);
+                }
+            });
+        }
+        kept
+    }
+
+    /// Takes stock of the plan of the epoch that has closed.
+    pub(super) fn close_plan(&mut self) {
+        let end = self.core.take_plan_end();
+        for (key, index) in end.reached.iter().filter_map(|subgoal| self.lineup.owner(*subgoal)) {
+            self.store.edit(key, |mission| mission.reached.extend([index]));
+        }
+        let succeeded = matches!(end.outcome, Some((OutcomeKind::Success, _)));
+        let is_past_intermediates = |mission: &Open| {
+            let mut subgoals = mission.understanding.iter().flat_map(|u| &u.subgoals).enumerate();
+            succeeded || subgoals.all(|(index, subgoal)| subgoal.lasting || mission.reached.contains(&index))
+        };
+        let keys = self.store.keys(|mission| mission.is(State::Running) && is_past_intermediates(mission));
+        self.complete_reached(keys.into_iter().collect());
+        if let Some(refused) = end.refused {
+            self.charge_refusal(refused);
+        }
+        match end.outcome {
+            // The goal holds, but a step in doubt may have undone it.
+            Some((OutcomeKind::Success, _)) => {
+                if let Some(doubt) = self.core.doubt(|_| true) {
+                    self.no_plan(OutcomeKind::GaveUp, doubt);
+                }
+            }
+            Some(_) if self.rounds.offer == Offer::FreeRobots => self.rounds.offer = Offer::AllRobots,
+            Some((kind, why)) => self.no_plan(kind, why.unwrap_or_default()),
+            None => {}
+        }
+    }
+
+    /// Ends the round's attempt, and divides the running missions into those that may be the cause and the others.
+    fn take_suspects(&mut self) -> (BTreeSet<Key>, BTreeSet<Key>) {
+        let newcomers = std::mem::take(&mut self.rounds.newcomers);
+        self.rounds.offer = Offer::Undecided;
+        self.core.forget_replans();
+        let running = self.running();
+        let is_idle_job = |key: &Key| self.store.get(*key).is_some_and(Open::is_idle_job);
+        let (new, old): (BTreeSet<Key>, _) = running.iter().partition(|key| newcomers.contains(key));
+        let (idle_jobs, missions): (BTreeSet<Key>, _) = running.iter().partition(|key| is_idle_job(key));
+        match (new.is_empty(), idle_jobs.is_empty()) {
+            (false, _) => (new, old),
+            (true, false) => (idle_jobs, missions),
+            (true, true) => (missions, BTreeSet::new()),
+        }
+    }
+
+    /// One mission alone bears the verdict. Of several, the newest are suspected and tried again one by one.
+    fn no_plan(&mut self, kind: OutcomeKind, why: String) {
+        let (suspects, others) = self.take_suspects();
+        match Vec::from_iter(suspects.iter().copied())[..] {
+            [key] if others.is_empty() && (kind == OutcomeKind::Infeasible || self.rounds.short_handed) => {
+                self.block(key, why, self.rounds.generation);
+            }
+            [key] if others.is_empty() => self.give_up(key, kind, why),
+            [key] => self.try_later(key, others, &why),
+            _ => suspects.into_iter().for_each(|key| self.try_later(key, BTreeSet::new(), &why)),
+        }
+    }
+
+    fn try_later(&mut self, key: Key, behind: BTreeSet<Key>, why: &str) {
+        if let Some(agent) = self.store.get(key).and_then(Open::idle_robot) {
+            return self.set_back(agent, why.into());
+        }
+        self.store.set(key, State::Queued, None, self.core.now());
+        self.store.edit(key, |mission| {
+            mission.misfits += 1;
+            mission.behind = behind;
+            mission.needs_check = true;
+        });
+    }
+
+    /// No step begins while a round lasts. One that overruns its budget while other missions wait is ended, and its
+    /// newcomer is planned beside the others.
+    pub(super) fn enforce_budget(&mut self) {
+        let running = self.store.open().filter(|mission| mission.is(State::Running));
+        let overruns = running.map(|mission| mission.overruns).max().unwrap_or(0);
+        let budget_us = (1_000 * BUDGET_MS).max(BUDGET_FACTOR * self.rounds.took_us) << overruns.min(16);
+        if self.core.now() < self.rounds.began.after_us(budget_us) {
+            return;
+        }
+        if self.running().len() == 1 && self.admission().admitted.is_empty() {
+            return;
+        }
+        // The search may be long only because it has to avoid an action that has tries left.
+        if self.core.retry_avoided() {
+            return;
+        }
+        self.core.interrupt();
+        let why = "planning has held up the other missions for too long";
+        let (suspects, others) = self.take_suspects();
+        let only = suspects.first().filter(|_| suspects.len() == 1).and_then(|key| self.store.get(*key));
+        match only.filter(|mission| !mission.is_idle_job()).map(|mission| (mission.key, mission.overruns)) {
+            // It has a plan by itself, so the trouble lies in the combination.
+            Some((key, 1..)) if !others.is_empty() => self.try_later(key, others, why),
+            Some((key, _)) => {
+                let reason = "is being planned beside the other missions, since that takes long".into();
+                self.store.set(key, State::Queued, Some(reason), self.core.now());
+                self.store.edit(key, |mission| {
+                    mission.overruns += 1;
+                    mission.hold = Some(Hold::Planning);
+                });
+            }
+            None => suspects.into_iter().for_each(|key| self.try_later(key, BTreeSet::new(), why)),
+        }
+    }
+}
