@@ -1,6 +1,8 @@
 //! The person who submits missions, and holds the team to its answers.
 
-use lamma_coordinator::standing::{Notice, Objective, Request, Standing, State, Submission};
+use lamma_coordinator::standing::{
+    Notice, Objective, Rejection, Request, Standing, State, Submission, Ticket,
+};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
@@ -17,7 +19,23 @@ struct Wanted {
     reached: bool,
 }
 
-pub(super) struct Operator(Vec<Wanted>);
+/// The object that may be removed and added again, and its one fact until a mission moves it.
+const PASSING: &str = "pear";
+const ITS_FACT: &str = "(in pear table)";
+const REMOVAL: Ticket = Ticket(1);
+const ADDITION: Ticket = Ticket(2);
+
+/// What is still to happen to [`PASSING`] before missions may name it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Change {
+    Remove,
+    Add,
+}
+
+pub(super) struct Operator {
+    wanted: Vec<Wanted>,
+    change: Option<Change>,
+}
 
 impl Operator {
     /// Missions may coincide or contradict each other.
@@ -35,27 +53,50 @@ impl Operator {
                 reached: false,
             }
         });
-        Operator(missions.collect())
+        let wanted = missions.collect();
+        Operator { wanted, change: rng.chance(0.5).then_some(Change::Remove) }
     }
 
-    /// A submission is repeated until it is answered, and never after that.
-    pub fn submissions(&self, now: Tick) -> Vec<Request> {
-        let due = self.0.iter().filter(|wanted| wanted.due <= now && !wanted.accepted);
-        due.map(|wanted| Request::Submit(wanted.submission.clone())).collect()
+    /// A request is repeated until it is answered, and never after that.
+    pub fn requests(&self, now: Tick) -> Vec<(Ticket, Request)> {
+        let may_name = |wanted: &&Wanted| self.unsettled().is_none_or(|name| wanted.goal.args[0] != name);
+        let due = self.wanted.iter().filter(|wanted| wanted.due <= now && !wanted.accepted).filter(may_name);
+        let change = self.change.map(|change| match change {
+            Change::Remove => (REMOVAL, Request::Remove { name: PASSING.into() }),
+            Change::Add => {
+                let (name, object_type) = (PASSING.into(), "item".into());
+                (ADDITION, Request::Add { name, object_type, facts: vec![ITS_FACT.into()] })
+            }
+        });
+        due.map(|wanted| (Ticket(0), Request::Submit(wanted.submission.clone()))).chain(change).collect()
+    }
+
+    /// The object of which the team may know nothing just now.
+    pub fn unsettled(&self) -> Option<&'static str> {
+        self.change.map(|_| PASSING)
     }
 
     pub fn watch(&mut self, truth: &WorldState) {
-        self.0.iter_mut().for_each(|wanted| wanted.reached |= truth.facts.contains(&wanted.goal));
+        self.wanted.iter_mut().for_each(|wanted| wanted.reached |= truth.facts.contains(&wanted.goal));
     }
 
     pub fn hear(&mut self, notice: Notice) -> Result<(), Violation> {
+        match (&notice, self.change) {
+            (Notice::Answer(_, Err(Rejection::Limit(_))), _) => {}
+            // A repeated removal finds nothing to remove.
+            (Notice::Answer(REMOVAL, _), Some(Change::Remove)) => self.change = Some(Change::Add),
+            (Notice::Answer(ADDITION, Ok(_)), Some(Change::Add)) => self.change = None,
+            _ => {}
+        }
         let missions = match notice {
             Notice::Answer(_, Ok(answer)) => answer.missions,
             Notice::Mission(mission) => vec![mission],
             _ => Vec::new(),
         };
         for mission in missions {
-            for wanted in self.0.iter_mut().filter(|wanted| wanted.submission.id == mission.submission.id) {
+            for wanted in
+                self.wanted.iter_mut().filter(|wanted| wanted.submission.id == mission.submission.id)
+            {
                 wanted.accepted = true;
                 if mission.state == State::Done && !wanted.reached {
                     return Err((Invariant::DoneIsTrue, format!("{} has never held", wanted.goal)));
@@ -67,7 +108,7 @@ impl Operator {
 
     /// Whether all missions are done. An accepted one that the team does not know is a violation.
     pub fn is_served(&self, team: &Standing) -> Result<bool, Violation> {
-        self.0.iter().try_fold(true, |served, Wanted { submission, accepted, .. }| {
+        self.wanted.iter().try_fold(self.change.is_none(), |served, Wanted { submission, accepted, .. }| {
             match team.missions().find(|mission| mission.submission.id == submission.id) {
                 None if *accepted => Err((Invariant::MissionKept, format!("{} is gone", submission.id))),
                 known => Ok(served && known.is_some_and(|mission| mission.state == State::Done)),
@@ -76,6 +117,6 @@ impl Operator {
     }
 
     pub fn accepted(&self) -> usize {
-        self.0.iter().filter(|wanted| wanted.accepted).count()
+        self.wanted.iter().filter(|wanted| wanted.accepted).count()
     }
 }

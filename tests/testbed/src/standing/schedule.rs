@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_coordinator::Understood;
 use lamma_coordinator::standing::{Request, Standing, StandingDone, StandingJob, Ticket};
+use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
 use lamma_protocol::message::Command;
 use lamma_protocol::status::Session;
 use lamma_protocol::{
@@ -13,6 +14,7 @@ use lamma_protocol::{
 };
 use lamma_robot::executor::wire::{FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
+use lamma_simulator::internal::{Site, with_site};
 use lamma_simulator::{Arbiter, WorldOptions};
 
 use super::executors::{Executors, Outcome};
@@ -25,6 +27,7 @@ use crate::network::{Content, arrivals};
 use crate::rng::Rng;
 use crate::scenario::Scenario;
 
+const DURATIVE: &str = include_str!("../../domains/mini-durative.pddl");
 /// How often the operator looks at the team, in microseconds.
 const VISIT_US: u64 = 150_000;
 /// When every mission must be done.
@@ -33,6 +36,8 @@ const DEADLINE: Tick = Tick(120_000_000);
 /// Runs schedules, and remembers plans between them.
 pub struct Schedules {
     worlds: [(Scenario, PlanCache); 2],
+    /// Without and with durative actions.
+    timings: [Timing; 2],
     /// What they have exercised so far.
     pub totals: Totals,
     /// Print every record entry.
@@ -42,7 +47,10 @@ pub struct Schedules {
 impl Default for Schedules {
     fn default() -> Self {
         let worlds = [2, 3].map(|robots| (Scenario::carriers(robots), PlanCache::new()));
-        Schedules { worlds, totals: Totals::default(), verbose: false }
+        let domain =
+            parse_timed_domain(&Source::new("the durative domain", DURATIVE)).expect("the domain parses");
+        let timings = [Timing::default(), Timing::new(domain.value.durative, Vec::new())];
+        Schedules { worlds, timings, totals: Totals::default(), verbose: false }
     }
 }
 
@@ -55,6 +63,7 @@ impl Schedules {
             Truth { interpreter: scenario.interpreter(), state: scenario.start(), running: BTreeMap::new() };
         let mut run = Run {
             scenario,
+            timing: &self.timings[(seed / 2 % 2) as usize],
             plans,
             totals: &mut self.totals,
             verbose: self.verbose,
@@ -108,6 +117,7 @@ enum Event {
 
 struct Run<'a> {
     scenario: &'a Scenario,
+    timing: &'a Timing,
     plans: &'a mut PlanCache,
     totals: &'a mut Totals,
     verbose: bool,
@@ -193,11 +203,14 @@ impl Run<'_> {
                 let real = (0..self.scenario.team.members.len() as u16).map(AgentId);
                 let options = WorldOptions::default()
                     .with_executors(real.filter(|_| self.bug != Some(SeededBug::DeadProcessLetsGo)));
+                let site =
+                    Site { agent_types: vec![Name::new("robot")], robot_slots: 0, executor_for_all: true };
+                let options = with_site(options.with_timing(self.timing.clone()), site);
                 let arbiter = Arbiter::with_options(self.scenario.world(None), options);
                 self.arbiter = Some(arbiter.and_then(|new| new.replay(records)).map_err(|e| e.to_string())?);
             }
             Node::Coordinator | Node::Supervisor => {
-                let core = self.scenario.new_coordinator();
+                let core = self.scenario.new_coordinator().with_timing(self.timing.clone());
                 self.team = Some(Standing::resume(core, records, self.now).map_err(|e| e.to_string())?);
             }
         }
@@ -387,23 +400,23 @@ impl Run<'_> {
         let (Some(arbiter), Some(team)) = (&self.arbiter, &self.team) else { return Ok(false) };
         let settled = arbiter.attempts().next().is_none() && self.executors.truth.running.is_empty();
         if settled {
-            self.executors.truth.compare(arbiter.state())?;
+            self.executors.truth.compare(arbiter.state(), self.operator.unsettled())?;
         }
         let served = self.operator.is_served(team)?;
-        let mut requests = self.operator.submissions(self.now);
+        let mut requests = self.operator.requests(self.now);
         for attempt in arbiter.attempts().filter(|attempt| attempt.doubt.is_some()) {
             let outcome =
                 self.executors.look_up(&attempt.id).filter(|outcome| outcome.forgotten || !self.has_ledger);
             let Some(Outcome { ok, observations, .. }) = outcome else { continue };
             let done = ok && self.bug != Some(SeededBug::DoubtMeansFailure);
             self.totals.resolutions += 1;
-            requests.push(Request::Resolve { attempt: attempt.id.clone(), done, observations });
+            requests.push((Ticket(0), Request::Resolve { attempt: attempt.id.clone(), done, observations }));
         }
-        for request in requests {
+        for (ticket, request) in requests {
             self.input(
                 0,
                 Node::Coordinator,
-                Stimulus::Team(JobId(0), Box::new(StandingDone::Request(Ticket(0), request))),
+                Stimulus::Team(JobId(0), Box::new(StandingDone::Request(ticket, request))),
             );
         }
         Ok(served && settled)

@@ -45,8 +45,9 @@ impl Truth<'_> {
         Ok(change.added.iter().map(GroundAtom::to_string).chain(deleted).collect())
     }
 
-    pub fn compare(&self, belief: &WorldState) -> Result<(), Violation> {
-        match belief.facts.symmetric_difference(&self.state.facts).next() {
+    pub fn compare(&self, belief: &WorldState, except: Option<&str>) -> Result<(), Violation> {
+        let counts = |fact: &&GroundAtom| fact.args.iter().all(|arg| Some(arg.as_str()) != except);
+        match belief.facts.symmetric_difference(&self.state.facts).find(counts) {
             Some(fact) => Err(false_belief(format!("the arbiter is wrong about {fact}"))),
             None => Ok(()),
         }
