@@ -40,6 +40,7 @@ class Mission:
     first_step_ms: float | None
     total_ms: float | None
     team: Team = field(repr=False, compare=False)
+    expected_ms: float | None = None
 
     def wait(self, timeout: float | None = None) -> Mission:
         """See `Team.wait`."""
@@ -56,6 +57,7 @@ class Robot:
     pid: int | None
     step: str | None
     attempt: str | None
+    load: list[str] = field(default_factory=list, hash=False)
 
 
 @dataclass(frozen=True)
@@ -95,8 +97,12 @@ class Team:
         priority: int = 0,
         assume: bool = False,
         time_limit: float | None = None,
+        deadline: float | None = None,
     ) -> Mission:
-        """Hand in an instruction or a PDDL goal. It is on disk when this returns."""
+        """Hand in an instruction or a PDDL goal. It is on disk when this returns.
+
+        `deadline` is planned for, and `time_limit` aborts; both are seconds from now.
+        """
         return self._call(
             "submit",
             id=f"m-{uuid.uuid4().hex[:12]}" if id is None else id,
@@ -105,6 +111,7 @@ class Team:
             priority=priority,
             assume=assume,
             time_limit_ms=None if time_limit is None else round(time_limit * 1000),
+            deadline_ms=None if deadline is None else round(deadline * 1000),
         ).missions[0]
 
     def wait(self, id: str, timeout: float | None = None) -> Mission:
@@ -148,6 +155,14 @@ class Team:
         """Put a robot back on duty."""
         self._call("join", robot=robot)
 
+    def add(self, name: str, type: str, *facts: str) -> None:
+        """Add an object with its facts. One of an agent type becomes a robot."""
+        self._call("add", name=name, object_type=type, facts=facts)
+
+    def remove(self, name: str) -> None:
+        """Forget an object or a robot with its facts, unless an open mission or step needs it."""
+        self._call("remove", name=name)
+
     def down(self) -> None:
         """End the team's processes. Open missions go on when it is resumed."""
         command("down", f"--run={self.run_dir}")
@@ -184,8 +199,8 @@ class Team:
             raise LammaError(answer["code"], answer["message"])
         missions = [{**mission, "team": self} for mission in answer["missions"]]
         return Status(
-            [Mission(*(mission[key] for key in Mission.__annotations__)) for mission in missions],
-            [Robot(*(robot[key] for key in Robot.__annotations__)) for robot in answer["robots"]],
+            [Mission(**_known(mission, Mission)) for mission in missions],
+            [Robot(**_known(robot, Robot)) for robot in answer["robots"]],
         )
 
     def _exchange(self, request: bytes) -> Any:
@@ -200,6 +215,10 @@ class Team:
             connection.sendall(request)
             with connection.makefile("rb") as lines:
                 return json.loads(lines.readline())
+
+
+def _known(fields: dict[str, Any], kind: type) -> dict[str, Any]:
+    return {key: value for key, value in fields.items() if key in kind.__annotations__}
 
 
 def command(*args: str) -> str:

@@ -6,7 +6,7 @@
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{self, Read, Seek, SeekFrom, Write};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -29,6 +29,34 @@ pub struct Journal {
     sum: u32,
     head: Head,
     durable: bool,
+    /// How many records were ever written, those that snapshots have replaced included.
+    written: u64,
+    /// Where that number is noted after each append.
+    count: Option<File>,
+}
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    use std::fs::File;
+
+    use super::Journal;
+
+    /// After each append, the journal notes in `count` how many records it has ever kept, as 20 digits and a line feed.
+    /// The number never runs ahead of the disk, so a journal with fewer records has lost some.
+    pub fn with_count(journal: Journal, count: File) -> Journal {
+        let journal = Journal { count: Some(count), ..journal };
+        journal.note_count();
+        journal
+    }
+
+    /// How many records snapshots have replaced, as the first line of a journal says.
+    pub fn replaced_records(journal: &[u8]) -> u64 {
+        let first = journal.split(|byte| *byte == b'\n').next().unwrap_or_default();
+        let head = first.splitn(2, |byte| *byte == b' ').nth(1).unwrap_or_default();
+        let head: serde_json::Value = serde_json::from_slice(head).unwrap_or_default();
+        head["replaced"].as_u64().unwrap_or(0)
+    }
 }
 
 /// Why a journal cannot be used.
@@ -117,30 +145,54 @@ impl Journal {
         file.seek(SeekFrom::Start(whole as u64)).map_err(fail("read"))?;
         let path = path.to_path_buf();
         if let Some(contents) = contents {
+            let written = internal::replaced_records(&bytes) + contents.records.len() as u64;
             let records = contents.records.into_iter().map(str::to_owned).collect();
             return Ok((
-                Journal { file, path, sum: contents.sum, head: contents.head, durable: false },
+                Journal {
+                    file,
+                    path,
+                    sum: contents.sum,
+                    head: contents.head,
+                    durable: false,
+                    written,
+                    count: None,
+                },
                 records,
             ));
         }
         let head = Head { version: JOURNAL_VERSION, of: of.into(), began_us: now_us() };
-        let mut journal = Journal { file, path, sum: 0, head, durable: false };
-        journal.append([journal.head_record()])?;
+        let mut journal = Journal { file, path, sum: 0, head, durable: false, written: 0, count: None };
+        journal.write_records(&[journal.head_record(0)])?;
         Ok((journal, Vec::new()))
     }
 
     /// Keeps records: when this returns they outlive the process.
     pub fn append(&mut self, records: impl IntoIterator<Item = String>) -> Result<(), JournalError> {
         let records: Vec<String> = records.into_iter().collect();
+        self.write_records(&records)?;
+        self.written += records.len() as u64;
+        self.note_count();
+        Ok(())
+    }
+
+    /// Not synchronised: a count that lags behind raises no false alarm.
+    fn note_count(&self) {
+        let text = || format!("{:020}\n", self.written);
+        if let Some(Err(error)) = self.count.as_ref().map(|file| file.write_all_at(text().as_bytes(), 0)) {
+            tracing::warn!("the records of {} are not counted: {error}", self.path.display());
+        }
+    }
+
+    fn write_records(&mut self, records: &[String]) -> Result<(), JournalError> {
         if self.durable
             && let Some(at) = records.iter().rposition(|record| record.starts_with(SNAPSHOT))
         {
-            match self.replace(&records[at..]) {
+            match self.replace(self.written + at as u64, &records[at..]) {
                 Ok(()) => return disk::sync_parent(&self.path).map_err(|source| self.unwritable(source)),
                 Err(error) => tracing::warn!("{} is not compacted: {error}", self.path.display()),
             }
         }
-        self.sum = write(&self.file, self.sum, &records).map_err(|source| self.unwritable(source))?;
+        self.sum = write(&self.file, self.sum, records).map_err(|source| self.unwritable(source))?;
         if self.durable {
             self.file.sync_data().map_err(|source| self.unwritable(source))?;
         }
@@ -148,11 +200,11 @@ impl Journal {
     }
 
     /// Replaces the file by one with these records. After an error the old file is still the journal.
-    fn replace(&mut self, records: &[String]) -> io::Result<()> {
+    fn replace(&mut self, replaced: u64, records: &[String]) -> io::Result<()> {
         let new = self.path.with_extension("new");
         let file = File::create(&new)?;
         file.try_lock()?;
-        let sum = write(&file, write(&file, 0, &[self.head_record()])?, records)?;
+        let sum = write(&file, write(&file, 0, &[self.head_record(replaced)])?, records)?;
         file.sync_all()?;
         std::fs::rename(&new, &self.path)?;
         (self.file, self.sum) = (file, sum);
@@ -160,9 +212,13 @@ impl Journal {
         Ok(())
     }
 
-    fn head_record(&self) -> String {
+    fn head_record(&self, replaced: u64) -> String {
         // Three plain fields do encode.
-        serde_json::to_string(&self.head).unwrap_or_default()
+        let head = serde_json::to_string(&self.head).unwrap_or_default();
+        match head.strip_suffix('}').filter(|_| replaced > 0) {
+            Some(fields) => format!("{fields},\"replaced\":{replaced}}}"),
+            None => head,
+        }
     }
 
     fn unwritable(&self, source: io::Error) -> JournalError {

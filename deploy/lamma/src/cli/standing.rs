@@ -16,6 +16,9 @@ pub struct UpArgs {
     /// Stay in the foreground until the team is down, as a service manager expects.
     #[arg(long)]
     pub foreground: bool,
+    /// Resume from what is left of damaged or shortened journals, with every robot off duty.
+    #[arg(long)]
+    pub repair: bool,
 }
 
 /// Nothing is required, since a team that is resumed has it all in its folder.
@@ -68,6 +71,9 @@ pub struct SubmitArgs {
     /// Fail the mission if it is not done this many seconds after its submission.
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub time_limit: Option<f64>,
+    /// Deadline, in seconds after the submission: the mission is planned to meet it, and goes on if it cannot.
+    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    pub deadline: Option<f64>,
 }
 
 /// What became of a step.
@@ -137,6 +143,26 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
+    /// Add an object or a robot to a standing team's world.
+    Add {
+        /// The object's name.
+        name: String,
+        /// Its PDDL type; an object of an agent type becomes a robot with its own process.
+        #[arg(value_name = "TYPE")]
+        object_type: String,
+        /// Its facts, as for `lamma observe`.
+        #[arg(value_name = "FACT")]
+        facts: Vec<String>,
+        #[command(flatten)]
+        client: ClientArgs,
+    },
+    /// Remove an object or a robot, with its facts, from a standing team's world.
+    Remove {
+        /// The object's name.
+        name: String,
+        #[command(flatten)]
+        client: ClientArgs,
+    },
     /// Shut down a standing team. Its open missions continue when it is resumed.
     Down {
         #[command(flatten)]
@@ -153,6 +179,8 @@ impl ClientCommand {
         | Self::Resolve { client, .. }
         | Self::Leave { client, .. }
         | Self::Join { client, .. }
+        | Self::Add { client, .. }
+        | Self::Remove { client, .. }
         | Self::Down { client }) = self;
         client
     }

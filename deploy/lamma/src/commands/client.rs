@@ -1,9 +1,11 @@
-//! `lamma submit`, `status`, `cancel`, `observe`, `resolve`, `leave`, `join` and `down`.
+//! `lamma submit`, `status`, `cancel`, `observe`, `resolve`, `leave`, `join`, `add`, `remove` and `down`.
+
+use std::time::{Duration, Instant};
 
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::standing::{
-    Answer, Client, ClientError, MissionStatus, Objective, Request, Submission, TeamDir, fresh_id,
+    Answer, Client, ClientError, MissionStatus, Objective, Request, State, Submission, TeamDir, fresh_id,
 };
 use lamma_team::text::plain;
 use serde_json::json;
@@ -13,6 +15,8 @@ use crate::out::say;
 
 /// Finished missions in the text of `lamma status`.
 const RECENT: usize = 20;
+/// How long `submit --deadline` waits for the plan, to say whether it meets the deadline.
+const PLAN_WAIT: Duration = Duration::from_secs(3);
 
 /// Sends the command's request to the team and prints the answer.
 pub fn client(command: ClientCommand) -> Result<u8, Failure> {
@@ -28,6 +32,8 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         }
         ClientCommand::Leave { robot, .. } => Request::Leave { robot },
         ClientCommand::Join { robot, .. } => Request::Join { robot },
+        ClientCommand::Add { name, object_type, facts, .. } => Request::Add { name, object_type, facts },
+        ClientCommand::Remove { name, .. } => Request::Remove { name },
         ClientCommand::Down { .. } => Request::Down,
     };
     let answer = match request {
@@ -41,6 +47,8 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         (Format::Text, Request::Observe { .. } | Request::Resolve { .. }) => {
             say("the world state is updated")
         }
+        (Format::Text, Request::Add { name, .. }) => say(format_args!("{} is added", plain(&name))),
+        (Format::Text, Request::Remove { name }) => say(format_args!("{} is removed", plain(&name))),
         (Format::Text, _) => print(&answer),
     }
     Ok(exit::SUCCESS)
@@ -53,10 +61,17 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     let mut submission = Submission::new(&id, objective.clone());
     (submission.priority, submission.assume) = (args.priority, args.assume);
     submission.time_limit_ms = args.time_limit.map(|seconds| (seconds * 1e3) as u64);
+    submission.deadline_ms = args.deadline.map(|seconds| (seconds * 1e3) as u64);
     let accepted = client.call(&Request::Submit(submission)).map_err(ClientError::failure)?.missions.pop();
     let mut mission = accepted.ok_or_else(|| Failure::fault("the team's response names no mission"))?;
     if mission.submission.objective != objective {
         eprintln!("note: the id {id} belongs to an earlier mission, so nothing new is started");
+    }
+    if args.deadline.is_some() {
+        mission = once_planned(client, mission).map_err(ClientError::failure)?;
+        if let Some(why) = mission.reason.as_ref().filter(|_| args.wait && mission.outcome.is_none()) {
+            eprintln!("note: {}", plain(why));
+        }
     }
     if args.wait {
         let mut shown = String::new();
@@ -73,6 +88,18 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
         Format::Text => say(describe(&mission, 0)),
     }
     Ok(mission.outcome.filter(|_| args.wait).map_or(exit::SUCCESS, exit::of))
+}
+
+/// The mission once its plan has been compared with its deadline, or once it is clear that this takes a while.
+fn once_planned(client: &mut Client, mut mission: MissionStatus) -> Result<MissionStatus, ClientError> {
+    let (start, status) = (Instant::now(), Request::Status { id: Some(mission.submission.id.clone()) });
+    let is_pending =
+        |m: &MissionStatus| matches!(m.state, State::Queued | State::Running) && m.expected_ms.is_none();
+    while is_pending(&mission) && start.elapsed() < PLAN_WAIT {
+        std::thread::sleep(Duration::from_millis(20));
+        mission = client.call(&status)?.missions.pop().unwrap_or(mission);
+    }
+    Ok(mission)
 }
 
 fn describe(mission: &MissionStatus, width: usize) -> String {
@@ -102,8 +129,9 @@ fn print(answer: &Answer) {
     }
     for robot in &answer.robots {
         let attempt = robot.attempt.as_ref().map(|id| format!("attempt {id}"));
+        let load = (!robot.load.is_empty()).then(|| format!("carries {}", robot.load.join(", ")));
         let details: Vec<String> =
-            [&robot.step, &attempt, &robot.reason].into_iter().flatten().map(|d| plain(d)).collect();
+            [&robot.step, &attempt, &load, &robot.reason].into_iter().flatten().map(|d| plain(d)).collect();
         say(format!("{:width$}  {:10}  {}", robot.name, robot.state, details.join("; ")).trim_end());
     }
 }

@@ -1,11 +1,15 @@
 //! `lamma up`.
 
+use std::io::IsTerminal;
+
 use lamma_coordinator::Recovery;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
+use lamma_team::standing::internal::{Likeness, Resumption, likeness, missions_left, prepare};
 use lamma_team::standing::{TeamDir, start, supervise};
-use serde_json::{Value, json};
+use lamma_team::text::plain;
+use serde_json::json;
 
 use crate::cli::{Format, RunArgs, UpArgs};
 use crate::out::say;
@@ -13,6 +17,8 @@ use crate::request::run::{new_folder, spec_of};
 
 /// Stands in the spec and the record where a run has its instruction.
 const TASK: &str = "standing team";
+/// Open missions of a stopped team that are named.
+const NAMED: usize = 5;
 
 /// Starts or resumes a standing team.
 pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
@@ -23,21 +29,28 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         (None, None) => TeamDir::list("").pop(),
         // The same command after a crash must not leave the accepted missions behind.
         (None, Some(spec)) => TeamDir::list("").into_iter().rfind(|team| {
-            team.has_crashed()
-                && RunSpec::read(team.path()).is_ok_and(|kept| settings(&kept) == settings(spec))
+            team.has_crashed() && likeness(team, spec).is_ok_and(|like| like == Likeness::Same)
         }),
     };
+    let may_ask =
+        common.run_dir.is_none() && std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
+    let known = known.or_else(|| stopped_team(asked.as_ref()?, may_ask));
     let resumed = known.is_some();
-    let team = match (known, asked) {
-        (Some(team), Some(spec)) => compare(&team, &spec).map(|()| team)?,
+    let team = match (known, &asked) {
+        (Some(team), Some(spec)) => compare(&team, spec).map(|()| team)?,
         (Some(team), None) => team,
-        (None, Some(spec)) => TeamDir::create(&new_folder(common)?, spec, common.bus)?,
+        (None, Some(spec)) => TeamDir::create(&new_folder(common)?, spec.clone(), common.bus)?,
         (None, None) => {
             return Err(Failure::bad_input(
                 "there is no team to resume: give --world, --scene with --team, or --pddl",
             ));
         }
     };
+    if !team.is_up() {
+        for note in prepare(&team, Resumption { repair: args.repair, asked: asked.as_ref() })? {
+            eprintln!("note: {note}");
+        }
+    }
     if args.foreground {
         eprintln!("starting the team in {}; Ctrl-C or `lamma down` ends it", team.path().display());
         return supervise(&team).map(|()| exit::SUCCESS);
@@ -92,24 +105,55 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
     spec_of(args).map(Some)
 }
 
-/// A spec without what creating a team fills in.
-fn settings(spec: &RunSpec) -> Value {
-    let mut spec = RunSpec { id: String::new(), back_ms: None, ..spec.clone() };
-    spec.lm.account = None;
-    json!(spec)
+/// Says that a team of the same world is down, if one is, and gives it if the user would rather resume it.
+fn stopped_team(asked: &RunSpec, may_ask: bool) -> Option<TeamDir> {
+    let is_of_world =
+        |team: &TeamDir| matches!(likeness(team, asked), Ok(Likeness::Same | Likeness::SameWorld));
+    let stopped: Vec<TeamDir> =
+        TeamDir::list("").into_iter().filter(|team| !team.is_up() && is_of_world(team)).collect();
+    for (index, team) in stopped.iter().enumerate() {
+        let open = missions_left(team);
+        if open.is_empty() && index + 1 < stopped.len() {
+            continue;
+        }
+        let mut ids: Vec<String> =
+            open.iter().take(NAMED).map(|mission| plain(&mission.submission.id)).collect();
+        ids.extend((open.len() > NAMED).then(|| format!("and {} more", open.len() - NAMED)));
+        let ids = if ids.is_empty() { "none".into() } else { ids.join(", ") };
+        eprintln!(
+            "note: a stopped team of this world exists (open missions: {ids}); `lamma up --run-dir {}` resumes it",
+            team.path().display()
+        );
+    }
+    let last = stopped.last()?;
+    if may_ask {
+        eprint!("Resume the team in {}? [Y/n] ", last.path().display());
+        let mut answer = String::new();
+        if std::io::stdin().read_line(&mut answer).is_ok() && !answer.trim().to_lowercase().starts_with('n') {
+            return Some(last.clone());
+        }
+    }
+    eprintln!(
+        "note: the new team starts from the world's initial state, and knows nothing of what that one has done"
+    );
+    None
 }
 
 /// A team is resumed with its own settings, so that a forgotten flag cannot turn real robots into simulated ones.
 fn compare(team: &TeamDir, asked: &RunSpec) -> Result<(), Failure> {
-    let (kept, asked) = (settings(&*RunSpec::read(team.path())?), settings(asked));
     let folder = team.path().display();
-    if kept["source"] != asked["source"] {
-        return Err(Failure::bad_input(format!(
-            "{folder} holds a team of another world: resume it with `lamma up --run-dir {folder}` alone, or choose another folder"
-        )));
-    }
-    if kept != asked {
-        eprintln!("note: the team keeps the settings in {folder}/run.json; edit them there while it is down");
+    match likeness(team, asked)? {
+        Likeness::Same => {}
+        Likeness::SameWorld | Likeness::WorldGone => {
+            eprintln!(
+                "note: the team keeps the settings in {folder}/run.json; edit them there while it is down"
+            );
+        }
+        Likeness::Other => {
+            return Err(Failure::bad_input(format!(
+                "{folder} holds a team of another world: resume it with `lamma up --run-dir {folder}` alone, or choose another folder"
+            )));
+        }
     }
     Ok(())
 }

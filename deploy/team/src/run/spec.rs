@@ -1,5 +1,7 @@
 //! A run, as it is written into its folder for the processes to find.
 
+pub(crate) mod stored_world;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -265,13 +267,20 @@ impl RunSpec {
         Ok(())
     }
 
-    /// Reads the spec back.
+    /// Reads the spec back. A standing team's world is the copy in its folder, which no edit changes while it is up.
     pub fn read(folder: &Path) -> Result<Arc<RunSpec>, Failure> {
+        let mut spec = RunSpec::read_as_written(folder)?;
+        let copy = folder.join(stored_world::FOLDER);
+        if let (WorldSource::Pddl(files), true) = (&mut spec.source, copy.is_dir()) {
+            stored_world::point_to(files, &copy);
+        }
+        Ok(Arc::new(spec))
+    }
+
+    pub(crate) fn read_as_written(folder: &Path) -> Result<RunSpec, Failure> {
         let path = folder.join("run.json");
         let text = fs::read_to_string(&path).map_err(|e| Failure::io("read", &path, &e))?;
-        serde_json::from_str(&text)
-            .map(Arc::new)
-            .map_err(|e| Failure::fault(format!("{}: {e}", path.display())))
+        serde_json::from_str(&text).map_err(|e| Failure::fault(format!("{}: {e}", path.display())))
     }
 }
 

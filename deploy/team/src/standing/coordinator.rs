@@ -8,16 +8,19 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::driver::{Settings, Worker, drive_with_port};
-use lamma_coordinator::Understood;
 use lamma_coordinator::decompose::{Instruction, decompose, in_world};
+use lamma_coordinator::standing::internal::{IDLE_ROBOT, IdleRule, Rules, run_without_model, with_rules};
 use lamma_coordinator::standing::{Standing, StandingDone, StandingJob, Submission};
+use lamma_coordinator::{Member, Team, Understood};
 use lamma_lm::LanguageModel;
 use lamma_lm::world::Vocabulary;
 use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::multi_agent::TeamAgent;
 use lamma_protocol::Node;
+use lamma_world::internal::{idle, time_unit};
 
 use super::folder::TeamDir;
-use super::port::ControlPort;
+use super::port::{ControlPort, Present};
 use crate::error::Failure;
 use crate::record::recorded;
 use crate::run::spec::RunSpec;
@@ -25,6 +28,9 @@ use crate::run::user_world::vocabulary;
 use crate::run::world::World;
 use crate::team::journals::Kept;
 use crate::team::machines::{Parts, coordinator_parts, language_model};
+
+/// One each for the auction, a short job and a long plan, and one for a search that is slow to notice its cancellation.
+const WORKERS: usize = 4;
 
 /// Runs the coordinator and its control socket until the team goes down.
 pub fn coordinate(
@@ -38,12 +44,17 @@ pub fn coordinate(
     let Parts { machine, mut workers } = coordinator_parts(spec, team.path(), None, || Ok(world.clone()))?;
     let planner = workers.pop().ok_or_else(|| Failure::fault("the coordinator has no worker"))?;
     let machine = Standing::resume(machine.0, kept.lines(), kept.now()).map_err(Failure::fault)?;
-    let shared = Arc::new((Mutex::new(planner), Mutex::new(Decomposer::new(spec, team.path(), world)?)));
+    let present = Present::default();
+    let decomposer = Decomposer::new(spec, team.path(), world, present.clone())?;
+    let machine = with_rules(machine, decomposer.user_world.as_ref().map(rules).unwrap_or_default());
+    let shared = Arc::new((Mutex::new(planner), Mutex::new(decomposer)));
     let worker = || -> Worker<StandingJob, StandingDone> {
         let shared = shared.clone();
         Box::new(move |job, cancel| match job {
             StandingJob::Core(job) => {
-                StandingDone::Core(shared.0.lock().unwrap_or_else(PoisonError::into_inner)(job, cancel))
+                StandingDone::Core(run_without_model(job, cancel).unwrap_or_else(|job| {
+                    shared.0.lock().unwrap_or_else(PoisonError::into_inner)(*job, cancel)
+                }))
             }
             StandingJob::Read(submission, facts) => {
                 let mut decomposer = shared.1.lock().unwrap_or_else(PoisonError::into_inner);
@@ -53,12 +64,25 @@ pub fn coordinate(
         })
     };
     let socket = team.socket();
-    let mut port = ControlPort::open(team, &machine).map_err(|e| Failure::io("open", &socket, &e))?;
+    let mut port =
+        ControlPort::open(team, &machine, present).map_err(|e| Failure::io("open", &socket, &e))?;
     drop(kept.records);
     let settings = Settings { journal: Some(kept.journal), ..settings };
-    drive_with_port(&mut [(Node::Coordinator, machine)], bus, settings, vec![worker(), worker()], &mut port)
-        .map(drop)
-        .map_err(Failure::fault)
+    drive_with_port(
+        &mut [(Node::Coordinator, machine)],
+        bus,
+        settings,
+        (0..WORKERS).map(|_| worker()).collect(),
+        &mut port,
+    )
+    .map(drop)
+    .map_err(Failure::fault)
+}
+
+fn rules(world: &lamma_world::World) -> Rules {
+    let idle = idle(&world.settings)
+        .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
+    Rules { time_unit: time_unit(&world.settings), idle }
 }
 
 /// Reads the instructions of all missions with one language model.
@@ -66,22 +90,30 @@ struct Decomposer {
     model: Box<dyn LanguageModel>,
     world: Arc<World>,
     /// With the names and phrases of a world folder.
-    vocabulary: Option<Vocabulary>,
+    user_world: Option<lamma_world::World>,
+    present: Present,
+    /// The words for the objects of this team.
+    vocabulary: Option<(Arc<Team>, Vocabulary)>,
     deadline: Duration,
     assume: bool,
 }
 
 impl Decomposer {
-    fn new(spec: &RunSpec, folder: &Path, world: Arc<World>) -> Result<Self, Failure> {
+    fn new(spec: &RunSpec, folder: &Path, world: Arc<World>, present: Present) -> Result<Self, Failure> {
         let mut model = language_model(&spec.lm, spec.seed)?;
         if let Some(pen) = spec.pen(folder) {
             model = recorded(model, pen);
         }
         let deadline = Duration::from_millis(spec.lm.timeout_ms.unwrap_or(spec.time_limit_ms / 2));
+        let user_world = spec.source.user_world()?;
+        // Mistakes in the names and phrases show at the start.
+        user_world.as_ref().map(vocabulary).transpose()?;
         Ok(Decomposer {
             model,
             world,
-            vocabulary: spec.source.user_world()?.map(|world| vocabulary(&world)).transpose()?,
+            user_world,
+            present,
+            vocabulary: None,
             deadline,
             assume: spec.instruction().is_some_and(|given| given.assume),
         })
@@ -98,15 +130,49 @@ impl Decomposer {
             assume: self.assume || submission.assume,
             deadline: self.deadline,
         };
-        match &*self.world {
-            World::Household(setup) => decompose(self.model.as_mut(), setup, facts, &instruction, cancel),
-            World::Team(task) => {
-                let vocabulary = self.vocabulary.get_or_insert_with(|| {
-                    let robots: Vec<_> = task.agents.iter().map(|agent| agent.name.clone()).collect();
-                    Vocabulary::new(&task.domain, &task.objects, &robots)
-                });
-                in_world(self.model.as_mut(), vocabulary, facts, &instruction, cancel)
-            }
+        if let World::Household(setup) = &*self.world {
+            return decompose(self.model.as_mut(), setup, facts, &instruction, cancel);
         }
+        let words = self.present_team().and_then(|team| match self.vocabulary.take() {
+            Some((known, words)) if Arc::ptr_eq(&known, &team) => Ok((team, words)),
+            _ => self.words_for(&team).map(|words| (team, words)),
+        });
+        match words {
+            Ok(words) => {
+                in_world(self.model.as_mut(), &self.vocabulary.insert(words).1, facts, &instruction, cancel)
+            }
+            Err(failure) => Understood::Failed(failure.text),
+        }
+    }
+
+    /// The first job may begin a moment before the port has passed the team on.
+    fn present_team(&self) -> Result<Arc<Team>, Failure> {
+        for _ in 0..1_000 {
+            if let Some(team) = self.present.lock().unwrap_or_else(PoisonError::into_inner).clone() {
+                return Ok(team);
+            }
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        Err(Failure::fault("the team's objects are not known"))
+    }
+
+    fn words_for(&self, team: &Team) -> Result<Vocabulary, Failure> {
+        let exists =
+            |name: &str| team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name);
+        let robots = team.members.iter().filter(|member| exists(member.name.as_str()));
+        let Some(mut world) = self.user_world.clone() else {
+            let robots: Vec<_> = robots.map(|robot| robot.name.clone()).collect();
+            return Ok(Vocabulary::new(&team.domain, &team.objects, &robots));
+        };
+        let removed = world.task.objects.iter().filter(|object| !exists(object.name.as_str()));
+        let removed: Vec<_> = removed.map(|object| object.name.clone()).collect();
+        world.settings.names.retain(|name, _| removed.iter().all(|gone| gone != name.as_str()));
+        world.task.objects.clone_from(&team.objects);
+        let agent = |robot: &Member| TeamAgent {
+            name: robot.name.clone(),
+            actions: robot.domain.actions.iter().map(|action| action.name.clone()).collect(),
+        };
+        world.task.agents = robots.map(agent).collect();
+        vocabulary(&world)
     }
 }

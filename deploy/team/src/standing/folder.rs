@@ -1,7 +1,7 @@
 //! The run folder of a standing team.
 
 use std::fs::{self, File, TryLockError};
-use std::io;
+use std::io::{self, Write};
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::os::unix::net::{UnixListener, UnixStream};
@@ -15,6 +15,7 @@ use crate::error::Failure;
 use crate::run::account::Account;
 use crate::run::folder::{RUNS, RunDir};
 use crate::run::spec::RunSpec;
+use crate::team::integrity::JournalFile;
 use crate::team::journals::{STANDING, is_standing};
 
 const SOCKET: &str = "control.sock";
@@ -63,10 +64,28 @@ impl TeamDir {
             robots.chain(own).try_for_each(|path| File::open(path)?.sync_all())
         };
         write().map_err(|e| Failure::io("write", folder, &e))?;
-        // Commands without `--run` look below the current folder. Where that is read-only, they need the flag.
-        let _ = fs::create_dir_all(RUNS)
-            .and_then(|()| std::os::unix::fs::symlink(folder, Path::new(RUNS).join(run.id())));
-        Ok(TeamDir(folder.into()))
+        for of in ["simulator", "coordinator"] {
+            JournalFile { folder, of }.reset_count()?;
+        }
+        let team = TeamDir(folder.into());
+        team.register(run.id());
+        Ok(team)
+    }
+
+    /// Lets commands without `--run` find the team from the current folder. Where that is read-only, they need the flag.
+    pub(super) fn register(&self, id: &str) {
+        let (Ok(here), Ok(folder)) = (std::env::current_dir(), self.0.canonicalize()) else { return };
+        if TeamDir::list("").iter().any(|team| team.0 == folder) {
+            return;
+        }
+        // A relative link stays within a copy of the current folder.
+        let up: PathBuf = Path::new(RUNS).components().map(|_| "..").collect();
+        let target = folder.strip_prefix(&here).map_or(folder.clone(), |within| up.join(within));
+        let names = std::iter::once(id.to_owned()).chain((2..100).map(|copy| format!("{id}-{copy}")));
+        let free = names.map(|name| Path::new(RUNS).join(name)).find(|link| link.symlink_metadata().is_err());
+        if let (Some(link), Ok(())) = (free, fs::create_dir_all(RUNS)) {
+            let _ = std::os::unix::fs::symlink(target, link);
+        }
     }
 
     /// The team in this folder, if there is one.
@@ -79,6 +98,7 @@ impl TeamDir {
         let entries = fs::read_dir(RUNS).into_iter().flatten().flatten();
         let named = entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(prefix));
         let mut paths: Vec<PathBuf> = named.map(|entry| entry.path()).collect();
+        paths.retain(|path| !leads_to_another_site(path));
         paths.sort();
         let mut seen = std::collections::BTreeSet::new();
         paths.iter().filter_map(|path| TeamDir::at(path)).filter(|team| seen.insert(team.0.clone())).collect()
@@ -133,15 +153,27 @@ impl TeamDir {
         read.map_err(|e| Failure::io("read", &path, &e))
     }
 
+    /// In place, since the lock is on this file.
+    pub(super) fn write_manifest(&self, manifest: &Manifest) -> Result<(), Failure> {
+        let path = self.0.join(STANDING);
+        let written =
+            serde_json::to_vec(manifest).map_err(io::Error::from).and_then(|json| fs::write(&path, json));
+        written.and_then(|()| File::open(&path)?.sync_all()).map_err(|e| Failure::io("write", &path, &e))
+    }
+
     /// The supervisor's lock, which lasts as long as the file is open.
     pub(super) fn lock(&self) -> Result<File, Failure> {
-        let file = File::open(self.0.join(STANDING)).map_err(|e| Failure::io("read", &self.0, &e))?;
+        // Over NFS an exclusive lock needs a file that is open for writing.
+        let path = self.0.join(STANDING);
+        let file =
+            File::options().read(true).write(true).open(&path).map_err(|e| Failure::io("open", &path, &e))?;
         // A client that looks whether the team is up holds the lock for a moment.
         for _ in 0..50 {
-            if file.try_lock().is_ok() {
-                return Ok(file);
+            match file.try_lock() {
+                Ok(()) => return Ok(file),
+                Err(TryLockError::WouldBlock) => std::thread::sleep(Duration::from_millis(10)),
+                Err(TryLockError::Error(error)) => return Err(Failure::io("lock", &path, &error)),
             }
-            std::thread::sleep(Duration::from_millis(10));
         }
         Err(Failure::bad_input(format!("the team in {} is up already", self.0.display())))
     }
@@ -162,6 +194,32 @@ impl TeamDir {
     pub(super) fn connect(&self) -> io::Result<UnixStream> {
         by_short_path(&self.0, UnixStream::connect)
     }
+}
+
+/// Whether an absolute link has come here with a copy of the folder from which its team was started.
+fn leads_to_another_site(link: &Path) -> bool {
+    let manifest = TeamDir::at(link).and_then(|team| team.manifest().ok());
+    let started_in = manifest.and_then(|manifest| manifest.directory.canonicalize().ok());
+    let is_elsewhere =
+        started_in.is_some_and(|directory| std::env::current_dir().is_ok_and(|here| here != directory));
+    is_elsewhere && link.read_link().is_ok_and(|target| target.is_absolute())
+}
+
+/// Replaces a file atomically and durably.
+pub(super) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    let new = path.with_extension("new");
+    let replace = || {
+        let mut file = File::create(&new)?;
+        file.write_all(bytes)?;
+        file.sync_all()?;
+        fs::rename(&new, path)?;
+        lamma_bus::disk::sync_parent(path)
+    };
+    replace().map_err(|e| Failure::io("write", path, &e))
+}
+
+pub(super) fn write_spec(folder: &Path, spec: &RunSpec) -> Result<(), Failure> {
+    replace_file(&folder.join("run.json"), &serde_json::to_vec_pretty(spec).map_err(Failure::fault)?)
 }
 
 /// A socket's address has at most 107 bytes, and a folder's path may be longer.

@@ -12,8 +12,12 @@
 mod archive;
 mod client;
 mod coordinator;
+mod edits;
 mod folder;
+mod moved;
 mod port;
+mod resume;
+mod robots;
 mod rotation;
 mod server;
 mod supervisor;
@@ -27,3 +31,10 @@ pub use lamma_coordinator::standing::{
 };
 pub use supervisor::{start, supervise};
 pub use wire::fresh_id;
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
+    pub use crate::team::options::clock_note;
+}

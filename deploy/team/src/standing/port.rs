@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::task::Waker;
 
 use lamma_bus::disk::free_bytes;
 use lamma_bus::driver::Port;
+use lamma_coordinator::Team;
+use lamma_coordinator::standing::internal;
 use lamma_coordinator::standing::{
     MissionStatus, Notice, Rejection, Request, Standing, StandingDone, Submission, Ticket,
 };
@@ -16,13 +18,21 @@ use tracing::Span;
 
 use super::archive::Archive;
 use super::folder::TeamDir;
+use super::robots;
 use super::server::{Call, serve};
 use super::wire::Reply;
+use crate::team::roster::Roster;
 
 /// With less free disk space no mission is accepted: it is kept for those that were.
 const MIN_FREE_MIB: u64 = 16;
 
+/// The team with its present objects, for the thread that reads instructions.
+pub(super) type Present = Arc<Mutex<Option<Arc<Team>>>>;
+
 pub(super) struct ControlPort {
+    present: Present,
+    /// The robots that the supervisor has been told of.
+    roster: Roster,
     team: TeamDir,
     calls: mpsc::Receiver<Call>,
     waker: Arc<OnceLock<Waker>>,
@@ -39,10 +49,12 @@ pub(super) struct ControlPort {
 }
 
 impl ControlPort {
-    pub fn open(team: TeamDir, machine: &Standing) -> io::Result<ControlPort> {
+    pub fn open(team: TeamDir, machine: &Standing, present: Present) -> io::Result<ControlPort> {
         let waker = Arc::new(OnceLock::new());
         let open = machine.missions().filter(|m| !m.state.is_final()).map(|mission| &mission.submission.id);
         Ok(ControlPort {
+            present,
+            roster: Roster::new(),
             archive: Archive::open(team.path())?,
             // The last process may have died between its journal and the archive.
             unarchived: machine.missions().filter(|mission| mission.state.is_final()).cloned().collect(),
@@ -55,6 +67,22 @@ impl ControlPort {
             mission_spans: open.map(|id| (id.clone(), mission_span(id))).collect(),
             step_spans: BTreeMap::new(),
         })
+    }
+
+    fn follow_objects(&mut self, machine: &Standing) {
+        let Some(team) = internal::team(machine) else { return };
+        let mut present = self.present.lock().unwrap_or_else(PoisonError::into_inner);
+        if present.as_ref().is_some_and(|known| Arc::ptr_eq(known, team)) {
+            return;
+        }
+        *present = Some(team.clone());
+        let roster = robots::roster_of(team, &internal::robots(machine));
+        if roster != self.roster {
+            match robots::publish(self.team.path(), team, &roster) {
+                Ok(()) => self.roster = roster,
+                Err(failure) => tracing::error!("robots' processes are not started or ended: {failure}"),
+            }
+        }
     }
 
     fn archive_finished(&mut self) -> io::Result<()> {
@@ -98,6 +126,10 @@ impl ControlPort {
             {
                 self.waiting.retain(|(_, client)| !client.is_closed());
                 return self.waiting.push((id, client));
+            }
+            (Request::Join { .. }, Ok(answer)) => {
+                answer.robots.iter().for_each(|robot| robots::retry_executor(self.team.path(), &robot.name));
+                Ok(answer)
             }
             (_, reply) => reply,
         };
@@ -162,6 +194,7 @@ impl Port<Standing> for ControlPort {
     }
 
     fn flush(&mut self, _: Node, machine: &mut Standing) {
+        self.follow_objects(machine);
         while let Some(notice) = machine.poll_notice() {
             match notice {
                 Notice::Answer(ticket, reply) => {

@@ -56,7 +56,8 @@ fn opening(record: File) -> io::Result<String> {
             "mission" if line.state.is_some_and(State::is_final) => {
                 drop(lasting.remove(&(line.kind, line.name)))
             }
-            "begin" | "task" | "room" | "started" | "mission" | "understood" | "plan" | "epoch" | "phase" => {
+            "begin" | "task" | "room" | "map" | "started" | "mission" | "understood" | "plan" | "epoch"
+            | "phase" => {
                 lasting.insert((line.kind, line.name), (number, text));
             }
             "world" => facts = line.facts,

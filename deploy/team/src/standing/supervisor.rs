@@ -11,6 +11,7 @@ use lamma_coordinator::standing::{Answer, Request, RobotState};
 
 use super::client::{Client, ClientError, RETRY};
 use super::folder::TeamDir;
+use super::resume::{Resumption, prepare_locked};
 use super::rotation::rotate;
 use crate::error::Failure;
 use crate::launch;
@@ -27,11 +28,15 @@ const RECORD_BYTES: u64 = 8 << 20;
 /// directory to the one in which the team was created.
 pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
     let _lock = team.lock()?;
+    for note in prepare_locked(team, Resumption::default())? {
+        tracing::info!("{note}");
+    }
     let (folder, manifest) = (team.path(), team.manifest()?);
     if let Err(error) = std::env::set_current_dir(&manifest.directory) {
         tracing::warn!("cannot work in {}: {error}", manifest.directory.display());
     }
     let (spec, bus) = (RunSpec::read(folder)?, manifest.transport());
+    team.register(&spec.id);
     let chronicle = Chronicle::begin(&spec, &spec.world()?, bus.name(), folder);
     let host = Box::new(ProcessHost::start(&spec, bus, folder)?);
     std::thread::scope(|scope| {

@@ -60,7 +60,7 @@ pub struct Place<'a> {
 impl<'a> Place<'a> {
     /// Of a run's spec.
     pub fn of(spec: &'a RunSpec) -> Self {
-        Place { run: &spec.id, agents: spec.team_size() }
+        Place { run: &spec.id, agents: spec.team_size().max(spec.options.robot_slots.unwrap_or(0)) }
     }
 }
 

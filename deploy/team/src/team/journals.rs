@@ -4,10 +4,12 @@ use std::path::Path;
 use std::time::Duration;
 
 use lamma_bus::journal::Journal;
+use lamma_bus::journal::internal::with_count;
 use lamma_protocol::Tick;
 
 use crate::error::Failure;
 use crate::run::spec::RunSpec;
+use crate::team::integrity::{Integrity, JournalFile};
 
 /// How long a run may last beyond its time limit.
 const OVERTIME: Duration = Duration::from_secs(60);
@@ -33,13 +35,16 @@ impl Kept {
         let journals = folder.join("journal");
         std::fs::create_dir_all(&journals).map_err(|e| Failure::io("create", &journals, &e))?;
         let longest = Duration::from_millis(spec.time_limit_ms) + OVERTIME;
-        let path = journals.join(format!("{of}.jsonl"));
-        let opened = match is_standing(folder) {
-            true => Journal::open_durable(&path, of),
-            false => Journal::open(&path, of, longest),
-        };
-        let (journal, records) = opened.map_err(Failure::fault)?;
-        Ok(Kept { journal, records })
+        let file = JournalFile { folder, of };
+        if !is_standing(folder) {
+            let (journal, records) = Journal::open(&file.path(), of, longest).map_err(Failure::fault)?;
+            return Ok(Kept { journal, records });
+        }
+        if let Integrity::Lost { what, .. } = file.examine()? {
+            return Err(file.refusal(&what));
+        }
+        let (journal, records) = Journal::open_durable(&file.path(), of).map_err(Failure::fault)?;
+        Ok(Kept { journal: with_count(journal, file.open_count()?), records })
     }
 
     /// The records as they were written.

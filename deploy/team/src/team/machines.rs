@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
 use lamma_coordinator::decompose::{Instruction, decompose, given, in_world, score_goal, write};
-use lamma_coordinator::house::{reset_on_return, team, travel};
+use lamma_coordinator::house::{team, travel};
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
@@ -27,7 +27,7 @@ use lamma_planner::MakespanLimits;
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Share;
 use lamma_robot::{Bidder, Robot, RobotConfig, RobotDone, RobotJob};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
+use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
 use lamma_world::parse_goal;
 
 use crate::error::Failure;
@@ -42,7 +42,8 @@ use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
 use crate::run::user_world::vocabulary;
 use crate::run::world::Privacy;
 use crate::run::world::{AgentFiles, Task, World, WorldSource};
-use crate::team::journals::Kept;
+use crate::team::journals::{Kept, is_standing};
+use crate::team::options::{with_wall_clock, world_options};
 
 /// A machine and the workers that do its long work.
 pub struct Parts<M, Job, Done> {
@@ -132,12 +133,7 @@ pub fn arbiter_parts(
     };
     let timed = sequencer::configure(spec, world, &mut config)?;
 
-    let endpoints = spec.endpoints()?;
-    let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
-    let mut options = WorldOptions::default().with_timing(spec.timing()?).with_executors(real);
-    if let World::Household(_) = world {
-        options = options.with_reset_on_return(reset_on_return());
-    }
+    let options = with_wall_clock(world_options(spec, world, is_standing(folder))?, spec)?;
     let machine = Arbiter::with_options(config, options).and_then(|arbiter| match kept {
         Some(kept) => arbiter.replay(kept.lines()),
         None => Ok(arbiter),
@@ -165,7 +161,7 @@ fn household_world(spec: &RunSpec, world: &WorldSetup) -> Result<WorldConfig, Fa
     })
 }
 
-fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig, Failure> {
+pub(crate) fn task_world(spec: &RunSpec, task: &TeamTask) -> Result<WorldConfig, Failure> {
     let agents = task
         .agents
         .iter()

@@ -3,12 +3,15 @@
 pub mod comeback;
 pub mod host;
 pub mod inproc;
+pub(crate) mod integrity;
 pub mod join;
 pub mod journals;
 pub mod machines;
 pub mod meeting;
+pub(crate) mod options;
 pub mod processes;
 #[cfg(feature = "zenoh")]
 pub mod remote;
+pub(crate) mod roster;
 mod standstill;
 pub mod supervise;

@@ -1,5 +1,7 @@
 //! A run as processes: one for the simulator, one for the coordinator, one for each robot.
 
+mod roster_changes;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -49,6 +51,8 @@ pub struct ProcessHost {
     starved: bool,
     chronicle: Chronicle,
     executable: Option<PathBuf>,
+    /// In a standing team.
+    roster: Option<roster_changes::Followed>,
 }
 
 impl ProcessHost {
@@ -98,6 +102,7 @@ impl ProcessHost {
             starved: false,
             chronicle: Chronicle::of(spec, folder),
             executable: spec.executable.clone(),
+            roster: is_standing(folder).then(|| roster_changes::Followed::new(spec, folder)),
         };
         host.comebacks.standing = is_standing(folder);
         host.spawn("simulator", "simulator", vec![Node::Simulator], folder)?;
@@ -179,6 +184,7 @@ impl ProcessHost {
                 Event::Interrupted { .. } => self.interrupted = true,
             }
         }
+        self.follow_roster();
         self.start_again();
         self.replace_the_stopped();
     }

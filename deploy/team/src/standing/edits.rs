@@ -1,0 +1,161 @@
+//! Edits of the world's files between `down` and `up`: applied to the team's state, or refused with their line.
+
+use std::path::Path;
+
+use lamma_pddl::Name;
+use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
+use lamma_simulator::Arbiter;
+use lamma_simulator::internal::{EditError, apply_edits};
+
+use super::folder::{replace_file, write_spec};
+use crate::error::Failure;
+use crate::run::spec::stored_world::{self, Contents, origin};
+use crate::run::spec::{RunSpec, domain_file};
+use crate::run::world::{PddlFiles, World, WorldSource};
+use crate::team::journals::Kept;
+use crate::team::machines::task_world;
+use crate::team::options::{with_wall_clock, world_options};
+
+/// How many robots can be added between one `up` and the next.
+const SPARE_SLOTS: u16 = 8;
+
+/// The robots that the bus of this team has room for. Those that share processes, or other hosts, leave no room.
+fn robot_slots(spec: &RunSpec) -> Option<u16> {
+    (spec.workers.is_none() && spec.away.is_empty()).then(|| spec.team_size().saturating_add(SPARE_SLOTS))
+}
+
+/// Brings the team's copy of its world up to date, and its state with it. `spec` names the user's files. With
+/// `repaired` the state is rewritten even if they are unchanged. Gives what the user should know.
+pub(super) fn adopt_world(
+    folder: &Path,
+    mut spec: RunSpec,
+    repaired: bool,
+) -> Result<Option<String>, Failure> {
+    let WorldSource::Pddl(files) = spec.source.clone() else { return Ok(None) };
+    let unwritable = |error| Failure::io("write", &folder.join(stored_world::FOLDER), &error);
+    stored_world::recover(folder).map_err(unwritable)?;
+    let before = RunSpec::read(folder)?;
+    let stored = match &before.source {
+        WorldSource::Pddl(copy) if folder.join(stored_world::FOLDER).is_dir() => {
+            Some(stored_world::read(copy).map_err(|error| Failure::io("read", origin(copy), &error))?)
+        }
+        _ => None,
+    };
+    let place = origin(&files).display();
+    let has_run = folder.join("missions").exists();
+    let (contents, note) = match &stored {
+        Some(stored) if !origin(&files).exists() => {
+            let note = format!("{place} is gone, so the team uses its own copy; --world names the new place");
+            (stored.clone(), Some(note))
+        }
+        _ => {
+            // Mistakes in the files are reported with the user's paths.
+            spec.world()?;
+            let contents =
+                stored_world::read(&files).map_err(|error| Failure::unreadable(origin(&files), &error))?;
+            let note = match &stored {
+                Some(stored) => (*stored != contents).then(|| format!("the edits in {place} are applied")),
+                None => has_run.then(|| {
+                    format!(
+                        "edits in {place} are applied from this start on; it is taken to be unchanged so far"
+                    )
+                }),
+            };
+            (contents, note)
+        }
+    };
+    if stored.as_ref() == Some(&contents) && spec.options.robot_slots == robot_slots(&spec) && !repaired {
+        return Ok(note);
+    }
+
+    let staged = stored_world::stage(folder, &contents).map_err(unwritable)?;
+    let task = team_task(&reading_from(&spec, &staged))?;
+    if let WorldSource::Pddl(files) = &mut spec.source {
+        files.agents = task.agents.iter().map(|agent| agent.name.to_string()).collect();
+    }
+    spec.options.robot_slots = robot_slots(&spec);
+    let mut robots = task.agents.clone();
+    let mut kept = Kept::open(&spec, folder, "simulator")?;
+    let mut snapshot = None;
+    if has_run || !kept.records.is_empty() {
+        // Earlier versions, which kept no copy, knew no wall clock either.
+        let old = arbiter(&before, stored.is_some())?;
+        let initial = old.state().clone();
+        let old = old.replay(kept.lines()).map_err(|error| {
+            Failure::bad_input(format!(
+                "{error}; restore {place} as it was when the team last ran, and resume it once"
+            ))
+        })?;
+        let edited = apply_edits(&old, &initial, arbiter(&reading_from(&spec, &staged), true)?);
+        let edited = edited.map_err(|error| refusal(&error, &files, &contents, folder))?;
+        robots.extend(edited.added_robots.iter().map(|robot| TeamAgent {
+            name: Name::new(&robot.name),
+            actions: robot.skills.iter().map(Name::new).collect(),
+        }));
+        snapshot = Some(edited.record);
+    }
+    // In this order, a crash at any point leaves a team from which the same edits lead to the same state.
+    write_spec(folder, &spec)?;
+    kept.journal.append(snapshot).map_err(Failure::fault)?;
+    for robot in &robots {
+        replace_file(
+            &domain_file(folder, robot.name.as_str()),
+            task.domain_of(robot).to_string().as_bytes(),
+        )?;
+    }
+    stored_world::commit(folder).map_err(unwritable)?;
+    Ok(note)
+}
+
+fn reading_from(spec: &RunSpec, copy: &Path) -> RunSpec {
+    let mut spec = spec.clone();
+    if let WorldSource::Pddl(files) = &mut spec.source {
+        stored_world::point_to(files, copy);
+    }
+    spec
+}
+
+fn team_task(spec: &RunSpec) -> Result<Box<TeamTask>, Failure> {
+    match spec.world()? {
+        World::Team(task) => Ok(task),
+        World::Household(_) => Err(Failure::fault("a PDDL task is not a household scene")),
+    }
+}
+
+fn arbiter(spec: &RunSpec, wall_clock: bool) -> Result<Arbiter, Failure> {
+    let task = team_task(spec)?;
+    let config = task_world(spec, &task)?;
+    let mut options = world_options(spec, &World::Team(task), true)?;
+    if wall_clock {
+        options = with_wall_clock(options, spec)?;
+    }
+    Arbiter::with_options(config, options).map_err(Failure::bad_input)
+}
+
+fn refusal(error: &EditError, files: &PddlFiles, contents: &Contents, folder: &Path) -> Failure {
+    let place = match &error.subject {
+        Some(subject) => {
+            let problem =
+                contents.iter().find(|(name, _)| name.as_os_str().eq_ignore_ascii_case("problem.pddl"));
+            let line = problem.and_then(|(_, bytes)| line_of(subject, &String::from_utf8_lossy(bytes)));
+            format!("{}{}", files.problem.display(), line.map(|line| format!(":{line}")).unwrap_or_default())
+        }
+        None => origin(files).display().to_string(),
+    };
+    let copy = folder.join(stored_world::FOLDER);
+    Failure::bad_input(format!(
+        "{place}: this edit cannot be applied: {error}. Undo it (the files as the team knows them are in {}), or start a new team",
+        copy.display()
+    ))
+}
+
+/// The first line with these words and parentheses, whatever their case and spacing.
+fn line_of(subject: &str, text: &str) -> Option<usize> {
+    let spaced = |text: &str| {
+        let text = text.to_lowercase().replace('(', " ( ").replace(')', " ) ");
+        format!(" {} ", text.split_whitespace().collect::<Vec<_>>().join(" "))
+    };
+    let wanted = spaced(subject);
+    let mut code = text.lines().map(|line| line.split(';').next().unwrap_or_default());
+    code.position(|line| spaced(line).contains(&wanted)).map(|index| index + 1)
+}

@@ -1,0 +1,153 @@
+//! What happens to a team's folder before its processes start: it may have been moved, damaged, or its world edited.
+
+use std::path::{Path, PathBuf};
+
+use lamma_coordinator::standing::MissionStatus;
+use lamma_coordinator::standing::internal::{open_missions, standstill_record};
+use serde_json::{Value, json};
+
+use super::edits::adopt_world;
+use super::folder::{TeamDir, write_spec};
+use super::moved::Move;
+use crate::error::Failure;
+use crate::run::spec::RunSpec;
+use crate::run::spec::stored_world::origin;
+use crate::run::world::{PddlFiles, WorldSource};
+use crate::team::integrity::{Integrity, JournalFile};
+use crate::team::journals::Kept;
+use crate::team::options::clock_note;
+use crate::team::roster;
+
+/// How a team is resumed.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Resumption<'a> {
+    /// Go on from what is left of journals that have lost records.
+    pub repair: bool,
+    /// The team that the arguments describe. If the team's world is gone from its place, this one's replaces it.
+    pub asked: Option<&'a RunSpec>,
+}
+
+/// Makes the folder of a team that is down ready to start, and gives what the user should know.
+pub fn prepare(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<String>, Failure> {
+    let _lock = team.lock()?;
+    prepare_locked(team, how)
+}
+
+pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<String>, Failure> {
+    let (folder, mut notes) = (team.path(), Vec::new());
+    let mut losses = Vec::new();
+    for file in ["simulator", "coordinator"].map(|of| JournalFile { folder, of }) {
+        match file.examine()? {
+            Integrity::Whole => {}
+            Integrity::TornAt(usable) => {
+                file.cut(usable)?;
+                notes.push(format!("{}: a damaged last line is cut off", file.path().display()));
+            }
+            Integrity::Lost { what, .. } if !how.repair => return Err(file.refusal(&what)),
+            Integrity::Lost { usable, what } => losses.push((file, usable, what)),
+        }
+    }
+    let (written, mut manifest) = (RunSpec::read_as_written(folder)?, team.manifest()?);
+    let mut spec = spec_here(team)?;
+    if let (WorldSource::Pddl(own), Some(WorldSource::Pddl(asked))) =
+        (&mut spec.source, how.asked.map(|s| &s.source))
+        && !origin(own).exists()
+    {
+        *own = PddlFiles { agents: own.agents.clone(), ..asked.clone() };
+    }
+    if let Some(moved) = Move::of(&written, &canonical(folder), &manifest.directory) {
+        manifest.directory = moved.path(&manifest.directory);
+        team.write_manifest(&manifest)?;
+    }
+    if json!(spec) != json!(written) {
+        write_spec(folder, &spec)?;
+    }
+    if !losses.is_empty() {
+        notes.extend(repair(folder, &spec, &losses)?);
+    }
+    notes.extend(adopt_world(folder, spec, !losses.is_empty())?);
+    // The coordinator writes it anew. There is none, as a rule, for a team that has not run.
+    let _ = std::fs::remove_file(roster::path(folder));
+    notes.extend(clock_note(&*RunSpec::read(folder)?).map(String::from));
+    Ok(notes)
+}
+
+fn canonical(folder: &Path) -> PathBuf {
+    folder.canonicalize().unwrap_or_else(|_| folder.into())
+}
+
+/// Cuts the journals to what can be used. The robots go off duty first, so that nothing is done on a wrong belief.
+fn repair(
+    folder: &Path,
+    spec: &RunSpec,
+    losses: &[(JournalFile<'_>, usize, String)],
+) -> Result<Vec<String>, Failure> {
+    let (own, others): (Vec<_>, Vec<_>) = losses.iter().partition(|(file, ..)| file.of == "coordinator");
+    own.iter().try_for_each(|(file, usable, _)| file.cut(*usable))?;
+    Kept::open(spec, folder, "coordinator")?
+        .journal
+        .append([standstill_record(spec.team_size())])
+        .map_err(Failure::fault)?;
+    others.iter().try_for_each(|(file, usable, _)| file.cut(*usable))?;
+    let lost = losses.iter().map(|(file, _, what)| {
+        format!("{}: {what}; the team goes on from what is left", file.path().display())
+    });
+    let advice = "every robot is off duty: correct the world state with `lamma observe`, compare `lamma status` with \
+                  your own list of missions, and then `lamma join` each robot";
+    Ok(lost.chain([advice.into()]).collect())
+}
+
+/// The team's settings, with its paths as they are where its folder is now.
+fn spec_here(team: &TeamDir) -> Result<RunSpec, Failure> {
+    let spec = RunSpec::read_as_written(team.path())?;
+    match Move::of(&spec, &canonical(team.path()), &team.manifest()?.directory) {
+        Some(moved) => moved.spec(&spec),
+        None => Ok(spec),
+    }
+}
+
+/// How a team compares with the one that the arguments describe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Likeness {
+    /// In all settings.
+    Same,
+    /// Its world is the same, and other settings are not.
+    SameWorld,
+    /// Its world's files are gone from their place.
+    WorldGone,
+    /// It has another world.
+    Other,
+}
+
+/// Compares a team with a spec.
+pub fn likeness(team: &TeamDir, asked: &RunSpec) -> Result<Likeness, Failure> {
+    let own = spec_here(team)?;
+    let (kept, wanted) = (settings(&own), settings(asked));
+    Ok(match (&own.source, &asked.source) {
+        _ if kept == wanted => Likeness::Same,
+        _ if kept["source"] == wanted["source"] => Likeness::SameWorld,
+        (WorldSource::Pddl(files), WorldSource::Pddl(_)) if !origin(files).exists() => Likeness::WorldGone,
+        _ => Likeness::Other,
+    })
+}
+
+/// A spec without what creating a team fills in, and without what its world's files decide.
+fn settings(spec: &RunSpec) -> Value {
+    let mut spec = RunSpec { id: String::new(), back_ms: None, ..spec.clone() };
+    spec.lm.account = None;
+    spec.options.robot_slots = None;
+    if let WorldSource::Pddl(files) = &mut spec.source {
+        files.agents.clear();
+        if files.world.is_some() {
+            files.domain.clear();
+            files.problem.clear();
+        }
+    }
+    json!(spec)
+}
+
+/// The missions that a team which is down has left open.
+pub fn missions_left(team: &TeamDir) -> Vec<MissionStatus> {
+    let records = JournalFile { folder: team.path(), of: "coordinator" }.records();
+    open_missions(records.iter().map(String::as_str))
+}
