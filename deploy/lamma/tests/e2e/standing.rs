@@ -74,3 +74,23 @@ fn pyrobosim_confirms_every_finished_mission() {
 fn the_ros2_adapter_drives_real_action_servers() {
     python(ISOLATED, "rclpy", &["unittest", "test_ros2"]);
 }
+
+#[test]
+fn stored_state_is_never_lost_in_silence() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_service.StoredState"]);
+}
+
+#[test]
+fn objects_robots_and_files_change() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_service.ChangingWorld"]);
+}
+
+#[test]
+fn nothing_stops_the_whole_fleet_and_failures_pass() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_service.NobodyWaits", "test_service.Failures"]);
+}
+
+#[test]
+fn batteries_deadlines_and_the_wall_clock() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_service.BatteriesAndTime"]);
+}
