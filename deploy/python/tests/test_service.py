@@ -6,6 +6,7 @@ import os
 import pty
 import shutil
 import subprocess
+import sys
 import threading
 import time
 from pathlib import Path
@@ -286,6 +287,22 @@ class Failures(InYard):
         self.assertEqual(mission.wait(HANG).state, "cancelled")
         self.done(self.team.mission("order/return"))
         self.assertEqual((self.yard.boxes["b1"], self.robot("r1").load), ("p0", []))
+
+
+class LateExecutor(InYard):
+    def test_a_robot_returns_when_its_executor_starts_at_last(self) -> None:
+        self.build({"r1": "p0"}, {"b1": "p0"})
+        self.team = self.up("world", f"--executor={sys.executable} robot.py")
+        eventually(lambda: "cannot work" in (self.robot("r1").reason or ""))
+        mission = self.team.submit(goal="(stored p1 b1)")
+        Path("robot.py").write_text(
+            "import lamma\n"
+            "robot = lamma.Executor()\n"
+            "for action in 'move', 'lift', 'lower': robot.action(action)(print)\n"
+            "robot.run()\n"
+        )
+        self.team.join("r1")
+        self.done(mission)
 
 
 class BatteriesAndTime(InYard):

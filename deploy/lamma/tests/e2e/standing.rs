@@ -87,10 +87,19 @@ fn objects_robots_and_files_change() {
 
 #[test]
 fn nothing_stops_the_whole_fleet_and_failures_pass() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_service.NobodyWaits", "test_service.Failures"]);
+    python(
+        &[],
+        "sqlite3",
+        &["unittest", "-b", "test_service.NobodyWaits", "test_service.Failures", "test_service.LateExecutor"],
+    );
 }
 
 #[test]
 fn batteries_deadlines_and_the_wall_clock() {
     python(&[], "sqlite3", &["unittest", "-b", "test_service.BatteriesAndTime"]);
+}
+
+#[test]
+fn an_executor_reports_only_what_it_knows() {
+    python(ISOLATED, "numpy", &["unittest", "-b", "test_executor"]);
 }
