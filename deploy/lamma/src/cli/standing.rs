@@ -16,6 +16,14 @@ pub struct UpArgs {
     /// Stay in the foreground until the team is down, as a service manager expects.
     #[arg(long)]
     pub foreground: bool,
+    /// Robots that run on another host, which starts them with `lamma host`: HOST=ROBOT+ROBOT; may be repeated.
+    #[cfg(feature = "zenoh")]
+    #[arg(long, value_name = "HOST=ROBOTS", requires = "listen")]
+    pub away: Vec<String>,
+    /// Endpoint to which the other hosts connect, such as tcp/0.0.0.0:7447.
+    #[cfg(feature = "zenoh")]
+    #[arg(long, value_name = "ENDPOINT")]
+    pub listen: Option<String>,
     /// Resume from what is left of damaged or shortened journals, with every robot off duty.
     #[arg(long)]
     pub repair: bool,

@@ -15,6 +15,7 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
     use lamma_protocol::{AgentId, Node};
 
     use lamma_team::run::spec::{HUB, RunSpec};
+    use lamma_team::team::join::Place;
 
     lamma_bus::process::exit_when_stdin_closes().map_err(Failure::fault)?;
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
@@ -39,7 +40,7 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
             wire
         }
         (None, Some(connect)) => {
-            let (agents, patience) = (spec.team_size(), Duration::from_secs(60));
+            let (agents, patience) = (Place::of(&spec).agents, Duration::from_secs(60));
             let join = Join { run, agents, connect: connect.clone(), identity: None, patience };
             Wire::join(&join, &args.host, &bridge).map_err(Failure::fault)?
         }

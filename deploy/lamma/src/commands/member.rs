@@ -91,7 +91,10 @@ pub fn simulator(args: &ChildArgs) -> Result<u8, Failure> {
 /// Its tick 0 was at `start`. What happens in it goes into the record of the run.
 fn settings<Done>(args: &ChildArgs, spec: &RunSpec, start: Instant) -> Settings<'static, Done> {
     let counted = |incarnation| Revision { incarnation, number: 0 };
+    // A host of a standing team may restart, and count from zero again, while the other hosts remember it.
+    let outlives_hosts = !spec.away.is_empty() && TeamDir::at(&args.run_dir).is_some();
     let birth = match args.launched {
+        true if outlives_hosts => birth_by_clock(),
         true => counted(args.incarnation.unwrap_or_default()),
         false => args.incarnation.map_or_else(birth_by_clock, counted),
     };

@@ -14,7 +14,7 @@ use crate::request::run::{new_folder, spec_of};
 /// Writes the folder and says what to start where.
 pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     let mut spec = spec_of(&args.run)?;
-    spec.away = away(args, &spec)?;
+    spec.away = away(&args.away, &spec)?;
     let world = spec.world()?;
     if let World::Household(setup) = &world {
         lamma_team::run::events::resolve(&spec.events, setup)?;
@@ -49,9 +49,9 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
 }
 
 /// Who lives where: `west=robot17+robot24`.
-fn away(args: &PrepareArgs, spec: &RunSpec) -> Result<BTreeMap<String, Vec<u16>>, Failure> {
+pub(super) fn away(given: &[String], spec: &RunSpec) -> Result<BTreeMap<String, Vec<u16>>, Failure> {
     let mut away: BTreeMap<String, Vec<u16>> = BTreeMap::new();
-    for text in &args.away {
+    for text in given {
         let fail = |why: String| Failure::bad_input(format!("--away {text}: {why}; write HOST=ROBOT+ROBOT"));
         let (host, robots) = text.split_once('=').ok_or_else(|| fail("no `=`".into()))?;
         let fits = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';

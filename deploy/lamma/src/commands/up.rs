@@ -23,6 +23,8 @@ const NAMED: usize = 5;
 /// Starts or resumes a standing team.
 pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     let asked = asked(&mut args.run)?;
+    #[cfg(feature = "zenoh")]
+    let asked = asked.map(|spec| super::host::place_robots(&args, spec)).transpose()?;
     let common = &args.run.common;
     let known = match (&common.run_dir, &asked) {
         (Some(folder), _) => TeamDir::at(folder),
@@ -50,6 +52,8 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         for note in prepare(&team, Resumption { repair: args.repair, asked: asked.as_ref() })? {
             eprintln!("note: {note}");
         }
+        #[cfg(feature = "zenoh")]
+        super::host::open_hub(&team, args.listen.as_deref())?;
     }
     if args.foreground {
         eprintln!("starting the team in {}; Ctrl-C or `lamma down` ends it", team.path().display());

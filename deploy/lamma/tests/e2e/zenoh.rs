@@ -291,3 +291,53 @@ fn messages_of_megabytes_cross_a_tls_router() {
     let (code, result) = hosts.finish();
     assert_eq!((code, &result["plan"]["length"]), (0, &2.into()), "{}", result["reason"]);
 }
+
+/// Takes a standing team down, however its test ends.
+struct Standing<'a>(&'a Folder);
+
+impl Drop for Standing<'_> {
+    fn drop(&mut self) {
+        output(self.0, &["down", "--run", "run"]);
+    }
+}
+
+#[test]
+fn a_standing_team_has_a_robot_on_a_host_that_restarts() {
+    let folder = Folder::new("standing-hosts");
+    std::fs::create_dir(folder.0.join("w")).unwrap();
+    folder.file(
+        "w/domain.pddl",
+        "(define (domain d) (:types robot lamp) (:predicates (near ?r - robot ?l - lamp) (lit ?l - lamp))
+          (:action light :parameters (?r - robot ?l - lamp) :precondition (near ?r ?l) :effect (lit ?l)))",
+    );
+    folder.file(
+        "w/problem.pddl",
+        "(define (problem p) (:domain d) (:objects here far - robot a b c - lamp)
+          (:init (near far a) (near far b) (near far c)))",
+    );
+    let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+    let at = format!("tcp/127.0.0.1:{port}");
+    let succeeds = |args: &[&str]| {
+        let out = finish(start(&folder, args), SOON * 2);
+        assert!(out.status.success(), "{args:?}: {out:?}");
+    };
+    let light = |lamp: &str| succeeds(&["submit", "--run=run", "--goal", &format!("(lit {lamp})"), "--wait"]);
+    let _team = Standing(&folder);
+    succeeds(&["up", "--world=w", "--run-dir=run", "--away=west=far", "--listen", &at, "--join-limit=1"]);
+    let copy = std::process::Command::new("cp").args(["-r", "run", "copy"]).current_dir(&folder.0).status();
+    assert!(copy.unwrap().success());
+    let copy = folder.0.join("copy").display().to_string();
+    let start_west = || start(&folder, &["host", "west", "--run-dir", &copy, "--connect", &at]);
+
+    let west = start_west();
+    light("a");
+    signal(pid_of(&folder, "robot", Some(1)).unwrap(), "KILL");
+    light("b");
+    signal(west.id(), "TERM");
+    finish(west, SOON);
+    let west = start_west();
+    light("c");
+    succeeds(&["down", "--run=run"]);
+    assert!(finish(west, SOON).status.success());
+    eventually(SOON, "all processes end", || processes_of(&folder).is_empty().then_some(()));
+}

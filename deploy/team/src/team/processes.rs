@@ -28,6 +28,10 @@ use crate::team::meeting::Meeting;
 use crate::team::standstill::{PATIENCE, Standstill};
 use crate::team::supervise::{Ending, Event, Grace, Spec, Supervisor};
 
+/// The file in which a standing team with robots on other hosts keeps the endpoint of its bridge.
+#[doc(hidden)]
+pub const LISTEN_FILE: &str = "listen.txt";
+
 /// The processes of a run and the place they meet in.
 pub struct ProcessHost {
     // Order matters when this is dropped: first the processes end, then their place goes.
@@ -58,6 +62,12 @@ pub struct ProcessHost {
 impl ProcessHost {
     /// Creates the place, then starts the processes.
     pub fn start(spec: &Arc<RunSpec>, bus: Transport, folder: &Path) -> Result<Self, Failure> {
+        #[cfg(feature = "zenoh")]
+        if !spec.away.is_empty() && is_standing(folder) {
+            let file = folder.join(LISTEN_FILE);
+            let listen = std::fs::read_to_string(&file).map_err(|e| Failure::io("read", &file, &e))?;
+            return ProcessHost::start_hub(spec, folder, vec!["--listen".into(), listen.into()]);
+        }
         let mut host = ProcessHost::with_authorities(spec, bus, folder)?;
         host.seat(spec, folder)?;
         Ok(host)
