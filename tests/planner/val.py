@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Gives random timed plans to `lamma validate` and to VAL, and fails if they disagree on one."""
+"""Gives random timed plans to `lamma validate` and to VAL, and fails if they disagree on one.
+
+The tasks avoid the differences that docs/pddl.md names.
+"""
 
 import argparse
 import random
@@ -21,20 +24,27 @@ def literal(rng: random.Random, fact: str) -> str:
 def condition(rng: random.Random) -> str:
     if rng.random() < 0.6:
         return literal(rng, rng.choice(FACTS))
-    return f"({rng.choice(['>', '>=', '>=', '<', '<='])} {rng.choice(NUMBERS)} {rng.randint(1, 3)})"
+    relation = rng.choice([">", ">=", ">=", "<", "<="])
+    # VAL's tolerance makes it accept `(> 2 2)`, so no number ever equals a strict bound.
+    bound = rng.randint(1, 3) + (0 if "=" in relation else 0.5)
+    return f"({relation} {rng.choice(NUMBERS)} {bound})"
 
 
-def effect(rng: random.Random, target: str) -> str:
+def effect(rng: random.Random, target: str, reads: str) -> str:
     if target in FACTS:
         return literal(rng, target)
-    return f"({rng.choice(['increase', 'increase', 'assign'])} {target} {rng.randint(1, 2)})"
+    # VAL forgets that a happening reads a number if it also increases it.
+    operator = "assign" if target in reads else rng.choice(["increase", "increase", "assign"])
+    return f"({operator} {target} {rng.randint(1, 2)})"
 
 
 def action(rng: random.Random, name: str, duration: str) -> str:
     conditions = [f"({when} {condition(rng)})" for when in ("at start", "over all", "at end") if rng.random() < 0.3]
     effects = [f"(at end (done-{name}))"]
     for when in ("at start", "at end"):
-        effects += [f"({when} {effect(rng, target)})" for target in rng.sample(FACTS + NUMBERS, rng.randint(0, 1))]
+        reads = "".join(part for part in [*conditions, f"(at start {duration})"] if when in part)
+        for target in rng.sample(FACTS + NUMBERS, rng.randint(0, 1)):
+            effects.append(f"({when} {effect(rng, target, reads)})")
     return (
         f"(:durative-action {name} :parameters () :duration (= ?duration {duration})\n"
         f"  :condition (and {' '.join(conditions)}) :effect (and {' '.join(effects)}))\n"
