@@ -1,4 +1,4 @@
-//! Files written by the release 849a6c6 (`tests/released`) keep working.
+//! Files written by the releases 849a6c6 (`tests/released`) and 15a6256 (below it) keep working.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use lamma_team::team::journals::Kept;
 use lamma_team::team::machines::{arbiter_parts, coordinator_parts};
 use serde_json::Value;
 
-use crate::tools::{Folder, json, output, run_args};
+use crate::tools::{Folder, json, lamma, output, run_args};
 
 fn fixtures(name: &str) -> Folder {
     let folder = Folder::new(name);
@@ -38,6 +38,34 @@ fn stored_runs_benchmarks_and_campaigns_are_read() {
             "{command}: {out:?}"
         );
     }
+}
+
+#[test]
+fn a_stored_world_its_run_and_results_of_suite_2_are_read() {
+    let folder = fixtures("released-worlds");
+    folder.file("15a6256/one.toml", "world = 'world'\nfaults = ['kill r1 at time 2']");
+    let inside = |args: &str| {
+        let args = Vec::from_iter(args.split(' '));
+        lamma(&folder, &args).current_dir(folder.0.join("15a6256")).output().unwrap()
+    };
+    for (command, prints) in [
+        ("run --world world --bus inproc", "3 of 3 facts hold"),
+        ("logs run", "ended: success"),
+        ("report run", "report.html"),
+        ("export run --to bt --out -", "Robot_1"),
+        ("report suite-2", "report.html"),
+        ("compare suite-2", "suite-2 repair"),
+        ("fault replay suite-2 4", "kill r3 at time 10"),
+    ] {
+        let out = inside(command);
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+    let old: Value = serde_json::from_str(include_str!("../released/15a6256/suite-2/results.json")).unwrap();
+    let new = json(&inside("fault run one.toml --out again --format=json")).1;
+    assert_same_shape(&old["cases"][3], &new["cases"][0], "case");
 }
 
 #[test]
