@@ -3,7 +3,6 @@
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::AgentId;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 
@@ -56,19 +55,6 @@ impl Coordinator {
         };
         let mut last_slots = following.plan.steps.iter().filter_map(|steps| steps.last()?.act.slot());
         last_slots.any(|slot| (slot.start + slot.duration).units() >= time)
-    }
-
-    /// Whether the next epoch may open while steps are in flight. Reservations do not keep a requested order, so a step
-    /// towards an intermediate sub-goal, or towards one that another must follow, is waited for.
-    pub(crate) fn may_carry_over(&self) -> bool {
-        let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
-        let ordered = |s: &usize| {
-            subgoals.get(*s).is_some_and(|own| !own.lasting)
-                || subgoals.iter().any(|other| other.after.contains(s))
-        };
-        let ends = self.mission.closing.iter().flat_map(|plan| &plan.ends);
-        let open = ends.filter(|end| self.fleet.view.progress(AgentId(end.member as u16)) < end.done);
-        self.fleet.standing && !open.flat_map(|end| &end.subgoals).any(ordered)
     }
 
     /// Applies the action, if it is applicable.

@@ -131,7 +131,7 @@ impl Coordinator {
         let grant = Grant { epoch: self.fleet.epoch, lost: self.fleet.granted_lost.clone() };
         let control = Payload::Control {
             grant,
-            carry_over: self.may_carry_over(),
+            carry_over: self.fleet.standing,
             inputs: self.fleet.interventions.clone(),
         };
         self.outbox.outputs.push_back(control.publish());

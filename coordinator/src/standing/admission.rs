@@ -96,12 +96,16 @@ pub(super) fn admit(store: &Store, mut room: Room) -> Admission {
         if mission.hold.is_some() {
             continue;
         }
-        let outranks = least_running.is_some_and(|least| rank(mission) > least);
+        // An ordered mission leaves and rejoins the plan between its steps, which must not preempt the others each time.
+        let rejoins = mission.has_begun() && mission.is_ordered();
+        let outranks = !rejoins && least_running.is_some_and(|least| rank(mission) > least);
         let needs_robot =
             !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
         let waits_for = |other: &Open, why: &str| format!("waits for {}: {why}", other.id());
         let why = if let Some((subject, rival)) = rival {
             waits_for(rival, &format!("both concern {subject}"))
+        } else if mission.awaits_own_step() {
+            "waits for its running step, on which its order depends".into()
         } else if let Some(why) = &barrier {
             why.clone()
         } else if tier.is_some_and(|tier| tier != rank(mission)) {

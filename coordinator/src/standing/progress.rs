@@ -96,6 +96,14 @@ impl Standing {
             .map(|step| &step.act)
     }
 
+    /// Whether the robot has steps for a mission that would stay in the next plan.
+    pub(super) fn keeps_steps(&self, agent: AgentId) -> bool {
+        let owners = self.progress.rest(agent).iter().flat_map(|step| &step.owners);
+        let mut missions = owners.filter_map(|key| self.store.get(*key));
+        missions
+            .any(|mission| mission.is(State::Running) && !mission.is_idle_job() && !mission.awaits_own_step())
+    }
+
     pub(super) fn next_step(&self, agent: AgentId) -> Option<&Act> {
         self.steps_ahead(agent).next()
     }

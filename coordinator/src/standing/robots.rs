@@ -48,7 +48,7 @@ impl Standing {
         let is_working = |agent: AgentId| {
             let idle_job = self.store.get(idle_key(agent));
             let mut own = self.core.running_attempts().filter(|attempt| attempt.agent == agent);
-            self.next_step(agent).is_some()
+            self.keeps_steps(agent)
                 || own.any(|attempt| idle_job.is_none_or(|job| !job.attempts.contains(&attempt.id)))
         };
         let available = self.core.roster().available().into_iter().map(|member| AgentId(member as u16));

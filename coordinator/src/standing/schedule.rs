@@ -66,7 +66,6 @@ impl Standing {
                 self.open_plan();
             }
             Activity::Planning => self.enforce_budget(),
-            Activity::Granting => self.explain_drain(),
             _ => {}
         }
         self.wind_up();
@@ -104,20 +103,6 @@ impl Standing {
         admission
     }
 
-    /// A step towards an ordered sub-goal is waited for before the next plan is made.
-    fn explain_drain(&mut self) {
-        let draining = self.core.view().status().draining;
-        let Some(attempt) = self.core.running_attempts().next().filter(|_| draining) else { return };
-        let why = format!(
-            "waits for the step {} to end, since an earlier mission's order depends on it",
-            attempt.act
-        );
-        let is_silent = |mission: &Open| mission.is(State::Queued) && mission.status.reason.is_none();
-        for key in self.store.keys(is_silent) {
-            self.store.set(key, State::Queued, Some(why.clone()), self.core.now());
-        }
-    }
-
     /// Admits missions and has the coordinator plan for all that run.
     fn open_plan(&mut self) {
         if self.core.epoch() == self.scheduling.used_epoch || !self.core.has_granted_losses() {
@@ -129,6 +114,9 @@ impl Standing {
             return;
         }
         let now = self.core.now();
+        for key in self.store.keys(|mission| mission.is(State::Running) && mission.awaits_own_step()) {
+            self.store.set(key, State::Queued, None, now);
+        }
         if self.running().is_empty() {
             self.core.set_task(None);
             self.core.forget_replans();

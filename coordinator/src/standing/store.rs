@@ -94,6 +94,18 @@ impl Open {
         subgoals.any(|subgoal| named_objects(&subgoal.goal).contains(object))
     }
 
+    /// Whether its sub-goals have to be reached in an order.
+    pub fn is_ordered(&self) -> bool {
+        let mut subgoals = self.understanding.iter().flat_map(|task| &task.subgoals);
+        subgoals.any(|subgoal| !subgoal.lasting || !subgoal.after.is_empty())
+    }
+
+    /// A new plan counts a step in flight as done, and reservations do not keep a requested order. So an ordered
+    /// mission joins the next plan only when its steps have ended.
+    pub fn awaits_own_step(&self) -> bool {
+        !self.attempts.is_empty() && self.is_ordered()
+    }
+
     /// Whether a robot has worked on it.
     pub fn has_begun(&self) -> bool {
         !self.status.robots.is_empty()

@@ -246,6 +246,18 @@ class NobodyWaits(InYard):
         self.done(slow, rival)
         self.assertEqual(self.robot("r1").state, "off_duty")
 
+    def test_an_ordered_mission_waits_for_its_own_step_and_nobody_else_does(self) -> None:
+        self.build({"r1": "p0", "r2": "p3"}, {"b1": "p0", "b2": "p3", "b3": "p3"})
+        self.start()
+        release = self.hold("r1", "lower")
+        ordered = self.team.submit("Bring b1 to p1, then bring b2 to p4")
+        eventually(lambda: self.yard.started("r1 lower"))
+        self.deliver("b3", "p2")
+        self.assertEqual(self.yard.started("lower b2 p4"), [])
+        release.set()
+        self.done(ordered)
+        self.assertEqual(self.yard.boxes, {"b1": "p1", "b2": "p4", "b3": "p2"})
+
     def test_a_mission_that_is_hard_to_plan_holds_up_no_other(self) -> None:
         self.build({"r1": "p0", "r2": "p3", "r3": "p4"}, {f"b{number}": "p2" for number in range(12)})
         self.start()
