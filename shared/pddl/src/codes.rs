@@ -45,9 +45,10 @@ codes! {
     MISSING_SECTION = "pddl::missing-section":
         "A required section is missing, such as the goal of a problem."
     UNSUPPORTED = "pddl::unsupported":
-        "This PDDL feature is not supported: preferences and trajectory constraints (PDDL 3), non-linear \
-        continuous effects, object fluents, probabilistic effects, and hierarchical tasks. PDDL 2.2 with \
-        linear continuous change and MA-PDDL are supported."
+        "This PDDL feature is not supported: constraints in a domain, preferences in a precondition, \
+        `always-within`, `hold-during` and `hold-after`, non-linear continuous effects, object fluents, \
+        probabilistic effects, and hierarchical tasks. The rest of PDDL 3, linear continuous change and MA-PDDL \
+        are supported."
     BAD_NUMBER = "pddl::bad-number":
         "A number was expected, such as `3`, `0.5` or `-2`, and it must be finite."
     NEGATIVE_INIT = "pddl::negative-init":

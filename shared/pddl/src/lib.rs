@@ -11,9 +11,12 @@
 
 pub mod ast;
 pub mod check;
+mod check_constraints;
 pub mod codes;
+mod constraints;
 pub mod diagnostic;
 pub mod durative;
+mod formula;
 mod layout;
 pub mod multi_agent;
 pub mod name;
@@ -27,6 +30,16 @@ pub mod source;
 pub mod suggest;
 pub mod timing;
 mod walk;
+
+/// For the other crates of the workspace; no part of the API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::constraints::{
+        Compiled, ConstrainedProblem, Constraint, Formula, Preference, Preferences, Task, compile, preserves,
+    };
+    pub use crate::formula::{Objects, State, all, any, ground, not, substitute};
+    pub use crate::parse::{parse_constrained_problem, parse_constraint};
+}
 
 pub use check::{check_domain, check_problem, check_timed_problem};
 pub use codes::explain;

@@ -71,8 +71,10 @@ impl Parser {
         }
         let has_list = list.rest().iter().any(|item| item.as_list().is_some());
         if has_list && TRAJECTORY.iter().any(|word| head.is(word)) {
-            let what = format!("`{}` (PDDL 3)", head.text);
-            self.unsupported(head.span, &what, "state what shall hold at the end in `:goal`");
+            let what = format!("`{}` (PDDL 3) in this place", head.text);
+            let help =
+                "constraints stand in the problem's `:constraints`, and preferences there or in its `:goal`";
+            self.unsupported(head.span, &what, help);
             return None;
         }
         if has_list && let Some((word, help)) = EFFECTS.iter().find(|(word, _)| head.is(word)) {

@@ -114,8 +114,8 @@ impl Parser {
 
     pub(super) fn unknown_section(&mut self, head: Word<'_>, known: &[&str]) {
         let unsupported = [
-            (":constraints", "state what shall hold at the end in `:goal`"),
-            (":preferences", "make it a goal, or leave it out"),
+            (":constraints", "constraints are read in the problem file of an unfactored task"),
+            (":preferences", "write `(preference NAME ...)` in the problem's `:goal` or `:constraints`"),
             (":process", "only actions change the world"),
             (":event", "only actions change the world"),
             (":task", "hierarchical tasks need another planner"),

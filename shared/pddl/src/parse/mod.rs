@@ -5,6 +5,7 @@
 
 mod action;
 mod condition;
+mod constraints;
 mod continuous;
 mod domain;
 mod durative;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 
 use crate::ast::{Condition, Domain, GroundAtom, Problem, Term};
 use crate::codes;
+use crate::constraints::{ConstrainedProblem, Formula};
 use crate::diagnostic::{Diagnostic, Parsed, Report};
 use crate::durative::{DurativeAction, TimedDomain};
 use crate::name::{Name, Span};
@@ -45,6 +47,27 @@ pub fn parse_timed_problem(source: &Source) -> Result<Parsed<TimedProblem>, Repo
         let problem = parser.problem_file(top)?;
         Some(TimedProblem { problem, literals: parser.literals.take()? })
     })
+}
+
+/// Reads a problem that may have timed initial literals, constraints and preferences.
+#[doc(hidden)]
+pub fn parse_constrained_problem(source: &Source) -> Result<Parsed<ConstrainedProblem>, Report> {
+    parse(source, |parser, top| {
+        (parser.literals, parser.constraints) = (Some(Vec::new()), Some(Vec::new()));
+        let problem = parser.problem_file(top)?;
+        let timed = TimedProblem { problem, literals: parser.literals.take()? };
+        Some(ConstrainedProblem { timed, constraints: parser.constraints.take()? })
+    })
+}
+
+/// Reads one constraint, such as `(within 10 (open Fridge_1))`.
+#[doc(hidden)]
+pub fn parse_constraint(text: &str) -> Result<Formula, Report> {
+    let parsed = parse(&Source::new("<constraint>", text), |parser, top| {
+        let only = parser.only(top, "a constraint such as `(always (open Fridge_1))`")?;
+        parser.constraint(only, true)
+    });
+    parsed.map(|parsed| parsed.value)
 }
 
 /// Reads a problem without timed initial literals.
@@ -86,6 +109,7 @@ fn parse<T>(
         in_durative_effect: false,
         in_continuous_effect: false,
         literals: None,
+        constraints: None,
     };
     let value = top.and_then(|top| read(&mut parser, &top));
     match value {
@@ -109,6 +133,8 @@ struct Parser {
     in_continuous_effect: bool,
     /// The timed initial literals so far; `None` where the caller cannot take any.
     literals: Option<Vec<TimedLiteral>>,
+    /// Likewise the constraints and preferences.
+    constraints: Option<Vec<Formula>>,
 }
 
 impl Parser {

@@ -42,8 +42,16 @@ impl Parser {
                 ":init" => list.rest().iter().for_each(|item| problem.init.extend(self.init(item))),
                 ":goal" => {
                     if let Some([goal]) = self.operands(list, "one condition", "`(:goal (and (a) (b)))`") {
-                        goals.extend(self.condition(goal));
+                        let (required, preferred) = self.goal(goal).unzip();
+                        goals.extend(required);
+                        if let Some(constraints) = &mut self.constraints {
+                            constraints.extend(preferred.into_iter().flatten());
+                        }
                     }
+                }
+                ":constraints" if self.constraints.is_some() => {
+                    let read: Vec<_> = list.rest().iter().filter_map(|c| self.constraint(c, true)).collect();
+                    self.constraints.get_or_insert_default().extend(read);
                 }
                 ":metric" => problem.metric = self.metric(list),
                 ":requirements" => drop(self.requirements(list)),

@@ -1,0 +1,234 @@
+//! Building conditions with constants folded, and evaluating them in a state.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::ast::{ArithmeticOp, Condition, GroundAtom, NumericExpr, Term, TypedName};
+use crate::name::Name;
+use crate::rewrite::Rewrite;
+
+const FALSE: Condition = Condition::Or(Vec::new());
+
+/// The conjunction.
+pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
+    let mut kept = Vec::new();
+    for part in parts {
+        match part {
+            Condition::And(inner) => kept.extend(inner),
+            part if part == FALSE => return FALSE,
+            part => kept.push(part),
+        }
+    }
+    <[_; 1]>::try_from(kept).map_or_else(Condition::And, |[only]| only)
+}
+
+/// The disjunction.
+pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
+    let mut kept = Vec::new();
+    for part in parts {
+        match part {
+            Condition::Or(inner) => kept.extend(inner),
+            part if part == Condition::TRUE => return Condition::TRUE,
+            part => kept.push(part),
+        }
+    }
+    <[_; 1]>::try_from(kept).map_or_else(Condition::Or, |[only]| only)
+}
+
+/// The negation, moved inwards to the leaves.
+pub fn not(condition: Condition) -> Condition {
+    match condition {
+        Condition::And(parts) => any(parts.into_iter().map(not)),
+        Condition::Or(parts) => all(parts.into_iter().map(not)),
+        Condition::Not(inner) => *inner,
+        Condition::Imply(left, right) => all([*left, not(*right)]),
+        Condition::Exists(variables, inner) => Condition::Forall(variables, Box::new(not(*inner))),
+        Condition::Forall(variables, inner) => Condition::Exists(variables, Box::new(not(*inner))),
+        leaf => Condition::Not(Box::new(leaf)),
+    }
+}
+
+pub(crate) fn equal(left: &Term, right: &Term) -> Condition {
+    match (left, right) {
+        _ if left == right => Condition::TRUE,
+        (Term::Constant(_), Term::Constant(_)) => FALSE,
+        _ => Condition::Equal(left.clone(), right.clone()),
+    }
+}
+
+/// The condition with an object for a free variable.
+pub fn substitute(condition: &Condition, variable: &Name, object: &Name) -> Condition {
+    struct Binding<'a>(&'a Name, &'a Name);
+    impl Rewrite for Binding<'_> {
+        fn term(&self, term: &Term) -> Term {
+            match term {
+                Term::Variable(name) if name == self.0 => Term::Constant(self.1.clone()),
+                other => other.clone(),
+            }
+        }
+    }
+    let one = |inner: &Condition| Box::new(substitute(inner, variable, object));
+    let each = |parts: &[Condition]| parts.iter().map(|part| *one(part)).collect();
+    match condition {
+        Condition::Exists(own, _) | Condition::Forall(own, _) if own.iter().any(|v| v.name == *variable) => {
+            condition.clone()
+        }
+        Condition::Exists(own, inner) => Condition::Exists(own.clone(), one(inner)),
+        Condition::Forall(own, inner) => Condition::Forall(own.clone(), one(inner)),
+        Condition::And(parts) => Condition::And(each(parts)),
+        Condition::Or(parts) => Condition::Or(each(parts)),
+        Condition::Not(inner) => Condition::Not(one(inner)),
+        Condition::Imply(left, right) => Condition::Imply(one(left), one(right)),
+        leaf => Binding(variable, object).condition(leaf),
+    }
+}
+
+/// A closed condition with its variables renamed, so that they cannot capture those of an action.
+pub(crate) fn rename_bound(condition: &Condition) -> Condition {
+    struct Renaming;
+    fn renamed(name: &Name) -> Name {
+        Name::new(format!("{name}--bound"))
+    }
+    impl Rewrite for Renaming {
+        fn term(&self, term: &Term) -> Term {
+            match term {
+                Term::Variable(name) => Term::Variable(renamed(name)),
+                other => other.clone(),
+            }
+        }
+
+        fn bound(&self, names: &[TypedName]) -> Vec<TypedName> {
+            names.iter().map(|own| TypedName { name: renamed(&own.name), ..own.clone() }).collect()
+        }
+    }
+    Renaming.condition(condition)
+}
+
+/// The objects of a task with their types.
+#[derive(Clone, Debug, Default)]
+pub struct Objects {
+    /// In the order of their declaration.
+    pub declared: Vec<TypedName>,
+    /// Of each object: its types and all their supertypes.
+    pub types: BTreeMap<Name, BTreeSet<Name>>,
+}
+
+impl Objects {
+    /// Of an object that is declared twice, the first declaration counts.
+    pub fn new<'a>(hierarchy: &[TypedName], objects: impl IntoIterator<Item = &'a TypedName>) -> Self {
+        let mut all = Objects::default();
+        for object in objects {
+            let (mut open, mut types) = (object.types.clone(), BTreeSet::from([Name::new("object")]));
+            while let Some(kind) = open.pop() {
+                if types.insert(kind.clone()) {
+                    open.extend(hierarchy.iter().filter(|t| t.name == kind).flat_map(|t| t.types.clone()));
+                }
+            }
+            if !all.types.contains_key(&object.name) {
+                all.types.insert(object.name.clone(), types);
+                all.declared.push(object.clone());
+            }
+        }
+        all
+    }
+
+    /// Whether an object can be the value of a variable.
+    pub fn fits(&self, object: &Name, variable: &TypedName) -> bool {
+        let is_of = |all: &BTreeSet<Name>| variable.types.iter().any(|kind| all.contains(kind));
+        variable.types.is_empty() || self.types.get(object).is_some_and(is_of)
+    }
+
+    /// The values of a variable.
+    pub fn values(&self, variable: &TypedName) -> impl Iterator<Item = &Name> {
+        self.declared.iter().map(|object| &object.name).filter(|object| self.fits(object, variable))
+    }
+
+    /// In how many ways objects can be given to these variables.
+    pub fn combinations(&self, variables: &[TypedName]) -> usize {
+        variables.iter().fold(1, |count, variable| count.saturating_mul(self.values(variable).count()))
+    }
+
+    /// How many leaves a condition has once its quantifiers are written out.
+    pub fn size(&self, condition: &Condition) -> usize {
+        match condition {
+            Condition::And(parts) | Condition::Or(parts) => {
+                parts.iter().fold(0, |sum, part| sum.saturating_add(self.size(part)))
+            }
+            Condition::Not(inner) => self.size(inner),
+            Condition::Imply(left, right) => self.size(left).saturating_add(self.size(right)),
+            Condition::Exists(own, inner) | Condition::Forall(own, inner) => {
+                self.combinations(own).saturating_mul(self.size(inner).max(1))
+            }
+            _ => 1,
+        }
+    }
+
+    /// A condition for each way to give objects to these variables.
+    pub fn instances(&self, variables: &[TypedName], body: &Condition) -> Vec<Condition> {
+        variables.iter().fold(vec![body.clone()], |bodies, variable| {
+            let each =
+                |body| self.values(variable).map(move |object| substitute(body, &variable.name, object));
+            bodies.iter().flat_map(each).collect()
+        })
+    }
+}
+
+/// A state without derived predicates. Plans are judged by the planner's interpreter, not by this.
+#[derive(Clone, Copy, Debug)]
+pub struct State<'a> {
+    /// What quantifiers range over.
+    pub objects: &'a Objects,
+    /// What holds.
+    pub facts: &'a BTreeSet<GroundAtom>,
+    /// The numbers that have a value.
+    pub values: &'a BTreeMap<GroundAtom, f64>,
+}
+
+/// The atom over these terms, unless one is a variable.
+pub fn ground(name: &Name, args: &[Term]) -> Option<GroundAtom> {
+    let object = |term: &Term| match term {
+        Term::Constant(object) => Some(object.clone()),
+        Term::Variable(_) => None,
+    };
+    Some(GroundAtom { predicate: name.clone(), args: args.iter().map(object).collect::<Option<_>>()? })
+}
+
+impl State<'_> {
+    /// Whether a closed condition holds. A comparison with an undefined number does not.
+    pub fn holds(&self, condition: &Condition) -> bool {
+        match condition {
+            Condition::And(parts) => parts.iter().all(|part| self.holds(part)),
+            Condition::Or(parts) => parts.iter().any(|part| self.holds(part)),
+            Condition::Not(inner) => !self.holds(inner),
+            Condition::Imply(left, right) => !self.holds(left) || self.holds(right),
+            Condition::Exists(own, inner) => self.objects.instances(own, inner).iter().any(|c| self.holds(c)),
+            Condition::Forall(own, inner) => self.objects.instances(own, inner).iter().all(|c| self.holds(c)),
+            Condition::Atom(atom) => {
+                ground(&atom.predicate, &atom.args).is_some_and(|fact| self.facts.contains(&fact))
+            }
+            Condition::Equal(left, right) => left == right,
+            Condition::Compare(by, left, right) => {
+                self.value(left).zip(self.value(right)).is_some_and(|(left, right)| by.holds(left, right))
+            }
+        }
+    }
+
+    /// The value of a ground expression, if it is defined.
+    pub fn value(&self, expression: &NumericExpr) -> Option<f64> {
+        match expression {
+            NumericExpr::Number(number) => Some(number.value()),
+            NumericExpr::Function(term) => self.values.get(&ground(&term.function, &term.args)?).copied(),
+            NumericExpr::Operation(op, operands) => {
+                let values: Vec<f64> = operands.iter().map(|o| self.value(o)).collect::<Option<_>>()?;
+                if let (ArithmeticOp::Subtract, [only]) = (op, &values[..]) {
+                    return Some(-only);
+                }
+                values.into_iter().reduce(|left, right| match op {
+                    ArithmeticOp::Add => left + right,
+                    ArithmeticOp::Subtract => left - right,
+                    ArithmeticOp::Multiply => left * right,
+                    ArithmeticOp::Divide => left / right,
+                })
+            }
+        }
+    }
+}
