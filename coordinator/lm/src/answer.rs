@@ -102,6 +102,9 @@ pub enum Answer {
     Clarify(Clarification),
 }
 
+/// The tags in which models think aloud. A draft in there is no answer.
+const THOUGHTS: [&str; 4] = ["think", "thought", "thinking", "reasoning"];
+
 /// So many braces of an answer may begin its object.
 const BRACES: usize = 64;
 
@@ -109,10 +112,10 @@ const BRACES: usize = 64;
 /// The longest that is whole; where that is but a part of a broken one, all from the first brace to the last.
 pub(crate) fn json_part(text: &str) -> Option<&str> {
     // Some servers leave the opening mark of the thoughts out.
-    let said = match text.rfind("</think>") {
-        Some(end) => &text[end..],
-        None => text.split("<think>").next().unwrap_or_default(),
-    };
+    let end = THOUGHTS.iter().filter_map(|tag| text.rfind(&format!("</{tag}>"))).max();
+    let said = &text[end.unwrap_or(0)..];
+    let unfinished = THOUGHTS.iter().filter_map(|tag| said.find(&format!("<{tag}>"))).min();
+    let said = &said[..unfinished.unwrap_or(said.len())];
     let (mut at, mut best, mut broken) = (0, "", 0);
     for _ in 0..BRACES {
         let Some(brace) = said[at..].find('{') else { break };
@@ -197,12 +200,13 @@ mod tests {
             "OBJECT",
             "```json\nOBJECT\n```\nAnything else?",
             "<think>Maybe {\"subtasks\": []}, or {no}?</think>\nOBJECT",
+            "<thought>{\"subtasks\": [{\"id\": \"a longer draft\"}]}</thought>OBJECT",
             "hm, {x}...</think>OBJECT",
             "In the form {\"id\": 1} and {so on}: OBJECT {done}",
         ] {
             assert_eq!(json_part(&text.replace("OBJECT", object)), Some(object), "{text}");
         }
-        for text in ["", "no", "}{", "<think>{\"a\": 1}"] {
+        for text in ["", "no", "}{", "<think>{\"a\": 1}", "<thought>{\"a\": 1}"] {
             assert_eq!(json_part(text), None, "{text}");
         }
         for broken in ["{\"a\": [1}", "{\"subtasks\": [{\"id\": 1}, {\"id\": 2} {\"id\": 3}]}"] {

@@ -48,6 +48,17 @@ fn key(body: &Value) -> String {
     format!("{hash:032x}")
 }
 
+/// In the prompt for other worlds of earlier releases, which depended on their matcher and cannot be written again.
+const EARLIER_TASK: &str = r#""then": false, "goal": [FACT], "never": []"#;
+
+/// Of a question about another world: its instruction, and how many messages of repair follow it.
+fn instruction(body: &Value) -> Option<(String, usize)> {
+    let messages = body["messages"].as_array()?.iter().rev().enumerate();
+    let mut said = messages
+        .filter_map(|(later, message)| Some((message["content"].as_str()?.strip_prefix("Named: ")?, later)));
+    said.find_map(|(text, later)| Some((text.split_once("\nInstruction: ")?.1.to_owned(), later)))
+}
+
 /// How often each question of a run was answered.
 #[derive(Default)]
 struct Asked(BTreeMap<String, u32>);
@@ -140,6 +151,8 @@ pub struct Replay {
     path: PathBuf,
     /// The answers to each question, in their order.
     lines: BTreeMap<String, Vec<Result<Reply, TransportError>>>,
+    /// The answers to the prompt of [`EARLIER_TASK`], by [`instruction`].
+    earlier: BTreeMap<(String, usize), Reply>,
     asked: Asked,
     model: Option<String>,
     /// Its last schema was not strict, as up to version 3 of the prompts.
@@ -160,6 +173,7 @@ impl Replay {
         let text = decode(&bytes).map_err(|what| unread(&what))?;
         let mut lines: BTreeMap<String, Vec<_>> = BTreeMap::new();
         let (mut model, mut prompts, mut lenient) = (None, None, false);
+        let mut earlier = BTreeMap::new();
         for record in records(&text) {
             let line: Line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
             let result = match (line.reply, line.error) {
@@ -173,13 +187,17 @@ impl Replay {
             lenient = line.request["response_format"]["json_schema"]["strict"]
                 .as_bool()
                 .map_or(lenient, |strict| !strict);
+            if line.request["messages"][0]["content"].as_str().is_some_and(|task| task.contains(EARLIER_TASK))
+            {
+                earlier.extend(instruction(&line.request).zip(result.clone().ok()));
+            }
             prompts = line.prompts.or(prompts);
             model = line.request["model"].as_str().map(str::to_owned).or(model);
             let answers = lines.entry(line.key).or_default();
             answers.truncate(line.again.unwrap_or(0) as usize);
             answers.push(result);
         }
-        Ok(Self { path: path.to_owned(), lines, asked: Asked::default(), model, lenient, prompts })
+        Ok(Self { path: path.to_owned(), lines, earlier, asked: Asked::default(), model, lenient, prompts })
     }
 
     /// The version of the questions that were recorded; none where an earlier release has recorded its one.
@@ -198,7 +216,8 @@ impl Transport for Replay {
         let key = key(body);
         let again = self.asked.before(&key) as usize;
         let answer = self.lines.get(&key).and_then(|answers| answers.get(again).or(answers.last()));
-        answer.cloned().unwrap_or_else(|| {
+        let earlier = || self.earlier.get(&instruction(body)?).cloned().map(Ok);
+        answer.cloned().or_else(earlier).unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \
                  model or the prompts (version {}) have changed; record it again with --lm record:FILE",

@@ -14,7 +14,9 @@ use crate::modules::prompts::Prompts;
 pub use crate::transport::{Reply, Transport, TransportError};
 pub use crate::usage::Usage;
 use crate::usage::{Ledger, Spent};
-use crate::world::{Interpretation, WorldRequest};
+use crate::world::chat::glossary;
+use crate::world::chat::prompt::Prompt;
+use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{
     Answer, LanguageModel, LmError, Request, Script, ScriptRequest, Wording, decode, prompt, refusal, script,
 };
@@ -359,7 +361,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
-        let prompt = crate::world::chat::Prompt::new(request);
+        let prompt = Prompt::new(request, self.wording.allocate);
         let (first, schema) =
             (prompt.messages(&std::mem::take(&mut self.objections)), ("goals", prompt.schema()));
         let deadline = Deadline::within(request.deadline);
@@ -369,6 +371,21 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
                 Interpretation::Clarify(refusal::question(&self.model, &words, request.instruction))
             }
         })
+    }
+
+    fn glossary(
+        &mut self,
+        vocabulary: &Vocabulary,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<String, LmError> {
+        let (first, schema) = (glossary::messages(vocabulary), ("glossary", glossary::schema()));
+        match self.insist(&first, &schema, Deadline::within(time), cancel, &|text| {
+            glossary::read(text, vocabulary)
+        })? {
+            Said::Answer(tables) => Ok(tables),
+            Said::No(words) => Err(refused(&words)),
+        }
     }
 
     fn object(&mut self, why: &str) {

@@ -4,7 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use crate::usage::{Ledger, Usage};
-use crate::world::{Interpretation, WorldRequest};
+use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest};
 
 /// A model with the embedded default behind it.
@@ -66,6 +66,15 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
             Interpretation::Clarify(question) => question.not_understood.insert(0, note),
         }
         Ok(answer)
+    }
+
+    fn glossary(
+        &mut self,
+        vocabulary: &Vocabulary,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<String, LmError> {
+        self.model.glossary(vocabulary, time, cancel)
     }
 
     fn object(&mut self, why: &str) {

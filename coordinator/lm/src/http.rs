@@ -206,6 +206,9 @@ fn reply(bytes: &[u8]) -> Result<Reply, TransportError> {
     let choice = &value["choices"][0];
     let message = &choice["message"];
     let usage = value["usage"]["prompt_tokens"].as_u64().zip(value["usage"]["completion_tokens"].as_u64());
+    // Some services count thoughts in the total only.
+    let total = value["usage"]["total_tokens"].as_u64().unwrap_or(0);
+    let usage = usage.map(|(sent, received)| (sent, received.max(total.saturating_sub(sent))));
     let content = message["content"].as_str().unwrap_or_default();
     let finish = choice["finish_reason"].as_str().unwrap_or_default();
     if let Some(words) = message["refusal"].as_str().filter(|words| !words.trim().is_empty()) {

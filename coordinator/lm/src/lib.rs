@@ -54,6 +54,12 @@ pub use script::{Allotted, Script, ScriptRequest, ScriptStep};
 pub use spec::{Options, from_spec};
 pub use usage::{Ledger, Spent, Usage};
 
+/// For the other crates of the workspace; no part of the API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::offline::constraints::{Constraints, Prohibition};
+}
+
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
@@ -73,6 +79,21 @@ pub trait LanguageModel: Send {
     ) -> Result<world::Interpretation, LmError> {
         let _ = cancel;
         Ok(world::matcher::interpret(request))
+    }
+
+    /// Drafts the `[names]` and `[phrases]` of a world's `world.toml`. Only chat models can.
+    #[doc(hidden)]
+    fn glossary(
+        &mut self,
+        vocabulary: &world::Vocabulary,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<String, LmError> {
+        let _ = (vocabulary, time, cancel);
+        Err(LmError::Configuration(format!(
+            "{} drafts no phrases: name a model with --lm openai, record:FILE or replay:FILE",
+            self.name()
+        )))
     }
 
     /// What was read last cannot be brought about, and why: the next reading takes it into account.

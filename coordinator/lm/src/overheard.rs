@@ -4,7 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use crate::usage::{Ledger, Usage};
-use crate::world::{Interpretation, WorldRequest};
+use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Request, Script, ScriptRequest};
 
 /// A call that has been answered, or has failed.
@@ -53,6 +53,15 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
         self.call("decompose", |model| model.interpret(request, cancel))
+    }
+
+    fn glossary(
+        &mut self,
+        vocabulary: &Vocabulary,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<String, LmError> {
+        self.model.glossary(vocabulary, time, cancel)
     }
 
     fn object(&mut self, why: &str) {

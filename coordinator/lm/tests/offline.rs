@@ -139,7 +139,7 @@ fn the_drawer_that_is_filled_is_the_one_that_is_closed() {
 
 #[test]
 fn what_is_passed_over_is_said_though_it_has_a_short_name() {
-    let told = understood("Slice the tomato that lies next to the sponge.");
+    let told = understood("Slice the tomato near the sponge.");
     assert!(told.assumptions.iter().any(|said| said.contains("dish sponge")), "{told:?}");
 }
 

@@ -1,5 +1,6 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
+//! `constraints` takes prohibitions, exceptions, deadlines and statements out of the text.
 //! `robots`, `lexicon` and `contents` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
 //! compares the result with what the `tagger` says was requested. `subtasks` makes goals of it, and `answer` acts or asks.
@@ -10,6 +11,7 @@ pub(crate) mod answer;
 mod clauses;
 pub(crate) mod commands;
 mod conditions;
+pub(crate) mod constraints;
 mod contents;
 mod counts;
 mod coverage;
@@ -125,7 +127,8 @@ impl Offline {
             return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
         }
         let room = Room::new(&request.objects);
-        let (called, names) = robots::reworded(said, &request.robots);
+        let constraints = constraints::Constraints::of(request);
+        let (called, names) = robots::reworded(constraints.rest(), &request.robots);
         let (plain, mut notes) = self.lexicon.reworded(&called.text, &room);
         let (named, lying) = contents::reworded(&plain.text, &room);
         notes.extend(lying);
@@ -140,9 +143,17 @@ impl Offline {
             reading.gaps.iter_mut().for_each(|gap| *gap = gap.replace(called, name));
         }
         for wish in &mut reading.wishes {
-            wish.said.iter_mut().for_each(|at| *at = called.original(plain.original(named.original(*at))));
+            let original =
+                |at: usize| constraints.original(called.original(plain.original(named.original(at))));
+            wish.said.iter_mut().for_each(|at| *at = original(*at).min(said.len()));
         }
-        answer::answer(reading, notes, request, &names, &room)
+        if !constraints.rest().contains(char::is_alphanumeric) {
+            reading = Reading::default();
+        }
+        reading.bans.extend(constraints.bans(&room));
+        reading.gaps.extend(constraints.gaps.iter().cloned());
+        notes.extend(constraints.notes.iter().cloned());
+        constraints.applied_to(answer::answer(reading, notes, request, &names, &room), &room)
     }
 
     /// The object types and properties that the words of a text may stand for.

@@ -41,7 +41,7 @@ pub fn reworded(text: &str, team: &[RobotView]) -> (Reworded, Vec<String>) {
 }
 
 /// The robot that some words begin with, and how many words name it.
-fn robot(words: &[(usize, usize)], text: &str, team: &[RobotView]) -> Option<(String, usize)> {
+pub fn robot(words: &[(usize, usize)], text: &str, team: &[RobotView]) -> Option<(String, usize)> {
     let word = |at: usize| words.get(at).map(|&(from, to)| text[from..to].to_lowercase());
     let in_team =
         |said: &str| team.iter().find(|robot| squash(&robot.name) == said).map(|robot| robot.name.clone());

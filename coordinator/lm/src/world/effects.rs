@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Condition, Domain, Effect, Term};
+use lamma_pddl::ast::{Action, AssignOp, Atom, Comparison, Condition, Domain, Effect, GroundAtom, Term};
+use lamma_pddl::internal::{ground, substitute};
+
+use super::vocabulary::Vocabulary;
 
 /// An atom and its truth value.
 pub type Literal<'a> = (&'a Atom, bool);
@@ -88,5 +91,75 @@ pub fn is_position(domain: &Domain, predicate: &Name) -> bool {
         [true, false]
             .iter()
             .all(|value| all.iter().any(|(atom, set)| atom.predicate == *predicate && set == value))
+    })
+}
+
+/// Whether nothing changes a predicate or a function.
+pub fn is_static(domain: &Domain, name: &Name) -> bool {
+    let changes = |effect: &Effect| match effect {
+        Effect::Add(atom) | Effect::Delete(atom) => atom.predicate == *name,
+        Effect::Assign(_, target, _) => target.function == *name,
+        _ => false,
+    };
+    !domain
+        .actions
+        .iter()
+        .any(|action| action.name == *name || action.effect.leaves().into_iter().any(changes))
+        && domain.axioms.iter().all(|axiom| axiom.head.name != *name)
+}
+
+/// Whether a goal is a bound on a number that later work moves the other way.
+pub fn is_used_up(domain: &Domain, goal: &Condition) -> bool {
+    let Condition::Compare(by, left, _) = goal else { return false };
+    let against = |op: &AssignOp| match by {
+        Comparison::Greater | Comparison::GreaterEqual => *op == AssignOp::Decrease,
+        Comparison::Less | Comparison::LessEqual => *op == AssignOp::Increase,
+        Comparison::Equal => false,
+    };
+    let is_read = |name: &Name| left.functions().iter().any(|term| term.function == *name);
+    let mut all = domain.actions.iter().flat_map(|action| action.effect.leaves());
+    all.any(
+        |effect| matches!(effect, Effect::Assign(op, target, _) if against(op) && is_read(&target.function)),
+    )
+}
+
+/// Whether an atom of a condition has this object.
+pub fn mentions(condition: &Condition, object: &Name) -> bool {
+    literals(condition).iter().any(|(atom, _)| atom.args.contains(&Term::Constant(object.clone())))
+}
+
+/// Whether some action has this effect and no precondition on its objects that can never hold. It guides a choice
+/// and proves nothing.
+pub fn is_feasible(
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    (atom, value): Literal<'_>,
+    robot: Option<&Name>,
+) -> bool {
+    let domain = &vocabulary.domain;
+    let achieves = |action: &Action, effect: &Atom| {
+        let bound = effect.args.iter().zip(&atom.args).filter_map(|pair| match pair {
+            (Term::Variable(variable), Term::Constant(object)) => Some((variable, object)),
+            _ => None,
+        });
+        let mut precondition = action.precondition.clone();
+        for (variable, object) in bound.chain(action.params.first().map(|actor| &actor.name).zip(robot)) {
+            if action.params.iter().any(|param| param.name == *variable && !vocabulary.fits(object, param)) {
+                return false;
+            }
+            precondition = substitute(&precondition, variable, object);
+        }
+        let can_hold = |(needed, set): Literal<'_>| {
+            let fact = ground(&needed.predicate, &needed.args);
+            fact.is_none_or(|fact| facts.contains(&fact) == set) || achievable(domain, &needed.predicate, set)
+        };
+        literals(&precondition).into_iter().all(can_hold)
+            && robot.is_none_or(|robot| vocabulary.can(robot, &action.name))
+    };
+    domain.actions.iter().any(|action| {
+        let mut all = effects(&action.effect).into_iter();
+        all.any(|(effect, set)| {
+            set == value && effect.predicate == atom.predicate && achieves(action, effect)
+        })
     })
 }

@@ -1,12 +1,14 @@
 //! The meaning of an instruction in any world, assembled from the goals of its clauses.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::time::Duration;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term};
 
-use super::effects::{Literal, effects, is_position, literals, undoes};
+use super::effects::{Literal, is_position, is_used_up, literals, undoes};
+use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
 use crate::answer::{Clarification, LEFT_OUT};
 
@@ -42,16 +44,12 @@ pub struct Step {
     pub lasting: bool,
     /// The robots named for it.
     pub robots: Vec<Name>,
-}
-
-/// Ground actions that must not occur.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Forbidden {
-    /// The action schema.
-    pub action: Name,
-    /// Its arguments, the actor first; `None` matches any object.
-    pub args: Vec<Option<Name>>,
+    /// The time by which it is reached, counted from the start of the run.
+    #[doc(hidden)]
+    pub deadline: Option<f64>,
+    /// The robots to which a chat model allocates it.
+    #[doc(hidden)]
+    pub allocated: Vec<Name>,
 }
 
 /// An understood instruction.
@@ -62,6 +60,9 @@ pub struct Meaning {
     pub steps: Vec<Step>,
     /// The prohibitions.
     pub forbidden: Vec<Forbidden>,
+    /// Conditions that hold now and must hold at all times.
+    #[doc(hidden)]
+    pub invariants: Vec<Condition>,
     /// What was assumed or left out.
     pub assumptions: Vec<String>,
 }
@@ -81,30 +82,40 @@ pub struct Draft {
     pub meaning: Meaning,
     /// What was not understood, and why.
     pub gaps: Vec<String>,
-    /// The steps that new ones wait for.
-    previous: std::ops::Range<usize>,
+}
+
+/// What a clause says about its goals.
+#[derive(Clone, Copy, Default)]
+pub struct Wanted<'a> {
+    pub text: &'a str,
+    pub robots: &'a [Name],
+    pub allocated: &'a [Name],
+    /// The steps that they wait for.
+    pub after: &'a [usize],
+    pub deadline: Option<f64>,
 }
 
 impl Draft {
-    /// What is added from now on waits for all steps so far.
-    pub fn then(&mut self) {
-        if self.previous.end < self.meaning.steps.len() {
-            self.previous = self.previous.end..self.meaning.steps.len();
+    /// Adds a step for each conjunct, and returns their indices.
+    pub fn want(&mut self, goal: Condition, wanted: &Wanted<'_>, vocabulary: &Vocabulary) -> Range<usize> {
+        let start = self.meaning.steps.len();
+        // The two bounds of a range must hold together.
+        let is_range = goal.leaves().iter().all(|leaf| matches!(leaf, Condition::Compare(..)));
+        let parts = if is_range { vec![&goal] } else { goal.conjuncts() };
+        for part in parts.into_iter().take((MOST_GOALS + 1).saturating_sub(start)) {
+            self.add(part.clone(), wanted, vocabulary);
         }
+        start..self.meaning.steps.len()
     }
 
-    /// Adds a sub-goal for each conjunct, and marks the earlier ones that it undoes as intermediate.
-    pub fn want(&mut self, text: &str, goal: Condition, robots: &[Name], vocabulary: &Vocabulary) {
-        if let Condition::And(parts) = goal {
-            return parts.into_iter().for_each(|part| self.want(text, part, robots, vocabulary));
-        }
-        if self.meaning.steps.len() > MOST_GOALS {
-            return;
-        }
-        let (mut after, new): (Vec<usize>, _) = (self.previous.clone().collect(), literals(&goal));
+    /// Adds a step, and marks the earlier ones that it undoes as intermediate.
+    fn add(&mut self, goal: Condition, wanted: &Wanted<'_>, vocabulary: &Vocabulary) {
+        let Wanted { text, robots, allocated, deadline, .. } = *wanted;
+        let (mut after, new) = (BTreeSet::from_iter(wanted.after.iter().copied()), literals(&goal));
+        let ordered = after.last().map_or(0, |last| last + 1);
         for (at, step) in self.meaning.steps.iter_mut().enumerate().filter(|(_, step)| step.lasting) {
             // Without a stated order, two totes wanted in one slot are a conflict for the planner to report.
-            let shared = if at < self.previous.end { usize::MAX } else { 1 };
+            let shared = if at < ordered { usize::MAX } else { 1 };
             let same_object = |old| new.iter().any(|new| undoes(&vocabulary.domain, *new, old, shared));
             let by_anyone = matches!(step.goal, Condition::Exists(..)) && step.text != text;
             let is_held = |(old, _): Literal<'_>| {
@@ -126,54 +137,26 @@ impl Draft {
                     && !new.iter().any(|(atom, _)| atom.args.iter().any(is_worker))
                     && is_position(&vocabulary.domain, &old.predicate)
             };
-            if literals(&step.goal).into_iter().any(|old| same_object(old) || released(old) || moves_on(old))
+            // "Charge, then deliver" does not ask for a full battery at the end.
+            let is_spent = after.contains(&at) && is_used_up(&vocabulary.domain, &step.goal);
+            if is_spent
+                || literals(&step.goal)
+                    .into_iter()
+                    .any(|old| same_object(old) || released(old) || moves_on(old))
             {
                 step.lasting = false;
-                after.extend((at >= self.previous.end).then_some(at));
+                after.insert(at);
             }
         }
         self.meaning.steps.push(Step {
             text: text.to_owned(),
             goal,
-            after,
+            after: after.into_iter().collect(),
             lasting: true,
             robots: robots.to_vec(),
+            deadline,
+            allocated: allocated.to_vec(),
         });
-    }
-
-    /// Forbids the robots (all, if none is named) every action that would bring a literal of the condition about.
-    pub fn forbid(&mut self, text: &str, condition: &Condition, robots: &[Name], vocabulary: &Vocabulary) {
-        let before = self.meaning.forbidden.len();
-        for (atom, value) in literals(condition) {
-            for action in &vocabulary.domain.actions {
-                for (effect, set) in effects(&action.effect) {
-                    let pairs = || effect.args.iter().zip(&atom.args);
-                    let differs =
-                        pairs().any(|pair| matches!(pair, (Term::Constant(a), Term::Constant(b)) if a != b));
-                    if effect.predicate != atom.predicate || set != value || differs {
-                        continue;
-                    }
-                    let bound = |name: &Name| {
-                        pairs().find_map(|pair| match pair {
-                            (Term::Variable(variable), Term::Constant(object)) if variable == name => {
-                                Some(object.clone())
-                            }
-                            _ => None,
-                        })
-                    };
-                    for robot in robots.iter().map(Some).chain(robots.is_empty().then_some(None)) {
-                        let mut args: Vec<_> = action.params.iter().map(|p| bound(&p.name)).collect();
-                        if let Some(actor @ None) = args.first_mut() {
-                            *actor = robot.cloned();
-                        }
-                        self.meaning.forbidden.push(Forbidden { action: action.name.clone(), args });
-                    }
-                }
-            }
-        }
-        if self.meaning.forbidden.len() == before {
-            self.gaps.push(format!("\"{text}\" (no action has that effect)"));
-        }
     }
 
     /// The meaning, or a question that ends with `advice`.
@@ -182,6 +165,8 @@ impl Draft {
             format!("That makes more than {MOST_GOALS} sub-goals: split the instruction.")
         } else if !self.meaning.steps.is_empty() && (assume || self.gaps.is_empty()) {
             self.meaning.assumptions.extend(self.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
+            let mut seen = BTreeSet::new();
+            self.meaning.forbidden.retain(|ban| seen.insert((ban.action.clone(), ban.args.clone())));
             return Interpretation::Understood(self.meaning);
         } else if self.gaps.is_empty() {
             "The instruction names nothing to do.".to_owned()

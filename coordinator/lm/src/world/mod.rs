@@ -4,10 +4,12 @@
 
 pub(crate) mod chat;
 mod effects;
+mod forbidden;
 pub(crate) mod matcher;
 mod meaning;
 mod vocabulary;
 mod words;
 
-pub use meaning::{Forbidden, Interpretation, Meaning, Step, WorldRequest};
+pub use forbidden::Forbidden;
+pub use meaning::{Interpretation, Meaning, Step, WorldRequest};
 pub use vocabulary::Vocabulary;

@@ -1,9 +1,11 @@
 //! The names by which a world can be spoken of.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, Signature, TypedName};
+use lamma_pddl::ast::{Domain, GroundAtom, Signature, TypedName};
+use lamma_pddl::internal::{Objects, State};
 use lamma_pddl::suggest::did_you_mean;
 
 use crate::LmError;
@@ -13,10 +15,15 @@ use crate::LmError;
 pub struct Vocabulary {
     pub(super) domain: Domain,
     /// The domain's constants included.
-    pub(super) objects: Vec<TypedName>,
+    pub(super) objects: Objects,
     pub(super) robots: BTreeSet<Name>,
-    /// Of each object: its types and all their supertypes.
-    pub(super) types: BTreeMap<Name, BTreeSet<Name>>,
+    /// The actions of each robot, where they are known.
+    pub(super) abilities: BTreeMap<Name, Vec<Name>>,
+    /// The current numbers, where they are known.
+    pub(super) values: BTreeMap<GroundAtom, f64>,
+    /// Whether the time is 0, so that a deadline can be read.
+    pub(super) at_start: bool,
+    pub(super) time_unit: Option<Duration>,
     pub(super) comments: BTreeMap<Name, String>,
     pub(super) aliases: BTreeMap<Name, Vec<String>>,
     pub(super) phrases: Vec<(Signature, String)>,
@@ -25,22 +32,14 @@ pub struct Vocabulary {
 impl Vocabulary {
     /// From the union of the robots' domains, in which the actor is each action's first parameter.
     pub fn new(domain: &Domain, objects: &[TypedName], robots: &[Name]) -> Self {
-        let mut types = BTreeMap::new();
-        let mut objects: Vec<TypedName> = objects.iter().chain(&domain.constants).cloned().collect();
-        objects.retain(|object| {
-            let (mut open, mut all) = (object.types.clone(), BTreeSet::from([Name::new("object")]));
-            while let Some(kind) = open.pop() {
-                if all.insert(kind.clone()) {
-                    open.extend(domain.types.iter().filter(|t| t.name == kind).flat_map(|t| t.types.clone()));
-                }
-            }
-            types.insert(object.name.clone(), all).is_none()
-        });
         Self {
             domain: domain.clone(),
-            objects,
+            objects: Objects::new(&domain.types, objects.iter().chain(&domain.constants)),
             robots: robots.iter().cloned().collect(),
-            types,
+            abilities: BTreeMap::new(),
+            values: BTreeMap::new(),
+            at_start: false,
+            time_unit: None,
             comments: BTreeMap::new(),
             aliases: BTreeMap::new(),
             phrases: Vec::new(),
@@ -71,7 +70,7 @@ impl Vocabulary {
     /// Adds other names of objects and types: the `[names]` of `world.toml`.
     pub fn with_names(mut self, names: &BTreeMap<String, Vec<String>>) -> Result<Self, LmError> {
         for (name, aliases) in names {
-            let known = || self.objects.iter().chain(&self.domain.types).map(|known| &known.name);
+            let known = || self.objects.declared.iter().chain(&self.domain.types).map(|known| &known.name);
             if !known().any(|known| known == name.as_str()) {
                 let help = did_you_mean(name, known(), "declare it or remove the entry");
                 return Err(LmError::Configuration(format!(
@@ -107,14 +106,42 @@ impl Vocabulary {
         Ok(self)
     }
 
+    /// Adds the current value of each function.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_values(self, values: BTreeMap<GroundAtom, f64>) -> Self {
+        Self { values, ..self }
+    }
+
+    /// For a run that starts now, at time 0, and whose unit of time may be known.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at_start(self, time_unit: Option<Duration>) -> Self {
+        Self { at_start: true, time_unit, ..self }
+    }
+
+    /// Adds the actions of each robot.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_abilities(self, abilities: BTreeMap<Name, Vec<Name>>) -> Self {
+        Self { abilities, ..self }
+    }
+
     /// Whether an object can be the value of a parameter.
     pub(super) fn fits(&self, object: &Name, parameter: &TypedName) -> bool {
-        let is_of = |all: &BTreeSet<Name>| parameter.types.iter().any(|kind| all.contains(kind));
-        parameter.types.is_empty() || self.types.get(object).is_some_and(is_of)
+        self.objects.fits(object, parameter)
     }
 
     pub(super) fn values(&self, parameter: &TypedName) -> impl Iterator<Item = &Name> {
-        self.objects.iter().map(|object| &object.name).filter(|object| self.fits(object, parameter))
+        self.objects.values(parameter)
+    }
+
+    pub(super) fn can(&self, robot: &Name, action: &Name) -> bool {
+        self.abilities.get(robot).is_none_or(|actions| actions.contains(action))
+    }
+
+    pub(super) fn state<'a>(&'a self, facts: &'a BTreeSet<GroundAtom>) -> State<'a> {
+        State { objects: &self.objects, facts, values: &self.values }
     }
 
     /// A name and its aliases.

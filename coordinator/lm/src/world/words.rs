@@ -3,8 +3,9 @@
 use std::ops::Range;
 
 const NUMBERS: &str = "zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen \
-                       sixteen seventeen eighteen nineteen twenty";
-const IRREGULAR: [(&str, &str); 19] = [
+                       sixteen seventeen eighteen nineteen";
+const TENS: &str = "twenty thirty forty fifty sixty seventy eighty ninety hundred";
+const IRREGULAR: [(&str, &str); 21] = [
     ("shelves", "shelf"),
     ("knives", "knife"),
     ("people", "person"),
@@ -24,24 +25,12 @@ const IRREGULAR: [(&str, &str); 19] = [
     ("hung", "hang"),
     ("mown", "mow"),
     ("sown", "sow"),
-];
-
-/// Phrases, and what they come to.
-const PARAPHRASES: [(&str, &str); 7] = [
-    (
-        "then",
-        "after that|once done|once that is done|once that s done|when done|when that s done|followed by",
-    ),
-    ("except", "except for|apart from|other than|but not"),
-    ("and", "as well as|along with|together with"),
-    ("from", "out of"),
-    ("turn off", "shut down|shut off|power down|power off"),
-    ("turn on", "power up"),
-    ("", "number"),
+    ("driven", "drive"),
+    ("flown", "fly"),
 ];
 
 /// A word, a number or a punctuation mark.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Word {
     /// In lower case; numbers in digits.
     pub text: String,
@@ -50,61 +39,93 @@ pub struct Word {
 }
 
 impl Word {
+    pub fn new(text: &str, span: Range<usize>) -> Self {
+        Word { text: text.to_owned(), stem: stem(text), span }
+    }
+
     pub fn is(&self, list: &str) -> bool {
         listed(list, &self.text)
+    }
+
+    /// Whether it is a form of a word in a list.
+    pub fn is_form_of(&self, list: &str) -> bool {
+        let is_it = |known: &str| known.get(..1) == self.stem.get(..1) && stem(known) == self.stem;
+        self.is(list) || list.split(' ').any(is_it)
     }
 
     pub fn number(&self) -> Option<usize> {
         self.text.parse().ok()
     }
 
+    /// A number that may have a sign and a fraction.
+    pub fn value(&self) -> Option<f64> {
+        let value = self.text.ends_with(|c: char| c.is_ascii_digit()).then(|| self.text.parse().ok());
+        value.flatten().filter(|value: &f64| value.is_finite())
+    }
+
     pub fn is_plural(&self) -> bool {
-        self.text.ends_with('s') && !self.text.ends_with("ss") && self.text != self.stem
+        self.text.ends_with('s') && !self.text.ends_with("ss") && self.text != self.stem || self.is("people")
     }
 }
 
 /// Whether a word is in a space-separated list.
 pub fn listed(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
+    !word.is_empty() && list.split(' ').any(|known| known == word)
 }
 
 /// `Tote_03`, `tote3` and "tote three" give the same words.
 pub fn words(text: &str) -> Vec<Word> {
     let (mut spans, mut last): (Vec<Range<usize>>, char) = (Vec::new(), ' ');
     for (at, c) in text.char_indices() {
+        let before_digit = text[at + c.len_utf8()..].starts_with(|next: char| next.is_ascii_digit());
         let letters = last.is_alphabetic() && c.is_alphabetic() && !(last.is_lowercase() && c.is_uppercase());
+        let is_point = c == '.' && last.is_numeric() && before_digit;
+        let is_sign = c == '-' && last.is_whitespace() && before_digit;
+        let is_dash = c == '-' && last == ' ' && text[at + 1..].starts_with(' ');
         match spans.last_mut() {
-            Some(span) if letters || last.is_numeric() && c.is_numeric() => span.end += c.len_utf8(),
-            _ if c.is_alphanumeric() || ",.;:!?&\n".contains(c) => spans.push(at..at + c.len_utf8()),
+            Some(span) if letters || is_point || last.is_numeric() && c.is_numeric() => {
+                span.end += c.len_utf8()
+            }
+            _ if c.is_alphanumeric() || is_sign || is_dash || ",.;:!?&%\n—–".contains(c) => {
+                spans.push(at..at + c.len_utf8())
+            }
             _ => {}
         }
-        last = c;
+        last = if is_point || is_sign { '0' } else { c };
     }
-    let word = |span: Range<usize>| {
-        let text = text[span.clone()].to_lowercase();
-        let number = NUMBERS.split(' ').position(|number| number == text).or_else(|| text.parse().ok());
-        let text = number.map_or(text, |number| number.to_string());
-        Word { stem: stem(&text), text, span }
-    };
-    spans.into_iter().map(word).collect()
-}
-
-/// Replaces phrases by the plainest words for them.
-pub fn plainer(mut said: Vec<Word>) -> Vec<Word> {
-    for (plain, phrase) in
-        PARAPHRASES.iter().flat_map(|(plain, all)| all.split('|').map(move |one| (plain, one)))
-    {
-        let length = phrase.split(' ').count();
-        let is_it = |run: &[Word]| run.iter().map(|word| word.text.as_str()).eq(phrase.split(' '));
-        while let Some(at) = said.windows(length).position(is_it) {
-            let span = said[at].span.start..said[at + length - 1].span.end;
-            said.splice(
-                at..at + length,
-                words(plain).into_iter().map(|word| Word { span: span.clone(), ..word }),
-            );
+    let mut found: Vec<Word> = Vec::new();
+    for span in spans {
+        let said = text[span.clone()].to_lowercase();
+        let position = |list: &str| list.split(' ').position(|number| number == said);
+        let spelt = position(NUMBERS).or(position(TENS).map(|at| 10 * (at + 2)));
+        let is_spelt = |word: &&mut Word| text[word.span.clone()].starts_with(char::is_alphabetic);
+        let earlier = found.last_mut().filter(is_spelt).and_then(|word| Some((word.number()?, word)));
+        match (earlier, spelt) {
+            (Some((tens @ 20.., word)), Some(ones @ 1..10)) if tens % 10 == 0 => {
+                *word = Word::new(&(tens + ones).to_string(), word.span.start..span.end);
+            }
+            (Some((times @ 1..10, word)), Some(100)) => {
+                *word = Word::new(&(times * 100).to_string(), word.span.start..span.end);
+            }
+            _ => {
+                let plain = match (spelt.or_else(|| said.parse().ok()), said.as_str()) {
+                    (Some(number), _) => number.to_string(),
+                    (None, "%") => "percent".to_owned(),
+                    (None, "—" | "–") if last_is_number(&found) && !text[..span.start].ends_with(' ') => {
+                        continue;
+                    }
+                    (None, "—" | "–" | "-") => ",".to_owned(),
+                    (None, _) => said,
+                };
+                found.push(Word::new(&plain, span));
+            }
         }
     }
-    said
+    found
+}
+
+fn last_is_number(words: &[Word]) -> bool {
+    words.last().is_some_and(|word| word.number().is_some())
 }
 
 pub fn stems(text: &str) -> Vec<String> {

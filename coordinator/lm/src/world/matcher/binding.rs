@@ -1,23 +1,24 @@
 //! Binds the objects of a clause to a frame's parameters by type, which gives a goal.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, Term};
+use lamma_pddl::ast::{Atom, Condition, Term, TypedName};
 
-use super::Matcher;
-use super::frames::{Fit, Frame, Source, is_akin};
-use crate::world::effects::achievable;
+use super::context::Matcher;
+use super::frames::{Fit, Source};
+use super::lexicon::is_akin;
+use crate::world::effects::{achievable, is_position};
 use crate::world::words::words;
 
 impl Matcher<'_> {
     /// Every way to give the objects to parameters of their types.
-    pub(super) fn bindings(&self, frame: &Frame, objects: &[&Name]) -> Vec<Vec<usize>> {
+    pub(super) fn bindings(&self, params: &[TypedName], objects: &[&Name]) -> Vec<Vec<usize>> {
         let Some((last, earlier)) = objects.split_last() else { return vec![Vec::new()] };
-        let fits = |at: &usize| self.vocabulary.fits(last, &frame.params[*at]);
+        let fits = |at: &usize| self.vocabulary.fits(last, &params[*at]);
         let extend = |taken: Vec<usize>| {
-            let free = (0..frame.params.len()).filter(fits).filter(|at| !taken.contains(at));
+            let free = (0..params.len()).filter(fits).filter(|at| !taken.contains(at));
             Vec::from_iter(free.map(|at| [&taken[..], &[at]].concat()))
         };
-        self.bindings(frame, earlier).into_iter().flat_map(extend).collect()
+        self.bindings(params, earlier).into_iter().flat_map(extend).collect()
     }
 
     /// The goal of a binding, with a cost: the lower, the more direct the reading.
@@ -67,7 +68,12 @@ impl Matcher<'_> {
                 match named.or(robot.filter(|_| Some(at) == actor)).or(sole) {
                     Some(object) => *term = Term::Constant(object.clone()),
                     // Any robot will do, but any other object would be a guess.
-                    None if value && Some(at) != actor && frame.source != Source::Phrase => return None,
+                    None if value
+                        && Some(at) != actor
+                        && (frame.source != Source::Phrase || at < frame.required) =>
+                    {
+                        return None;
+                    }
                     None => variables.push(params[at].clone()),
                 }
             }
@@ -81,7 +87,11 @@ impl Matcher<'_> {
             });
         }
         let swapped = !places.is_sorted();
-        let refused = swapped && frame.source == Source::Phrase || frame.is_place() && places == [0];
+        // To go to a tote is not to hold it.
+        let holds = frame.source == Source::Relation
+            && places == [1]
+            && !is_position(&vocabulary.domain, &frame.name);
+        let refused = swapped && frame.source == Source::Phrase || frame.is_place() && places == [0] || holds;
         let cost = 4 * u8::from(best.2 > 0) + 2 * u8::from(best.1) + u8::from(swapped);
         (!refused).then_some((cost, if parts.len() == 1 { parts.pop()? } else { Condition::And(parts) }))
     }
@@ -95,6 +105,6 @@ impl Matcher<'_> {
     }
 }
 
-fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+pub(super) fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
     all.next().filter(|_| all.next().is_none())
 }

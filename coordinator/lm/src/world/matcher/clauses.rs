@@ -1,23 +1,10 @@
-//! Splits a sentence into clauses, in the order in which they are to be carried out.
+//! Divides a sentence at its conjunctions, and sorts the items of each part into a clause.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
-use lamma_pddl::Name;
-
-use super::mentions::{Item, Mention, PREPOSITIONS, Quantity};
-use crate::world::words::{Word, stem};
-
-const MOTION: &str = "move take bring carry deliver put place send drive fly transport transfer return haul fetch drop set \
-    park store stow leave head come navigate travel enter visit shift relocate run give hand \
-    push wheel ferry walk lay hang deposit proceed";
-const JOINTS: &str = ", : and & but while meanwhile plus";
-const THEN: &str = "then afterwards afterward finally lastly next";
-pub const NEGATIONS: &str = "not never don dont without avoid nobody";
-/// Words that add nothing to a command.
-pub const FILLERS: &str = "please kindly now first also too again back over the a an be should must shall can could would will you \
-    i we d s t like want need needs have has let tell ask make sure ensure that is are been do done thanks thank hi hello hey ok \
-    okay just both either as well straight right asap immediately go goes get gets use";
+use super::items::{Amount, Item, Kind, Mention, Quantity, Unread, span};
+use super::lexicon::{CARRYING, JOINTS, NEGATIONS, PREPOSITIONS, PRONOUNS, is_content, is_motion};
+use crate::world::words::Word;
 
 /// A mention and the preposition before it.
 #[derive(Clone, Debug)]
@@ -31,171 +18,333 @@ pub struct Argument {
 #[derive(Clone, Debug, Default)]
 pub struct Clause {
     pub span: Range<usize>,
-    /// Everything but mentions, joints and negations.
+    /// Everything but phrases and negations.
     pub words: Vec<Word>,
     pub arguments: Vec<Argument>,
+    pub amount: Option<Amount>,
+    pub deadline: Option<f64>,
     /// The robots that are told to do it.
     pub robots: Option<Mention>,
-    /// It waits for the clauses before it.
-    pub then: bool,
+    /// They stand at its beginning, not after "with".
+    pub robots_lead: bool,
+    /// "Only" stands before them.
+    pub robots_only: bool,
     pub negated: bool,
+    /// It describes a state and names no deed.
+    pub declarative: bool,
+    /// It asks for the opposite of its words: "the hall must not be dirty".
+    pub inverted: bool,
 }
 
-pub fn is_motion(word: &Word) -> bool {
-    MOTION.split(' ').any(|verb| stem(verb) == word.stem) || word.is("going")
+/// The items between two conjunctions or commas.
+#[derive(Clone, Debug, Default)]
+pub struct Segment {
+    /// The conjunctions and commas before it.
+    pub joints: Vec<Word>,
+    pub items: Vec<Item>,
 }
 
-pub fn is_content(word: &Word) -> bool {
-    !word.text.is_empty() && !word.is(FILLERS) && !word.is(PREPOSITIONS)
+impl Segment {
+    pub fn follows(&self, list: &str) -> bool {
+        self.joints.iter().any(|joint| joint.is(list))
+    }
+
+    pub fn has(&self, list: &str) -> bool {
+        self.items.iter().any(|item| item.is(list))
+    }
 }
 
-fn is_boundary((word, _): &Item) -> bool {
-    word.is(JOINTS) || word.is(THEN) || word.is("before after once without")
-}
-
-/// Joins "tote 1 and tote 2" into one mention, but not the bay and the tote of "… to bay 1 and tote 2 to bay 3".
-fn join_lists(items: &[Item], is_robot: &dyn Fn(&Mention) -> bool) -> Vec<Item> {
-    let mut joined: Vec<Item> = Vec::new();
+/// A condition runs to the next comma, and "until 50" belongs to its verb.
+pub fn segments(items: &[Item]) -> Vec<Segment> {
+    let mut found = vec![Segment::default()];
     for (at, item) in items.iter().enumerate() {
-        let end = joined.len() - joined.iter().rev().take_while(|(word, _)| word.is(", and & or")).count();
-        let (has_joint, is_choice) = (end < joined.len(), joined.last().is_some_and(|last| last.0.is("or")));
-        let mut rest = items[at..].windows(2).skip_while(|two| two[1].1.is_some() || two[1].0.is(", and &"));
-        let continues = rest.next().is_some_and(|two| two[0].1.is_some() && !is_boundary(&two[1]));
-        let definite = |m: &Mention| m.quantity == Quantity::Each || m.objects.len() == 1;
-        if let (Some(new), [earlier @ .., (word, Some(old))]) = (&item.1, &mut joined[..end]) {
-            let mut own = earlier.iter().rev().take_while(|item| !is_boundary(item));
-            let complete =
-                own.next().is_some_and(|last| last.0.is(PREPOSITIONS)) && own.any(|it| it.1.is_some());
-            let alike = definite(old) && definite(new) && is_robot(old) == is_robot(new);
-            let is_pair = old.objects.len() + new.objects.len() == 2;
-            if has_joint && alike && !(complete && continues) && (is_pair || !is_choice) {
-                old.objects.extend(new.objects.iter().cloned());
-                old.quantity = if is_choice { Quantity::Any(1) } else { Quantity::Each };
-                (old.by_type, word.span.end) = (false, item.0.span.end);
-                joined.truncate(end);
-                continue;
-            }
-        }
-        joined.push(item.clone());
-    }
-    joined
-}
-
-/// Takes the objects after "except" or "but" out of the last mention that has them.
-fn subtract(items: &mut Vec<Item>) {
-    for at in (0..items.len()).rev() {
-        let (earlier, rest) = items.split_at_mut(at);
-        let [(joint, _), (_, Some(some)), rest @ ..] = rest else { continue };
-        // "…, but tote 2 first" excepts nothing.
-        let ends = rest.first().is_none_or(|next| is_boundary(next) || next.0.is("to"));
-        let has = |all: &&mut Mention| all.by_type && some.objects.iter().all(|it| all.objects.contains(it));
-        let all = earlier.iter_mut().filter_map(|item| item.1.as_mut()).rfind(has);
-        if let Some(all) = all.filter(|_| joint.is("except") || joint.is("but") && ends) {
-            all.objects.retain(|object| !some.objects.contains(object));
-            items.drain(at..at + 2);
+        let Some(last) = found.last_mut() else { break };
+        let rest = || items[at + 1..].iter().take_while(|next| !next.is(JOINTS));
+        let in_condition = last.follows("if unless") && !last.items.is_empty() && item.is("and or");
+        let is_target =
+            item.is("until") && rest().any(Item::is_amount) && !last.has("not") && !last.items.is_empty();
+        if !item.is(JOINTS) || in_condition || is_target {
+            last.items.push(item.clone());
+        } else if last.items.is_empty() {
+            last.joints.push(item.word.clone());
+        } else {
+            found.push(Segment { joints: vec![item.word.clone()], items: Vec::new() });
         }
     }
-}
-
-/// `topic` carries what "it" refers to from one sentence to the next.
-pub fn clauses(items: &[Item], topic: &mut Vec<Argument>, team: &BTreeSet<Name>) -> Vec<Clause> {
-    let is_robot = |m: &Mention| !m.objects.is_empty() && m.objects.iter().all(|it| team.contains(it));
-    let mut items = join_lists(items, &is_robot);
-    subtract(&mut items);
-    let (mut found, mut robots, mut then): (Vec<Clause>, _, _) = (Vec::new(), None, false);
-    // Where a subordinate clause begins, its conjunction, and where a comma ends it.
-    let (mut subordinate, mut comma) = (None, None);
-    for part in items.chunk_by(|_, next| !is_boundary(next)) {
-        let joint = &part[0].0;
-        let mut clause = read(&part[usize::from(is_boundary(&part[0]))..], topic, &is_robot);
-        then |= joint.is(THEN);
-        if joint.is("before after once") && subordinate.is_none() {
-            subordinate = Some((found.len(), joint.is("before")));
-        } else if joint.is("before after once") {
-            // A second one stays an unknown word, so that the user is asked.
-            clause.words.push(joint.clone());
-        } else if !found.is_empty() && clause.words.iter().any(|word| word.is("first")) {
-            subordinate = subordinate.or(Some((found.len(), false)));
-        } else if joint.is(", then") && subordinate.is_some_and(|(at, _)| at < found.len()) {
-            comma = comma.or(Some(found.len()));
-        }
-        robots = clause.robots.take().or(robots);
-        clause.robots.clone_from(&robots);
-        clause.negated |= joint.is("without");
-        if let Some(last) = found.last_mut().filter(|last| fetches_for(last, &clause)) {
-            last.arguments.extend(clause.arguments.pop());
-            (last.words, last.span.end, then) = (clause.words, clause.span.end, false);
-        } else if !clause.arguments.is_empty() || clause.words.iter().any(is_content) || clause.negated {
-            found.push(Clause { then: std::mem::take(&mut then), ..clause });
-        }
-    }
-    if let Some((start, before)) = subordinate {
-        let middle = if start == 0 { comma.unwrap_or(1) } else { start };
-        let end = comma.filter(|_| start > 0).unwrap_or(found.len());
-        if middle < end {
-            found[middle].then = true;
-            if before == (start == 0) {
-                found[middle].then = std::mem::replace(&mut found[0].then, true);
-                found[..end].rotate_left(middle);
-            }
+    // "… and tote 3 to bay 8 after that": the conjunction is behind its clause.
+    for at in (1..found.len()).rev() {
+        let ends =
+            found[at].items.is_empty() || found[at].joints.last().is_some_and(|joint| joint.is(", and"));
+        if ends && found[at].joints.first().is_some_and(|joint| joint.is("then earlier finally meanwhile")) {
+            let joint = found[at].joints.remove(0);
+            found[at - 1].joints.push(joint);
         }
     }
     found
+        .retain(|segment| !segment.items.is_empty() || segment.joints.iter().any(|joint| !joint.is(", and")));
+    found
 }
 
-/// Whether two clauses are one errand: "fetch tote 1 from bay 2 and leave it in bay 7".
-fn fetches_for(first: &Clause, next: &Clause) -> bool {
-    let takes = first.words.iter().filter(|word| is_content(word)).all(|word| word.is("take fetch"));
-    let has_place = first.arguments.iter().any(|a| !matches!(&a.preposition[..], "" | "from"));
-    let places =
-        matches!(&next.arguments[..], [it, _] if it.head.is_empty()) && next.words.iter().any(is_motion);
-    takes && !has_place && places && !first.negated && !next.negated && first.robots == next.robots
-}
+impl Clause {
+    /// A phrase in which no robot acts and no pronoun is resolved.
+    pub fn of(items: &[Item]) -> Result<Self, Unread> {
+        Self::read(items, &mut Vec::new(), &|_| false)
+    }
 
-fn read(items: &[Item], topic: &mut Vec<Argument>, is_robot: &dyn Fn(&Mention) -> bool) -> Clause {
-    let span = items.first().zip(items.last()).map(|(first, last)| first.0.span.start..last.0.span.end);
-    let mut clause = Clause { span: span.unwrap_or_default(), ..Clause::default() };
-    for (at, (word, mention)) in items.iter().enumerate() {
-        let before = items[..at].last().map(|item| &item.0).filter(|w| w.is(PREPOSITIONS) || w.is("off"));
-        let preposition = before.map(|word| word.text.clone()).unwrap_or_default();
-        let referent = match word.text.as_str() {
-            "it" | "its" | "them" | "their" | "him" | "her" => topic.first().zip(Some(preposition.clone())),
-            "there" => topic.last().map(|argument| (argument, "to".to_owned())),
-            _ => None,
-        };
-        if let Some(mention) = mention {
-            let leads = clause.arguments.is_empty()
-                && clause.words.iter().all(|word| !is_content(word) || word.is("send"));
-            let acts = leads || before.is_some_and(|word| word.is("with using by"));
-            if acts && is_robot(mention) && clause.robots.is_none() {
-                clause.robots = Some(mention.clone());
-                clause.words.retain(|word| !leads || !word.is("send"));
-            } else {
-                let (mention, head) = (mention.clone(), word.stem.clone());
-                clause.arguments.push(Argument { mention, preposition, head });
+    /// `topic` carries what "it" refers to from one clause to the next.
+    pub fn read(
+        items: &[Item],
+        topic: &mut Vec<Argument>,
+        are_robots: &dyn Fn(&Mention) -> bool,
+    ) -> Result<Self, Unread> {
+        let mut clause = Clause { span: span(items), ..Clause::default() };
+        for (at, Item { word, kind }) in items.iter().enumerate() {
+            let mut earlier = items[..at].iter().rev();
+            let before =
+                earlier.find(|item| !item.is("only")).filter(|item| item.is(PREPOSITIONS) || item.is("off"));
+            let preposition = before.map(|item| item.word.text.clone()).unwrap_or_default();
+            let is_repeated = items[..at].iter().any(|item| item.is("until"));
+            match kind {
+                Kind::Objects(mention) if is_repeated && clause.names(mention) => {}
+                Kind::Objects(mention) => {
+                    let mut mention = mention.clone();
+                    if mention.quantity == Quantity::No {
+                        clause.negate()?;
+                        mention.quantity = Quantity::Each;
+                    }
+                    let leads = clause.arguments.is_empty()
+                        && before.is_none()
+                        && clause.words.iter().all(|word| !is_content(word) || word.is("send only"));
+                    let acts = leads || before.is_some_and(|item| item.is("with using by"));
+                    if acts && are_robots(&mention) && clause.robots.is_none() {
+                        let is_only = |item: &Item| item.is("only alone");
+                        clause.robots_only =
+                            items[at.saturating_sub(2)..items.len().min(at + 2)].iter().any(is_only);
+                        (clause.robots, clause.robots_lead) = (Some(mention), leads);
+                        clause.words.retain(|word| !(leads && word.is("send") || word.is("only")));
+                    } else {
+                        clause.arguments.push(Argument { mention, preposition, head: word.stem.clone() });
+                    }
+                }
+                Kind::Amount(amount) if clause.amount.is_none() => clause.amount = Some(amount.clone()),
+                Kind::Deadline(time) if clause.deadline.is_none() => clause.deadline = Some(*time),
+                Kind::Amount(_) | Kind::Deadline(_) => return Err("it has too many numbers".to_owned()),
+                Kind::Word if word.is(NEGATIONS) => {
+                    clause.negate()?;
+                    clause.words.extend(word.is("avoid").then(|| word.clone()));
+                }
+                Kind::Word if word.is("only alone") && clause.robots_only => {}
+                Kind::Word
+                    if word.is(PRONOUNS)
+                        && (is_repeated
+                            || (word.is("its their") || clause.amount.is_some())
+                                && clause.is_about_something()) => {}
+                Kind::Word => {
+                    let referent = match word.text.as_str() {
+                        "there" if items.get(at + 1).is_some_and(|next| next.is("is are should must")) => {
+                            continue;
+                        }
+                        "there" => topic.last().map(|argument| (argument, "to".to_owned())),
+                        _ if word.is(PRONOUNS) => topic.first().map(|argument| (argument, preposition)),
+                        _ => None,
+                    };
+                    match referent {
+                        // "… and have it bring tote 1"
+                        Some((argument, _))
+                            if are_robots(&argument.mention)
+                                && !clause.is_about_something()
+                                && clause.has("have let tell ask") =>
+                        {
+                            (clause.robots, clause.robots_lead) =
+                                (Some(argument.again(String::new()).mention), true);
+                        }
+                        Some((argument, preposition)) => clause.arguments.push(argument.again(preposition)),
+                        None => clause.words.push(word.clone()),
+                    }
+                }
             }
-        } else if let Some((argument, preposition)) = referent {
-            let mut argument = Argument { preposition, head: String::new(), ..argument.clone() };
-            argument.mention.quantity = match argument.mention.quantity {
-                Quantity::Any(count) => Quantity::Same(count),
-                Quantity::Each if argument.mention.by_type => Quantity::Same(usize::MAX),
-                definite => definite,
-            };
-            clause.arguments.push(argument);
-        } else if word.is(NEGATIONS) && !clause.negated {
-            clause.negated = true;
-            clause.words.extend(word.is("avoid").then(|| Word { text: "the".into(), ..word.clone() }));
+        }
+        let is_deed = |word: &Word| is_content(word) && is_motion(word) || word.is("go goes get");
+        clause.declarative = (clause.has("be is are has have need needs")
+            || clause.has("want") && !clause.has("last"))
+            && !clause.words.iter().any(is_deed);
+        clause.update(topic);
+        Ok(clause)
+    }
+
+    pub fn has(&self, list: &str) -> bool {
+        self.words.iter().any(|word| word.is(list))
+    }
+
+    pub fn has_verb(&self) -> bool {
+        self.words.iter().any(|word| {
+            is_content(word) && !word.is("only inorder respectively")
+                || word.is("go goes get be is are let use using")
+        })
+    }
+
+    /// The clause without these words, in any of their forms.
+    pub fn without(&self, list: &str) -> Clause {
+        let words = self.words.iter().filter(|word| !word.is_form_of(list)).cloned().collect();
+        Clause { words, ..self.clone() }
+    }
+
+    fn is_about_something(&self) -> bool {
+        self.robots.is_some() || !self.arguments.is_empty()
+    }
+
+    fn names(&self, mention: &Mention) -> bool {
+        let mut all = self.arguments.iter().map(|argument| &argument.mention).chain(&self.robots);
+        all.any(|known| known.objects == mention.objects)
+    }
+
+    fn negate(&mut self) -> Result<(), Unread> {
+        if std::mem::replace(&mut self.negated, true) {
+            Err("it has two negations".to_owned())
         } else {
-            clause.words.push(word.clone());
+            Ok(())
         }
     }
-    let moves = clause.arguments.first().is_none_or(|first| first.preposition == "to")
-        && !clause.words.iter().any(|word| word.is("go"));
-    let subject = |mention| Argument { mention, preposition: String::new(), head: String::new() };
-    let robot = clause.robots.clone().filter(|_| moves).map(subject);
-    let names = clause.arguments.first().is_some_and(|first| first.preposition != "to" || topic.is_empty());
-    if robot.is_some() || names {
-        *topic = robot.into_iter().chain(clause.arguments.iter().cloned()).collect();
+
+    fn update(&self, topic: &mut Vec<Argument>) {
+        let moves = self.arguments.first().is_none_or(|first| first.preposition == "to") && !self.has("go");
+        let robot = self.robots.clone().filter(|_| moves && self.robots_lead).map(Argument::plain);
+        let names = self.arguments.first().is_some_and(|first| first.preposition != "to" || topic.is_empty());
+        if robot.is_some() || names {
+            *topic = robot.into_iter().chain(self.arguments.iter().cloned()).collect();
+        }
     }
-    clause
+
+    /// The clause with what it leaves to its neighbours filled in, the likelier reading first.
+    pub fn completions<'c>(
+        &self,
+        last: Option<&'c Clause>,
+        later: impl Iterator<Item = &'c Clause> + Clone,
+    ) -> Vec<Clause> {
+        let next = later.clone().next();
+        let mut found = Vec::new();
+        // "Tote 1 should be weighed and taken to bay 2"
+        if let ([place], Some((last, [thing, ..]))) =
+            (&self.arguments[..], last.map(|last| (last, &last.arguments[..])))
+        {
+            let is_passive = |word: &Word| {
+                is_motion(word) && (word.text.ends_with("ed") || word.is("taken brought sent put"))
+            };
+            let carries = self.words.iter().any(|word| is_passive(word) || word.is(CARRYING));
+            let is_state = !self.has_verb()
+                && last.arguments.len() == 1
+                && (last.declarative || last.words.iter().any(|word| word.text.ends_with("ed")));
+            if (carries || is_state)
+                && !place.preposition.is_empty()
+                && thing.preposition.is_empty()
+                && !self.robots_lead
+                && !self.negated
+            {
+                found.push(Clause { arguments: vec![thing.clone(), place.clone()], ..self.clone() });
+            }
+        }
+        if let Some(last) =
+            last.filter(|_| !self.has_verb() && (self.is_about_something() || self.amount.is_some()))
+        {
+            found.extend(self.ellipses(last));
+        }
+        found.push(self.clone());
+        let other = match &self.arguments[..] {
+            // "take tote 1 to bay 7 and sweep it"
+            [pronoun] if pronoun.head.is_empty() => last.and_then(|last| last.arguments.last()),
+            // "wash and dry plate 1", "plate 1 needs washing and drying"
+            [] if !self.negated => later.chain(last).find_map(|clause| clause.arguments.first()),
+            _ => None,
+        };
+        found.extend(other.map(|other| Clause { arguments: vec![other.clone()], ..self.clone() }));
+        // "Bring tote 1 and a heavy tote to bay 3"
+        if let ([own], Some([_, place])) =
+            (&self.arguments[..], next.filter(|next| !next.has_verb()).map(|next| &next.arguments[..]))
+        {
+            found.push(Clause { arguments: vec![own.clone(), place.clone()], ..self.clone() });
+        }
+        // "Ward 8 needs supply 3"
+        if let [place, thing] = &self.arguments[..]
+            && place.preposition.is_empty()
+            && thing.preposition.is_empty()
+            && (self.has("need needs want wants get gets has have requires") || self.has_verb())
+        {
+            let arguments = vec![thing.clone(), Argument { preposition: "to".to_owned(), ..place.clone() }];
+            found.push(Clause { arguments, ..self.without("contain receive hold") });
+        }
+        // "Leave gate A open"
+        found.extend((self.has("leave") && self.arguments.len() == 1).then(|| self.without("leave")));
+        found
+    }
+
+    /// "… and tote 2 to bay 3", "…, then to bay 4", "… before tote 2".
+    fn ellipses(&self, last: &Clause) -> Vec<Clause> {
+        let same_robots =
+            self.robots.as_ref().map(|m| &m.objects) == last.robots.as_ref().map(|m| &m.objects);
+        let lacks_subject = self.arguments.len() < last.arguments.len()
+            && self.arguments.iter().all(|argument| !argument.preposition.is_empty())
+            && (same_robots || !self.robots_lead);
+        if !lacks_subject && self.words.last().is_some_and(|word| word.is("on")) && self.arguments.len() == 1
+        {
+            return Vec::new();
+        }
+        let directed = |clause: &Clause| clause.arguments.iter().any(|argument| argument.preposition == "to");
+        let words = if directed(self) && !directed(last) { self } else { last }.words.clone();
+        let with = |arguments: Vec<Argument>| Clause {
+            words: words.clone(),
+            arguments,
+            amount: self.amount.clone().or_else(|| last.amount.clone()),
+            negated: self.negated || last.negated,
+            declarative: last.declarative,
+            ..self.clone()
+        };
+        let subject = last.arguments.iter().take(usize::from(lacks_subject));
+        let mut found = vec![with(subject.chain(&self.arguments).cloned().collect())];
+        if let ([one], [first, second]) = (&self.arguments[..], &last.arguments[..])
+            && one.preposition.is_empty()
+        {
+            found.insert(0, with(vec![one.clone(), second.clone()]));
+            let place = Argument { preposition: second.preposition.clone(), ..one.clone() };
+            found.extend(self.negated.then(|| with(vec![first.clone(), place])));
+        }
+        found
+    }
+
+    /// "Pick any tote and weigh it": this clause only introduces what the next is about.
+    pub fn chooses_for(&self, next: &Clause) -> bool {
+        let is_choice =
+            matches!(&self.arguments[..], [one] if matches!(one.mention.quantity, Quantity::Any(_)));
+        let chooses = self.has_verb()
+            && self.words.iter().all(|word| !is_content(word) || word.is("pick choose select"));
+        is_choice && chooses && !self.negated && next.arguments.first().is_some_and(|it| it.head.is_empty())
+    }
+
+    /// Whether this clause and the next are one errand: "fetch tote 1 and leave it in bay 7".
+    pub fn fetches_for(&self, next: &Clause) -> bool {
+        let takes = self.words.iter().filter(|word| is_content(word)).all(|word| word.is("take fetch find"));
+        let has_place = self.arguments.iter().any(|argument| !argument.preposition.is_empty());
+        let places =
+            matches!(&next.arguments[..], [it, _] if it.head.is_empty()) && next.words.iter().any(is_motion);
+        let is_plain = self.arguments.len() == 1 && !self.negated && !next.negated && self.deadline.is_none();
+        takes && self.has_verb() && !has_place && places && is_plain && next.robots.is_none()
+    }
+}
+
+impl Argument {
+    pub fn plain(mention: Mention) -> Self {
+        Argument { mention, preposition: String::new(), head: String::new() }
+    }
+
+    /// What a pronoun for it stands for.
+    fn again(&self, preposition: String) -> Argument {
+        let quantity = match self.mention.quantity {
+            Quantity::Any(count) => Quantity::Same(count),
+            Quantity::Each if self.mention.by_type => Quantity::Same(usize::MAX),
+            definite => definite,
+        };
+        Argument {
+            preposition,
+            ..Argument::plain(Mention { quantity, other: false, ..self.mention.clone() })
+        }
+    }
 }

@@ -3,49 +3,17 @@
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
 
-use super::clauses::{Argument, Clause, FILLERS, NEGATIONS, is_content, is_motion};
-use super::mentions::{Index, PREPOSITIONS};
+use super::clauses::{Argument, Clause};
+use super::lexicon::{
+    CARRYING, NEGATIONS, SPECIFIC_MOTION, TRANSPORT, agreement, is_akin, is_common, is_content, is_motion,
+    is_opposite, plainer,
+};
+use super::mentions::Index;
 use crate::world::effects::{achievable, effects};
 use crate::world::vocabulary::Vocabulary;
-use crate::world::words::{Word, listed, plainer, stem, stems, words};
+use crate::world::words::{Word, listed, stems, words};
 
 const LOCATION: &str = "at in on inside located location loc position pos";
-/// General English synonyms, and their opposites.
-const SENSES: [(&str, &str); 12] = [
-    ("open", "close shut"),
-    ("on start activate active enable running powered", "off stop deactivate disable"),
-    ("clean wash scrub wipe rinse", "dirty"),
-    ("fill full refill", "empty drain"),
-    ("repair fix mend", "broken faulty damaged"),
-    ("inspect check examine", ""),
-    ("pick pickup grab collect hold carrying carries lift", ""),
-    ("photograph photo picture image", ""),
-    ("raise", "lower"),
-    ("mount attach install fit equip", "unmount detach uninstall dismount"),
-    ("disinfect sanitise sterilise decontaminate", ""),
-    ("discard dispose scrap", ""),
-];
-
-/// A word's synonym class, and false if it is the opposite.
-fn sense(word: &Word) -> (String, bool) {
-    let is_base = |known: &str| {
-        known.get(..2) == word.stem.get(..2) && !known.ends_with("ing") && !known.ends_with("ed")
-    };
-    let has = |list: &str| {
-        list.split(' ').any(|known| known == word.text || is_base(known) && stem(known) == word.stem)
-    };
-    if let Some((class, _)) = SENSES.iter().find(|(same, opposite)| has(same) || has(opposite)) {
-        return ((*class).to_owned(), has(class));
-    }
-    let without = |prefix| word.stem.strip_prefix(prefix).filter(|rest| rest.len() > 2 && *rest != "mov");
-    let opposite = without("un").or(without("dis"));
-    (opposite.or(without("re")).unwrap_or(&word.stem).to_owned(), opposite.is_none())
-}
-
-/// Whether two words are synonyms or opposites.
-pub fn is_akin(one: &Word, other: &Word) -> bool {
-    sense(one).0 == sense(other).0
-}
 
 /// Where a frame comes from. Of two that fit equally well, the earlier wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,8 +33,12 @@ pub struct Frame {
     /// Those that are neither types nor function words.
     pub keys: Vec<Word>,
     /// Stems that may accompany them.
-    context: Vec<String>,
+    pub context: Vec<String>,
+    /// The predicate or action.
+    pub name: Name,
     pub params: Vec<TypedName>,
+    /// How many of the first parameters a clause has to fill.
+    pub required: usize,
     pub literals: Vec<(Atom, bool)>,
 }
 
@@ -82,20 +54,31 @@ pub struct Fit<'a> {
 pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
     let domain = &vocabulary.domain;
     let frame = |source, name: &Name, text: &str, params: &[TypedName], literals| {
-        let words: Vec<Word> =
-            plainer(words(text)).into_iter().filter(|word| word.number().is_none()).collect();
+        let words: Vec<Word> = plainer(words(text), &|stem| index.has(stem))
+            .into_iter()
+            .filter(|word| word.number().is_none())
+            .collect();
         let is_key = |(at, word): &(usize, &Word)| {
             let verb = *at == 0 && source != Source::Predicate || word.text.ends_with("ed");
             let particle = word.is("on")
                 && (params.len() < 2 || source == Source::Action && words[0].is("turn switch power"));
             particle
-                || is_content(word)
+                || (is_content(word) || source == Source::Predicate && word.is("next"))
                     && !word.is("turn switch switched turned up not no")
                     && (verb || !index.is_type(&word.stem))
         };
         let keys = words.iter().enumerate().filter(is_key).map(|(_, word)| word.clone()).collect();
         let context = stems(&format!("{text} {}", vocabulary.comments.get(name).map_or("", String::as_str)));
-        Frame { source, words, keys, context, params: params.to_vec(), literals }
+        Frame {
+            source,
+            words,
+            keys,
+            context,
+            name: name.clone(),
+            params: params.to_vec(),
+            required: 0,
+            literals,
+        }
     };
     let of_predicate = |source, predicate: &Signature, text: &str| {
         let args = predicate.params.iter().map(|p| Term::Variable(p.name.clone())).collect();
@@ -107,14 +90,16 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
         let mut order: Vec<usize> = (0..predicate.params.len()).collect();
         order.sort_by_key(|at| phrase.find(&format!("{{{at}}}")).unwrap_or(usize::MAX));
         let params = order.into_iter().map(|at| predicate.params[at].clone()).collect();
-        all.push(Frame { params, ..of_predicate(Source::Phrase, predicate, phrase) });
+        let required = phrase.matches('{').count();
+        all.push(Frame { params, required, ..of_predicate(Source::Phrase, predicate, phrase) });
     }
     for predicate in &domain.predicates {
         let name = predicate.name.as_str();
         all.push(of_predicate(Source::Predicate, predicate, name));
         // Only a change that cannot be undone is sure to be what its comment describes: "clear of debris".
-        let is_plain =
-            |comment: &&String| !words(comment).iter().any(|word| word.is(NEGATIONS) || word.is("no"));
+        let is_plain = |comment: &&String| {
+            !words(comment).iter().any(|word| word.is(NEGATIONS) || word.is("never without"))
+        };
         let comment = vocabulary.comments.get(&predicate.name).filter(is_plain);
         let comment = comment.filter(|_| !achievable(domain, &predicate.name, false));
         all.extend(comment.map(|comment| of_predicate(Source::Comment, predicate, comment)));
@@ -166,15 +151,7 @@ impl Frame {
         let has = |list: &str| clause.words.iter().any(|word| word.is(list));
         let mut content = clause.words.iter().filter(|word| is_content(word));
         if self.is_place() {
-            let towards =
-                |a: &Argument| listed("to into onto in on at inside through aboard", &a.preposition);
-            let enters = clause.words.iter().any(|word| listed("enter visit avoid", &word.stem));
-            let directed = enters || clause.arguments.last().is_some_and(towards);
-            let loads = |word: &Word| clause.arguments.len() > 1 && word.is("load unload");
-            let carries = content.all(|word| is_motion(word) || word.is("up down out off") || loads(word));
-            let has_verb = clause.words.iter().any(is_motion) || !has("off");
-            let loose = usize::from(self.keys.iter().any(|key| !key.is(LOCATION)));
-            return (directed && has_verb && carries).then_some(Fit { frame: self, loose, wanted: true });
+            return self.fit_place(clause, is_verb);
         }
         let (is_predicate, is_action) = (self.source == Source::Predicate, self.source == Source::Action);
         // "Remove the snow" ends a property, and "remove the camera" a relation.
@@ -186,12 +163,14 @@ impl Frame {
         let is_preposition = clause.arguments.iter().skip(1).any(|a| a.preposition == "on");
         let said = || clause.words.iter().filter(|word| !(is_preposition && word.is("on")));
         for (at, key) in self.keys.iter().enumerate() {
-            let sign = sense(key).1;
-            let is_optional = sign && !key.is("on down out") && (at > 0 || is_motion(key) || key.is("power"));
+            let is_optional =
+                !is_opposite(key) && !key.is("on down out") && (at > 0 || is_motion(key) || key.is("power"));
             let word = said().find(|word| is_akin(word, key));
             matched |= word.is_some();
             match word {
-                Some(word) if sense(word).1 == sign => loose += usize::from(word.stem != key.stem),
+                Some(word) if agreement(word, key) == Some(true) => {
+                    loose += usize::from(word.stem != key.stem)
+                }
                 Some(_) if is_predicate && !removes => (loose, wanted) = (loose + 2, !wanted),
                 None if ends || clause.arguments.iter().any(|argument| argument.head == key.stem) => {}
                 None if is_action && is_optional => loose += 1,
@@ -209,14 +188,43 @@ impl Frame {
             let particle = word.is("up down") && !self.words.iter().any(|own| own.is("up down"))
                 || word.is("off") && is_action && clause.words.len() > 2 && !has("turn switch take");
             let is_light = listed("turn switch power tak giv", &word.stem) || removes && word.stem == "remov";
-            described || particle || is_light || self.words.iter().any(|own| own.stem == word.stem)
+            // "Send the lift to lobby 2" for `lift-at`
+            let moves =
+                is_predicate && is_motion(word) && self.words.last().is_some_and(|own| own.is(LOCATION));
+            described || particle || is_light || moves || self.words.iter().any(|own| own.stem == word.stem)
         };
         let fits = (matched || verbatim) && content.all(|word| self.knows(word) || accompanies(word));
         fits.then_some(Fit { frame: self, loose, wanted })
     }
-}
 
-/// Whether a word means something in any world.
-pub fn is_common(word: &Word) -> bool {
-    word.is(FILLERS) || word.is(PREPOSITIONS) || word.is("turn switch up down") || is_motion(word)
+    fn fit_place(&self, clause: &Clause, is_verb: &dyn Fn(&Word) -> bool) -> Option<Fit<'_>> {
+        let has = |list: &str| clause.words.iter().any(|word| word.is_form_of(list));
+        let describes = has(TRANSPORT) && clause.arguments.first().is_some_and(|first| first.mention.by_type);
+        let towards = |last: &Argument| match last.preposition.as_str() {
+            "in" | "at" | "inside" if clause.arguments.len() > 1 => {
+                !describes || has("unload") && last.preposition == "at"
+            }
+            "on" if clause.arguments.len() > 1 => !describes || has("load"),
+            "through" => clause.negated && clause.arguments.len() == 1,
+            other => listed("to into onto in on at inside aboard", other),
+        };
+        let enters = has("enter visit reach") || clause.negated && has("avoid cross");
+        let directed = clause
+            .arguments
+            .last()
+            .is_some_and(|last| towards(last) || enters && last.preposition.is_empty());
+        let loads = |word: &Word| clause.arguments.len() > 1 && word.is_form_of("load unload");
+        let moves = |word: &Word| is_motion(word) || word.is("up down out off avoid") || loads(word);
+        let has_verb = clause.words.iter().any(is_motion) || !has("off");
+        let is_specific = |word: &Word| word.is_form_of(SPECIFIC_MOTION) && is_verb(word);
+        let loose = usize::from(self.keys.iter().any(|key| !key.is(LOCATION)))
+            + usize::from(clause.words.iter().any(is_specific));
+        let lacks_load =
+            clause.arguments.len() == 1 && !clause.negated && clause.robots.is_none() && has(CARRYING);
+        let fits = directed
+            && has_verb
+            && !lacks_load
+            && clause.words.iter().filter(|word| is_content(word)).all(moves);
+        fits.then_some(Fit { frame: self, loose, wanted: true })
+    }
 }

@@ -1,50 +1,25 @@
-//! Finds the objects that a sentence names: "tote 3", "shelves 1 and 2", "all dirty rooms".
+//! Finds the objects that a sentence names: "tote 3", "shelves 1 and 2", "rooms".
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
-use self::Quantity::{Any, Each, The};
+use super::items::{Item, Kind, Mention, Quantity};
+use super::lexicon::{DETERMINERS, PREPOSITIONS};
+use crate::world::effects::is_static;
 use crate::world::vocabulary::Vocabulary;
-use crate::world::words::{Word, stems};
+use crate::world::words::{Word, listed, stems};
 
-pub const PREPOSITIONS: &str = "to into onto in on at inside from of with using by for through aboard";
-const DETERMINERS: &str = "the a an any all every each both another other";
-const ORDINALS: [&str; 6] = ["first", "second", "third", "fourth", "fifth", "sixth"];
+const PLACES: &str = "zone area station room point spot site bay";
 /// The longest name, in words.
 const LONGEST: usize = 6;
-
-/// How many of a mention's objects are meant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Quantity {
-    Each,
-    /// This many that no earlier clause has named.
-    Any(usize),
-    /// A pronoun for this many that an earlier clause has chosen.
-    Same(usize),
-    /// "The tote": ambiguous unless only one is left.
-    The,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Mention {
-    pub objects: Vec<Name>,
-    pub quantity: Quantity,
-    /// Named by a type, so that "in bay 2" may narrow it down.
-    pub by_type: bool,
-}
-
-/// A word, or a mention with its span, its first stem and no text.
-pub type Item = (Word, Option<Mention>);
 
 /// Objects by the stems of what they can be called.
 #[derive(Default)]
 pub struct Index {
     /// With a rank: a full name hides a type, which hides a derived name, which hides a part of a name.
     names: BTreeMap<String, (Rank, Vec<Name>)>,
-    /// The objects of which a unary predicate holds now.
-    adjectives: BTreeMap<String, BTreeSet<Name>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,11 +39,38 @@ fn key<'a>(stems: impl IntoIterator<Item = &'a String>) -> String {
 impl Index {
     pub fn new(vocabulary: &Vocabulary, facts: &BTreeSet<GroundAtom>) -> Self {
         let mut index = Self::default();
-        for object in vocabulary.objects.iter().map(|object| &object.name) {
-            let kinds = vocabulary.types[object].iter().flat_map(|kind| vocabulary.spellings(kind));
+        // Without types, static predicates say what an object is. With them, only one such as `quiet-zone` does.
+        let is_noun = |predicate: &Name| {
+            let own = stems(predicate.as_str());
+            let is_type = |stem: &String| {
+                vocabulary.domain.types.iter().any(|kind| stems(kind.name.as_str()).contains(stem))
+            };
+            let names_place = own.len() > 1
+                && own.last().is_some_and(|last| stems(PLACES).contains(last))
+                && !own.iter().any(is_type);
+            vocabulary.domain.types.is_empty() || names_place && !listed("is has", &own[0])
+        };
+        let mut sorts: BTreeMap<&Name, Vec<&Name>> = BTreeMap::new();
+        for fact in facts.iter().filter(|fact| fact.args.len() == 1 && is_noun(&fact.predicate)) {
+            if let [object] = &fact.args[..]
+                && is_static(&vocabulary.domain, &fact.predicate)
+            {
+                sorts.entry(object).or_default().push(&fact.predicate);
+            }
+        }
+        for object in vocabulary.objects.declared.iter().map(|object| &object.name) {
+            let kinds = vocabulary.objects.types[object]
+                .iter()
+                .chain(sorts.get(object).into_iter().flatten().copied());
+            let kinds = kinds.flat_map(|kind| vocabulary.spellings(kind));
             let kinds = kinds.chain(vocabulary.robots.contains(object).then_some("robot")).map(stems);
-            // A floor scrubber is also a scrubber.
-            let kinds = Vec::from_iter(kinds.flat_map(|kind| [Vec::from_iter(kind.last().cloned()), kind]));
+            // A floor scrubber is also a scrubber, and a trolley bot a trolley.
+            let head = |kind: &[String]| {
+                kind.iter().rfind(|stem| kind.len() < 2 || !listed("bot robot", stem)).cloned()
+            };
+            let kinds = kinds
+                .flat_map(|kind| [Vec::from_iter(head(&kind)), Vec::from_iter(kind.last().cloned()), kind]);
+            let kinds = Vec::from_iter(kinds);
             let mut add = |rank: Rank, a: &[String], b: &[String]| {
                 let entry = index.names.entry(key(a.iter().chain(b))).or_insert((rank, Vec::new()));
                 if rank < entry.0 {
@@ -98,17 +100,17 @@ impl Index {
             }
             kinds.iter().for_each(|kind| add(Rank::Type, kind, &[]));
         }
-        for fact in facts.iter().filter(|fact| fact.args.len() == 1) {
-            let mut name = stems(fact.predicate.as_str());
-            name.retain(|stem| stem != "is" && !index.is_type(stem));
-            index.adjectives.entry(key(&name)).or_default().insert(fact.args[0].clone());
-        }
         index
     }
 
     /// Whether a word is the name of a type.
     pub fn is_type(&self, stem: &str) -> bool {
         self.names.get(stem).is_some_and(|(rank, _)| *rank == Rank::Type)
+    }
+
+    /// Whether a word is a name by itself.
+    pub fn has(&self, stem: &str) -> bool {
+        self.names.contains_key(stem)
     }
 
     /// The longest name that is `prefix` followed by the first of `words`.
@@ -119,7 +121,8 @@ impl Index {
         (1..=words.len().min(LONGEST)).rev().find_map(|length| Some((length, named(length)?)))
     }
 
-    fn numbered(&self, prefix: &[Word], number: usize) -> Option<Name> {
+    /// The object that a name and a number stand for.
+    pub fn numbered(&self, prefix: &[Word], number: usize) -> Option<Name> {
         let name = key(prefix.iter().map(|word| &word.stem).chain([&number.to_string()]));
         self.names.get(&name).filter(|(_, objects)| objects.len() == 1).map(|(_, objects)| objects[0].clone())
     }
@@ -129,7 +132,10 @@ impl Index {
         let (mut items, mut at): (Vec<Item>, usize) = (Vec::new(), 0);
         while let Some(word) = words.get(at) {
             let nominal = words[..at].last().is_some_and(|last| {
-                last.is(DETERMINERS) || last.is(PREPOSITIONS) && !last.is("to") || is_verb(last)
+                last.is(DETERMINERS)
+                    || last.is(PREPOSITIONS) && !last.is("to")
+                    || is_verb(last)
+                    || last.number().is_some() && word.is_plural()
             });
             let next = self.longest(&[], &words[at + 1..]);
             let has_object = next.is_some()
@@ -146,18 +152,19 @@ impl Index {
                 words.get(at + 1..at + 4).filter(|rest| rest[0].is("and") && rest[2].is_plural() && !verbal);
             let shared = shared.and_then(|rest| self.longest(&words[at..=at], &rest[2..]));
             let Some((length, (rank, objects))) = shared.or(found) else {
-                items.push((word.clone(), None));
+                items.push(Item::word(word.clone()));
                 at += 1;
                 continue;
             };
             let name = &words[at..at + length];
             let by_type = *rank == Rank::Type || objects.len() > 1;
-            let quantity = if by_type && !name[length - 1].is_plural() { The } else { Each };
-            let mut mention = Mention { objects: objects.clone(), quantity, by_type };
+            let quantity =
+                if by_type && !name[length - 1].is_plural() { Quantity::The(1) } else { Quantity::Each };
+            let mut mention = Mention { by_type, ..Mention::new(objects.clone(), quantity) };
             at += length;
             at += if by_type { 0 } else { self.list(name, &words[at..], &mut mention.objects) };
-            let span = self.determiners(&mut items, name, &mut mention)..words[at - 1].span.end;
-            items.push((Word { text: String::new(), stem: word.stem.clone(), span }, Some(mention)));
+            let span = word.span.start..words[at - 1].span.end;
+            items.push(Item::new(Kind::Objects(mention), &word.stem, span));
         }
         items
     }
@@ -180,7 +187,9 @@ impl Index {
             let next = used + rest[used..].iter().take_while(|word| word.is(", and &")).count();
             let found = (1..name.len()).find_map(|kept| self.longest(&name[..kept], &rest[next..]));
             // In "bay 1 and 2 totes" the number is a count.
-            let ends = |length: usize| self.longest(&[], &rest[next + length..]).is_none();
+            let ends = |length: usize| {
+                self.longest(&[], &rest[next + length..]).is_none_or(|(_, (rank, _))| *rank == Rank::Name)
+            };
             match found.filter(|_| next > used && self.longest(&[], &rest[next..]).is_none()) {
                 Some((length, (_, more))) if more.len() == 1 && ends(length) => {
                     objects.push(more[0].clone());
@@ -189,29 +198,5 @@ impl Index {
                 _ => return used,
             }
         }
-    }
-
-    /// Moves the determiners and adjectives before a name into its mention. Returns where they begin.
-    fn determiners(&self, items: &mut Vec<Item>, name: &[Word], mention: &mut Mention) -> usize {
-        let mut start = name[0].span.start;
-        while let [earlier @ .., (word, None)] = items.as_slice() {
-            let determined = earlier.last().is_some_and(|(w, _)| w.is(DETERMINERS) || w.number().is_some());
-            let place = ORDINALS.iter().position(|ordinal| word.is(ordinal));
-            let ordinal = place.and_then(|at| self.numbered(name, at + 1));
-            match (word.text.as_str(), word.number(), self.adjectives.get(&word.stem)) {
-                ("the", ..) => {}
-                ("of", ..) if determined => {}
-                ("both", ..) if mention.by_type && mention.objects.len() != 2 => mention.quantity = The,
-                ("all" | "every" | "each" | "both", ..) => mention.quantity = Each,
-                ("a" | "an" | "any" | "another", ..) => mention.quantity = Any(1),
-                (_, Some(count @ 1..), _) if mention.by_type => mention.quantity = Any(count),
-                (_, _, Some(such)) if determined => mention.objects.retain(|object| such.contains(object)),
-                _ if determined && ordinal.is_some() => mention.objects = ordinal.into_iter().collect(),
-                _ => break,
-            }
-            start = word.span.start;
-            items.pop();
-        }
-        start
     }
 }

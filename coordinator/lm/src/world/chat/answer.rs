@@ -1,0 +1,359 @@
+//! From a chat model's answer to a meaning. Descriptions and conditions are evaluated on the current state here.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::ast::{Condition, Problem};
+use lamma_pddl::internal::{State, all, not};
+use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
+use serde::Deserialize;
+
+use super::prompt::Prompt;
+use crate::answer::json_part;
+use crate::world::effects::{Literal, is_feasible, is_static, literals};
+use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
+use crate::world::meaning::{Draft, Interpretation, MOST_GOALS, Wanted};
+
+/// Leaves of a condition once its quantifiers are written out.
+const MOST_LEAVES: usize = 64 * MOST_GOALS;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Answer {
+    steps: Vec<Step>,
+    #[serde(default)]
+    never: Vec<Never>,
+    #[serde(default)]
+    always: Vec<Fact>,
+    #[serde(default)]
+    unclear: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Step {
+    text: String,
+    goal: Vec<Fact>,
+    after: Vec<usize>,
+    robots: Vec<String>,
+    within: Option<f64>,
+    allocated: Vec<String>,
+    /// These two are from earlier releases, whose cassettes have them.
+    then: bool,
+    never: Vec<Fact>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Never {
+    text: String,
+    robots: Vec<String>,
+    facts: Vec<Fact>,
+    actions: Vec<Pattern>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Pattern {
+    action: String,
+    args: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Fact {
+    predicate: String,
+    args: Option<Arguments>,
+    value: Option<bool>,
+    pddl: Option<String>,
+    count: Option<usize>,
+    of: Vec<Fact>,
+}
+
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum Arguments {
+    Listed(Vec<String>),
+    Numbered(BTreeMap<String, String>),
+}
+
+impl Fact {
+    fn args(&self) -> Vec<&str> {
+        match &self.args {
+            None => Vec::new(),
+            Some(Arguments::Listed(args)) => args.iter().map(String::as_str).collect(),
+            Some(Arguments::Numbered(args)) => {
+                let mut numbered = Vec::from_iter(args);
+                numbered.sort_by_key(|(number, _)| number.len());
+                numbered.into_iter().map(|(_, arg)| arg.as_str()).collect()
+            }
+        }
+    }
+
+    fn pddl(&self) -> String {
+        if let Some(text) = &self.pddl {
+            return text.clone();
+        }
+        let args = self.args().into_iter().enumerate();
+        let term =
+            |(at, arg): (usize, &str)| if is_variable(arg) { format!(" ?x{at}") } else { format!(" {arg}") };
+        let mut text = format!("({}{})", self.predicate, args.clone().map(term).collect::<String>());
+        if self.value == Some(false) {
+            text = format!("(not {text})");
+        }
+        for (word, quantifier) in [("any ", "exists"), ("all ", "forall")] {
+            for (at, kind) in args.clone().filter_map(|(at, arg)| Some((at, arg.strip_prefix(word)?))) {
+                text = format!("({quantifier} (?x{at} - {kind}) {text})");
+            }
+        }
+        text
+    }
+}
+
+fn is_variable(arg: &str) -> bool {
+    arg.starts_with("all ") || arg.starts_with("any ")
+}
+
+impl Prompt<'_> {
+    /// The meaning of an answer, or what is wrong with it.
+    pub fn read(&self, text: &str) -> Result<Interpretation, Vec<String>> {
+        let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
+        let answer: Answer =
+            serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+        let (mut draft, mut errors) = (Draft::default(), Vec::new());
+        // The indices of each step's goals, and the stage that "then" waits for.
+        let (mut added, mut stage) = (Vec::<Vec<usize>>::new(), 0..0);
+        for step in &answer.steps {
+            if step.then && stage.end < draft.meaning.steps.len() {
+                stage = stage.end..draft.meaning.steps.len();
+            }
+            let goals = self.step(step, &added, stage.clone().collect(), &mut draft);
+            added.push(goals.unwrap_or_else(|error| {
+                errors.push(error);
+                Vec::new()
+            }));
+        }
+        errors.extend(answer.never.iter().filter_map(|never| self.never(never, &mut draft).err()));
+        for fact in &answer.always {
+            match self.condition(fact) {
+                Ok(condition) if self.state().holds(&condition) => draft.meaning.invariants.push(condition),
+                Ok(condition) => {
+                    draft.gaps.push(format!("{condition} at all times (it is not known to hold now)"))
+                }
+                Err(error) => errors.push(error),
+            }
+        }
+        draft.gaps.extend(
+            answer.unclear.iter().map(|clause| format!("\"{clause}\" (unclear to the language model)")),
+        );
+        if errors.is_empty() { Ok(draft.finish(self.request.assume, String::new)) } else { Err(errors) }
+    }
+
+    fn state(&self) -> State<'_> {
+        self.request.vocabulary.state(self.request.facts)
+    }
+
+    fn step(
+        &self,
+        step: &Step,
+        earlier: &[Vec<usize>],
+        mut after: Vec<usize>,
+        draft: &mut Draft,
+    ) -> Result<Vec<usize>, String> {
+        let (vocabulary, text) = (self.request.vocabulary, step.text.as_str());
+        for number in &step.after {
+            let goals = number.checked_sub(1).and_then(|at| earlier.get(at));
+            after.extend(goals.ok_or_else(|| {
+                format!("\"{text}\": step {number} is no earlier step; list the steps in their order")
+            })?);
+        }
+        let robots = self.bound(self.robots(&step.robots)?);
+        let allocated = if self.allocates { self.robots(&step.allocated)? } else { Vec::new() };
+        if step.within.is_some() && !vocabulary.at_start {
+            draft.gaps.push(format!("\"{text}\" (give a standing team its deadline with --deadline)"));
+        }
+        if step.goal.is_empty() && step.never.is_empty() {
+            draft.meaning.assumptions.push(format!("\"{text}\" asks for nothing"));
+        }
+        for fact in &step.never {
+            let is_general = fact.args().first().is_some_and(|arg| is_variable(arg));
+            self.forbid(text, fact, if is_general { &[] } else { &robots }, draft)?;
+        }
+        let goals: Vec<Condition> =
+            step.goal.iter().map(|fact| self.condition(fact)).collect::<Result<_, _>>()?;
+        let is_repeated = |(at, goal): &(usize, &Condition)| {
+            matches!(goal, Condition::Exists(..)) && goals[..*at].contains(goal)
+        };
+        if let Some((_, goal)) = goals.iter().enumerate().find(is_repeated) {
+            return Err(format!(
+                "one object would meet {goal} twice; use \"count\" over a fact with \"all TYPE\""
+            ));
+        }
+        let goal = all(goals);
+        let is_able = |literal: Literal<'_>| {
+            allocated.iter().any(|robot| is_feasible(vocabulary, self.request.facts, literal, Some(robot)))
+        };
+        let is_open = |part: &&Condition| !allocated.is_empty() && !self.state().holds(part);
+        let is_anybodys = |literal: Literal<'_>| is_feasible(vocabulary, self.request.facts, literal, None);
+        let beyond = |part: &&Condition| {
+            literals(part).into_iter().any(|literal| !is_able(literal) && is_anybodys(literal))
+        };
+        if let Some(part) = goal.conjuncts().into_iter().filter(is_open).find(beyond) {
+            return Err(format!(
+                "\"{text}\": {} cannot bring {part} about; allocate it to another robot",
+                step.allocated.join(" and ")
+            ));
+        }
+        let wanted =
+            Wanted { text, robots: &robots, allocated: &allocated, after: &after, deadline: step.within };
+        Ok(if step.goal.is_empty() { after } else { draft.want(goal, &wanted, vocabulary).collect() })
+    }
+
+    fn robots(&self, names: &[String]) -> Result<Vec<Name>, String> {
+        let team = &self.request.vocabulary.robots;
+        let robot = |name: &String| {
+            team.get(&Name::new(name)).cloned().ok_or_else(|| format!("`{name}` is no robot"))
+        };
+        names.iter().map(robot).collect()
+    }
+
+    /// A robot that only the model has thought of binds nobody.
+    fn bound(&self, robots: Vec<Name>) -> Vec<Name> {
+        let named = Vec::from_iter(robots.iter().filter(|robot| self.named.objects.contains(robot)).cloned());
+        let names_others =
+            self.named.objects.iter().any(|name| self.request.vocabulary.robots.contains(name));
+        if self.named.describes_robots || named.is_empty() && names_others { robots } else { named }
+    }
+
+    fn never(&self, never: &Never, draft: &mut Draft) -> Result<(), String> {
+        let (vocabulary, robots) = (self.request.vocabulary, self.robots(&never.robots)?);
+        never.facts.iter().try_for_each(|fact| self.forbid(&never.text, fact, &robots, draft))?;
+        for Pattern { action, args } in &never.actions {
+            if action == "*" && !robots.is_empty() && args.iter().all(|arg| arg == "*") {
+                draft.meaning.forbidden.extend(against_robots(&robots, vocabulary));
+                continue;
+            }
+            let schema = vocabulary.domain.actions.iter().find(|known| known.name == action.as_str());
+            let schema = schema
+                .ok_or_else(|| format!("`{action}` is no action; \"*\" needs \"robots\" and no \"args\""))?;
+            let mut pattern =
+                Forbidden { action: schema.name.clone(), args: vec![None; schema.params.len()] };
+            for (at, arg) in (1..).zip(args).filter(|(_, arg)| *arg != "*") {
+                let fits = schema
+                    .params
+                    .get(at)
+                    .is_some_and(|param| vocabulary.values(param).any(|it| it == arg.as_str()));
+                if !fits {
+                    return Err(format!(
+                        "`{arg}` cannot be argument {at} of `{action}`; leave the actor out of \"args\""
+                    ));
+                }
+                pattern.args[at] = Some(Name::new(arg));
+            }
+            draft.meaning.forbidden.extend(for_robots(pattern, &robots));
+        }
+        Ok(())
+    }
+
+    /// What no action changes only says which objects are meant. Several facts together become an invariant.
+    fn forbid(&self, text: &str, fact: &Fact, robots: &[Name], draft: &mut Draft) -> Result<(), String> {
+        let vocabulary = self.request.vocabulary;
+        let condition = self.condition(fact)?;
+        let is_list = fact.pddl.is_none() || fact.pddl().trim_start().starts_with("(forall");
+        let mut open =
+            if is_list { condition.conjuncts().into_iter().cloned().collect() } else { vec![condition] };
+        while let Some(case) = open.pop() {
+            let is_fixed = |part: &&Condition| matches!(literals(part)[..], [(atom, _)] if is_static(&vocabulary.domain, &atom.predicate));
+            let (fixed, fluent): (Vec<_>, Vec<_>) = case.conjuncts().into_iter().partition(is_fixed);
+            match (&case, &fluent[..]) {
+                (Condition::Exists(variables, body), _) if body.leaves().len() > 1 => {
+                    open.extend(vocabulary.objects.instances(variables, body))
+                }
+                (Condition::Or(cases), _) => open.extend(cases.iter().cloned()),
+                _ if !fixed.iter().all(|part| self.state().holds(part)) || case == Condition::TRUE => {}
+                (_, [one]) if literals(one).len() == 1 => {
+                    draft.meaning.forbidden.extend(against_effects(one, robots, vocabulary))
+                }
+                _ if fluent.is_empty() || self.state().holds(&case) => {
+                    draft.gaps.push(format!("\"{text}\" ({case} holds already)"))
+                }
+                _ => draft.meaning.invariants.push(not(all(fluent.into_iter().cloned()))),
+            }
+        }
+        Ok(())
+    }
+
+    /// A fact as a closed condition, with its outer `forall` written out and its `imply` decided.
+    fn condition(&self, fact: &Fact) -> Result<Condition, String> {
+        let Some(count) = fact.count else { return self.decided(&self.checked(&fact.pddl())?) };
+        let of = all(fact.of.iter().map(|fact| self.condition(fact)).collect::<Result<Vec<_>, _>>()?);
+        let mut parts = of.conjuncts();
+        let can_be = |part| {
+            literals(part)
+                .into_iter()
+                .all(|it| is_feasible(self.request.vocabulary, self.request.facts, it, None))
+        };
+        parts.sort_by_cached_key(|part| (!self.state().holds(part), !can_be(part)));
+        let chosen = parts
+            .get(..count)
+            .ok_or_else(|| format!("\"count\" is {count}, but \"of\" has {} facts", parts.len()))?;
+        Ok(all(chosen.iter().copied().cloned()))
+    }
+
+    fn decided(&self, condition: &Condition) -> Result<Condition, String> {
+        let vocabulary = self.request.vocabulary;
+        let each = |parts: &[Condition]| {
+            parts.iter().map(|part| self.decided(part)).collect::<Result<Vec<_>, _>>().map(all)
+        };
+        match condition {
+            Condition::And(parts) => each(parts),
+            Condition::Forall(variables, body) => each(&vocabulary.objects.instances(variables, body)),
+            Condition::Imply(test, goal) => {
+                let is_unknown = |leaf: &&Condition| match leaf {
+                    Condition::Atom(atom) => {
+                        vocabulary.domain.axioms.iter().any(|axiom| axiom.head.name == atom.predicate)
+                    }
+                    Condition::Compare(..) => vocabulary.values.is_empty(),
+                    _ => false,
+                };
+                match test.leaves().into_iter().find(is_unknown) {
+                    Some(leaf) => Err(format!(
+                        "{leaf} cannot be evaluated now; name the objects, or list the clause as unclear"
+                    )),
+                    None if self.state().holds(test) => self.decided(goal),
+                    None => Ok(Condition::TRUE),
+                }
+            }
+            other => Ok(other.clone()),
+        }
+    }
+
+    fn checked(&self, text: &str) -> Result<Condition, String> {
+        let errors = |report: Report| {
+            let described = report.errors().map(|error| {
+                format!("{text}: {}; {}", error.message, error.help.as_deref().unwrap_or("correct it"))
+            });
+            described.collect::<Vec<_>>().join("; ")
+        };
+        let (vocabulary, domain) = (self.request.vocabulary, &self.request.vocabulary.domain);
+        let objects = vocabulary
+            .objects
+            .declared
+            .iter()
+            .filter(|object| domain.constants.iter().all(|c| c.name != object.name));
+        let problem = Problem {
+            name: Name::new("instruction"),
+            domain: domain.name.clone(),
+            objects: objects.cloned().collect(),
+            init: Vec::new(),
+            goal: parse_condition(text).map_err(errors)?,
+            metric: None,
+        };
+        match errors(check_problem(domain, &problem, &Source::new("goal", text))) {
+            found if !found.is_empty() => Err(found),
+            _ if vocabulary.objects.size(&problem.goal) > MOST_LEAVES => {
+                Err(format!("{text}: its quantifiers make too many facts"))
+            }
+            _ => Ok(problem.goal),
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! Asks a chat model for a mission. Prompt and schema are derived from the world, and the PDDL checker's diagnostics
+//! go back to the model for repair.
+
+pub mod answer;
+pub mod glossary;
+pub mod prompt;
+pub mod schema;

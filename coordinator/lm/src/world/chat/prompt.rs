@@ -1,0 +1,175 @@
+//! What a chat model is told of a world and its state.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Atom, GroundAtom, Signature, Term, TypedName};
+use serde_json::{Value, json};
+
+use crate::world::effects::{is_static, literals};
+use crate::world::matcher::{self, Named};
+use crate::world::meaning::{Interpretation, WorldRequest};
+use crate::world::vocabulary::Vocabulary;
+
+/// The prompt lists this many objects of each type, besides those that the instruction names.
+pub const OBJECTS_PER_TYPE: usize = 40;
+const MOST_NAMED: usize = 60;
+/// A state of up to so many facts and numbers is shown whole.
+const MOST_FACTS: usize = 400;
+const MOST_ACTIONS: usize = 40;
+
+const TASK: &str = r#"Translate the instruction into a mission for a robot team. Say what shall be true, not which actions to take. Answer with JSON, one step for each clause that asks for something:
+{"steps": [{"text": CLAUSE, "goal": [FACT], "after": [], "robots": [], "within": null}], "never": [{"text": CLAUSE, "robots": [], "facts": [FACT], "actions": [{"action": NAME, "args": [OBJECT]}]}], "always": [FACT], "unclear": []}
+FACT is {"predicate": NAME, "args": {"1": OBJECT, "2": OBJECT}, "value": true}, where an argument may be "all TYPE" or "any TYPE"; or {"count": N, "of": [FACT]} for N of those facts; or {"pddl": CONDITION}, as for numbers: (>= (f x) 90).
+In (imply A B), A is evaluated now: write a condition as (imply A B), and a description as (forall (?x - TYPE) (imply A B)).
+"after": the numbers, from 1, of the earlier steps that are reached first. "robots": only those that the instruction names or describes for the step. "within": its deadline in units of time.
+"never": facts that must not be brought about and actions that must not occur, for the "robots" named there or else for all. The "args" of an action follow its actor; "*" is any object or any action.
+"always": what holds now and must hold at all times. "unclear": clauses that are questions or statements, are ambiguous, or ask for something that this world lacks."#;
+const ALLOCATE: &str = r#"Also give each step "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
+
+/// The prompt for one instruction.
+pub struct Prompt<'a> {
+    pub request: &'a WorldRequest<'a>,
+    pub named: Named,
+    /// The model allocates.
+    pub allocates: bool,
+}
+
+fn joined<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(" ")
+}
+
+pub fn type_of(name: &TypedName) -> &str {
+    name.types.first().map_or("object", Name::as_str)
+}
+
+fn parameters(params: &[TypedName]) -> String {
+    joined(params.iter().map(|param| format!("?{} - {}", param.name, type_of(param))))
+}
+
+fn called(vocabulary: &Vocabulary, name: &Name) -> String {
+    vocabulary.spellings(name).collect::<Vec<_>>().join("/")
+}
+
+/// The world without its state.
+pub fn describe(vocabulary: &Vocabulary) -> Vec<String> {
+    let domain = &vocabulary.domain;
+    let comment =
+        |name: &Name| vocabulary.comments.get(name).map(|text| format!(" ; {text}")).unwrap_or_default();
+    let mut by_type: BTreeMap<Name, Vec<&Name>> = BTreeMap::new();
+    for object in &vocabulary.objects.declared {
+        by_type.entry(Name::new(type_of(object))).or_default().push(&object.name);
+    }
+    let mut lines = vec!["Objects by type:".to_owned()];
+    for (kind, objects) in by_type {
+        let above = vocabulary.objects.types[objects[0]].iter().filter(|t| **t != kind && **t != "object");
+        let above: String = above.map(|t| format!(" - {t}")).collect();
+        let listed = joined(objects.iter().take(OBJECTS_PER_TYPE).map(|name| called(vocabulary, name)));
+        let more = (objects.len() > OBJECTS_PER_TYPE).then(|| format!(" … ({} in all)", objects.len()));
+        lines.push(format!(
+            "{}{above}: {listed}{}{}",
+            called(vocabulary, &kind),
+            more.unwrap_or_default(),
+            comment(&kind)
+        ));
+    }
+    let line = |signature: &Signature| {
+        let phrases = vocabulary.phrases.iter().filter(|(of, _)| of.name == signature.name);
+        let phrases: String = phrases.map(|(_, phrase)| format!(" \"{phrase}\"")).collect();
+        format!("({} {}){}{phrases}", signature.name, parameters(&signature.params), comment(&signature.name))
+    };
+    let (fixed, fluent): (Vec<_>, Vec<_>) =
+        domain.predicates.iter().partition(|p| is_static(domain, &p.name));
+    let functions = Vec::from_iter(&domain.functions);
+    for (title, all) in
+        [("Predicates:", fluent), ("Predicates that no action changes:", fixed), ("Functions:", functions)]
+    {
+        lines.extend((!all.is_empty()).then(|| title.to_owned()));
+        lines.extend(all.into_iter().map(line));
+    }
+    lines.push("Actions, with the actor first:".to_owned());
+    for (at, action) in domain.actions.iter().enumerate() {
+        let duration = action.duration.as_ref().map(|time| format!(" takes {time}")).unwrap_or_default();
+        let body = (at < MOST_ACTIONS)
+            .then(|| format!("{duration} if {} then {}", action.precondition, action.effect));
+        let text = format!("({} {}){}", action.name, parameters(&action.params), body.unwrap_or_default());
+        lines.push(format!("{}{}", joined(text.split_whitespace()), comment(&action.name)));
+    }
+    lines.extend(vocabulary.time_unit.map(|unit| format!("A unit of time is {} s.", unit.as_secs_f64())));
+    lines
+}
+
+impl<'a> Prompt<'a> {
+    pub fn new(request: &'a WorldRequest<'a>, allocates: bool) -> Self {
+        Self { request, named: matcher::named(request), allocates }
+    }
+
+    /// The world comes first and does not depend on the instruction, so that servers can cache it.
+    pub fn messages(&self, objections: &[String]) -> Vec<Value> {
+        let vocabulary = self.request.vocabulary;
+        let mut lines = describe(vocabulary);
+        lines.extend(self.abilities());
+        lines.push(format!("\n{TASK}"));
+        lines.extend(self.allocates.then(|| ALLOCATE.to_owned()));
+        let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
+        for text in vocabulary.examples(self.request.facts).iter().take(3).filter(|_| !self.allocates) {
+            let request = WorldRequest { instruction: text, ..*self.request };
+            let Interpretation::Understood(meaning) = matcher::interpret(&request) else { continue };
+            let fact = |(atom, value): (&Atom, bool)| {
+                let args: BTreeMap<String, String> =
+                    (1..).map(|n: u32| n.to_string()).zip(atom.args.iter().map(Term::to_string)).collect();
+                json!({"predicate": atom.predicate.as_str(), "args": args, "value": value})
+            };
+            let goal = |step: &crate::world::meaning::Step| match literals(&step.goal)[..] {
+                [literal] => fact(literal),
+                _ => json!({"pddl": step.goal.to_string()}),
+            };
+            let goal = Vec::from_iter(meaning.steps.iter().map(goal));
+            let step = json!({"text": text, "goal": goal, "after": [], "robots": [], "within": null});
+            let answer = json!({"steps": [step], "never": [], "always": [], "unclear": []});
+            messages.push(json!({"role": "user", "content": format!("Instruction: {text}")}));
+            messages.push(json!({"role": "assistant", "content": crate::order::text(&answer)}));
+        }
+        let named = joined(self.named.objects.iter().take(MOST_NAMED).map(|name| called(vocabulary, name)));
+        let mut said =
+            format!("Named: {named}\n{}\nInstruction: {}", self.shown_state(), self.request.instruction);
+        said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
+        messages.push(json!({"role": "user", "content": said}));
+        messages
+    }
+
+    /// Robots with the same actions share a line.
+    fn abilities(&self) -> Vec<String> {
+        let vocabulary = self.request.vocabulary;
+        let mut robots: BTreeMap<String, Vec<&Name>> = BTreeMap::new();
+        for robot in &vocabulary.robots {
+            let actions = vocabulary.domain.actions.iter().filter(|action| {
+                vocabulary.can(robot, &action.name)
+                    && action.params.first().is_some_and(|actor| vocabulary.fits(robot, actor))
+            });
+            robots.entry(joined(actions.map(|action| &action.name))).or_default().push(robot);
+        }
+        let lines = robots.into_iter().map(|(actions, robots)| format!("{}: {actions}", joined(robots)));
+        std::iter::once("Robots and their actions:".to_owned()).chain(lines).collect()
+    }
+
+    /// Of a large state, what is about the named objects comes first, then the robots, then attributes.
+    fn shown_state(&self) -> String {
+        let WorldRequest { vocabulary, facts, .. } = self.request;
+        let numbers = vocabulary.values.iter().map(|(term, value)| (term, Some(value)));
+        let mut all = Vec::from_iter(facts.iter().map(|fact| (fact, None)).chain(numbers));
+        let is_whole = all.len() <= MOST_FACTS;
+        let has =
+            |atom: &GroundAtom, objects: &BTreeSet<Name>| atom.args.iter().any(|arg| objects.contains(arg));
+        if !is_whole {
+            all.sort_by_key(|(atom, _)| {
+                (!has(atom, &self.named.objects), !has(atom, &vocabulary.robots), atom.args.len())
+            });
+        }
+        let shown = all.into_iter().take(MOST_FACTS).map(|(atom, value)| match value {
+            Some(value) => format!("(= {atom} {value})"),
+            None => atom.to_string(),
+        });
+        format!("True now{}: {}", if is_whole { "" } else { " (incomplete)" }, joined(shown))
+    }
+}

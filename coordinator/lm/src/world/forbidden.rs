@@ -1,0 +1,98 @@
+//! Prohibitions as patterns over ground actions.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, Term, TypedName};
+
+use super::effects::{effects, literals};
+use super::vocabulary::Vocabulary;
+
+/// Ground actions that must not occur.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Forbidden {
+    /// The action schema.
+    pub action: Name,
+    /// Its arguments, the actor first; `None` matches any object.
+    pub args: Vec<Option<Name>>,
+}
+
+/// A pattern for each of the robots, or the pattern itself if there are none.
+pub fn for_robots(pattern: Forbidden, robots: &[Name]) -> Vec<Forbidden> {
+    let of = |robot: &Name| {
+        let mut own = pattern.clone();
+        let actor = own.args.first_mut()?.get_or_insert_with(|| robot.clone());
+        (actor == robot).then_some(own)
+    };
+    if robots.is_empty() { vec![pattern] } else { robots.iter().filter_map(of).collect() }
+}
+
+/// Every action of these robots.
+pub fn against_robots(robots: &[Name], vocabulary: &Vocabulary) -> Vec<Forbidden> {
+    let actions = vocabulary.domain.actions.iter().filter(|_| !robots.is_empty());
+    let any = actions
+        .map(|action| Forbidden { action: action.name.clone(), args: vec![None; action.params.len()] });
+    any.flat_map(|pattern| for_robots(pattern, robots)).collect()
+}
+
+/// Every action of the robots (of all, if none is named) that would bring a literal of the condition about.
+pub fn against_effects(condition: &Condition, robots: &[Name], vocabulary: &Vocabulary) -> Vec<Forbidden> {
+    let (variables, mut found) = (variables(condition), Vec::new());
+    for (atom, value) in literals(condition) {
+        for action in &vocabulary.domain.actions {
+            for (effect, set) in effects(&action.effect) {
+                let pairs = || effect.args.iter().zip(&atom.args);
+                let differs =
+                    pairs().any(|pair| matches!(pair, (Term::Constant(a), Term::Constant(b)) if a != b));
+                if effect.predicate != atom.predicate || set != value || differs {
+                    continue;
+                }
+                let mut patterns = vec![Vec::new()];
+                for param in &action.params {
+                    let said = pairs().find(|(own, _)| **own == Term::Variable(param.name.clone()));
+                    let values = values(param, said.map(|(_, term)| term), &variables, vocabulary);
+                    let longer = |args: &Vec<_>| {
+                        Vec::from_iter(values.iter().map(|it| [&args[..], std::slice::from_ref(it)].concat()))
+                    };
+                    patterns = patterns.iter().flat_map(longer).collect();
+                }
+                let patterns =
+                    patterns.into_iter().map(|args| Forbidden { action: action.name.clone(), args });
+                found.extend(patterns.flat_map(|pattern| for_robots(pattern, robots)));
+            }
+        }
+    }
+    found
+}
+
+/// The values of a parameter for which an effect is the term of a prohibition. A variable keeps its type.
+fn values(
+    param: &TypedName,
+    said: Option<&Term>,
+    variables: &[&TypedName],
+    vocabulary: &Vocabulary,
+) -> Vec<Option<Name>> {
+    let variable = match said {
+        Some(Term::Constant(object)) if vocabulary.fits(object, param) => return vec![Some(object.clone())],
+        Some(Term::Constant(_)) => return Vec::new(),
+        Some(Term::Variable(name)) => variables.iter().find(|variable| variable.name == *name),
+        None => None,
+    };
+    match variable
+        .filter(|variable| !vocabulary.values(param).all(|object| vocabulary.fits(object, variable)))
+    {
+        Some(variable) => {
+            vocabulary.values(param).filter(|it| vocabulary.fits(it, variable)).cloned().map(Some).collect()
+        }
+        None => vec![None],
+    }
+}
+
+fn variables(condition: &Condition) -> Vec<&TypedName> {
+    match condition {
+        Condition::And(parts) => parts.iter().flat_map(variables).collect(),
+        Condition::Exists(own, inner) | Condition::Forall(own, inner) => {
+            own.iter().chain(variables(inner)).collect()
+        }
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,181 @@
+//! Reads the numbers that are left once names are read: deadlines and amounts.
+
+use lamma_pddl::ast::Comparison;
+
+use super::items::{Amount, Item, Kind, Unread, is_at, span};
+use super::lexicon::{general_words, is_content};
+use crate::world::vocabulary::Vocabulary;
+use crate::world::words::Word;
+
+const STEPS: &str = "step steps tick ticks timestep timesteps";
+const TIME_UNITS: [(&str, f64); 3] =
+    [("s sec secs second seconds", 1.0), ("min mins minute minutes", 60.0), ("h hour hours", 3600.0)];
+/// One of these stands before the time of a deadline, and the others may.
+const LIMITS: &str = "within inside in by before under below atmost deadline limit have got";
+const BEFORE_TIME: &str = "the next first time step tick t second is of : you ve take takes taking a";
+pub const UNITS: &str = "percent unit point litre liter l ml gallon kg kilo kilogram g gram tonne ton pound lb degree c \
+    celsius kwh wh watt bar psi ppm metre meter m cm mm";
+
+/// Measures: their nouns, the words for more, and the words for less. The first two suit any function.
+pub const MEASURES: [(&str, &str, &str); 8] = [
+    (
+        "",
+        "raise increase boost add higher highest most greatest rise climb up",
+        "lower reduce decrease cut lowest least fewest drop fall dip down remove",
+    ),
+    ("", "fill refill top replenish restock full fuller fullest", "drain empty emptier emptiest"),
+    ("charge battery energy power", "charge recharge", "discharge"),
+    ("weight mass load kg kilo kilogram gram tonne weigh", "heavier heaviest", "lighter lightest"),
+    (
+        "temperature temp degree celsius",
+        "heat warm preheat hotter hottest warmer warmest",
+        "cool chill colder coldest cooler coolest",
+    ),
+    ("moisture humidity", "water irrigate wetter wettest", "dry drier driest"),
+    (
+        "size volume capacity length",
+        "larger largest bigger biggest longer longest",
+        "smaller smallest shorter shortest",
+    ),
+    (
+        "level volume amount litre liter stock",
+        "fill refill top replenish restock fullest",
+        "drain empty emptiest",
+    ),
+];
+
+/// True for a word that asks for more of something, false for less.
+pub fn direction(word: &Word) -> Option<bool> {
+    let says = |(_, more, less): &(&str, &str, &str)| {
+        word.is_form_of(more).then_some(true).or(word.is_form_of(less).then_some(false))
+    };
+    MEASURES.iter().find_map(says)
+}
+
+pub fn is_superlative(word: &Word) -> bool {
+    word.text.ends_with("st") && !word.is("boost") && direction(word).is_some()
+}
+
+/// Every word of this file.
+pub fn measure_words() -> impl Iterator<Item = &'static str> {
+    let measures = MEASURES.iter().flat_map(|(nouns, more, less)| [*nouns, *more, *less]);
+    let lists = [STEPS, LIMITS, BEFORE_TIME, UNITS, "between exactly precisely than mark max maximum tops"];
+    lists
+        .into_iter()
+        .chain(TIME_UNITS.map(|(names, _)| names))
+        .chain(measures)
+        .flat_map(str::split_whitespace)
+}
+
+fn comparison(word: &Word) -> Option<Comparison> {
+    Some(match word.text.as_str() {
+        "atleast" | "ormore" => Comparison::GreaterEqual,
+        "atmost" | "orless" => Comparison::LessEqual,
+        "above" | "over" | "past" => Comparison::Greater,
+        "below" | "under" => Comparison::Less,
+        "exactly" | "precisely" => Comparison::Equal,
+        _ => return None,
+    })
+}
+
+/// Replaces numbers, with the words that belong to them, by deadlines and amounts.
+pub fn read_measures(items: &mut Vec<Item>, vocabulary: &Vocabulary) -> Result<(), Unread> {
+    let mut at = 0;
+    while at < items.len() {
+        if let Some(value) = items[at].word.value() {
+            let (range, kind) = match deadline(items, at, value, vocabulary)? {
+                Some(found) => found,
+                None => amount(items, at, value),
+            };
+            at = range.start;
+            let item = Item::new(kind, "", span(&items[range.clone()]));
+            items.splice(range, [item]);
+        }
+        at += 1;
+    }
+    Ok(())
+}
+
+type Found = (std::ops::Range<usize>, Kind);
+
+fn deadline(items: &[Item], at: usize, value: f64, vocabulary: &Vocabulary) -> Result<Option<Found>, Unread> {
+    let start =
+        at - items[..at].iter().rev().take_while(|item| item.is(LIMITS) || item.is(BEFORE_TIME)).count();
+    let has = |list: &str| items[start..at].iter().any(|item| item.is(list));
+    let unit = at + 1 + usize::from(is_at(items, at + 1, "time"));
+    let seconds = TIME_UNITS
+        .iter()
+        .find(|(names, _)| is_at(items, unit, names) || has("second") && *names == TIME_UNITS[0].0);
+    let steps = is_at(items, unit, STEPS) || has(STEPS);
+    if seconds.is_none() && !steps && unit == at + 1 && !has("time t within deadline") {
+        return Ok(None);
+    }
+    if !has(LIMITS) && !is_at(items, unit + 1, "orless max maximum tops") || value < 0.0 {
+        return Err("of times, only a deadline is understood: \"within 60 seconds\"".to_owned());
+    }
+    if !vocabulary.at_start {
+        return Err("give a standing team its deadline with --deadline".to_owned());
+    }
+    let has_durations = vocabulary.domain.actions.iter().any(|action| action.duration.is_some());
+    let time = match (seconds, vocabulary.time_unit) {
+        (Some((_, seconds)), Some(unit)) => value * seconds / unit.as_secs_f64(),
+        (Some((_, seconds)), None) if has_durations => value * seconds,
+        (Some(_), None) => {
+            return Err(
+                "this world counts time in steps: say steps, or set `time_unit` in world.toml".to_owned()
+            );
+        }
+        (None, _) if steps && has_durations => {
+            return Err("actions have durations here: give the deadline as a time".to_owned());
+        }
+        (None, _) if has("before under below") && !has_durations => value - 1.0,
+        (None, _) => value,
+    };
+    let is_unit = |item: &&Item| {
+        item.is(STEPS)
+            || item.is("time unit units mark orless max maximum tops")
+            || TIME_UNITS.iter().any(|(names, _)| item.is(names))
+    };
+    let end = at + 1 + items[at + 1..].iter().take_while(is_unit).count();
+    Ok(Some((start..end, Kind::Deadline(time))))
+}
+
+/// "Sheets" in "200 sheets".
+fn is_counted(word: &Word) -> bool {
+    word.is_plural()
+        && !word.is("times")
+        && !word.is_form_of("stay remain")
+        && !general_words().any(|known| word.is_form_of(known))
+}
+
+fn amount(items: &[Item], at: usize, value: f64) -> Found {
+    let word = |back: usize| Some(&items[at.checked_sub(back)?].word);
+    let (mut start, mut end, mut hints) = (at, at + 1, Vec::new());
+    let mut bounds = vec![(word(1).and_then(comparison), value)];
+    let second = items.get(at + 2).and_then(|item| item.word.value()).filter(|_| is_at(items, at + 1, "and"));
+    match (word(2), word(1), second) {
+        _ if bounds[0].0.is_some() => start -= 1,
+        (_, Some(between), Some(upper)) if between.is("between") => {
+            bounds = vec![(Some(Comparison::GreaterEqual), value), (Some(Comparison::LessEqual), upper)];
+            (start, end) = (at - 1, at + 3);
+        }
+        (Some(comparative), Some(than), _) if than.is("than") && direction(comparative).is_some() => {
+            let more = direction(comparative) == Some(true);
+            bounds[0].0 = Some(if more { Comparison::Greater } else { Comparison::Less });
+            hints.push(comparative.clone());
+            start -= 2;
+        }
+        _ => {}
+    }
+    while let Some(next) = items.get(end).map(|item| &item.word) {
+        if next.is("ormore orless") && bounds[0].0.is_none() {
+            bounds[0].0 = comparison(next);
+        } else if is_content(next) && (next.is_form_of(UNITS) || is_counted(next)) {
+            hints.push(next.clone());
+        } else {
+            break;
+        }
+        end += 1;
+    }
+    (start..end, Kind::Amount(Amount { bounds, hints }))
+}
