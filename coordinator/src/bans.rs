@@ -1,13 +1,18 @@
 //! What nobody may do on the way: "without opening the drawer", "do not use the microwave".
 //!
 //! A ban is a pattern over ground actions. [`restrict`] compiles bans into preconditions, so that a goal which needs a
-//! forbidden action is infeasible.
+//! forbidden action is infeasible. Deadlines and invariants are stored as bans too, written in PDDL 3, so that they go
+//! wherever a mission's prohibitions go.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Term};
+use lamma_pddl::internal::{Constraint, Formula, all, parse_constraint, preserves};
 use lamma_protocol::message::Act;
 use serde::{Deserialize, Serialize};
+
+/// The skill of a ban whose object is a constraint. No action can have this name.
+const CONSTRAINT: &str = ":constraints";
 
 /// An act that nobody may do to a thing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +38,18 @@ impl Ban {
     pub fn matching(action: &str, args: &[Option<impl AsRef<str>>]) -> Self {
         let args: Vec<&str> = args.iter().map(|arg| arg.as_ref().map_or("*", AsRef::as_ref)).collect();
         Self { skill: action.to_owned(), object: format!("({})", args.join(" ")), item: None }
+    }
+
+    /// Forbids breaking a constraint: `always` or `within`.
+    pub(crate) fn keeping(constraint: &Constraint) -> Self {
+        Self { skill: CONSTRAINT.to_owned(), object: constraint.to_string(), item: None }
+    }
+
+    fn constraint(&self) -> Option<Constraint> {
+        match (self.skill == CONSTRAINT).then(|| parse_constraint(&self.object))? {
+            Ok(Formula::Is(constraint)) => Some(constraint),
+            _ => None,
+        }
     }
 
     /// The forbidden arguments, as given to [`Ban::matching`].
@@ -78,8 +95,55 @@ impl Ban {
     }
 }
 
+/// Each goal that has a deadline, after the logical time by which it is to be reached.
+pub(crate) fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
+    let deadline =
+        |constraint| if let Constraint::Within(time, goal) = constraint { Some((time, goal)) } else { None };
+    bans.iter().filter_map(Ban::constraint).filter_map(deadline).collect()
+}
+
+/// The bans for a person: a line for each constraint, and one for each robot that has prohibitions.
+pub(crate) fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
+    const SHOWN: usize = 8;
+    let mut by_robot: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for ban in bans.iter().filter(|ban| ban.skill != CONSTRAINT) {
+        let pattern = ban.pattern();
+        let args = Vec::from_iter(pattern.iter().skip(1).map(|arg| arg.unwrap_or("any")));
+        let step = if args.iter().all(|arg| *arg == "any") {
+            ban.skill.clone()
+        } else {
+            format!("{} ({})", ban.skill, args.join(", "))
+        };
+        by_robot.entry(pattern.first().copied().flatten().unwrap_or_default()).or_default().push(step);
+    }
+    let line = |(robot, steps): (&str, Vec<String>)| {
+        let more = steps
+            .len()
+            .checked_sub(SHOWN + 1)
+            .map(|more| format!(" and {} more", more + 1))
+            .unwrap_or_default();
+        let shown = steps[..steps.len().min(SHOWN)].join(", ");
+        match robot {
+            "" => format!("no robot may {shown}{more}"),
+            _ if domain
+                .actions
+                .iter()
+                .all(|action| steps.iter().any(|step| action.name == step.as_str())) =>
+            {
+                format!("{robot} is not used")
+            }
+            _ => format!("{robot} may not {shown}{more}"),
+        }
+    };
+    let constraints = bans.iter().filter_map(Ban::constraint).map(|constraint| constraint.in_words());
+    constraints.chain(by_robot.into_iter().map(line)).collect()
+}
+
 /// The domain in which forbidden actions are inapplicable. Its preconditions name objects of the problem.
 pub fn restrict(domain: &Domain, bans: &[Ban]) -> Domain {
+    let invariant =
+        |constraint| if let Constraint::Always(condition) = constraint { Some(condition) } else { None };
+    let invariants = Vec::from_iter(bans.iter().filter_map(Ban::constraint).filter_map(invariant));
     let mut domain = domain.clone();
     for action in &mut domain.actions {
         let patterns = bans.iter().filter(|ban| action.name == ban.skill.as_str()).map(Ban::pattern);
@@ -94,6 +158,11 @@ pub fn restrict(domain: &Domain, bans: &[Ban]) -> Domain {
                 <[_; 1]>::try_from(differs.collect::<Vec<_>>()).map_or_else(Condition::Or, |[one]| one),
             );
         }
+        // An action whose effect on an invariant cannot be told is not used.
+        let kept = invariants
+            .iter()
+            .map(|condition| preserves(condition, &action.effect).unwrap_or(Condition::Or(Vec::new())));
+        parts.extend(all(kept).conjuncts().into_iter().cloned());
         match &mut action.precondition {
             _ if parts.is_empty() => {}
             Condition::And(known) => known.extend(parts),

@@ -17,11 +17,13 @@ use lamma_domains::goal::{Content, GoalEntry};
 use lamma_domains::view::views;
 use lamma_domains::world::{Thing, WorldSetup};
 use lamma_lm::answer::LEFT_OUT;
+use lamma_lm::internal::{Constraints, Prohibition};
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
     Subtask,
 };
 use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::internal::Constraint;
 
 use crate::bans::Ban;
 use crate::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
@@ -36,6 +38,16 @@ pub fn decompose(
     cancel: &AtomicBool,
 ) -> Understood {
     let request = request(world, facts, instruction);
+    // No model's answer has a place for a deadline, or for a prohibition on one robot.
+    let constraints = Constraints::of(&request);
+    if let Some(gap) = constraints.unread_deadline.clone().filter(|_| !instruction.assume) {
+        let question = format!("I cannot act on {gap}. Within how many steps shall all of it be done?");
+        return Understood::Ask(Clarification {
+            question,
+            not_understood: vec![gap],
+            ..Clarification::default()
+        });
+    }
     let mut decomposition = match model.decompose(&request, cancel) {
         Ok(Answer::Understood(decomposition)) => decomposition,
         Ok(Answer::Clarify(clarification)) => return Understood::Ask(clarification),
@@ -52,6 +64,7 @@ pub fn decompose(
             for subgoal in &mut understanding.subgoals {
                 subgoal.meant_for = named_in(&instruction.text, &subgoal.advice);
             }
+            understanding.bans.extend(further_bans(world, &constraints, &understanding.subgoals));
             Understood::Yes(understanding)
         }
         Err(why) => Understood::Ask(Clarification {
@@ -60,6 +73,24 @@ pub fn decompose(
             ..Clarification::default()
         }),
     }
+}
+
+fn further_bans(world: &WorldSetup, constraints: &Constraints, subgoals: &[Subgoal]) -> Vec<Ban> {
+    let mut bans = Vec::new();
+    for Prohibition { robots, skill, args } in
+        constraints.prohibitions.iter().filter(|it| it.as_ban().is_none())
+    {
+        let actions = world.domain.actions.iter().map(|action| action.name.as_str());
+        for action in actions.filter(|action| skill.is_none_or(|skill| skill == *action)) {
+            let actors = robots.iter().cloned().map(Some).chain(robots.is_empty().then_some(None));
+            bans.extend(actors.map(|actor| Ban::matching(action, &[vec![actor], args.clone()].concat())));
+        }
+    }
+    let due = |time: f64| {
+        subgoals.iter().map(move |subgoal| Ban::keeping(&Constraint::Within(time, subgoal.goal.clone())))
+    };
+    bans.extend(constraints.deadline.into_iter().flat_map(due));
+    bans
 }
 
 /// Leaves out the sub-tasks that do not fit the scene, unless none would remain.

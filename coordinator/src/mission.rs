@@ -1,5 +1,6 @@
 //! What a coordinator is there for, and the way from there to a plan.
 
+pub(crate) mod deadlines;
 pub(crate) mod state;
 mod stopwatch;
 

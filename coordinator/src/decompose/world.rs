@@ -7,6 +7,7 @@ use lamma_lm::world::{Interpretation, Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::internal::Constraint;
 
 use super::instruction::Instruction;
 use crate::bans::Ban;
@@ -46,12 +47,20 @@ fn understanding(meaning: Meaning) -> Understanding {
             goal: step.goal.clone(),
             after: step.after.clone(),
             lasting: step.lasting,
-            advice: robots.clone(),
+            advice: if robots.is_empty() {
+                step.allocated.iter().map(Name::to_string).collect()
+            } else {
+                robots.clone()
+            },
             meant_for: robots,
             words: Vec::new(),
         });
     }
-    let bans = meaning.forbidden.iter().map(|ban| Ban::matching(ban.action.as_str(), &ban.args)).collect();
+    let deadlines =
+        meaning.steps.iter().filter_map(|step| Some(Constraint::Within(step.deadline?, step.goal.clone())));
+    let constraints = deadlines.chain(meaning.invariants.iter().cloned().map(Constraint::Always));
+    let forbidden = meaning.forbidden.iter().map(|ban| Ban::matching(ban.action.as_str(), &ban.args));
+    let bans = forbidden.chain(constraints.map(|constraint| Ban::keeping(&constraint))).collect();
     Understanding { subgoals, goal: ScoreGoal { groups }, assumptions: meaning.assumptions, bans }
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::message::EventKind;
 
+use crate::bans::in_words;
 use crate::combine::world_state;
 use crate::machine::Coordinator;
 use crate::method::Steps;
@@ -25,6 +26,9 @@ impl Coordinator {
                         format!(" (after {})", after.join(", "))
                     };
                     self.event(EventKind::Note, format!("{}: {}{after}", subgoal.id, subgoal.text));
+                }
+                for line in in_words(&understanding.bans, &self.config.team.domain) {
+                    self.event(EventKind::Note, format!("constraint: {line}"));
                 }
                 for assumption in &understanding.assumptions {
                     self.event(EventKind::Note, format!("assuming {assumption}"));

@@ -1,13 +1,15 @@
 //! The team's plan is handed out.
 
 use lamma_pddl::ast::Condition;
-use lamma_planner::WorldState;
+use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::StepIndex;
 use lamma_protocol::message::{EventKind, Order};
 
 use crate::allocation::Allocation;
-use crate::combine::TeamPlan;
+use crate::bans::deadlines;
+use crate::combine::{TeamPlan, TimedStep};
 use crate::machine::Coordinator;
+use crate::mission::deadlines::late;
 use crate::phase::{Following, Phase};
 use crate::result::OutcomeKind;
 
@@ -22,9 +24,40 @@ impl Coordinator {
         ground.is_ok_and(|ground| self.interpreter.holds(state, &ground))
     }
 
+    /// If the first plan is late, plans again with the late sub-goals first, or ends the run before any step.
+    fn keeps_deadlines(&mut self, plan: &TeamPlan, bound: f64) -> bool {
+        let Some(understanding) = &self.mission.understanding else { return true };
+        let ended =
+            |step: &TimedStep| (GroundAct::new(&step.act.action, &step.act.args), step.start + step.duration);
+        let late = late(understanding, &self.interpreter, &Vec::from_iter(plan.timeline.iter().map(ended)));
+        let Some(first) = late.first() else { return true };
+        if understanding.is_due_before(bound) {
+            let why = format!("no plan is shorter than {bound}, and the deadline is {}", first.deadline);
+            self.finish(OutcomeKind::Infeasible, Some(why));
+        } else if let Some(urgent) = understanding.with_priority_for(&late).filter(|_| !self.is_written()) {
+            self.event(EventKind::Note, format!("{first}: planning again with it first"));
+            self.mission.understanding = Some(urgent);
+            self.allocate();
+        } else {
+            self.finish(
+                OutcomeKind::GaveUp,
+                Some(format!("no plan was found that is in time: in the best, {first}")),
+            );
+        }
+        false
+    }
+
     /// Hands the plan out, or ends with it where that is all that is wanted. `end` holds when it is done; no plan
     /// from here is shorter than `bound`.
     pub(crate) fn carry_out(&mut self, plan: TeamPlan, allocation: &Allocation, end: WorldState, bound: f64) {
+        // A sentence's deadline counts from time 0, which a standing team has left behind.
+        if self.fleet.standing && !deadlines(self.bans()).is_empty() {
+            let why = "give a standing team its deadline with --deadline".to_owned();
+            return self.finish(OutcomeKind::GaveUp, Some(why));
+        }
+        if self.mission.first_plan.is_none() && !self.keeps_deadlines(&plan, bound) {
+            return;
+        }
         if self.mission.first_plan.is_none() {
             // Later plans start where the first has led: what is proved of them is not about the whole.
             self.mission.lower_bound = Some(bound);

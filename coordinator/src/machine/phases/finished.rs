@@ -1,10 +1,11 @@
 //! The outcome, put together.
 
-use lamma_planner::WorldState;
+use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::message::Order;
 use lamma_protocol::{AgentId, StepIndex};
 
 use crate::machine::Coordinator;
+use crate::mission::deadlines::late;
 use crate::phase::Phase;
 use crate::result::{
     ActionResult, FullResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult,
@@ -63,6 +64,10 @@ impl Coordinator {
                 let missing = goal.missing.join(", ");
                 (OutcomeKind::GoalNotReached, Some(format!("does not hold at the end: {missing}")))
             }
+            OutcomeKind::Success => match self.missed_deadline() {
+                Some(why) => (OutcomeKind::GoalNotReached, Some(why)),
+                None => (kind, reason),
+            },
             kind => (kind, reason),
         };
         RunResult {
@@ -77,6 +82,24 @@ impl Coordinator {
             recoveries: self.mission.recoveries.clone(),
             clarification,
         }
+    }
+
+    /// Why a deadline is not known to be kept. The history may have the planned times, so a delay of the whole run
+    /// counts against each step.
+    fn missed_deadline(&self) -> Option<String> {
+        let executed = if self.config.solve_only { 0.0 } else { self.fleet.view.makespan() };
+        let delay = (executed - self.plan_makespan()).max(0.0);
+        let ended = |step: &ActionResult| {
+            (GroundAct::new(&step.action, std::iter::once(&step.robot).chain(&step.args)), step.end() + delay)
+        };
+        let steps = Vec::from_iter(self.mission.history.iter().map(ended));
+        let late =
+            late(self.mission.understanding.as_ref()?, &self.interpreter, &steps).into_iter().next()?;
+        Some(if delay > 0.0 {
+            format!("counting the run's delay of {delay:.1}, {late}")
+        } else {
+            late.to_string()
+        })
     }
 
     pub(crate) fn final_state(&self) -> WorldState {
@@ -97,7 +120,8 @@ impl Coordinator {
         let success = kind == OutcomeKind::Success;
         let (requested, applied) = self.fleet.view.frame().map_or((0, 0), |f| (f.requested(), f.applied()));
         let makespan = if self.config.solve_only { self.plan_makespan() } else { self.fleet.view.makespan() };
-        let timed = self.config.team.travel.is_some();
+        let timed = self.config.team.travel.is_some()
+            || self.mission.history.iter().any(|action| action.duration != 1.0);
         let used = match self.config.solve_only || timed {
             true => self.mission.history.iter().map(|action| action.duration).sum(),
             false => applied as f64,
