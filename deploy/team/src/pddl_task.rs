@@ -6,9 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use lamma_pddl::ast::{Domain, Problem};
 use lamma_pddl::check::internal::repair_domain;
-use lamma_pddl::{
-    Report, Source, Timing, check_domain, check_timed_problem, parse_timed_domain, parse_timed_problem,
-};
+use lamma_pddl::internal::{Compiled, parse_constrained_problem};
+use lamma_pddl::{Report, Source, Timing, check_domain, parse_timed_domain};
 use serde_json::Value;
 
 use crate::error::{Failure, diagnostics};
@@ -22,6 +21,9 @@ pub struct PddlTask {
     pub problem: Problem,
     /// What is odd about them, as data.
     pub warnings: Vec<Value>,
+    /// The problem's constraints, which are compiled into the task, and its preferences.
+    #[doc(hidden)]
+    pub constraints: Compiled,
 }
 
 impl PddlTask {
@@ -49,14 +51,15 @@ pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
         parse_timed_domain(&domain_source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
     note(&timed.warnings, &mut warnings)?;
     let mut timed = timed.value;
-    let problem = parse_timed_problem(&problem_source)
+    let problem = parse_constrained_problem(&problem_source)
         .map_err(|report| Failure::diagnosed(&report, warnings.clone()))?;
     note(&problem.warnings, &mut warnings)?;
     note(&repair_domain(&mut timed, &domain_source, &problem_source), &mut warnings)?;
     note(&check_domain(&timed.domain, &domain_source), &mut warnings)?;
-    note(&check_timed_problem(&timed.domain, &problem.value, &problem_source), &mut warnings)?;
-    let timing = Timing::new(timed.durative, problem.value.literals);
-    Ok(PddlTask { domain: timed.domain, timing, problem: problem.value.problem, warnings })
+    note(&problem.value.check(&timed.domain, &problem_source), &mut warnings)?;
+    let unsupported = |why: String| Failure::bad_input(format!("{}: {why}", problem_source.name));
+    let (domain, problem, timing, constraints) = problem.value.compiled(timed).map_err(unsupported)?;
+    Ok(PddlTask { domain, timing, problem, warnings, constraints })
 }
 
 /// Prints what is repaired in a domain: once for each file, because a run loads its world several times.

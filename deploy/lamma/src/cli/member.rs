@@ -154,6 +154,18 @@ pub struct NewArgs {
     /// Keep only the largest connected part of a disconnected map.
     #[arg(long, requires = "map")]
     pub largest_part: bool,
+    /// Write no world: have a chat model draft the [names] and [phrases] of the existing one, and print them.
+    #[arg(long, requires = "world", conflicts_with_all = ["example", "map", "robots", "goals"])]
+    pub phrases: bool,
+    /// With --phrases: openai (any chat-completions server), record:FILE or replay:FILE.
+    #[arg(long, default_value = "openai", requires = "phrases")]
+    pub lm: String,
+    /// With --phrases: base URL of the chat-completions endpoint [env: OPENAI_BASE_URL].
+    #[arg(long, requires = "phrases")]
+    pub lm_url: Option<String>,
+    /// With --phrases: name of the chat model [env: LAMMA_LM_MODEL].
+    #[arg(long, requires = "phrases")]
+    pub lm_model: Option<String>,
     /// Number of robots in the world.
     #[arg(long, value_name = "N", default_value_t = 4, requires = "world")]
     pub robots: usize,

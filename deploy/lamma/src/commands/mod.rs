@@ -19,6 +19,7 @@ pub mod list;
 pub mod logs;
 pub mod member;
 pub mod new;
+mod phrases;
 pub mod plan;
 pub mod prepare;
 pub mod report;

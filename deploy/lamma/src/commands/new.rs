@@ -11,6 +11,9 @@ use crate::out::say;
 
 /// Writes what is asked for.
 pub fn new(args: &NewArgs) -> Result<u8, Failure> {
+    if let Some(folder) = args.world.as_ref().filter(|_| args.phrases) {
+        return super::phrases::draft(args, folder);
+    }
     if let Some(folder) = &args.world {
         let (what, at) = (world(args, folder)?, folder.display());
         say(format_args!("{what} is in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}"));

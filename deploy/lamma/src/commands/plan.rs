@@ -19,6 +19,7 @@ use lamma_planner::{
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::pddl_task::{PddlTask, read_task};
+use lamma_team::preferences::{choose, keeping};
 
 use self::answer::Answer;
 use self::found::Found;
@@ -105,7 +106,13 @@ impl<'a> Work<'a> {
             self.guard.watch()?;
         }
         // The process ends with this call: giving back what these hold piece by piece would be time lost.
-        let task = ManuallyDrop::new(read_task(&self.args.domain, &self.args.problem)?);
+        let mut task = ManuallyDrop::new(read_task(&self.args.domain, &self.args.problem)?);
+        let has_preferences = !task.constraints.preferences.all.is_empty();
+        if has_preferences {
+            self.guard.watch()?;
+            let kept = choose(task.domain(), &task.problem, &task.timing, &task.constraints.preferences);
+            task.problem = keeping(&task.problem, &task.constraints.preferences, &kept);
+        }
         self.told().read(&task);
         if task.is_timed() && !self.args.sas {
             return self.temporal(search, &task);
@@ -129,7 +136,9 @@ impl<'a> Work<'a> {
         }
         let (outcome, optimal) = self.search(search, &task, &grounded)?;
         Ok(match outcome {
-            Outcome::Found(_) => self.told().done(optimal && grounded.warnings.is_empty()),
+            Outcome::Found(_) => {
+                self.told().done(optimal && grounded.warnings.is_empty() && !has_preferences)
+            }
             Outcome::Unsolvable(reason) => {
                 self.guard.watch()?;
                 let cause = because(&task, &grounded, &reason);

@@ -13,8 +13,12 @@ use crate::out::say;
 
 /// Checks the plan; 0 if it is valid, 1 with the reason if not.
 pub fn validate(args: &ValidateArgs) -> Result<u8, Failure> {
-    let task = read_task(&args.domain, &args.problem)?;
-    let (valid, mut answer) = judge(&task, &read_source(&args.plan)?, args.tolerance)?;
+    let (mut task, plan) = (read_task(&args.domain, &args.problem)?, read_source(&args.plan)?);
+    let violated = count_violations(&mut task, &plan, args.tolerance)?;
+    let (valid, mut answer) = judge(&task, &plan, args.tolerance)?;
+    if valid && !task.constraints.preferences.all.is_empty() {
+        answer["violated"] = json!(violated);
+    }
     match args.format {
         Format::Text => say(answer["reason"].as_str().unwrap_or_default()),
         Format::Json => {
@@ -25,6 +29,27 @@ pub fn validate(args: &ValidateArgs) -> Result<u8, Failure> {
         }
     }
     Ok(if valid { exit::SUCCESS } else { exit::NOT_REACHED })
+}
+
+/// The names of the preferences that the plan violates. The task's metric gets their counts.
+fn count_violations(task: &mut PddlTask, plan: &Source, tolerance: f64) -> Result<Vec<String>, Failure> {
+    let (preferences, goal) = (task.constraints.preferences.clone(), task.problem.goal.clone());
+    let mut kept = Vec::new();
+    for preference in &preferences.all {
+        task.problem.goal = preference.kept.clone();
+        kept.push(judge(task, plan, tolerance)?.0);
+    }
+    task.problem.goal = goal;
+    if !kept.is_empty() {
+        task.problem.metric = preferences.metric(&|at| kept[at]);
+    }
+    Ok(preferences
+        .all
+        .iter()
+        .zip(kept)
+        .filter(|(_, kept)| !kept)
+        .map(|(it, _)| it.name.to_string())
+        .collect())
 }
 
 /// Whether the plan is valid, and what there is to say about it. With times its actions happen at those, else one after

@@ -26,6 +26,7 @@ use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 /// The run that the arguments ask for, checked as far as that needs no world.
 pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let mut spec = spec_from(&args.common, source(args)?);
+    spec.source.constraints()?.iter().for_each(|line| eprintln!("{line}"));
     // Where nobody reads, the embedded default is not loaded; what else was asked for is checked all the same.
     if spec.instruction().is_some() || !spec.lm.is_built_in() {
         check_lm(&args.common)?;
@@ -63,7 +64,7 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
         }
         let mut source = WorldSource::pddl(domain, problem)?;
         if let WorldSource::Pddl(files) = &mut source {
-            files.task = task;
+            files.task = task.or(files.task.take());
         }
         return Ok(source);
     }

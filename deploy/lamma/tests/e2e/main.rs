@@ -14,6 +14,7 @@ mod faults;
 mod files;
 mod host;
 mod ill_models;
+mod instructions;
 mod library;
 mod looking;
 mod methods;
@@ -22,6 +23,7 @@ mod modules;
 mod orders;
 mod pauses;
 mod pddl;
+mod pddl3;
 mod picture;
 mod planner;
 #[cfg(feature = "zenoh")]

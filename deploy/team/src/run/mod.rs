@@ -2,11 +2,13 @@
 
 pub mod account;
 pub mod artefacts;
+mod constraints;
 pub mod events;
 pub mod faults;
 pub mod folder;
 pub mod members;
 pub mod plan_file;
+pub(crate) mod reading;
 pub mod spec;
 pub mod user_world;
 pub mod world;

@@ -37,9 +37,9 @@ use crate::record::recorded;
 use crate::run::account::accounted;
 use crate::run::artefacts::write_mission;
 use crate::run::events;
+use crate::run::reading::at_start;
 use crate::run::spec::Allocator;
 use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
-use crate::run::user_world::vocabulary;
 use crate::run::world::Privacy;
 use crate::run::world::{AgentFiles, Task, World, WorldSource};
 use crate::team::journals::{Kept, is_standing};
@@ -329,7 +329,7 @@ impl Reading {
             .user_world()?
             .ok_or_else(|| Failure::bad_input("an instruction needs --world, --scene or --agent-type"))?;
         let (model, instruction) = self.model()?;
-        Ok(in_world(model, &vocabulary(&world)?, facts, instruction, cancel))
+        Ok(in_world(model, &at_start(&world)?, facts, instruction, cancel))
     }
 
     fn model(&mut self) -> Result<(&mut dyn LanguageModel, &Instruction), Failure> {

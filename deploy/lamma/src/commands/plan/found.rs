@@ -1,6 +1,9 @@
 //! A plan that was found, with its true cost as the plain interpreter sees it: a sequence of actions, or where the domain
 //! has durative ones, actions with their times.
 
+use std::borrow::Cow;
+
+use lamma_pddl::ast::Problem;
 use lamma_planner::timed::TimedPlan;
 use lamma_planner::validate::CostKind;
 use lamma_planner::{GroundAct, Plan, TimedStep, Verdict, validate, write_plan, write_timed_plan};
@@ -19,7 +22,16 @@ pub enum Found {
 impl Found {
     /// The plan of a classical search, validated.
     pub fn new(task: &PddlTask, plan: &Plan) -> Result<Found, Failure> {
-        match validate(task.domain(), &task.problem, &plan.acts).map_err(Failure::fault)? {
+        // It may keep more preferences than were asked of it.
+        let (preferences, mut problem) = (&task.constraints.preferences, Cow::Borrowed(&task.problem));
+        if !preferences.all.is_empty() {
+            let keeps = |at: usize| {
+                let problem = Problem { goal: preferences.all[at].kept.clone(), ..task.problem.clone() };
+                validate(task.domain(), &problem, &plan.acts).is_ok_and(|verdict| verdict.is_valid())
+            };
+            problem.to_mut().metric = preferences.metric(&keeps);
+        }
+        match validate(task.domain(), &problem, &plan.acts).map_err(Failure::fault)? {
             Verdict::Valid { cost, .. } => Ok(Found::Sequence(Plan { acts: plan.acts.clone(), cost })),
             wrong => Err(Failure::fault(format!("the planner found an invalid plan: {wrong}"))),
         }
