@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""Scores how `lamma solve` reads labelled sentences. A reading is judged by its plan; only totals are printed."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import subprocess
+import tempfile
+from collections import Counter, defaultdict
+from pathlib import Path
+
+import judge
+from scripted import Server
+from states import Row, parse, replay
+
+VERDICTS = ("right", "asked", "no plan", "silently wrong")
+QUICK = ["--format", "json", "--bus", "inproc", "--no-improve", "--no-record", "--time-limit", "10"]
+
+
+def solve(lamma: Path, sentence: str, options: list[str]) -> Row:
+    with tempfile.TemporaryDirectory() as folder:
+        command = [str(lamma), "solve", *QUICK, *options, "--", sentence]
+        done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    return dict(json.loads(done.stdout)) if done.stdout else {"outcome": "error", "reason": done.stderr}
+
+
+def verdict(row: Row, result: Row, world: Path) -> tuple[str, str]:
+    is_household, outcome = "scene" in row, result["outcome"]
+    is_doable = row["must" if is_household else "goal"] is not None
+    if outcome != "success":
+        asked = outcome == "needs_clarification"
+        is_right = not is_doable and (asked or (is_household and outcome != "error"))
+        return "right" if is_right else "asked" if asked else "no plan", result["reason"]
+    if any("the built-in matcher was used" in note for note in result["understood"]["assumptions"]):
+        return "no plan", result["understood"]["assumptions"][0]
+    plan = result["plan"]["actions"]
+    goals = [goal for subtask in result["understood"]["subtasks"] for goal in subtask["goal"]]
+    if not is_doable:
+        why: str | None = "acted on"
+    elif is_household:
+        why = judge.in_household(row, plan)
+    else:
+        domain, problem = (parse((world / name).read_text()) for name in ("domain.pddl", "problem.pddl"))
+        why = judge.in_world(row, [parse(goal) for goal in goals], plan, replay(domain, problem, plan))
+    return ("right", "") if why is None else ("silently wrong", f"{why}; read as {' '.join(goals)}")
+
+
+def table(title: str, counts: dict[str, Counter[str]]) -> None:
+    print(f"{title:16}{'all':>5}" + "".join(f"{name:>16}" for name in VERDICTS))
+    for name, count in [*sorted(counts.items()), ("total", sum(counts.values(), Counter[str]()))]:
+        print(f"{name:16}{count.total():5}" + "".join(f"{count[name]:16}" for name in VERDICTS))
+    print()
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("lamma", type=Path, help="the binary")
+    parser.add_argument("files", type=Path, nargs="+", help="NAME.jsonl, beside the world NAME/ or for the household")
+    parser.add_argument("--scripted", action="store_true", help="a chat endpoint answers each sentence with its label")
+    parser.add_argument("--details", type=Path, help="write each verdict here")
+    given = parser.parse_args()
+    server = Server() if given.scripted else None
+    tables: dict[str, dict[str, Counter[str]]] = {title: defaultdict(Counter) for title in ("file", "kind", "label")}
+    details = []
+    for file in given.files:
+        world = file.resolve().with_suffix("")
+        for row in map(json.loads, filter(str.strip, file.read_text().splitlines())):
+            options = ["--scene", row["scene"], "--team", "robot1,robot2"] if "scene" in row else ["--world", str(world)]
+            if server:
+                server.row = row
+                options += ["--lm-url", f"http://127.0.0.1:{server.server_port}/v1", "--lm-model", "scripted"]
+            name, why = verdict(row, solve(given.lamma.resolve(), row["sentence"], options), world)
+            label = "to be refused" if row.get("goal", row.get("must")) is None else "doable"
+            for title, key in ("file", file.stem), ("kind", row["kind"]), ("label", label):
+                tables[title][key][name] += 1
+            details.append(json.dumps({**row, "verdict": name, "why": why}) + "\n")
+    for title, counts in tables.items():
+        table(title, counts)
+    if given.details:
+        given.details.write_text("".join(details))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,45 @@
+(define (problem pottery_morning)
+  (:domain pottery)
+  (:objects
+    pip moss - porter
+    juno - decorator
+    wheel_room drying_room glaze_room kiln_room showroom courtyard - place
+    vase1 vase2 - vase
+    bowl1 bowl2 bowl3 - bowl
+    jug1 jug2 - jug
+    gas_kiln raku_kiln - kiln)
+  (:init
+    (doorway wheel_room drying_room) (doorway drying_room wheel_room)
+    (doorway drying_room glaze_room) (doorway glaze_room drying_room)
+    (doorway glaze_room kiln_room) (doorway kiln_room glaze_room)
+    (doorway kiln_room courtyard) (doorway courtyard kiln_room)
+    (doorway courtyard wheel_room) (doorway wheel_room courtyard)
+    (doorway courtyard showroom) (doorway showroom courtyard)
+    (doorway showroom glaze_room) (doorway glaze_room showroom)
+    (robot_in pip wheel_room) (robot_in moss showroom) (robot_in juno glaze_room)
+    (empty_handed pip) (empty_handed moss)
+    (kiln_in gas_kiln kiln_room) (kiln_in raku_kiln courtyard)
+    (piece_in vase1 drying_room) (porcelain vase1) (commissioned vase1) (sanded vase1)
+    (piece_in vase2 showroom) (stoneware vase2) (sanded vase2) (glazed vase2) (fired vase2)
+    (piece_in bowl1 wheel_room) (stoneware bowl1)
+    (piece_in bowl2 drying_room) (porcelain bowl2)
+    (piece_in bowl3 kiln_room) (stoneware bowl3) (commissioned bowl3) (sanded bowl3) (glazed bowl3)
+    (piece_in jug1 glaze_room) (stoneware jug1) (cracked jug1)
+    (piece_in jug2 kiln_room) (porcelain jug2) (sanded jug2) (glazed jug2) (fired jug2)
+    (= (temperature gas_kiln) 800)
+    (= (temperature raku_kiln) 600)
+    (= (coats vase1) 0)
+    (= (coats vase2) 2)
+    (= (coats bowl1) 0)
+    (= (coats bowl2) 0)
+    (= (coats bowl3) 1)
+    (= (coats jug1) 0)
+    (= (coats jug2) 3)
+    (= (height vase1) 40)
+    (= (height vase2) 25)
+    (= (height bowl1) 8)
+    (= (height bowl2) 12)
+    (= (height bowl3) 10)
+    (= (height jug1) 22)
+    (= (height jug2) 18))
+  (:goal (and)))
