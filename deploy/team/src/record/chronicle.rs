@@ -8,8 +8,8 @@ use lamma_coordinator::result::RunResult;
 use lamma_protocol::record::Entry;
 use serde::Serialize;
 
-use super::opening;
 use super::pen::{FILE, Pen};
+use super::{map, opening};
 use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
@@ -43,6 +43,9 @@ impl Chronicle {
         chronicle.write(&opening::task(spec, bus));
         if let Some(room) = opening::room(world) {
             chronicle.write(&room);
+        }
+        if let Some(map) = chronicle.pen.as_ref().and_then(|_| map::entry(&spec.source, world)) {
+            chronicle.write(&map);
         }
         chronicle
     }

@@ -4,6 +4,7 @@
 
 mod chronicle;
 mod clock;
+mod map;
 mod model;
 mod opening;
 mod pen;
@@ -11,3 +12,9 @@ mod pen;
 pub use chronicle::{Chronicle, ProcessRecord};
 pub use model::recorded;
 pub use pen::{FILE, Pen, put_aside};
+
+/// For lamma's other crates; not a stable interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::map::MapEntry;
+}

@@ -1,0 +1,115 @@
+//! The `map` event: what a picture of the run needs of its world, and cannot learn from the steps.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::ast::{Domain, Effect, Init};
+use lamma_pddl::multi_agent::TeamTask;
+use lamma_pddl::{Name, Timing};
+use lamma_planner::interpreter::WorldState;
+use lamma_protocol::record::Entry;
+use lamma_structure::{Robot, layout};
+use serde::{Deserialize, Serialize};
+
+use crate::run::world::{World, WorldSource};
+
+/// With more lanes per place, robots in effect drive straight from any place to any other.
+const MOST_LANES_PER_PLACE: usize = 12;
+/// Of such a map, enough lanes to tell where its places lie.
+const MOST_DIRECT_LANES: usize = 20_000;
+
+/// Described in `docs/record.md`.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default, tag = "kind", rename = "map")]
+pub struct MapEntry {
+    /// A place of several objects, such as a column and a row, has spaces in its name.
+    pub places: Vec<String>,
+    /// For each place, from `[positions]`.
+    pub positions: Vec<Option<[f64; 2]>>,
+    /// From a place to a place, and the travel time.
+    pub lanes: Vec<(usize, usize, f64)>,
+    /// Whether robots drive straight between all places. `lanes` may then have only the shortest.
+    pub direct: bool,
+    /// The predicates that say where a robot is, with the index of the robot's argument.
+    pub robot_at: BTreeMap<String, usize>,
+    /// The other predicates that may say where an object is or who carries it.
+    pub object_at: Vec<String>,
+    /// The initial facts of both kinds; the `world` event may be cut short.
+    pub facts: Vec<String>,
+    /// The functions of a robot that its steps use up.
+    pub batteries: Vec<String>,
+    /// The predicates and functions that steps take and give back.
+    pub resources: Vec<String>,
+}
+
+/// The event for a PDDL world.
+pub(super) fn entry(source: &WorldSource, world: &World) -> Option<Entry> {
+    let World::Team(task) = world else { return None };
+    let map = match source.user_world().ok()? {
+        Some(world) => of_task(task, &world.timing, lamma_world::internal::positions(&world.settings)),
+        None => of_task(task, &source.timing().ok()?, &BTreeMap::new()),
+    };
+    Some(Entry::extension(&map))
+}
+
+fn of_task(task: &TeamTask, timing: &Timing, positions: &BTreeMap<String, [f64; 2]>) -> MapEntry {
+    let mut state = WorldState::default();
+    for item in &task.init {
+        match item {
+            Init::Fact(fact) => {
+                state.facts.insert(fact.clone());
+            }
+            Init::Value(term, value) => {
+                state.values.insert(term.clone(), value.value());
+            }
+        }
+    }
+    let robots = task
+        .agents
+        .iter()
+        .map(|agent| Robot { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
+    let layout = layout(&task.domain, timing, &task.objects, &state, robots.collect());
+    let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();
+    let positions: BTreeMap<Name, [f64; 2]> =
+        positions.iter().map(|(name, at)| (Name::new(name), *at)).collect();
+    let mut object_at = relations(&task.domain);
+    object_at.retain(|name| !layout.positions.contains_key(name) && !layout.resources.contains(name));
+    let is_located = |name: &Name| layout.positions.contains_key(name) || object_at.contains(name);
+    let count = places.len();
+    let direct = layout.lanes.len() > MOST_LANES_PER_PLACE * count
+        || count > 4 && layout.lanes.len() >= count * (count - 1);
+    MapEntry {
+        positions: places.iter().map(|place| positions.get(&Name::new(place)).copied()).collect(),
+        places,
+        lanes: if direct { shortest(layout.lanes.clone(), count) } else { layout.lanes.clone() },
+        direct,
+        robot_at: layout.positions.iter().map(|(name, at)| (name.to_string(), *at)).collect(),
+        facts: texts(state.facts.iter().filter(|fact| is_located(&fact.predicate))),
+        object_at: texts(&object_at),
+        batteries: texts(&layout.batteries),
+        resources: texts(&layout.resources),
+    }
+}
+
+/// The predicates of several arguments that actions both add and delete.
+fn relations(domain: &Domain) -> BTreeSet<Name> {
+    let (mut added, mut deleted) = (BTreeSet::new(), BTreeSet::new());
+    for effect in domain.actions.iter().flat_map(|action| action.effect.leaves()) {
+        match effect {
+            Effect::Add(atom) if atom.args.len() > 1 => added.insert(atom.predicate.clone()),
+            Effect::Delete(atom) => deleted.insert(atom.predicate.clone()),
+            _ => false,
+        };
+    }
+    &added & &deleted
+}
+
+/// The shortest lanes from each place.
+fn shortest(mut lanes: Vec<(usize, usize, f64)>, places: usize) -> Vec<(usize, usize, f64)> {
+    let most = (MOST_DIRECT_LANES / places).max(MOST_LANES_PER_PLACE);
+    lanes.sort_by(|a, b| a.0.cmp(&b.0).then(a.2.total_cmp(&b.2)));
+    lanes.chunk_by(|a, b| a.0 == b.0).flat_map(|from_one| from_one.iter().take(most)).copied().collect()
+}
+
+fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
+    items.into_iter().map(|item| item.to_string()).collect()
+}
