@@ -6,6 +6,7 @@ use std::time::Duration;
 use lamma_coordinator::standing::MissionStatus;
 use lamma_protocol::record::{Entry, Line, Ordered, PlannedStep};
 use serde::Serialize;
+use serde_json::Value;
 
 use super::event::Event;
 use super::usage::Process;
@@ -101,6 +102,8 @@ pub struct Member {
     pub cpu_percent: Option<f64>,
     /// In bytes.
     pub memory: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attempt_in_doubt: Option<String>,
     #[serde(skip)]
     epoch: u64,
     #[serde(skip)]
@@ -118,14 +121,25 @@ impl Team {
     /// Takes in what has happened.
     pub fn learn(&mut self, events: &[Event]) {
         events.iter().filter_map(Event::mission).for_each(|mission| self.update(mission));
-        for Event { line, .. } in events {
+        for Event { line, json } in events {
             self.elapsed_ms = self.elapsed_ms.max(line.t as f64 / 1e3);
             self.hear(line);
+            self.track_doubt(json);
         }
         let plan = std::mem::take(&mut self.plan);
         let done: BTreeMap<String, u32> = self.members.iter().map(|m| (m.name.clone(), m.step)).collect();
         self.members.iter_mut().for_each(|member| member.place(&plan, &done));
         self.plan = plan;
+    }
+
+    /// A step is in doubt until it is applied or aborted.
+    fn track_doubt(&mut self, event: &Value) {
+        let text = |key: &str| event[key].as_str().unwrap_or_default();
+        match text("kind") {
+            "in_doubt" => self.member(text("robot")).attempt_in_doubt = Some(text("attempt").into()),
+            "applied" | "aborted" => self.member(text("robot")).attempt_in_doubt = None,
+            _ => {}
+        }
     }
 
     fn update(&mut self, mission: MissionStatus) {
@@ -239,6 +253,10 @@ impl Member {
     /// Says what it does or waits for.
     fn place(&mut self, plan: &BTreeMap<(String, u32), PlannedStep>, done: &BTreeMap<String, u32>) {
         self.what.clear();
+        if let Some(attempt) = &self.attempt_in_doubt {
+            self.what = format!("in doubt: `lamma resolve {attempt} done|failed`");
+            return self.turn(State::Waiting);
+        }
         if !matches!(self.state, State::Waiting | State::Acting | State::Done) {
             if self.state == State::Planning && self.planned > 0 {
                 self.what = format!("{} planned", self.planned);
@@ -305,6 +323,10 @@ mod tests {
             r#"{"t":7,"by":"simulator","kind":"applied","robot":"a","epoch":1,"step":1,"action":"OpenObject","args":["Fridge_1"],"start":0,"end":1}"#,
         ));
         assert_eq!(states(&team), [(State::Done, String::new()), (State::Acting, put.into())]);
+        team.learn(&lines(
+            r#"{"t":8,"by":"simulator","kind":"in_doubt","robot":"b","attempt":"x7","reason":""}"#,
+        ));
+        assert_eq!(states(&team)[1], (State::Waiting, "in doubt: `lamma resolve x7 done|failed`".into()));
         team.learn(&lines(r#"{"t":9,"by":"coordinator","kind":"lost","robot":"b","why":"it was killed"}"#));
         assert_eq!((team.members[1].state, team.elapsed_ms), (State::Lost, 0.009));
     }

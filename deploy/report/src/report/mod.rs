@@ -2,29 +2,20 @@
 //!
 //! The page gets its data as JSON and draws itself (`page/`); it asks nothing of a network.
 
-mod lines;
+mod animation;
+mod data;
+mod html;
+pub(crate) mod live;
 mod suite;
 
 use std::path::{Path, PathBuf};
 
 use lamma_team::error::Failure;
 use lamma_team::record;
-use serde::Serialize;
 
-const STYLE: &str = include_str!("page/style.css");
-const SCRIPT: &str = concat!(
-    include_str!("page/base.js"),
-    include_str!("page/model.js"),
-    include_str!("page/verdict.js"),
-    include_str!("page/gantt.js"),
-    include_str!("page/numbers.js"),
-    include_str!("page/missions.js"),
-    include_str!("page/words.js"),
-    include_str!("page/room.js"),
-    include_str!("page/figures.js"),
-    include_str!("page/suite.js"),
-    include_str!("page/main.js"),
-);
+use self::data::Data;
+use self::html::Page;
+use crate::replay::Replay;
 
 /// The file that a report is written to when nobody says otherwise, in the folder it is about.
 const FILE: &str = "report.html";
@@ -39,13 +30,13 @@ pub fn newest() -> Option<PathBuf> {
 }
 
 /// Writes the report of a folder and gives the file: that of a run, or that of a benchmark or an experiment with the
-/// reports of its runs beside it.
+/// reports of its runs beside it. For a run, a file that ends in `.svg` gets its map as an animated image.
 pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
     let file = out.map_or_else(|| folder.join(FILE), Path::to_path_buf);
     let html = if folder.join(record::FILE).is_file() {
-        page("record", "Report of a run", &lines::of(folder)?)?
+        of_run(&Replay::open(folder)?, &file)?
     } else if folder.join(suite::FILE).is_file() {
-        page("suite", "Report of many runs", &suite::of(folder, &file)?)?
+        Page::Suite.of(&suite::of(folder, &file)?)?
     } else if folder.join(suite::LOG).is_file() {
         return Err(Failure::bad_input(format!(
             "the experiment in {} has not written its results: if it was interrupted, the same command resumes it",
@@ -57,32 +48,27 @@ pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
             "{folder} is not a result folder: it has neither {record} (a run) nor {suite} (`lamma bench --out`, `lamma fault --out`)"
         )));
     };
-    std::fs::write(&file, html)
-        .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", file.display())))?;
-    Ok(file)
+    save(file, &html)
 }
 
-/// The page with its data. What users wrote is in there as JSON, where no `<` is left that could end the element.
-fn page(id: &str, title: &str, data: &impl Serialize) -> Result<String, Failure> {
-    let data = serde_json::to_string(data).map_err(Failure::fault)?.replace('<', "\\u003c");
-    Ok(format!(
-        r#"<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
-<title>{title} · lamma</title>
-<style>
-{STYLE}</style>
-</head>
-<body>
-<main id="page"><p>This page draws itself with a script, which is switched off or has failed.</p></main>
-<script type="application/json" id="{id}">{data}</script>
-<script>
-{SCRIPT}</script>
-</body>
-</html>
-"#
-    ))
+impl Replay {
+    /// Writes the report into the run's folder, and gives the file.
+    pub fn write_report(&self) -> Result<PathBuf, Failure> {
+        save(self.folder.join(FILE), &Page::Run.of(&Data::of(self, None))?)
+    }
+}
+
+fn of_run(replay: &Replay, file: &Path) -> Result<String, Failure> {
+    if !file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("svg")) {
+        return Page::Run.of(&Data::of(replay, None));
+    }
+    animation::svg(&replay.run).ok_or_else(|| {
+        Failure::bad_input("this run has no map to animate: write its report to an .html file")
+    })
+}
+
+fn save(file: PathBuf, text: &str) -> Result<PathBuf, Failure> {
+    std::fs::write(&file, text)
+        .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", file.display())))?;
+    Ok(file)
 }

@@ -8,7 +8,9 @@ use lamma_team::record;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::lines;
+use super::data::Data;
+use super::html::Page;
+use crate::replay::Replay;
 
 /// What such a folder is known by.
 pub const FILE: &str = "results.json";
@@ -283,6 +285,7 @@ fn missions(results: &Value, reports: &Reports) -> Suite {
         [level["agents"].clone(), json!(format!("{}/{}", level["succeeded"], level["runs"]))]
             .into_iter()
             .chain(means)
+            .chain([level["bottleneck"]["text"].clone()])
             .collect()
     };
     let plot = |at: usize| {
@@ -298,7 +301,7 @@ fn missions(results: &Value, reports: &Reports) -> Suite {
         summaries: vec![Summary {
             title: "By team size",
             lead: "Means of the successful runs. Intervals, here and in the plots, are at 95 %.",
-            columns: [&["Robots", "Succeeded"], heads.as_slice()].concat(),
+            columns: [&["Robots", "Succeeded"], heads.as_slice(), &["Bottleneck"]].concat(),
             rows: list(&results["levels"]).map(level).collect(),
         }],
         plots: (0..keys.len()).map(plot).collect(),
@@ -365,7 +368,7 @@ impl Reports {
         let plain = |c: char| if c.is_ascii_alphanumeric() || "-_".contains(c) { c } else { '-' };
         let name = format!("{}.html", id.chars().take(100).map(plain).collect::<String>());
         // A run whose record cannot be read has no link, and the table is shown all the same.
-        let html = super::page("record", "Report of a run", &lines::of(run).ok()?).ok()?;
+        let html = Page::Run.of(&Data::of(&Replay::open(run).ok()?, None)).ok()?;
         std::fs::create_dir_all(&self.folder).ok()?;
         std::fs::write(self.folder.join(&name), html).ok()?;
         Some(format!("{}/{name}", self.folder.file_name()?.to_str()?))

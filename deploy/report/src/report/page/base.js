@@ -76,3 +76,36 @@ const read = id => {
   const element = document.getElementById(id);
   return element && JSON.parse(element.textContent);
 };
+
+const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
+const median = values => [...values].sort((a, b) => a - b)[values.length >> 1];
+const least = (items, cost) => items.reduce((best, item) => best === undefined || cost(item) < cost(best) ? item : best, undefined);
+const few = words => words.length > 6 ? `${words.slice(0, 5).join(', ')} and ${words.length - 5} more` : list(words);
+
+function append(groups, key, item) {
+  if (groups.has(key)) groups.get(key).push(item);
+  else groups.set(key, [item]);
+}
+
+/** Sets an attribute unless it has that value, which spares the browser a layout. */
+function change(element, name, value) {
+  if (element.getAttribute(name) !== value) element.setAttribute(name, value);
+}
+
+/** A list whose items after the first `count` are shown on demand. */
+function folded(name, attributes, items, count, what) {
+  return [h(name, attributes, items.slice(0, count)), items.length > count
+    && h('details', {}, h('summary', {}, plural(items.length - count, `more ${what}`)), h(name, attributes, items.slice(count)))];
+}
+
+/** Puts `part` into `slot`, unless the same is there. What the reader has unfolded stays open. */
+function fill(slot, part) {
+  if (!part) return slot.replaceChildren();
+  const old = slot.firstChild;
+  if (old === part) return;
+  const unfolded = [...slot.querySelectorAll('details')].map(details => details.open);
+  part.querySelectorAll('details').forEach((details, i) => { details.open = Boolean(unfolded[i]); });
+  if (!part.isEqualNode(old)) slot.replaceChildren(part);
+}
+
+const leftOut = (count, what) => count > 0 && h('p', { class: 'soft' }, `The event log has ${plural(count, `more ${what}`)}.`);

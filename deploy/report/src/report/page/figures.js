@@ -4,7 +4,8 @@ function world(run) {
   if (!run.changed) return null;
   const changed = changes(run, run.changed);
   return section('world', 'What changed in the world', null, changed.length
-    ? h('ul', { class: 'columns' }, changed.slice(0, 200).map(text => h('li', {}, text))) : h('p', {}, 'Nothing.'));
+    ? folded('ul', { class: 'columns' }, changed.map(text => h('li', {}, text)), 30, 'change') : h('p', {}, 'Nothing.'),
+  leftOut(run.changed.left_out, 'change'));
 }
 
 const METRICS = {
@@ -31,16 +32,9 @@ function figures(run) {
 }
 
 function phases(run) {
-  const marks = run.of('phase');
-  if (!marks.length) return null;
-  const spent = new Map([['starting', marks[0].t]]);
-  marks.forEach((mark, i) => {
-    const until = marks[i + 1] ? marks[i + 1].t : (run.end || mark).t;
-    const name = mark.phase === 'finished' ? 'ending' : mark.phase;
-    spent.set(name, (spent.get(name) || 0) + Math.max(0, until - mark.t));
-  });
-  const all = [...spent.values()].reduce((a, b) => a + b, 0) || 1;
-  const parts = [...spent].filter(([, us]) => us > 0);
+  const parts = run.phases.filter(([, us]) => us > 0);
+  if (!parts.length) return null;
+  const all = parts.reduce((sum, [, us]) => sum + us, 0);
   return h('div', {}, h('h3', {}, 'Time per phase'),
     h('div', { class: 'shares', 'aria-hidden': 'true' }, parts.map(([, us], i) =>
       h('span', { style: `flex-grow:${us / all};--c:var(--r${i % COLOURS})` }))),

@@ -1,178 +1,257 @@
-// Who did what when: the plan as outlines, what was done as bars, and what the steps waited for.
+// Who did what when: the plan as thin lines, executed steps as bars, and what the steps waited for.
 
-const UNIT = 108;
-const ROW = 80;
-const TOP = 30;
-const MOST_ROWS = 40;
+/** With more steps in view, a row is drawn as stretches of working and of driving. */
+const MOST_BARS = 1200;
+const MOST_ARROWS = 60;
+const CHART_PX = 520;
 
-function gantt(run) {
-  if (!run.plans.length && !run.applied.length) return null;
-  const busy = run.robots.filter(robot => run.applied.some(step => step.robot === robot)
-    || run.plans.some(plan => plan.steps.some(step => step.robot === robot)) || run.gone(robot));
-  const rows = busy.slice(0, MOST_ROWS);
-  const idle = run.robots.filter(robot => !busy.includes(robot));
-  const planned = run.plans.flatMap(plan => plan.steps.map(step =>
-    ({ ...step, epoch: plan.epoch, from: run.base(plan.epoch) + step.start })));
-  const work = Math.max(1, run.length, ...run.aborted.map(step => step.end), ...planned.map(step => step.from + step.duration));
-  // A distant deadline would squeeze the bars; it is listed below the chart.
-  const literals = run.literals.filter(literal => literal.time <= 2 * work);
-  const end = Math.max(work, ...literals.map(literal => literal.time));
-  const most = Math.max(1, ...rows.map(robot => planned.filter(step => step.robot === robot).length));
-  const unit = run.timed ? Math.min(6000, Math.max(840, most * 80)) / end : Math.max(6, Math.min(UNIT, 6000 / end));
-  const x = t => 8 + t * unit;
-  const y = robot => TOP + rows.indexOf(robot) * ROW;
-  const svg = s('svg', { width: x(end) + 26, height: TOP + rows.length * ROW + 6, role: 'group', class: 'gantt',
-    'aria-label': 'Timeline: one row per robot. Arrow keys move from step to step.' },
-  s('defs', {}, s('marker', { id: 'arrow', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 7, markerHeight: 7,
-    orient: 'auto-start-reverse' }, s('path', { d: 'M0 0 8 4 0 8z', class: 'head' }))));
-  const every = Math.max(1, roundStep(46 / unit));
-  for (let t = 0; t <= end; t += every) {
-    svg.append(s('line', { x1: x(t), x2: x(t), y1: TOP - 8, y2: TOP + rows.length * ROW, class: 'tick' }),
-      s('text', { x: x(t), y: 14, class: 'tick-label', 'text-anchor': 'middle' }, t));
+class Timeline {
+  constructor(clock) {
+    this.clock = clock;
+    this.zoom = 1;
+    this.start = 0;
+    this.axis = s('svg', { class: 'axis-row', height: 22, 'aria-hidden': 'true' });
+    this.svg = s('svg', { class: 'gantt', role: 'group', 'aria-label': 'Timeline: one row per robot. Arrow keys move from step to step.' });
+    this.rowsBox = h('div', { class: 'rows', tabindex: 0, role: 'region', 'aria-label': 'Rows of the timeline',
+      style: `max-height:${CHART_PX}px`, scroll: () => this.draw(), keydown: event => this.key(event) }, this.svg);
+    this.playhead = h('div', { class: 'playhead' });
+    this.chart = h('div', { class: 'chart' }, this.axis, this.rowsBox, this.playhead);
+    onDrag(this.chart, dx => this.pan(-dx / this.unit), (point, target) => this.click(point, target), factor => this.zoomBy(factor));
+    this.critical = h('input', { type: 'checkbox', checked: true, change: () => this.draw() });
+    this.panel = h('div', { class: 'panel', role: 'status' });
+    this.notes = h('div');
+    const keys = ['planned', 'work', 'drive', 'waits', 'hand-over', 'critical path', 'refused', 'lost'];
+    this.element = section('timeline', 'Timeline', 'Select a step or a time to see it on the map. Zoom in and drag to see more.',
+      this.chart,
+      h('div', { class: 'filter' }, zoomButtons('timeline', factor => this.zoomBy(factor)), h('label', {}, this.critical, ' Critical path')),
+      h('ul', { class: 'legend', 'aria-label': 'Legend of the timeline' }, keys.map(key => h('li', { class: `key ${key.replace(' ', '-')}` }, key))),
+      this.panel, this.notes);
+    clock.listeners.push(() => this.unit && this.follow());
+    onResize(this.chart, () => this.draw());
   }
-  rows.forEach(robot => svg.append(s('text', { x: 8, y: y(robot) + 12, class: 'name' }, robot)));
-  for (const step of planned.filter(step => rows.includes(step.robot))) {
-    const kept = run.applied.some(done => done.epoch === step.epoch && done.robot === step.robot && done.step === step.step);
-    svg.append(s('rect', { x: x(step.from) + 1, y: y(step.robot) + 19, width: Math.max(2, step.duration * unit - 3),
-      height: 5, rx: 2.5, class: kept ? 'planned' : 'planned dropped' },
-    s('title', {}, `${kept ? 'Planned' : 'Planned, not executed'}: ${step.robot}, ${told(step)}`)));
+
+  show(run) {
+    this.run = run;
+    const busy = robot => robot.steps.length || robot.planned.length || robot.absences.length;
+    this.rows = run.team.filter(busy);
+    this.rowOf = new Map(this.rows.map((robot, row) => [robot.name, row]));
+    this.rowHeight = this.rows.length <= 8 ? 52 : this.rows.length <= 21 ? 24 : 13;
+    const work = run.planned.reduce((end, step) => Math.max(end, step.end), Math.max(run.from + 1, run.length));
+    // A distant deadline would squeeze the bars; it is listed below the chart.
+    this.literals = run.literals.filter(literal => literal.time <= 1.5 * work);
+    this.end = this.literals.reduce((end, literal) => Math.max(end, literal.time), work);
+    if (!this.chosen) this.panel.textContent = run.steps.length ? 'No step is selected.' : 'This is the plan; nothing was executed.';
+    const idle = run.team.filter(robot => !busy(robot)).map(robot => robot.name);
+    fill(this.notes, h('div', {},
+      run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
+        h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(literal)))),
+      idle.length > 0 && h('p', {}, `${few(idle)} had nothing to do.`), stepTable(run)));
+    this.draw();
+    return this.element;
   }
-  const panel = h('div', { class: 'panel', role: 'status' }, run.applied.length
-    ? 'Select a step to see its time, sub-task and effects.' : 'This is the plan; nothing was executed.');
-  const bars = run.applied.filter(step => rows.includes(step.robot)).map(step => bar(run, step, x, y, unit));
-  waits(run, rows, x, y).forEach(mark => svg.append(mark));
-  svg.append(...bars.map(({ element }) => element), ...arrows(run, rows, x, y), ...marks(run, rows, x, y, end));
-  svg.append(...literals.map(literal => s('line', { class: literal.holds ? 'opening' : 'deadline', x1: x(literal.time),
-    x2: x(literal.time), y1: TOP - 10, y2: TOP + rows.length * ROW }, s('title', {}, timedFact(literal)))));
-  svg.append(...run.aborted.filter(step => rows.includes(step.robot)).map(step => s('rect', { class: 'aborted', x: x(step.start) + 1,
-    y: y(step.robot) + 27, width: Math.max(3, (step.end - step.start) * unit - 3), height: 40, rx: 7 },
-  s('title', {}, `Aborted: ${told(step)}: ${step.reason}`))));
-  walk(run, bars, panel);
-  const legend = h('ul', { class: 'legend', 'aria-label': 'Legend' },
-    ['planned', 'done', 'waits', 'hand-over', 'refused', 'lost'].map(kind => h('li', { class: `key ${kind}` }, kind)));
-  return section('timeline', 'Timeline',
-    `${run.timed ? 'Bar lengths are durations.' : 'Columns are time steps.'} The thin line is the plan, the bars are executed steps.`,
-    h('div', { class: 'scroll chart', tabindex: -1 }, svg), panel, legend,
-    run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
-      h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(literal)))),
-    busy.length > rows.length && h('p', {}, `${plural(busy.length - rows.length, 'more robot')} are in the table below.`),
-    idle.length > 0 && h('p', {}, `${list(idle.slice(0, 12))}${idle.length > 12 ? ' and others' : ''} had nothing to do.`),
-    every_step(run));
+
+  x(time) { return pixel(this.left + (time - this.start) * this.unit); }
+
+  /** The top of a robot's bars. */
+  y(name) { return this.rowOf.get(name) * this.rowHeight + (this.rowHeight > 20 ? 7 : 2); }
+
+  /** Draws the rows and the times that are in view. */
+  draw() {
+    const width = this.rowsBox.clientWidth;
+    if (!width) return;
+    const { run, rows, rowHeight } = this;
+    this.left = Math.min(width / 4, 14 + 7.5 * rows.reduce((most, robot) => Math.max(most, robot.name.length), 2));
+    this.span = (this.end - run.from) / this.zoom;
+    this.start = clamp(this.start, run.from, this.end - this.span);
+    this.unit = (width - this.left - 18) / this.span;
+    this.barHeight = rowHeight - (rowHeight > 20 ? 12 : 4);
+    const height = rows.length * rowHeight;
+    const first = Math.floor(this.rowsBox.scrollTop / rowHeight);
+    const inView = rows.slice(first, first + Math.ceil(CHART_PX / rowHeight) + 1);
+    const overlaps = step => step.end >= this.start && step.start <= this.start + this.span;
+    const steps = inView.flatMap(robot => robot.steps.filter(overlaps)).sort((a, b) => a.index - b.index);
+    const detailed = steps.length <= MOST_BARS && this.clock.stride * this.unit >= 4;
+    const every = Math.max(run.timed ? 0.1 : 1, roundStep(60 / this.unit));
+    const ticks = [];
+    for (let n = Math.ceil(this.start / every); n * every <= this.start + this.span; n++) ticks.push(n * every);
+    const vertical = (time, kind, title) =>
+      s('line', { class: kind, x1: this.x(time), x2: this.x(time), y1: 0, y2: height }, title && s('title', {}, title));
+    const hadFocus = this.svg.contains(document.activeElement);
+    this.axis.replaceChildren(...ticks.map(t => s('text', { x: this.x(t), y: 15, class: 'tick-label', 'text-anchor': 'middle' }, number(t))));
+    this.svg.setAttribute('height', height);
+    this.svg.replaceChildren(...[
+      ticks.map(t => vertical(t, 'tick')),
+      inView.map(robot => this.row(robot, overlaps, detailed)),
+      steps.filter(step => detailed || step.index === this.chosen?.index).map(step => this.bar(step)),
+      this.critical.checked && this.criticalPath(overlaps),
+      detailed && this.arrows(steps),
+      this.literals.map(literal => vertical(literal.time, literal.holds ? 'opening' : 'deadline', timedFact(literal))),
+      run.of('replanned').slice(-50).map(line => vertical(line.at, 'anew', `Replanned: ${line.why}`)),
+      s('rect', { class: 'names', width: this.left - 2, height }),
+      inView.map(robot => [this.marks(robot), s('text', { x: 6, y: this.y(robot.name) + this.barHeight / 2 + 4, class: 'name' },
+        shorten(robot.name, this.left - 8))]),
+    ].flat(3).filter(Boolean));
+    if (hadFocus) (this.svg.querySelector('.chosen') || this.rowsBox).focus({ preventScroll: true });
+    this.placePlayhead();
+  }
+
+  /** A robot's plan and waits, and its steps where they are too small to be bars. */
+  row(robot, overlaps, detailed) {
+    const y = this.y(robot.name);
+    const lines = (spans, at) => joined(spans, 0.5 / this.unit).map(([from, to]) => `M${this.x(from)} ${at}H${this.x(to)}`).join('');
+    const spans = steps => steps.filter(overlaps).map(step => [step.start, step.end]);
+    const waits = robot.steps.filter(step => step.waited > 0).map(step => ({ start: step.start - step.waited, end: step.start }));
+    const middle = y + this.barHeight / 2;
+    const stretches = kind => s('path', { class: `stretch ${kind}`, style: `--c:${robot.colour}`, 'stroke-width': this.barHeight,
+      d: lines(spans(robot.steps.filter(step => (step.kind === 'driving') === (kind === 'driving'))), middle) });
+    const planned = executed => s('path', { class: executed ? 'planned' : 'planned dropped',
+      d: lines(spans(robot.planned.filter(step => step.executed === executed)), y - (this.rowHeight > 20 ? 3 : 1)) });
+    return [planned(true), planned(false), s('path', { class: 'wait', d: lines(spans(waits), middle) }),
+      !detailed && [stretches('driving'), stretches('working')]];
+  }
+
+  bar(step) {
+    const x = Math.max(this.left - 4, this.x(step.start));
+    const width = Math.max(2, this.x(step.end) - x - 1);
+    const [verb, rest] = VERBS[step.action] ? [VERBS[step.action][0], step.args[0] || ''] : [step.action, step.args.join(' ')];
+    const texts = width < 44 ? [] : this.barHeight > 30
+      ? [s('text', { x: 6, y: 17 }, shorten(verb, width - 10)), s('text', { x: 6, y: 32, class: 'thing' }, shorten(rest, width - 10))]
+      : this.barHeight > 11 && s('text', { x: 4, y: 10, class: 'small' }, shorten(`${verb} ${rest}`, width));
+    const chosen = step.index === this.chosen?.index;
+    return s('g', { transform: `translate(${x} ${this.y(step.robot)})`, class: `done ${step.kind}${chosen ? ' chosen' : ''}`, role: 'button',
+      tabindex: -1, 'data-step': step.index, style: `--c:${this.run.colour(step.robot)}`,
+      'aria-label': `${step.robot}, time step ${this.run.when(step)}: ${told(step, true)}` },
+    s('title', {}, told(step)), s('rect', { width: pixel(width), height: this.barHeight, rx: Math.min(5, width / 4, this.barHeight / 4) }), texts);
+  }
+
+  criticalPath(overlaps) {
+    const steps = this.run.analysis.path.map(index => this.run.steps[index]).filter(overlaps);
+    const under = step => `M${this.x(step.start)} ${this.y(step.robot) + this.barHeight + 2}H${this.x(step.end)}`;
+    return s('path', { class: 'critical', d: steps.map(under).join('') });
+  }
+
+  /** From the step that was waited for to the one that waited. Of many, only that of the chosen step. */
+  arrows(steps) {
+    const waited = steps.filter(step => this.run.steps[step.cause] && this.run.steps[step.cause].robot !== step.robot && step.waited > 0);
+    return waited.filter(step => waited.length <= MOST_ARROWS || step.index === this.chosen?.index).map(step => {
+      const before = this.run.steps[step.cause];
+      const [x1, x2] = [this.x(before.end) - 2, this.x(step.start)];
+      const [y1, y2] = [before, step].map(one => this.y(one.robot) + this.barHeight / 2);
+      const bend = Math.max(12, (x2 - x1) / 2);
+      return s('path', { class: 'hand-over', d: `M${x1} ${y1}C${x1 + bend} ${y1} ${x2 - bend} ${y2} ${x2} ${y2}m-4 -3l4 3l-4 3` },
+        s('title', {}, `${step.robot} can ${told(step)} only after ${before.robot} ${told(before, true)}`));
+    });
+  }
+
+  /** Failed steps and losses. */
+  marks(robot) {
+    const y = this.y(robot.name) + this.barHeight / 2;
+    const r = Math.min(9, this.barHeight / 2 + 1);
+    const cross = (time, kind, title) => time >= this.start && s('g', { class: `mark ${kind}`, role: 'img', 'aria-label': title,
+      transform: `translate(${this.x(time) + r} ${y}) scale(${r / 9})` },
+    s('title', {}, title), s('circle', { r: 9 }), s('path', { d: 'M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5' }));
+    const absences = robot.absences.flatMap(([from, to]) => [(to ?? this.end) > this.start
+      && s('path', { class: 'gone', d: `M${this.x(Math.max(from, this.start))} ${y}H${this.x(to ?? this.end)}` }),
+    cross(from, 'lost', `${robot.name} was lost`)]);
+    return [...absences, ...robot.faults.map(line => cross(line.at, 'refused', `${robot.name}: ${line.reason}`))];
+  }
+
+  placePlayhead() {
+    this.playhead.style.transform = `translateX(${this.x(this.clock.time)}px)`;
+    this.playhead.hidden = this.clock.time < this.start;
+  }
+
+  /** Keeps the clock's time in view. */
+  follow() {
+    const { time } = this.clock;
+    if (time >= this.start && time <= this.start + this.span + SIMULTANEOUS) return this.placePlayhead();
+    this.start = time - this.span / 4;
+    this.draw();
+  }
+
+  pan(time) {
+    this.start += time;
+    this.draw();
+  }
+
+  /** Zooms around the clock's time where that is in view. */
+  zoomBy(factor) {
+    const share = (this.clock.time - this.start) / this.span;
+    const fixed = share >= 0 && share <= 1 ? share : 0.5;
+    const whole = this.end - this.run.from;
+    this.zoom = clamp(this.zoom * factor, 1, Math.max(1, whole / this.clock.stride / 2));
+    this.pan(fixed * (this.span - whole / this.zoom));
+  }
+
+  click([x], target) {
+    const bar = target.closest('[data-step]');
+    if (bar) this.choose(this.run.steps[bar.dataset.step]);
+    else this.clock.seek(this.start + (x - this.left) / this.unit);
+  }
+
+  choose(step) {
+    const { run } = this;
+    this.chosen = step;
+    const goals = (step.subtasks || []).map(run.subtask).filter(Boolean);
+    const cause = step.waited > 0 && run.steps[step.cause];
+    const changed = step.subtasks && changes(run, step);
+    this.panel.replaceChildren(h('div', {},
+      h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`), ` in time step ${run.when(step)}, ${time(step.t)} after the start.`),
+      step.kind === 'aborted' && h('p', { class: 'no' }, 'The step was aborted.'),
+      cause && h('p', {}, `It waited ${number(step.waited)} until ${cause.robot} ${told(cause, true)}.`),
+      goals.length > 0 && h('p', {}, 'For: ', own(goals.map(subtask => subtask.text).join('; '))),
+      changed && h('p', {}, changed.length ? `It changed: ${changed.join('; ')}.` : 'It changed only the robot’s position.')));
+    const top = this.rowOf.get(step.robot) * this.rowHeight;
+    this.rowsBox.scrollTop = clamp(this.rowsBox.scrollTop, top + this.rowHeight - this.rowsBox.clientHeight, top);
+    this.clock.seek(step.end);
+    this.draw();
+    this.svg.querySelector('.chosen')?.focus({ preventScroll: true });
+  }
+
+  key(event) {
+    const along = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    const across = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    const from = this.chosen && this.run.steps[this.chosen.index];
+    if (event.ctrlKey || event.metaKey) return;
+    if (ZOOM_KEYS[event.key] !== undefined) this.zoomBy(ZOOM_KEYS[event.key]);
+    else if (!along && !across) return this.clock.key(event);
+    else {
+      const next = from ? this.neighbour(from, along, across) : this.run.steps[0];
+      if (next) this.choose(next);
+    }
+    event.preventDefault();
+  }
+
+  neighbour(step, along, across) {
+    const rows = this.rows.filter(robot => robot.steps.length);
+    const row = rows.findIndex(robot => robot.name === step.robot);
+    if (along) return rows[row].steps[rows[row].steps.indexOf(step) + along];
+    return rows[row + across] && least(rows[row + across].steps, other => Math.abs(other.start - step.start));
+  }
 }
 
 const timedFact = ({ fact, holds, time }) => holds ? `${fact} holds from ${number(time)}` : `deadline: ${fact} ends at ${number(time)}`;
 
-function bar(run, step, x, y, unit) {
-  const width = Math.max(3, (step.end - step.start) * unit - 3);
-  const [verb, ...rest] = VERBS[step.action] ? [VERBS[step.action][0], step.args[0] || ''] : [step.action, step.args.join(' ')];
-  const fit = text => text.length * 7.4 > width - 10 ? text.slice(0, Math.max(0, Math.floor((width - 20) / 7.4))) + '…' : text;
-  const texts = width > 34 ? [s('text', { x: 9, y: 17 }, fit(verb)), s('text', { x: 9, y: 32, class: 'thing' }, fit(rest.join(' ')))] : [];
-  const element = s('g', { transform: `translate(${x(step.start) + 1} ${y(step.robot) + 27})`, class: 'done', role: 'button',
-    tabindex: -1, style: `--c:${run.colour(step.robot)}`, 'aria-label': `${step.robot}, time step ${run.when(step)}: ${told(step, true)}` },
-  s('rect', { width, height: 40, rx: 7 }), texts);
-  return { step, element };
+const shorten = (text, width) => text.length * 7 > width ? `${text.slice(0, Math.max(0, Math.floor(width / 7) - 1))}…` : text;
+
+/** Sorted intervals, with those joined that are at most `gap` apart. */
+function joined(spans, gap) {
+  const all = [];
+  for (const [from, to] of spans) {
+    const last = all.at(-1);
+    if (last && from >= last[0] && from - last[1] <= gap) last[1] = Math.max(last[1], to);
+    else all.push([from, to]);
+  }
+  return all;
 }
 
-/** A robot that stands between two of its steps, and for whom. */
-function waits(run, rows, x, y) {
-  return rows.flatMap(robot => {
-    const own = run.applied.filter(step => step.robot === robot).sort((a, b) => a.start - b.start);
-    return own.flatMap((step, i) => {
-      const from = i ? own[i - 1].end : run.base(step.epoch);
-      if (step.start - from < 0.01) return [];
-      const gates = (run.planned(step) || {}).after || [];
-      const whom = unique(gates.map(gate => gate.robot));
-      return [s('path', { d: `M${x(from) + 4} ${y(robot) + 47}H${x(step.start) - 4}`, class: 'wait' },
-        s('title', {}, `${robot} waits${whom.length ? ` for ${list(whom)}` : ''}`))];
-    });
-  });
-}
-
-/** From the step that something was waited for to the one that waited. */
-function arrows(run, rows, x, y) {
-  const done = (epoch, robot, step) => run.applied.find(a => a.epoch === epoch && a.robot === robot && a.step === step);
-  return run.applied.filter(step => rows.includes(step.robot)).flatMap(step =>
-    ((run.planned(step) || {}).after || []).flatMap(gate => {
-      const before = done(step.epoch, gate.robot, gate.step);
-      if (!before || !rows.includes(gate.robot)) return [];
-      // Temporal plans list implied constraints too: only those that delayed the step are drawn.
-      if (run.timed && step.start - before.end > 0.01) return [];
-      const [x1, y1, x2, y2] = [x(before.end) - 3, y(gate.robot) + 47, x(step.start) + 1, y(step.robot) + 47];
-      const bend = Math.max(16, (x2 - x1) / 2);
-      return [s('path', { d: `M${x1} ${y1}C${x1 + bend} ${y1} ${x2 - bend} ${y2} ${x2} ${y2}`, class: 'hand-over', 'marker-end': 'url(#arrow)' },
-        s('title', {}, `${step.robot} can ${told(step)} only after ${gate.robot} ${told(before, true)}`))];
-    }));
-}
-
-/** Refusals, losses, and where the team was planned for anew. */
-function marks(run, rows, x, y, end) {
-  const cross = (px, py, kind, title) => s('g', { class: `mark ${kind}`, transform: `translate(${px} ${py})`, role: 'img', 'aria-label': title },
-    s('title', {}, title), s('circle', { r: 9 }), s('path', { d: 'M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5' }));
-  const at = (line, robot) => {
-    const own = run.applied.filter(step => step.robot === robot && step.t <= line.t);
-    return Math.max(run.base(line.epoch || 0), ...own.map(step => step.end), 0);
-  };
-  const refused = run.refused.filter(line => rows.includes(line.robot)).map(line =>
-    cross(x(at(line, line.robot)) + 12, y(line.robot) + 47, 'refused', `${line.robot} could not ${told(line)}: ${line.reason}`));
-  const lost = rows.filter(run.gone).flatMap(robot => {
-    const line = run.gone(robot);
-    const from = at(line, robot);
-    const back = run.applied.some(step => step.robot === robot && step.t > line.t);
-    return [!back && s('path', { d: `M${x(from) + 14} ${y(robot) + 47}H${x(end)}`, class: 'gone' }),
-      cross(x(from) + 10, y(robot) + 47, 'lost', `${robot} ${line.why || line.how}`)].filter(Boolean);
-  });
-  const anew = run.of('replanned').map(line => s('g', { class: 'anew' }, s('title', {}, `Replanned: ${line.why}`),
-    s('line', { x1: x(run.logical(line.t)), x2: x(run.logical(line.t)), y1: TOP - 10, y2: TOP + rows.length * ROW })));
-  return [...anew, ...refused, ...lost];
-}
-
-/** Steps are buttons: the mouse chooses one, or the arrow keys once one is focused. */
-function walk(run, bars, panel) {
-  const show = index => {
-    const { step, element } = bars[index];
-    bars.forEach(bar => { bar.element.setAttribute('tabindex', -1); bar.element.classList.remove('chosen'); });
-    element.setAttribute('tabindex', 0);
-    element.classList.add('chosen');
-    const goal = ((run.planned(step) || {}).subtasks || []).map(run.subtask).filter(Boolean);
-    const changed = changes(run, step);
-    panel.replaceChildren(h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`),
-      ` in time step ${run.when(step)}, ${time(step.t)} after the start.`),
-    goal.length ? h('p', {}, 'For: ', own(goal.map(subtask => subtask.text).join('; '))) : '',
-    h('p', {}, changed.length ? `It changed: ${changed.join('; ')}.` : 'It changed only the robot’s position.'));
-    document.dispatchEvent(new CustomEvent('moment', { detail: step.end }));
-  };
-  const nearest = (from, key) => {
-    const { step } = bars[from];
-    const same = bar => bar.step.robot === step.robot;
-    const away = bar => Math.abs(bar.step.start - step.start);
-    const row = bar => run.robots.indexOf(bar.step.robot) - run.robots.indexOf(step.robot);
-    const fits = { ArrowRight: b => same(b) && b.step.start > step.start, ArrowLeft: b => same(b) && b.step.start < step.start,
-      ArrowDown: b => row(b) > 0, ArrowUp: b => row(b) < 0 }[key];
-    const cost = bar => Math.abs(row(bar)) * 1e6 + away(bar);
-    return fits && bars.filter(fits).sort((a, b) => cost(a) - cost(b))[0];
-  };
-  bars.forEach(({ element }, index) => {
-    element.addEventListener('click', () => { show(index); element.focus(); });
-    element.addEventListener('keydown', event => {
-      const next = nearest(index, event.key);
-      if (event.key === 'Enter' || event.key === ' ') show(index);
-      else if (next) { show(bars.indexOf(next)); next.element.focus(); }
-      else return;
-      event.preventDefault();
-    });
-  });
-  if (bars.length) bars[0].element.setAttribute('tabindex', 0);
-}
-
-function every_step(run) {
+/** Only a small run has its steps' effects in the page. */
+function stepTable(run) {
+  if (!run.details.length) return run.steps.length > 0 && h('p', { class: 'soft' }, h('code', {}, 'lamma logs'), ' lists every step.');
   const asked = [...run.applied, ...run.refused].sort((a, b) => a.t - b.t);
-  if (!asked.length) return null;
-  const rows = asked.map(step => [
-    step.kind === 'applied' ? run.when(step) : '–', time(step.t), step.robot,
-    step.kind === 'applied' ? told(step, true) : h('span', { class: 'no' }, `could not ${told(step)}`),
-    ((run.planned(step) || {}).subtasks || []).join(', '),
-    step.kind === 'applied' ? changes(run, step).join('; ') : step.reason,
-  ]);
+  const rows = asked.map(step => step.reason === undefined
+    ? [run.when(step), time(step.t), step.robot, told(step, true), step.subtasks.join(', '), changes(run, step).join('; ')]
+    : ['–', time(step.t), step.robot, h('span', { class: 'no' }, `could not ${told(step)}`), '', step.reason]);
   return h('details', { id: 'steps' }, h('summary', {}, `All ${asked.length} steps as a table`),
     table('All steps', ['Time step', 'After', 'Robot', 'Action', 'Sub-task', 'What changed, or why not'], rows));
 }

@@ -1,48 +1,46 @@
-// What happened, from the lines of the record.
+// The page's data (`../data.rs`), unpacked.
 
 const COLOURS = 8;
+/** Steps of a temporal plan that follow each other at once are still this far apart, at most. */
+const SIMULTANEOUS = 0.01;
+const STEP_KINDS = ['working', 'driving', 'aborted', 'open'];
 
-function understand(lines) {
-  lines.sort((a, b) => a.t - b.t);
-  const of = kind => lines.filter(line => line.kind === kind);
-  const last = kind => of(kind).pop();
+function understand(data) {
+  const byKind = new Map();
+  data.lines.forEach(line => append(byKind, line.kind, line));
+  const of = kind => byKind.get(kind) || [];
+  const last = kind => of(kind).at(-1);
   const task = of('task')[0] || { team: [], command: [] };
-  const applied = of('applied');
-  const plans = of('plan');
   const run = {
-    lines, of, last, task, applied, plans,
-    begin: of('begin')[0] || {}, room: of('room')[0], world: of('world')[0], changed: last('world_end'),
-    refused: of('refused').filter(r => r.cause === 'precondition' || r.cause === 'not_allowed'),
+    ...data, of, last, task, live: Boolean(data.version),
+    begin: of('begin')[0] || {}, changed: last('world_end'), refused: of('refused'), plans: of('plan'),
     understood: last('understood') || { subtasks: [] }, outcome: last('outcome'), end: last('end'),
-    robots: task.team.map(member => member.name),
+    household: Boolean(task.scene), literals: (last('timed_literals') || {}).literals || [],
+    count: kind => data.counts[kind] || 0,
   };
-  run.household = Boolean(task.scene);
-  run.literals = (last('timed_literals') || {}).literals || [];
-  run.missions = of('mission');
-  run.aborted = of('aborted');
-  run.timed = run.literals.length > 0 || applied.some(step => step.end - step.start !== 1)
-    || plans.some(plan => plan.steps.some(step => step.duration !== 1));
+  run.team = data.team.map((robot, i) => ({ ...robot, colour: `var(--r${i % COLOURS})`, steps: [], planned: [], faults: [],
+    battery: robot.battery && data.numbers[robot.battery], batteryName: robot.battery && atom(robot.battery)[0] }));
+  run.robots = run.team.map(robot => robot.name);
+  const byName = new Map(run.team.map(robot => [robot.name, robot]));
+  const acts = data.acts.map(([action, ...args]) => ({ action, args }));
+  run.steps = data.steps.map(([robot, start, end, act, ms, kind, waited, back], index) => {
+    const step = { index, robot: run.robots[robot], start, end, ...acts[act], t: ms * 1e3, kind: STEP_KINDS[kind], waited,
+      cause: back ? index - back : null, ...data.details[index] };
+    run.team[robot].steps.push(step);
+    return step;
+  });
+  run.planned = data.planned.map(([robot, start, end, executed]) => {
+    const step = { start, end, executed };
+    run.team[robot].planned.push(step);
+    return step;
+  });
+  [...run.refused, ...of('aborted'), ...of('in_doubt')].forEach(line => byName.get(line.robot)?.faults.push(line));
+  run.applied = run.steps.filter(step => step.kind === 'working' || step.kind === 'driving');
+  run.fullCharge = run.team.flatMap(robot => robot.battery || []).reduce((most, [, value]) => Math.max(most, value), 1e-9);
+  run.timed = run.literals.length > 0 || [...run.applied, ...run.planned].some(step => step.end - step.start !== 1);
   run.when = step => run.timed ? `${number(step.start)} to ${number(step.end)}` : number(step.start + 1);
-  // A durative step's start effects are recorded when it begins.
-  for (const begun of of('begun')) {
-    const step = applied.find(a => a.epoch === begun.epoch && a.robot === begun.robot && a.step === begun.step);
-    if (!step) continue;
-    const net = (kept, undone) => [...(begun[kept] || []).filter(fact => !(step[undone] || []).includes(fact)),
-      ...(step[kept] || []).filter(fact => !(begun[undone] || []).includes(fact))];
-    [step.added, step.deleted] = [net('added', 'deleted'), net('deleted', 'added')];
-  }
-  run.length = applied.reduce((end, step) => Math.max(end, step.end), 0);
-  /** The logical time when something happened: all that was applied before had ended. */
-  run.logical = t => applied.reduce((end, step) => step.t <= t ? Math.max(end, step.end) : end, 0);
-  /** When an epoch begins on the logical clock. */
-  run.base = epoch => applied.reduce((end, step) => step.epoch < epoch ? Math.max(end, step.end) : end, 0);
-  run.planned = step => {
-    const plan = plans.find(plan => plan.epoch === step.epoch);
-    return plan && plan.steps.find(p => p.robot === step.robot && p.step === step.step);
-  };
   run.subtask = id => run.understood.subtasks.find(subtask => subtask.id === id);
-  run.colour = robot => `var(--r${Math.max(0, run.robots.indexOf(robot)) % COLOURS})`;
-  run.gone = robot => of('lost').find(line => line.robot === robot) || of('died').find(line => line.name === robot);
+  run.colour = robot => (byName.get(robot) || { colour: 'var(--r0)' }).colour;
   return run;
 }
 

@@ -3,25 +3,18 @@
 const MOST_FLUENTS = 24;
 
 function numbers(run) {
-  const series = new Map();
-  for (const line of run.of('numbers')) {
-    for (const [name, value] of Object.entries(line.values).filter(([, value]) => Number.isFinite(value))) {
-      if (!series.has(name)) series.set(name, []);
-      series.get(name).push([line.time, value]);
-    }
-  }
-  const changing = [...series].filter(([, points]) => points.some(([, value]) => value !== points[0][1]));
+  const changing = Object.entries(run.numbers).filter(([, points]) => points.some(([, value]) => value !== points[0][1]));
   if (!changing.length) return null;
-  const end = Math.max(1, run.length, ...run.of('numbers').map(line => line.time));
+  const shown = changing.slice(0, MOST_FLUENTS);
+  const end = Math.max(1, run.length, ...shown.map(([, points]) => points.at(-1)[0]));
   return section('numbers', 'Numeric values', 'Each fluent that changed, over the time of the plan.',
-    h('div', { class: 'fluents' }, changing.slice(0, MOST_FLUENTS).map(([name, points]) => fluent(run, name, points, end))),
-    changing.length > MOST_FLUENTS && h('p', {}, `${changing.length - MOST_FLUENTS} more are in the event log.`));
+    h('div', { class: 'fluents' }, shown.map(([name, points]) => fluent(run, name, points, end))),
+    run.changing_numbers > shown.length && h('p', {}, `${run.changing_numbers - shown.length} more are in the event log.`));
 }
 
 function fluent(run, name, points, end) {
-  points.sort((a, b) => a[0] - b[0]);
   const values = points.map(([, value]) => value);
-  const [low, high] = [Math.min(0, ...values), Math.max(0, ...values)];
+  const [low, high] = [Math.min, Math.max].map(pick => values.reduce((a, b) => pick(a, b), 0));
   const x = t => 44 + 220 * t / end;
   const y = value => 110 - 100 * (value - low) / (high - low);
   const label = (px, py, anchor, value) => s('text', { x: px, y: py, class: 'tick-label', 'text-anchor': anchor }, number(value));

@@ -34,7 +34,7 @@ function meaning(run) {
       (subtask.after || []).length > 0 && h('span', { class: 'soft' }, ` after ${list(subtask.after)}`)),
     subtask.goal !== subtask.text && h('code', {}, subtask.goal)));
   return section('meaning', run.task.instruction ? 'What was understood' : 'Goal', null, sentence,
-    h('ol', { class: 'subtasks' }, items),
+    folded('ol', { class: 'subtasks' }, items, 12, 'sub-task'), leftOut(run.understood.left_out, 'sub-task'),
     assumptions.length > 0 && [h('h3', {}, 'Assumptions'), h('ul', {}, assumptions.map(text => h('li', {}, own(text))))],
     bans.length > 0 && [h('h3', {}, 'Prohibitions'), h('ul', {}, bans.map(text => h('li', {}, own(text))))]);
 }
@@ -42,7 +42,7 @@ function meaning(run) {
 /** Who it went to in the plan, if that is no longer the one it was awarded to. */
 function does(run, award) {
   const plan = run.plans.find(plan => plan.t >= award.t);
-  return plan ? unique(plan.steps.filter(step => (step.subtasks || []).includes(award.subtask)).map(step => step.robot)) : [];
+  return plan?.robots[award.subtask] || [];
 }
 
 function awards(run) {
@@ -60,10 +60,11 @@ function awards(run) {
     const changed = doing.length && !doing.includes(award.winner)
       ? ` In the plan ${list(doing)} ${doing.length > 1 ? 'do' : 'does'} it: the team finishes sooner that way.` : '';
     return [[own(text), text !== award.goal && h('code', { class: 'goal' }, award.goal)], h('strong', {}, award.winner), sentence(award) + changed,
-      others.join(', ') || 'nobody', unable.length ? h('ul', { class: 'plain' }, unable) : 'nobody'];
+      (others.join(', ') || 'nobody') + (award.bids_left_out ? `, and ${award.bids_left_out} more` : ''),
+      unable.length ? h('ul', { class: 'plain' }, unable, award.unable_left_out && h('li', {}, `and ${award.unable_left_out} more`)) : 'nobody'];
   };
   // Each time the team is planned for anew, the rest is given out again.
-  const anew = run.of('replanned').filter(line => all.some(award => award.t > line.t));
+  const anew = run.of('replanned').filter(line => all.at(-1).t > line.t);
   const since = award => anew.filter(line => line.t < award.t).length;
   const tables = [undefined, ...anew].map((line, turn) => {
     const rows = all.filter(award => since(award) === turn).map(row);
@@ -71,5 +72,7 @@ function awards(run) {
     return rows.length > 0 && [line && h('h3', {}, caption),
       table(caption, ['Sub-goal', 'Assigned to', 'Reason', 'Other bids', 'Unable'], rows)];
   });
-  return section('awards', 'Task allocation', 'A bid is the cost of a plan in the robot’s own domain.', tables);
+  return section('awards', 'Task allocation', 'A bid is the cost of a plan in the robot’s own domain.',
+    all.length > 12 ? h('details', {}, h('summary', {}, plural(all.length, 'award')), tables) : tables,
+    leftOut(run.count('awarded') - all.length, 'award'));
 }

@@ -1,0 +1,79 @@
+//! A standing team's missions, each in its last state.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use serde::Serialize;
+use serde_json::Value;
+
+/// Rows of the table, for missions that succeeded and for the others.
+const MOST_DONE: usize = 200;
+const MOST_OTHERS: usize = 5_000;
+
+struct Mission {
+    state: String,
+    is_final: bool,
+    /// Of its last event; 0 if the log no longer has one.
+    t: u64,
+    /// Its status as JSON text, which is smaller than a parsed value.
+    status: String,
+}
+
+#[derive(Default)]
+pub(crate) struct Missions {
+    by_id: BTreeMap<String, Mission>,
+    open: usize,
+}
+
+#[derive(Serialize)]
+pub(crate) struct MissionTable<'a> {
+    total: usize,
+    states: BTreeMap<&'a str, usize>,
+    rows: Vec<Value>,
+}
+
+impl Missions {
+    /// Those of the team's archive, which outlasts the rotations of the log.
+    pub fn archived(folder: &Path) -> Missions {
+        let mut missions = Missions::default();
+        for file in std::fs::read_dir(folder.join("missions")).into_iter().flatten().flatten() {
+            let text = std::fs::read(file.path()).unwrap_or_default();
+            let lines = text.split(|byte| *byte == b'\n');
+            lines
+                .filter_map(|line| serde_json::from_slice(line).ok())
+                .for_each(|status| missions.update(&status));
+        }
+        missions
+    }
+
+    pub fn update(&mut self, status: &Value) {
+        let (Some(id), Some(state)) = (status["id"].as_str(), status["state"].as_str()) else { return };
+        let is_final = ["done", "failed", "cancelled"].contains(&state);
+        let t = status["t"].as_u64().unwrap_or(0);
+        let mission = Mission { state: state.into(), is_final, t, status: status.to_string() };
+        let was_open = self.by_id.insert(id.into(), mission).is_some_and(|old| !old.is_final);
+        self.open = self.open + usize::from(!is_final) - usize::from(was_open);
+    }
+
+    pub fn exist(&self) -> bool {
+        !self.by_id.is_empty()
+    }
+
+    pub fn any_open(&self) -> bool {
+        self.open > 0
+    }
+
+    pub fn table(&self) -> MissionTable<'_> {
+        let mut states = BTreeMap::new();
+        for mission in self.by_id.values() {
+            *states.entry(mission.state.as_str()).or_default() += 1;
+        }
+        let mut all: Vec<&Mission> = self.by_id.values().collect();
+        all.sort_by_key(|mission| (mission.is_final, mission.state != "failed", Reverse(mission.t)));
+        let (done, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|mission| mission.state == "done");
+        let listed = others.into_iter().take(MOST_OTHERS).chain(done.into_iter().take(MOST_DONE));
+        let rows = listed.filter_map(|mission| serde_json::from_str(&mission.status).ok()).collect();
+        MissionTable { total: self.by_id.len(), states, rows }
+    }
+}

@@ -1,0 +1,157 @@
+//! Where robots and objects were over time.
+
+use std::collections::BTreeMap;
+
+use lamma_protocol::record::Change;
+
+use super::names::{Names, words};
+use super::site::Site;
+
+/// A robot's way to a place. The first of a track is where it starts.
+#[derive(Clone, Copy)]
+pub(crate) struct Move {
+    pub start: f64,
+    pub end: f64,
+    pub place: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Holder {
+    Place(usize),
+    Robot(usize),
+    Nowhere,
+}
+
+#[derive(Default)]
+pub(crate) struct Thing {
+    /// From when it was where.
+    pub history: Vec<(f64, Holder)>,
+    /// The things that are in it, and move with it.
+    contents: Vec<usize>,
+    container: Option<usize>,
+}
+
+/// The predicates that say where something is.
+pub(crate) struct Predicates {
+    /// With the index of the robot's argument.
+    pub robot_at: BTreeMap<String, usize>,
+    /// These relate an object to a place or a robot.
+    pub object_at: Vec<String>,
+    /// Whether they may also put their first argument into another object.
+    pub nested: bool,
+}
+
+pub(crate) struct Motion {
+    pub site: Site,
+    predicates: Predicates,
+    tracks: Vec<Vec<Move>>,
+    pub thing_names: Names,
+    pub things: Vec<Thing>,
+}
+
+impl Motion {
+    pub fn new(site: Site, predicates: Predicates) -> Motion {
+        Motion { site, predicates, tracks: Vec::new(), thing_names: Names::default(), things: Vec::new() }
+    }
+
+    pub fn track(&self, robot: usize) -> &[Move] {
+        self.tracks.get(robot).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn place_of_robot(&self, robot: usize) -> Option<usize> {
+        self.track(robot).last().map(|last| last.place)
+    }
+
+    /// The place of this name, or the one where the thing of this name lies.
+    pub fn place_of(&self, name: &str) -> Option<usize> {
+        match self.thing_names.find(name).map(|thing| self.holder(thing)) {
+            Some(Holder::Place(place)) => Some(place),
+            _ => self.site.places.find(name),
+        }
+    }
+
+    pub fn move_robot(&mut self, robot: usize, to: Move) {
+        if self.place_of_robot(robot) != Some(to.place) {
+            self.tracks.resize_with(self.tracks.len().max(robot + 1), Vec::new);
+            self.tracks[robot].push(to);
+        }
+    }
+
+    /// A robot that is added to a standing team has its facts before its process, and was taken for a thing.
+    pub fn becomes_robot(&mut self, name: &str, robot: usize, time: f64) {
+        let Some(thing) = self.thing_names.find(name) else { return };
+        if let Holder::Place(place) = self.holder(thing) {
+            self.move_robot(robot, Move { start: time, end: time, place });
+        }
+        self.things[thing].history.clear();
+    }
+
+    /// Follows a change that took from `start` to `end`. A robot that is nowhere is still drawn where it was.
+    pub fn apply(&mut self, start: f64, end: f64, change: &Change, robots: &Names) {
+        let [deleted, added] = [&change.deleted, &change.added]
+            .map(|facts| Vec::from_iter(facts.iter().filter_map(|fact| self.relation(fact, robots))));
+        for (subject, _) in added.iter().filter(|(subject, _)| robots.find(subject).is_none()) {
+            self.thing_names.insert(subject);
+        }
+        self.things.resize_with(self.thing_names.all().len(), Thing::default);
+        for (subject, _) in deleted {
+            if let Some(thing) = self.thing_names.find(subject) {
+                self.put(thing, end, Holder::Nowhere, None);
+            }
+        }
+        for (subject, holder) in &added {
+            let place = self.site.places.find(holder);
+            if let (Some(robot), Some(place)) = (robots.find(subject), place) {
+                self.move_robot(robot, Move { start, end, place });
+            } else if let Some(thing) = self.thing_names.find(subject) {
+                let direct = robots.find(holder).map(Holder::Robot).or(place.map(Holder::Place));
+                let container = self.thing_names.find(holder).filter(|_| direct.is_none());
+                let inherited = container.map_or(Holder::Nowhere, |container| self.holder(container));
+                self.put(thing, end, direct.unwrap_or(inherited), container);
+            }
+        }
+    }
+
+    /// Who is in or at what, by this fact.
+    fn relation<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, String)> {
+        let (predicate, args) = words(fact);
+        let is = |name: &String| name.eq_ignore_ascii_case(predicate);
+        let split = |at: usize| Some((*args.get(at)?, [&args[..at], &args[at + 1..]].concat().join(" ")));
+        if let Some((_, at)) = self.predicates.robot_at.iter().find(|(name, _)| is(name)) {
+            return split(*at);
+        }
+        if !self.predicates.object_at.iter().any(is) {
+            return None;
+        }
+        let is_place = |name: &str| self.site.places.find(name).is_some();
+        if let Some(robot) = args.iter().find(|arg| robots.find(arg).is_some()) {
+            let load = args.iter().find(|arg| robots.find(arg).is_none() && !is_place(arg))?;
+            return Some((load, (*robot).to_owned()));
+        }
+        let placed =
+            (0..args.len()).filter_map(split).find(|(thing, place)| is_place(place) && !is_place(thing));
+        placed.or_else(|| split(0).filter(|_| self.predicates.nested))
+    }
+
+    fn holder(&self, thing: usize) -> Holder {
+        self.things[thing].history.last().map_or(Holder::Nowhere, |(_, holder)| *holder)
+    }
+
+    fn put(&mut self, thing: usize, time: f64, holder: Holder, container: Option<usize>) {
+        if let Some(old) = std::mem::replace(&mut self.things[thing].container, container) {
+            self.things[old].contents.retain(|other| *other != thing);
+        }
+        if let Some(container) = container {
+            self.things[container].contents.push(thing);
+        }
+        let mut moved = vec![thing];
+        while let Some(next) = moved.pop() {
+            if self.holder(next) != holder {
+                let Thing { history, contents, .. } = &mut self.things[next];
+                history.pop_if(|(since, _)| *since >= time);
+                history.push((time, holder));
+                moved.extend(contents.iter());
+            }
+        }
+    }
+}

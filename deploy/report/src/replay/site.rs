@@ -1,0 +1,102 @@
+//! What a map shows that does not move: places with positions, lanes and floor tiles.
+
+use std::collections::{BTreeSet, HashSet};
+
+use lamma_team::record::internal::MapEntry;
+
+use super::layout::{Point, distance, layout};
+use super::names::Names;
+
+#[derive(Default)]
+pub(crate) struct Site {
+    pub places: Names,
+    pub positions: Vec<Point>,
+    /// Where a robot stands that is at the place.
+    pub stands: Vec<Point>,
+    pub lanes: Vec<Lane>,
+    /// The centres of the squares of the floor.
+    pub tiles: Vec<Point>,
+    pub tile_side: f64,
+    /// Each place is a tile, with lanes to exactly its neighbours.
+    pub is_grid: bool,
+    /// The usual distance between neighbouring places.
+    pub spacing: f64,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Lane {
+    pub from: usize,
+    pub to: usize,
+    pub both_ways: bool,
+}
+
+impl Site {
+    pub fn of_map(map: &MapEntry) -> Option<Site> {
+        let mut site = Site::default();
+        for place in &map.places {
+            site.places.insert(place);
+        }
+        let count = site.places.all().len();
+        if count == 0 || count != map.places.len() {
+            return None;
+        }
+        let is_lane = |&(from, to, _): &(usize, usize, f64)| from != to && from < count && to < count;
+        let mut edges: Vec<(usize, usize, f64)> = map.lanes.iter().copied().filter(is_lane).collect();
+        let directed: BTreeSet<(usize, usize)> = edges.iter().map(|&(from, to, _)| (from, to)).collect();
+        if !map.direct {
+            // Lanes of one length leave the most room for names.
+            edges.iter_mut().for_each(|edge| edge.2 = 1.0);
+            let lanes = directed.iter().map(|&(from, to)| Lane {
+                from,
+                to,
+                both_ways: directed.contains(&(to, from)),
+            });
+            site.lanes = lanes.filter(|lane| !lane.both_ways || lane.from < lane.to).collect();
+        }
+        let given: Vec<Option<Point>> =
+            (0..count).map(|at| map.positions.get(at).copied().flatten()).collect();
+        site.positions = layout(&given, &edges);
+        site.stands.clone_from(&site.positions);
+        site.spacing = site.usual_distance();
+        if site.is_complete_grid() {
+            site.lanes.clear();
+            site.tiles.clone_from(&site.positions);
+            site.tile_side = 1.0;
+            site.is_grid = true;
+        }
+        Some(site)
+    }
+
+    /// The lower left and the upper right corner.
+    pub fn bounds(&self) -> [Point; 2] {
+        let points = || self.positions.iter().chain(&self.tiles);
+        let low = [0, 1].map(|axis| points().map(|point| point[axis]).fold(f64::INFINITY, f64::min));
+        let high = [0, 1].map(|axis| points().map(|point| point[axis]).fold(f64::NEG_INFINITY, f64::max));
+        let overhang = self.tile_side / 2.0;
+        [low.map(|value| value - overhang), high.map(|value| value + overhang)]
+    }
+
+    fn length(&self, lane: &Lane) -> f64 {
+        distance(self.positions[lane.from], self.positions[lane.to])
+    }
+
+    fn usual_distance(&self) -> f64 {
+        let mut lengths: Vec<f64> =
+            self.lanes.iter().map(|lane| self.length(lane)).filter(|l| *l > 0.0).collect();
+        lengths.sort_by(f64::total_cmp);
+        let [low, high] = self.bounds();
+        let spread = distance(low, high) / (2.0 * self.positions.len() as f64).sqrt();
+        lengths.get(lengths.len() / 3).copied().unwrap_or(if spread > 0.0 { spread } else { 1.0 })
+    }
+
+    fn is_complete_grid(&self) -> bool {
+        let cells: HashSet<(i64, i64)> = self.positions.iter().map(|&[x, y]| (x as i64, y as i64)).collect();
+        let neighbours =
+            cells.iter().flat_map(|&(x, y)| [(x.saturating_add(1), y), (x, y.saturating_add(1))]);
+        !self.lanes.is_empty()
+            && cells.len() == self.positions.len()
+            && self.positions.iter().flatten().all(|value| value.fract() == 0.0)
+            && self.lanes.iter().all(|lane| lane.both_ways && self.length(lane) == 1.0)
+            && neighbours.filter(|cell| cells.contains(cell)).count() == self.lanes.len()
+    }
+}

@@ -1,0 +1,287 @@
+//! The data of a run's page, which `page/model.js` unpacks. What a run has thousands of is stored as rows of numbers.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
+
+use crate::replay::Replay;
+use crate::replay::analysis::{Analysis, Usage};
+use crate::replay::facts::Spans;
+use crate::replay::missions::MissionTable;
+use crate::replay::motion::{Holder, Motion, Thing};
+use crate::replay::names::words;
+use crate::replay::run::Run;
+use crate::replay::steps::Kind;
+
+/// Up to this many steps, the page has each one's effects and all plans.
+const MOST_DETAILED: usize = 500;
+const MOST_PLOTS: usize = 24;
+const MOST_BOXES: usize = 120;
+
+/// A time or a coordinate, written with three decimals at most.
+#[derive(Clone, Copy)]
+struct Short(f64);
+
+impl Serialize for Short {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let rounded = (self.0 * 1e3).round() / 1e3;
+        if rounded.fract() == 0.0 {
+            serializer.serialize_i64(rounded as i64)
+        } else {
+            serializer.serialize_f64(rounded)
+        }
+    }
+}
+
+/// Robot, start, end, index of the action, wall time in ms, kind, time waited, and how many rows back its cause is.
+#[derive(Serialize)]
+struct StepRow(usize, Short, Short, usize, u64, u8, Short, usize);
+
+/// Robot, start, end, and whether it was executed.
+#[derive(Serialize)]
+struct PlannedRow(usize, Short, Short, bool);
+
+#[derive(Serialize)]
+struct Member<'a> {
+    name: &'a str,
+    /// Start, end and place of each move.
+    track: Vec<(Short, Short, usize)>,
+    absences: Vec<(Short, Option<Short>)>,
+    has_steps_left: bool,
+    /// Its charge among the numbers.
+    battery: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+pub(super) struct Data<'a> {
+    /// Of a live page: it changes when the data does.
+    version: Option<u64>,
+    running: bool,
+    from: Short,
+    length: Short,
+    lines: Vec<&'a Value>,
+    counts: &'a BTreeMap<String, usize>,
+    phases: &'a [(String, u64)],
+    missions: MissionTable<'a>,
+    team: Vec<Member<'a>>,
+    /// Each ground action once: its name, then its arguments.
+    acts: Vec<Vec<&'a str>>,
+    steps: Vec<StepRow>,
+    details: Vec<Value>,
+    planned: Vec<PlannedRow>,
+    map: Option<Value>,
+    boxes: Vec<Value>,
+    goals: Vec<Value>,
+    numbers: BTreeMap<&'a str, Vec<(Short, Short)>>,
+    changing_numbers: usize,
+    analysis: Value,
+}
+
+impl Data<'_> {
+    pub fn of(replay: &Replay, version: Option<u64>) -> Data<'_> {
+        let run = &replay.run;
+        let analysis = Analysis::of(run);
+        let (acts, steps) = steps(run, &analysis);
+        let team = team(run);
+        let changes = |samples: &[(f64, f64)]| samples.iter().any(|(_, value)| *value != samples[0].1);
+        let changing =
+            || run.numbers.iter().filter(|(_, samples)| changes(samples)).map(|(term, _)| term.as_str());
+        let shown = changing().take(MOST_PLOTS).chain(team.iter().filter_map(|member| member.battery));
+        let numbers = shown.map(|term| (term, samples(&run.numbers[term]))).collect();
+        Data {
+            version,
+            running: replay.is_running(),
+            from: Short(run.start()),
+            length: Short(run.steps.now()),
+            lines: run.notes.lines(),
+            counts: &run.notes.counts,
+            phases: &run.phases,
+            missions: run.missions.table(),
+            team,
+            acts,
+            steps,
+            details: details(run),
+            planned: planned(run),
+            map: run.motion.as_ref().map(|motion| map(run, motion)),
+            boxes: if run.motion.is_none() { boxes(run) } else { Vec::new() },
+            goals: goals(run),
+            numbers,
+            changing_numbers: changing().count(),
+            analysis: findings(run, &analysis),
+        }
+    }
+}
+
+fn spans(spans: &Spans) -> Vec<(Short, Option<Short>)> {
+    spans.0.iter().map(|span| (Short(span.from), span.to.map(Short))).collect()
+}
+
+fn samples(samples: &[(f64, f64)]) -> Vec<(Short, Short)> {
+    let mut sorted: Vec<_> = samples.iter().map(|&(time, value)| (Short(time), Short(value))).collect();
+    sorted.sort_by(|a, b| a.0.0.total_cmp(&b.0.0));
+    sorted
+}
+
+fn team(run: &Run) -> Vec<Member<'_>> {
+    let mut batteries = HashMap::new();
+    // One that starts at 0 counts what is used, and would look empty when it is full.
+    for (term, _) in run.numbers.iter().filter(|(_, samples)| samples[0].1 > 0.0) {
+        let (function, args) = words(term);
+        if let [robot] = args[..]
+            && run.batteries.iter().any(|battery| battery.eq_ignore_ascii_case(function))
+        {
+            batteries.entry(run.robot_names.find(robot)).or_insert(term.as_str());
+        }
+    }
+    let members = run.robot_names.all().iter().zip(&run.robots).enumerate().map(|(index, (name, robot))| {
+        let track = run.motion.iter().flat_map(|motion| motion.track(index));
+        Member {
+            name,
+            track: track.map(|to| (Short(to.start), Short(to.end), to.place)).collect(),
+            absences: spans(&robot.absent),
+            has_steps_left: run.has_steps_left(index),
+            battery: batteries.get(&Some(index)).copied(),
+        }
+    });
+    members.collect()
+}
+
+fn steps<'a>(run: &'a Run, analysis: &Analysis) -> (Vec<Vec<&'a str>>, Vec<StepRow>) {
+    let (mut acts, mut known, mut rows) = (Vec::new(), HashMap::new(), Vec::new());
+    for (index, (step, delay)) in run.steps.all.iter().zip(&analysis.delays).enumerate() {
+        let applied = &step.applied;
+        let act = *known.entry((&applied.action, &applied.args)).or_insert_with(|| {
+            acts.push(std::iter::once(&applied.action).chain(&applied.args).map(String::as_str).collect());
+            acts.len() - 1
+        });
+        let kind = match step.kind {
+            Kind::Working => 0,
+            Kind::Driving => 1,
+            Kind::Aborted => 2,
+            Kind::Open => 3,
+        };
+        let back = delay.cause.map_or(0, |cause| index - cause);
+        let (start, end) = (Short(applied.start), Short(applied.end));
+        rows.push(StepRow(step.id.robot, start, end, act, step.t / 1000, kind, Short(delay.waited), back));
+    }
+    (acts, rows)
+}
+
+fn details(run: &Run) -> Vec<Value> {
+    let steps = run.steps.all.iter().filter(|_| run.steps.all.len() <= MOST_DETAILED);
+    let details = steps.map(|step| {
+        let subtasks = run.steps.planned.get(&step.id).map_or(&[][..], |planned| &planned.subtasks);
+        let change = &step.applied.change;
+        json!({"added": change.added, "deleted": change.deleted, "subtasks": subtasks})
+    });
+    details.collect()
+}
+
+/// Of a large run, only what is left of the last plan.
+fn planned(run: &Run) -> Vec<PlannedRow> {
+    let steps = &run.steps;
+    let last_epoch = steps.planned.keys().map(|id| id.epoch).max();
+    let is_small = steps.all.len() <= MOST_DETAILED && steps.planned.len() <= 4 * MOST_DETAILED;
+    let rows = steps.planned.iter().filter_map(|(id, planned)| {
+        let executed = steps.find(*id).is_some();
+        let start = steps.epoch_start(id.epoch) + planned.start;
+        let shown = is_small || !executed && Some(id.epoch) == last_epoch;
+        shown.then_some(PlannedRow(id.robot, Short(start), Short(start + planned.duration), executed))
+    });
+    let mut rows: Vec<PlannedRow> = rows.collect();
+    rows.sort_by(|a, b| {
+        a.0.cmp(&b.0).then(a.1.0.total_cmp(&b.1.0)).then(a.2.0.total_cmp(&b.2.0)).then(a.3.cmp(&b.3))
+    });
+    rows
+}
+
+fn map(run: &Run, motion: &Motion) -> Value {
+    let site = &motion.site;
+    let worked = run.steps.all.iter().filter(|step| step.kind == Kind::Working || run.is_household);
+    let used: BTreeSet<usize> = worked.filter_map(|step| step.place).collect();
+    let places = site.places.all().iter().enumerate().map(|(index, name)| {
+        let (at, stand) = (site.positions[index], site.stands[index]);
+        let mut place = json!({"name": name, "at": at.map(Short), "used": used.contains(&index)});
+        if stand != at {
+            place["stand"] = json!(stand.map(Short));
+        }
+        place
+    });
+    let code = |holder: Holder| match holder {
+        Holder::Place(place) => place as i64,
+        Holder::Nowhere => -1,
+        Holder::Robot(robot) => -2 - robot as i64,
+    };
+    // A room has dozens of things that the task is not about. What is never at a place is a part of its robot.
+    let is_shown = |thing: &Thing| {
+        let is_placed = thing.history.iter().any(|(_, holder)| matches!(holder, Holder::Place(_)));
+        is_placed && (!run.is_household || thing.history.len() > 1)
+    };
+    let things = motion.thing_names.all().iter().zip(&motion.things);
+    let things = things.filter(|(_, thing)| is_shown(thing)).map(|(name, thing)| {
+        let history: Vec<_> =
+            thing.history.iter().map(|&(time, holder)| (Short(time), code(holder))).collect();
+        json!({"name": name, "history": history})
+    });
+    json!({
+        "places": Value::from_iter(places), "things": Value::from_iter(things),
+        "lanes": Vec::from_iter(site.lanes.iter().map(|lane| (lane.from, lane.to, lane.both_ways))),
+        "tiles": Vec::from_iter(site.tiles.iter().map(|tile| tile.map(Short))), "tile": site.tile_side,
+        "grid": site.is_grid, "spacing": site.spacing, "bounds": site.bounds(),
+    })
+}
+
+/// A fact belongs to its robot, or else to its last argument.
+fn boxes(run: &Run) -> Vec<Value> {
+    let mut contents: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
+    for (fact, held) in run.facts.all() {
+        let (predicate, mut args) = words(fact);
+        let robot = args.iter().position(|arg| run.robot_names.find(arg).is_some());
+        let owner = robot.or(args.len().checked_sub(1)).map_or("the world", |at| args.remove(at));
+        args.insert(0, predicate);
+        let items = spans(held).into_iter().map(|(from, to)| json!([args.join(" "), from, to]));
+        contents.entry(owner).or_default().extend(items);
+    }
+    let robots = run.robot_names.all().iter().take(MOST_BOXES / 2);
+    let mut boxes: Vec<_> =
+        robots.map(|name| (name.as_str(), contents.remove(name.as_str()).unwrap_or_default())).collect();
+    let mut others: Vec<_> =
+        contents.into_iter().filter(|(name, _)| run.robot_names.find(name).is_none()).collect();
+    // s2 comes before s10.
+    others.sort_by_key(|(name, _)| (name.trim_end_matches(|c: char| c.is_ascii_digit()), name.len()));
+    boxes.extend(others);
+    let boxes = boxes.into_iter().take(MOST_BOXES).filter(|_| run.facts.all().next().is_some());
+    boxes.map(|(name, contents)| json!({"name": name, "contents": contents})).collect()
+}
+
+fn goals(run: &Run) -> Vec<Value> {
+    let goals = run.facts.goals().map(|(goal, open)| {
+        let args = words(&goal.fact).1;
+        let motion = run.motion.as_ref();
+        let place = motion.and_then(|motion| args.iter().rev().find_map(|arg| motion.site.places.find(arg)));
+        let thing = motion.and_then(|motion| {
+            let things = &motion.thing_names;
+            args.iter().find_map(|arg| things.find(arg)).map(|thing| &things.all()[thing])
+        });
+        let text = if goal.positive { goal.fact.clone() } else { format!("(not {})", goal.fact) };
+        json!({"text": text, "place": place, "thing": thing, "open": spans(&open)})
+    });
+    goals.collect()
+}
+
+fn findings(run: &Run, analysis: &Analysis) -> Value {
+    let robots = analysis.robots.iter().map(|time| {
+        let idle = (analysis.span - time.working - time.driving - time.waiting).max(0.0);
+        [time.working, time.driving, time.waiting, idle].map(Short)
+    });
+    let usage =
+        |usage: &Usage| json!({"name": usage.name, "busy": Short(usage.busy), "waited": Short(usage.waited)});
+    json!({
+        "span": analysis.span, "robots": Vec::from_iter(robots), "path": analysis.path,
+        "resources": Value::from_iter(analysis.resources.iter().map(usage)),
+        "places": Value::from_iter(analysis.places.iter().map(usage)),
+        "bottleneck": analysis.bottleneck.as_ref().map(ToString::to_string),
+        "path_summary": analysis.path_summary(run),
+    })
+}

@@ -1,0 +1,69 @@
+//! The page: its style, its script and its data in one HTML text.
+
+use lamma_team::error::Failure;
+use serde::Serialize;
+
+const STYLE: &str = include_str!("page/style.css");
+const SCRIPT: &str = concat!(
+    include_str!("page/base.js"),
+    include_str!("page/input.js"),
+    include_str!("page/model.js"),
+    include_str!("page/state.js"),
+    include_str!("page/clock.js"),
+    include_str!("page/verdict.js"),
+    include_str!("page/floor.js"),
+    include_str!("page/map.js"),
+    include_str!("page/boxes.js"),
+    include_str!("page/gantt.js"),
+    include_str!("page/why.js"),
+    include_str!("page/numbers.js"),
+    include_str!("page/missions.js"),
+    include_str!("page/words.js"),
+    include_str!("page/figures.js"),
+    include_str!("page/suite.js"),
+    include_str!("page/main.js"),
+);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Page {
+    Run,
+    /// The only one that may ask its server for data.
+    LiveRun,
+    Suite,
+}
+
+impl Page {
+    pub fn of(self, data: &impl Serialize) -> Result<String, Failure> {
+        Ok(self.of_json(&serde_json::to_string(data).map_err(Failure::fault)?))
+    }
+
+    /// What users wrote is in the page as JSON, where no `<` is left that could end the element.
+    pub fn of_json(self, json: &str) -> String {
+        let (id, title) = match self {
+            Page::Run | Page::LiveRun => ("record", "Report of a run"),
+            Page::Suite => ("suite", "Report of many runs"),
+        };
+        let connect = if self == Page::LiveRun { "; connect-src 'self'" } else { "" };
+        let data = json.replace('<', "\\u003c");
+        format!(
+            r#"<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'{connect}">
+<title>{title} · lamma</title>
+<style>
+{STYLE}</style>
+</head>
+<body>
+<main id="page"><p>This page draws itself with a script, which is switched off or has failed.</p></main>
+<script type="application/json" id="{id}">{data}</script>
+<script>
+{SCRIPT}</script>
+</body>
+</html>
+"#
+        )
+    }
+}

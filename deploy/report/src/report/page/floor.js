@@ -1,0 +1,56 @@
+// The part of the map that does not move: floor, lanes, places and their names, in pixels.
+
+const LETTER_PX = 6.6;
+const LINE_PX = 13;
+/** More names than these appear only when the map is zoomed in. */
+const FEW_LABELS = 40;
+
+const pixel = value => Math.round(value * 10) / 10;
+const square = ([x, y], side) => `M${pixel(x - side / 2)} ${pixel(y - side / 2)}h${pixel(side)}v${pixel(side)}h${pixel(-side)}z`;
+const disc = ([x, y], r) => `M${pixel(x - r)} ${pixel(y)}a${r} ${r} 0 1 0 ${2 * r} 0a${r} ${r} 0 1 0 ${-2 * r} 0`;
+const polyline = points => points.map(([x, y], i) => `${i ? 'L' : 'M'}${pixel(x)} ${pixel(y)}`).join('');
+
+/** `camera` has `project`, the frame's `width` and `height`, and the sizes `unit` (a lane) and `radius` (a robot). */
+function floorLayer(map, camera) {
+  const at = map.places.map(place => camera.project(place.at));
+  const inView = ([x, y]) => x > -camera.unit && y > -camera.unit && x < camera.width + camera.unit && y < camera.height + camera.unit;
+  const side = map.tile * camera.scale;
+  const tiles = map.tiles.map(camera.project).filter(inView).map(point => square(point, side > 9 && map.grid ? side - 1 : side + 0.4));
+  const layer = [s('path', { class: 'tiles', d: tiles.join('') })];
+  if (!map.grid) {
+    const size = clamp(camera.unit / 9, 1.5, 5);
+    const arrows = map.lanes.filter(([, , bothWays]) => !bothWays).map(([from, to]) => arrowhead(at[from], at[to], size + 1));
+    const shown = used => at.filter((point, i) => map.places[i].used === used && inView(point)).map(point => disc(point, pixel(used || map.lanes.length ? size : size / 2)));
+    layer.push(s('path', { class: 'lanes', d: map.lanes.map(([from, to]) => polyline([at[from], at[to]])).join('') }),
+      s('path', { class: 'one-way', d: arrows.join('') }),
+      s('path', { class: 'places', d: shown(false).join('') }), s('path', { class: 'places used', d: shown(true).join('') }));
+  }
+  return [...layer, ...placeLabels(map, at, camera)];
+}
+
+function arrowhead([x1, y1], [x2, y2], size) {
+  const length = Math.hypot(x2 - x1, y2 - y1) || 1;
+  const [dx, dy, x, y] = [(x2 - x1) / length * size, (y2 - y1) / length * size, (x1 + x2) / 2, (y1 + y2) / 2];
+  return `${polyline([[x - dx - dy, y - dy + dx], [x + dx, y + dy], [x - dx + dy, y - dy - dx]])}z`;
+}
+
+/** Names below their places, or else beside them. A name that would cover another name or place is left out. */
+function placeLabels(map, at, camera) {
+  const inFrame = ({ x, y, width }) => x >= 0 && y >= 0 && x + width <= camera.width && y + LINE_PX <= camera.height;
+  // Where names would crowd, only places where a robot works have one.
+  const isRoomy = camera.unit >= 44 && (map.grid || !map.tiles.length);
+  const named = map.places.map((place, i) => ({ ...place, point: at[i] }))
+    .filter(({ used, point: [x, y] }) => (used || isRoomy) && inFrame({ x, y, width: 0 }));
+  if ((named.length > FEW_LABELS || map.grid) && camera.unit < 70) return [];
+  const taken = named.map(({ point: [x, y] }) => ({ x: x - 5, y: y - LINE_PX / 2, width: 10 }));
+  const overlaps = (a, b) => Math.abs(a.y - b.y) < LINE_PX && a.x < b.x + b.width + 3 && b.x < a.x + a.width + 3;
+  return named.sort((a, b) => b.used - a.used).flatMap(({ name, point: [x, y] }) => {
+    const [width, gap] = [name.length * LETTER_PX, camera.radius + 2];
+    const corners = [[x - width / 2, y + gap], [x + gap, y + 1], [x - gap - width, y + 1], [x + 4, y - gap - LINE_PX]];
+    const box = corners.map(([left, top]) => ({ x: left, y: top, width }))
+      .find(box => inFrame(box) && !taken.some(other => overlaps(box, other)));
+    if (!box) return [];
+    taken.push(box);
+    return [s('text', { class: 'place-name', x: pixel(box.x + width / 2), y: pixel(box.y + 10) }, name)];
+  });
+}

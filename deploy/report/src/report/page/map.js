@@ -1,0 +1,229 @@
+// The map: robots, objects and open goals over the floor, at the clock's time.
+
+const MOST_LISTED = 12;
+const MAP_MARGIN = 44;
+
+class MapView {
+  constructor(clock) {
+    this.clock = clock;
+    this.zoom = 1;
+    this.floor = s('svg', { class: 'floor', 'aria-hidden': 'true' });
+    // A layer of its own, so that the browser does not paint it again for each move of a robot.
+    this.objects = s('svg', { 'aria-hidden': 'true' });
+    this.actors = s('svg', { class: 'actors', role: 'img', 'aria-labelledby': 'map-now' });
+    this.frame = h('div', { class: 'frame', tabindex: 0, role: 'group',
+      'aria-label': 'Map. Arrow keys pan, plus and minus zoom, space plays.', keydown: event => this.key(event) }, this.floor, this.objects, this.actors);
+    onDrag(this.frame, (dx, dy) => this.pan(dx, dy), point => this.pick(point), factor => this.zoomBy(factor));
+    this.choice = h('select', { id: 'map-robot', change: () => this.choose(this.choice.value) });
+    this.allPaths = h('input', { type: 'checkbox', id: 'map-paths', change: () => this.layOut() });
+    this.now = h('p', { id: 'map-now' });
+    this.roster = h('div');
+    const keys = ['object', 'open goal', 'delivered', 'waiting', 'step failed', 'lost robot'];
+    this.element = section('map', 'Map', null, clock.element, this.frame,
+      h('div', { class: 'filter' }, zoomButtons('map', factor => this.zoomBy(factor)),
+        h('label', {}, 'Path of ', this.choice), h('label', {}, this.allPaths, ' All paths')),
+      h('ul', { class: 'legend', 'aria-label': 'Legend of the map' }, keys.map(key => h('li', { class: `key ${key.replace(' ', '-')}` }, key))),
+      this.now, this.roster);
+    clock.listeners.push(() => this.camera && this.draw());
+    onResize(this.frame, () => this.layOut());
+  }
+
+  show(run) {
+    this.run = run;
+    if (this.choice.length !== run.team.length + 1) {
+      this.choice.replaceChildren(h('option', { value: '' }, 'no robot'), ...run.robots.map(name => h('option', {}, name)));
+      this.choice.value = this.chosen || '';
+    }
+    const short = name => /\d$/.test(name) ? name.match(/\d+$/)[0].slice(-3) : name.slice(0, 2);
+    const tags = run.robots.map(short);
+    const distinct = new Set(tags).size === tags.length || tags.length > 99;
+    this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i] }));
+    const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat())];
+    this.changes = unique(times).filter(time => time !== null).sort((a, b) => a - b);
+    this.layOut();
+    return this.element;
+  }
+
+  /** Fits the camera to the frame, and draws what does not change with time. */
+  layOut() {
+    const width = this.frame.clientWidth;
+    if (!width) return;
+    const { map, team } = this.run;
+    const [[left, bottom], [right, top]] = map.bounds;
+    const [spanX, spanY] = [right - left, top - bottom].map(span => Math.max(span, map.spacing / 2));
+    const margin = map.tiles.length ? MAP_MARGIN / 2 : Math.min(MAP_MARGIN, width / 9);
+    const fit = Math.min((width - 2 * margin) / spanX, (clamp(innerHeight - 220, 320, 680) - 2 * margin) / spanY, 150 / map.spacing);
+    const height = Math.max(160, Math.round(spanY * fit + 2 * margin));
+    if (this.zoom === 1) this.centre = [(left + right) / 2, (bottom + top) / 2];
+    const [x, y] = this.centre = [clamp(this.centre[0], left, right), clamp(this.centre[1], bottom, top)];
+    const scale = fit * this.zoom;
+    const unit = map.spacing * scale;
+    const crowding = Math.sqrt(Math.max(1, (map.grid ? 0 : 5) * team.length / map.places.length));
+    this.camera = { width, height, scale, unit, radius: pixel(clamp(unit * 0.42 / crowding, team.length > 100 ? 2.5 : 4.5, 14)),
+      project: ([px, py]) => [width / 2 + (px - x) * scale, height / 2 - (py - y) * scale] };
+    this.frame.style.height = `${height}px`;
+    this.frame.classList.toggle('zoomed', this.zoom > 1);
+    this.stands = map.places.map(place => this.camera.project(place.stand || place.at));
+    const paths = team.filter(robot => this.allPaths.checked || robot.name === this.chosen).map(robot =>
+      s('path', { class: 'route', style: `--c:${robot.colour}`, d: polyline(robot.track.map(([, , place]) => this.stands[place])) }));
+    this.floor.replaceChildren(...floorLayer(map, this.camera), ...paths);
+    this.changesDrawn = null;
+    this.dots.forEach(dot => Object.assign(dot, robotDot(dot, this.camera.radius)));
+    this.actors.replaceChildren(...this.dots.map(dot => dot.element));
+    this.draw();
+  }
+
+  draw() {
+    const { run, dots } = this;
+    const time = this.clock.time;
+    const changes = lastUntil(this.changes, time, change => change);
+    if (changes !== this.changesDrawn) this.drawObjects(time);
+    this.changesDrawn = changes;
+    const { loads } = this;
+    for (const dot of dots) {
+      const position = positionAt(dot.robot.track, time);
+      dot.activity = activityAt(run, dot.robot, time);
+      dot.charge = dot.robot.battery && valueAt(dot.robot.battery, time);
+      dot.point = position && between(this.stands[position.from], this.stands[position.to], position.part);
+      dot.position = position;
+      // Another robot's step may move it too.
+      if (position?.part < 1 && ['idle', 'waiting'].includes(dot.activity.state)) dot.activity = { state: 'driving' };
+    }
+    // A lost robot may have been taken away. It makes room for the others only where places have some to spare.
+    const { radius, unit } = this.camera;
+    separate(dots.filter(dot => dot.point && (dot.activity.state !== 'lost' || unit > 4 * radius)).map(dot => dot.point),
+      Math.min(2 * radius + 2, 0.9 * unit));
+    dots.forEach((dot, i) => {
+      const classes = ['robot', dot.activity.state, loads.has(i) && 'loaded', dot.robot.name === this.chosen && 'followed', !dot.point && 'unplaced'];
+      change(dot.element, 'class', classes.filter(Boolean).join(' '));
+      if (dot.point) change(dot.element, 'transform', `translate(${dot.point.map(pixel).join(' ')})`);
+      if (dot.gauge) {
+        change(dot.gauge, 'stroke-dasharray', `${Math.round(100 * dot.charge / run.fullCharge)} 100`);
+        change(dot.gauge, 'class', dot.charge < run.fullCharge / 5 ? 'charge low' : 'charge');
+      }
+    });
+    fill(this.now, h('span', {}, summaryAt(run, dots.map(dot => dot.activity), time)));
+    this.list(loads, time);
+  }
+
+  /** Draws objects and goals at their places, and notes each robot's load. */
+  drawObjects(time) {
+    const { map, goals } = this.run;
+    const { radius, unit, project } = this.camera;
+    const [loads, lying] = [new Map(), new Map()];
+    for (const thing of map.things) {
+      const holder = holderAt(thing, time);
+      if (holder > NOWHERE) append(lying, holder, thing);
+      else if (holder < NOWHERE) append(loads, carrier(holder), thing.name);
+    }
+    const side = clamp(radius * 0.95, 4, 12);
+    // Where there is space they stand beside the place, so that a robot does not hide them.
+    const shift = map.lanes.length && !map.grid && unit > 50 ? radius + 3 : 0;
+    const at = place => project(map.places[place].at).map(value => value - shift);
+    const open = goals.filter(goal => isOpen(goal, time));
+    const [wanted, unfinished] = [goals, open].map(some => new Set(some.map(goal => goal.thing)));
+    const delivered = ([, things]) => things.every(({ name }) => wanted.has(name) && !unfinished.has(name));
+    const layer = (name, places, size) => s('path', { class: name, d: places.map(place => square(at(place), size)).join('') });
+    const piles = wanted => [...lying].filter(pile => delivered(pile) === wanted).map(([place]) => place);
+    const counts = [...lying].filter(([, things]) => things.length > 1 && side > 11).map(([place, things]) =>
+      s('text', { x: pixel(at(place)[0]), y: pixel(at(place)[1] + 3.3) }, things.length > 9 ? '+' : things.length));
+    this.objects.replaceChildren(
+      layer('goals', unique(open.map(goal => goal.place)).filter(place => place !== null), side + clamp(side / 2, 3, 5)),
+      layer('objects', piles(false), side), layer('delivered', piles(true), side), s('g', { class: 'counts' }, counts));
+    Object.assign(this, { lying, loads });
+  }
+
+  /** A line for each robot of a small team; in a large one, for the chosen robot and those in trouble. */
+  list(loads, time) {
+    const { run, dots, place } = this;
+    const notable = dot => dots.length <= MOST_LISTED || ['lost', 'failed'].includes(dot.activity.state);
+    const chosen = dots.filter(dot => dot.robot.name === this.chosen && !notable(dot));
+    const items = [...chosen, ...dots.filter(notable)].slice(0, MOST_LISTED).map(dot => {
+      const load = loads.get(dots.indexOf(dot));
+      const parts = [activityText(run, dot.activity), load && `carries ${few(load)}`, dot.robot.battery && `${dot.robot.batteryName} ${number(dot.charge)}`];
+      return h('li', { style: `--c:${dot.robot.colour}` }, h('strong', {}, dot.robot.name), ' ', parts.filter(Boolean).join(' · '));
+    });
+    if (place !== undefined) {
+      const things = (this.lying.get(place) || []).map(thing => thing.name);
+      const goals = run.goals.filter(goal => goal.place === place && isOpen(goal, time)).map(goal => goal.text);
+      items.unshift(h('li', { class: 'whole' }, h('strong', {}, run.map.places[place].name), ' ',
+        things.length ? `has ${few(things)}` : 'has no objects', goals.length > 0 && ` · open: ${few(goals)}`));
+    }
+    fill(this.roster, h('ul', { class: 'roster' }, items));
+  }
+
+  choose(name) {
+    this.chosen = this.choice.value = name;
+    const dot = this.dots.find(dot => dot.robot.name === name);
+    if (dot && dot.position) this.centre = this.run.map.places[dot.position.to].at;
+    this.layOut();
+  }
+
+  /** A click chooses the robot under it, or else the nearest place. */
+  pick([x, y]) {
+    const distance = point => point ? Math.hypot(point[0] - x, point[1] - y) : Infinity;
+    const dot = least(this.dots, dot => distance(dot.point));
+    if (dot && distance(dot.point) <= this.camera.radius + 3) return this.choose(dot.robot.name === this.chosen ? '' : dot.robot.name);
+    const { places } = this.run.map;
+    this.place = least([...places.keys()], place => distance(this.camera.project(places[place].at)));
+    this.draw();
+  }
+
+  zoomBy(factor) {
+    this.zoom = clamp(this.zoom * factor, 1, 64);
+    this.layOut();
+  }
+
+  pan(dx, dy) {
+    this.centre = [this.centre[0] - dx / this.camera.scale, this.centre[1] + dy / this.camera.scale];
+    this.layOut();
+  }
+
+  key(event) {
+    const shift = { ArrowLeft: [60, 0], ArrowRight: [-60, 0], ArrowUp: [0, 60], ArrowDown: [0, -60] }[event.key];
+    const factor = ZOOM_KEYS[event.key];
+    if (event.ctrlKey || event.metaKey) return;
+    if (shift && this.zoom > 1) this.pan(...shift);
+    else if (factor !== undefined) this.zoomBy(factor);
+    else return this.clock.key(event);
+    event.preventDefault();
+  }
+}
+
+const between = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
+
+function robotDot({ robot, tag }, r) {
+  const detailed = r >= 6;
+  const gauge = robot.battery && detailed && s('circle', { r: r + 1.5, pathLength: 100, transform: 'rotate(-90)' });
+  const element = s('g', { 'data-robot': robot.name, style: `--c:${robot.colour}` }, s('title', {}, robot.name),
+    s('circle', { class: 'body', r }), gauge,
+    detailed && s('text', { y: pixel(r * 0.33), style: `font-size:${pixel(r * (tag.length > 2 ? 0.8 : 0.98))}px` }, tag),
+    s('path', { class: 'load', d: square([r * 0.75, -r * 0.75], Math.max(3, r * 0.75)) }),
+    robot.absences.length > 0 && s('path', { class: 'cross', d: `M${-r} ${-r}L${r} ${r}M${r} ${-r}L${-r} ${r}` }));
+  return { element, gauge };
+}
+
+/** Pushes points apart that are nearer than `distance`, so that robots at one place are all seen. */
+function separate(points, distance) {
+  const GOLDEN_ANGLE = 2.39996;
+  const MOST_NEIGHBOURS = 40;
+  // A few stand in a row, which leaves the name below their place free.
+  const direction = index => points.length <= MOST_LISTED ? 0 : index * GOLDEN_ANGLE;
+  for (let round = 0, moved = true; moved && round < 10; round++) {
+    moved = false;
+    const order = [...points.keys()].sort((a, b) => points[a][0] - points[b][0]);
+    order.forEach((index, rank) => {
+      const a = points[index];
+      for (let next = rank + 1; next < Math.min(order.length, rank + MOST_NEIGHBOURS); next++) {
+        const b = points[order[next]];
+        if (b[0] - a[0] > distance) break;
+        const apart = Math.hypot(b[0] - a[0], b[1] - a[1]);
+        if (apart >= distance - 0.2) continue;
+        const angle = apart > 0.01 ? Math.atan2(b[1] - a[1], b[0] - a[0]) : direction(order[next]);
+        const [dx, dy] = [Math.cos(angle), Math.sin(angle)].map(share => share * (distance - apart) / 2);
+        a[0] -= dx; a[1] -= dy; b[0] += dx; b[1] += dy;
+        moved = true;
+      }
+    });
+  }
+}

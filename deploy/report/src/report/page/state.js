@@ -1,0 +1,65 @@
+// The state of robots, objects and goals at a logical time.
+
+/** Holders of objects: a place's index, `NOWHERE`, or below that a robot. */
+const NOWHERE = -1;
+const carrier = holder => holder < NOWHERE ? NOWHERE - 1 - holder : null;
+
+/** The index of the last item with `key(item) <= time`, or -1. */
+function lastUntil(items, time, key = item => item[0]) {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (key(items[middle]) <= time) low = middle + 1;
+    else high = middle;
+  }
+  return low - 1;
+}
+
+const within = (time, [from, to]) => from <= time && (to === null || time < to);
+
+/** Between which places a robot is, and how far along. */
+function positionAt(track, time) {
+  if (!track.length) return null;
+  const index = Math.max(0, lastUntil(track, time));
+  const [start, end, to] = track[index];
+  if (!index || time >= end) return { from: to, to, part: 1 };
+  return { from: track[index - 1][2], to, part: (time - start) / (end - start) };
+}
+
+const holderAt = (thing, time) => (thing.history[lastUntil(thing.history, time)] || [0, NOWHERE])[1];
+
+function valueAt(samples, time) {
+  const index = Math.max(0, lastUntil(samples, time));
+  const [[t0, v0], [t1, v1]] = [samples[index], samples[index + 1] || samples[index]];
+  return t1 > t0 && time > t0 ? v0 + (v1 - v0) * (time - t0) / (t1 - t0) : v0;
+}
+
+/** `lost`, `failed`, `working`, `driving`, `waiting` or `idle`, with the step that it does or waits to do. */
+function activityAt(run, robot, time) {
+  if (robot.absences.some(span => within(time, span))) return { state: 'lost' };
+  const index = lastUntil(robot.steps, time, step => step.start);
+  const [step, next] = [robot.steps[index], robot.steps[index + 1]];
+  const shown = Math.max(1, (run.length - run.from) / 60);
+  const fault = robot.faults.find(line => within(time, [line.at, line.at + shown]));
+  if (fault) return { state: 'failed', fault };
+  if (step && (time < step.end || step.kind === 'open')) return { state: step.kind === 'driving' ? 'driving' : 'working', step };
+  if (next && next.start - time < SIMULTANEOUS) return { state: next.kind === 'driving' ? 'driving' : 'working', step: next };
+  if (!next && robot.has_steps_left) return { state: 'waiting' };
+  return next && time >= next.start - next.waited ? { state: 'waiting', step: next } : { state: 'idle' };
+}
+
+function activityText(run, { state, step, fault }) {
+  if (fault) return fault.action ? `could not ${told(fault)}` : 'the outcome of its step is in doubt';
+  if (state !== 'waiting' || !step) return step ? told(step) : state;
+  const cause = run.steps[step.cause];
+  return `waits${cause && cause.robot !== step.robot ? ` for ${cause.robot}` : ''}; next: ${told(step)}`;
+}
+
+const isOpen = (goal, time) => goal.open.some(span => within(time, span));
+
+function summaryAt(run, states, time) {
+  const count = state => states.filter(activity => activity.state === state).length;
+  const robots = ['working', 'driving', 'waiting', 'idle', 'failed', 'lost'].filter(count).map(state => `${count(state)} ${state}`);
+  const open = run.goals.filter(goal => isOpen(goal, time)).length;
+  return `Robots: ${robots.join(', ')}.${run.goals.length ? ` Open goals: ${open} of ${run.goals.length}.` : ''}`;
+}

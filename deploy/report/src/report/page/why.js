@@ -1,0 +1,25 @@
+// Why the run took this long: the bottleneck, the critical path, and how robots, resources and places were used.
+
+const ROBOTS_IN_VIEW = 12;
+const USES = ['working', 'driving', 'waiting', 'idle'];
+
+function why(run) {
+  const { bottleneck, path_summary: path, robots, resources, places } = run.analysis;
+  if (!bottleneck) return null;
+  const share = time => `${Math.round(100 * time / run.analysis.span)} %`;
+  const bar = (name, times) => h('li', {}, h('span', { class: 'group' }, own(name)),
+    h('span', { class: 'uses', role: 'img', 'aria-label': times.map((time, i) => `${share(time)} ${USES[i]}`).join(', ') },
+      times.map((time, i) => time > 0 && h('span', { class: USES[i], style: `flex-grow:${time / run.analysis.span}`, title: `${USES[i]} ${share(time)}` },
+        time > run.analysis.span / 9 && share(time)))));
+  const team = USES.map((_, i) => robots.reduce((sum, times) => sum + times[i], 0) / robots.length);
+  const bars = robots.map((times, i) => ({ times, name: run.robots[i] }))
+    .sort((a, b) => robots.length > ROBOTS_IN_VIEW ? a.times[3] - b.times[3] : 0).map(({ name, times }) => bar(name, times));
+  const busiest = (title, what, rows) => rows.length > 0 && h('div', {}, h('h3', {}, title),
+    table(title, [what, 'Busy', 'Time waited for it'], rows.map(row => [own(row.name), share(row.busy), number(row.waited)])));
+  return section('why', 'Why it takes this long', null,
+    h('p', { id: 'bottleneck', class: 'finding' }, own(`Bottleneck: ${bottleneck}.`)), h('p', {}, own(`${path}.`)),
+    h('h3', {}, 'Each robot’s time'),
+    h('ul', { class: 'legend' }, USES.map(use => h('li', { class: `key use ${use}` }, use === 'idle' ? 'idle or lost' : use))),
+    folded('ul', { class: 'bars' }, robots.length > 1 ? [bar('all robots', team), ...bars] : bars, ROBOTS_IN_VIEW + 1, 'robot'),
+    h('div', { class: 'beside' }, busiest('Busiest resources', 'Resource', resources), busiest('Busiest places', 'Place', places)));
+}
