@@ -1,31 +1,56 @@
 //! `lamma report`: a run, or a folder of runs, as one HTML file.
 
-use std::path::Path;
+use std::ffi::OsStr;
 use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
 
+use lamma_report::internal::LiveReport;
 use lamma_report::look::find;
 use lamma_report::report::{newest, write};
 use lamma_team::error::Failure;
-use lamma_team::exit;
+use lamma_team::{exit, record};
 
 use crate::cli::ReportArgs;
 use crate::out::say;
 
+/// `--live` may be started together with its run, and waits this long for the event log.
+const STARTUP: Duration = Duration::from_secs(3);
+
 /// Writes the report and says where it is.
 pub fn report(args: &ReportArgs) -> Result<u8, Failure> {
+    if args.live {
+        return live(args);
+    }
     let given = args.run.run.as_deref();
     let folder = given.is_none().then(newest).flatten().map_or_else(|| find::folder(given), Ok)?;
     let file = write(&folder, args.out.as_deref())?;
     say(format_args!("report in {}", file.display()));
     if args.open {
-        open(&file);
+        open(file.as_os_str());
     }
     Ok(exit::SUCCESS)
 }
 
+fn live(args: &ReportArgs) -> Result<u8, Failure> {
+    let given = args.run.run.as_deref();
+    let find = || find::going_on(given).or_else(|_| find::folder(given));
+    let started = Instant::now();
+    while !find().is_ok_and(|folder| folder.join(record::FILE).is_file()) && started.elapsed() < STARTUP {
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    let folder = find()?;
+    let server = LiveReport::bind(&folder, args.port.unwrap_or(0))?;
+    say(server.url());
+    eprintln!("following {}; Ctrl-C ends this and leaves the team alone", folder.display());
+    if args.open {
+        open(server.url().as_ref());
+    }
+    server.serve().map(|()| exit::SUCCESS)
+}
+
 /// Has the desktop open the file, in whatever shows web pages there. Where there is no desktop, the file is there all the
 /// same.
-fn open(file: &Path) {
+fn open(file: &OsStr) {
     let opener = if cfg!(target_os = "macos") { "open" } else { "xdg-open" };
     let desktop = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());
     let mut command = Command::new(opener);

@@ -16,8 +16,9 @@ use lamma_team::run::plan_file::plan_text;
 use lamma_team::run::world::{World, WorldSource};
 
 use crate::cli::{CommonArgs, Format, RunArgs};
+use crate::console::progress::Progress;
 use crate::console::show;
-use crate::console::watch::lines;
+use crate::console::summary::summary;
 use crate::out::say;
 use crate::request::run::{in_folder, spec_of};
 
@@ -31,14 +32,29 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     }
     check(&spec, &world)?;
     introduce(&spec.source, &world)?;
+    if let Some(note) = lamma_team::standing::internal::clock_note(&spec) {
+        eprintln!("note: {note}");
+    }
     let (source, seed) = (spec.source.clone(), spec.seed);
-    let launched = in_folder(spec, world, &args.common, lines(args.common.format).as_mut())?;
-    print(&launched, &args.common)?;
+    let goals = match &*world {
+        World::Team(task) => task.goal.conjuncts().len(),
+        World::Household(_) => 1,
+    };
+    let mut progress = Progress::new(args.common.format, spec.team_size().into(), goals);
+    let launched = in_folder(spec, world, &args.common, &mut progress)?;
+    let is_brief =
+        args.common.format == Format::Text && progress.is_brief(launched.result.plan.actions.len());
+    drop(progress);
+    if is_brief {
+        say(summary(&launched).trim_end());
+    } else {
+        print(&launched, &args.common)?;
+    }
     if let Some(file) = &args.plan_file {
         let written = std::fs::write(file, plan_text(&source, seed, &launched.result)?);
         written.map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", file.display())))?;
     }
-    if args.report {
+    if args.report && !is_brief {
         let file = report::write(&launched.folder, None)?;
         if args.common.format == Format::Text {
             say(format_args!("         report in {}", file.display()));

@@ -1,6 +1,7 @@
 //! `lamma scale`: teams of growing size, a table and a plot.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::time::Duration;
 
 use lamma_coordinator::result::OutcomeKind;
@@ -9,6 +10,7 @@ use lamma_experiments::result_log::{
     Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
 };
 use lamma_experiments::scale::{Level, Sizes, mission, run, svg};
+use lamma_report::internal::Replay;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -65,7 +67,7 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let sizes: BTreeSet<u16> = args.agents.0.iter().map(|n| n.get()).collect();
     let seeds = || (0..u64::from(args.repeats)).map(|repeat| args.seed.wrapping_add(repeat));
     let runs: Vec<(u16, u64)> = sizes.iter().flat_map(|size| seeds().map(|seed| (*size, seed))).collect();
-    let names: Vec<String> = runs.iter().map(|(size, seed)| format!("{size}-robots-seed-{seed}")).collect();
+    let names: Vec<String> = runs.iter().map(|(size, seed)| run_name(*size, *seed)).collect();
     // Every size is checked before the first runs.
     let mut identity = format!("{:?}", args.instruction);
     for size in &sizes {
@@ -90,16 +92,25 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let notice = partial(samples.len(), names.len());
     let task =
         args.instruction.iter().chain(&args.goal).fold(world, |world, wanted| format!("{world}: {wanted}"));
-    let table = mission::table(
+    let mut table = mission::table(
         &samples,
         notice.iter().fold(task.clone(), |task, notice| format!("{task}. {notice}")),
     );
+    let mut levels = mission::levels(&samples);
+    table.heads.push("bottleneck");
+    table.notes.push("bottleneck: the most frequent among the runs, with the mean share of the time".into());
+    let sizes = samples.chunk_by(|a, b| a.agents == b.agents).zip(&mut table.rows);
+    for (index, (runs, row)) in sizes.enumerate() {
+        let found = bottleneck(log.folder(), runs);
+        row.push(found["text"].as_str().unwrap_or("-").into());
+        levels[index]["bottleneck"] = found;
+    }
     write_file(log.folder(), "results.csv", &mission::csv(&samples, notice.is_some()))?;
     write_file(log.folder(), "table.md", &table.markdown())?;
     write_file(log.folder(), "table.tex", &table.latex())?;
     let results = json!({
         "benchmark": "mission", "task": task, "partial": notice.is_some(), "planned": names.len(),
-        "levels": mission::levels(&samples), "samples": samples,
+        "levels": levels, "samples": samples,
     });
     finish(args, &log, results, &table.text(), &mission::svg(&samples, notice.is_some()))?;
     Ok(match samples.iter().find(|run| run.outcome != OutcomeKind::Success) {
@@ -107,6 +118,26 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
         Some(failed) => exit::of(failed.outcome),
         None => exit::SUCCESS,
     })
+}
+
+fn run_name(size: u16, seed: u64) -> String {
+    format!("{size}-robots-seed-{seed}")
+}
+
+/// The most frequent bottleneck of the successful runs; null without their event logs.
+fn bottleneck(folder: &Path, runs: &[mission::Sample]) -> Value {
+    let mut shares: BTreeMap<String, Vec<f64>> = BTreeMap::new();
+    for run in runs.iter().filter(|run| run.outcome == OutcomeKind::Success) {
+        let replay = Replay::open(&folder.join(run_name(run.agents, run.seed)));
+        if let Some(found) = replay.ok().and_then(|replay| replay.bottleneck()) {
+            shares.entry(found.label().into()).or_default().push(found.share());
+        }
+    }
+    let Some((name, shares)) = shares.into_iter().max_by_key(|(_, shares)| shares.len()) else {
+        return Value::Null;
+    };
+    let share = shares.iter().sum::<f64>() / shares.len() as f64;
+    json!({"text": format!("{name}, {:.0} %", 100.0 * share), "name": name, "share": share, "runs": shares.len()})
 }
 
 /// The transport alone.

@@ -1,4 +1,6 @@
 //! A run's progress and result as terminal text.
 
+pub mod progress;
 pub mod show;
+pub mod summary;
 pub mod watch;

@@ -89,7 +89,10 @@ impl Browser {
 
     /// What a script gives in the page that is open.
     pub fn ask(&mut self, script: &str) -> Value {
-        let answer = self.call("Runtime.evaluate", &json!({"expression": script, "returnByValue": true}));
+        let answer = self.call(
+            "Runtime.evaluate",
+            &json!({"expression": script, "returnByValue": true, "awaitPromise": true}),
+        );
         assert!(answer.get("exceptionDetails").is_none(), "{script}: {answer:#}");
         answer["result"]["value"].clone()
     }
@@ -123,12 +126,15 @@ impl Browser {
 
     /// Opens a report and waits until it has drawn itself.
     pub fn open(&mut self, page: &Path) {
-        let url = format!("file://{}", page.display());
+        self.visit(&format!("file://{}", page.display()));
+    }
+
+    pub fn visit(&mut self, url: &str) {
         self.call("Page.navigate", &json!({"url": url}));
         eventually(PATIENCE, "the page draws itself", || {
             let script = "[document.documentElement?.dataset.ready === 'yes', decodeURI(location.href)]";
             let state = self.ask(script);
-            (state[0] == true && state[1] == url.as_str()).then_some(())
+            (state[0] == true && state[1] == url).then_some(())
         });
     }
 

@@ -1,5 +1,8 @@
 //! The record of a run and its report: what a person sees of it in a browser.
 
+mod live;
+mod map;
+
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,0 +1,56 @@
+//! The end of a large run, on one screen.
+
+use std::fmt::Write;
+
+use anstyle::Style;
+use lamma_coordinator::result::RunResult;
+use lamma_report::internal::Replay;
+use lamma_team::launch::Launched;
+use lamma_team::run::account::Account;
+use lamma_team::text::plain;
+
+use super::show;
+
+const HEAD: Style = Style::new().bold();
+/// Of missing goals, and of faults.
+const MOST_LISTED: usize = 4;
+
+/// The outcome and figures without the steps, then the bottleneck and the faults. Writes the report that it points to.
+pub fn summary(launched: &Launched) -> String {
+    let replay = Replay::open(&launched.folder).ok();
+    let mut brief = RunResult::clone(&launched.result);
+    brief.plan.actions.clear();
+    brief.goal.missing = first(brief.goal.missing);
+    let mut out = show::result(&brief);
+    // Writing to a string does not fail.
+    if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {
+        let _ = writeln!(out, "{HEAD}bottleneck{HEAD:#} {}", plain(&bottleneck.to_string()));
+    }
+    let injected = launched.injected.iter().map(|fault| {
+        let landed = if fault.landed { "" } else { " (not landed)" };
+        format!("{}{landed}", fault.fault)
+    });
+    let noticed = brief.faults.iter().map(|fault| fault.text.clone());
+    for (title, faults) in [("injected", first(injected.collect())), ("faults", first(noticed.collect()))] {
+        if !faults.is_empty() {
+            let _ = writeln!(out, "{HEAD}{title:8}{HEAD:#} {}", plain(&faults.join("; ")));
+        }
+    }
+    if let Some(account) = Account::read(&launched.folder) {
+        let _ = writeln!(out, "{HEAD}model{HEAD:#}    {account}");
+    }
+    let _ = match replay.map(|replay| replay.write_report()) {
+        Some(Ok(file)) => writeln!(out, "{HEAD}report{HEAD:#}   {}", file.display()),
+        Some(Err(failure)) => writeln!(out, "{HEAD}report{HEAD:#}   {failure}"),
+        None => Ok(()),
+    };
+    out + &format!("         run folder {}; -v lists the steps", launched.folder.display())
+}
+
+fn first(mut items: Vec<String>) -> Vec<String> {
+    if items.len() > MOST_LISTED + 1 {
+        let rest = items.split_off(MOST_LISTED).len();
+        items.push(format!("and {rest} more"));
+    }
+    items
+}
