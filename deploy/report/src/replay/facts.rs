@@ -4,7 +4,7 @@ use lamma_pddl::ast::Condition;
 use lamma_pddl::parse_condition;
 use lamma_protocol::record::{Change, Understood};
 
-use super::names::Names;
+use super::names::{Names, words};
 
 /// An interval of logical time.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -74,6 +74,11 @@ impl Facts {
 
     pub fn all(&self) -> impl Iterator<Item = (&str, &Spans)> {
         self.facts.all().iter().map(String::as_str).zip(&self.held)
+    }
+
+    /// Whether a fact that holds names the object.
+    pub fn mention(&self, object: &str) -> bool {
+        self.all().any(|(fact, held)| held.lasts() && words(fact).1.contains(&object))
     }
 
     /// From now on the goal is the literals among these sub-tasks' conjuncts.

@@ -23,6 +23,11 @@ impl RawLine {
         serde_json::from_slice(text).ok().map(|line| RawLine { text: text.to_vec(), ..line })
     }
 
+    /// By time, except that what the run is about comes first: a process may give its first lines the time 0.
+    fn order(&self) -> (bool, u64) {
+        (!["begin", "task", "room", "map"].contains(&self.kind.as_str()), self.t)
+    }
+
     pub fn parse<T: DeserializeOwned>(&self) -> Option<T> {
         serde_json::from_slice(&self.text).ok()
     }
@@ -48,14 +53,14 @@ impl Log {
             // A later file opens with a summary of the earlier ones, which ends with the world state.
             all.extend(file.into_iter().skip_while(|line| line.kind != "world").skip(1));
         }
-        all.sort_by_key(|line| line.t);
+        all.sort_by_key(RawLine::order);
         Ok((log, all))
     }
 
     /// The lines that have come since.
     pub fn more(&mut self) -> io::Result<Vec<RawLine>> {
         let mut lines = self.read()?;
-        lines.sort_by_key(|line| line.t);
+        lines.sort_by_key(RawLine::order);
         Ok(lines)
     }
 

@@ -1,6 +1,6 @@
 //! A run as its event log tells it, built up line by line.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_protocol::record::{Applied, Change, Entry, Line, Plan, Room, StepEntry};
 use lamma_team::record::internal::MapEntry;
@@ -21,6 +21,8 @@ use super::steps::{Kind, Step, StepId, Steps};
 pub(crate) struct Robot {
     /// When it was dead or counted as lost.
     pub absent: Spans,
+    /// When it was taken out of a standing team.
+    pub removed: Option<f64>,
     /// Whether the current epoch counts it as lost.
     fenced: bool,
     last_step: Option<usize>,
@@ -52,6 +54,7 @@ pub(crate) struct Run {
     room: Option<Room>,
     phase: Option<(String, u64)>,
     epoch: Option<u64>,
+    has_map: bool,
     has_world: bool,
 }
 
@@ -76,7 +79,7 @@ impl Run {
                 self.step(line.t, Kind::Aborted, line.parse()?);
                 self.failure(&line.kind, line.parse()?);
             }
-            "observed" => self.change(now, &line.parse()?),
+            "observed" => self.observed(&line.parse()?),
             "happened" => {
                 self.change(now, &line.parse()?);
                 self.happened(line.parse()?);
@@ -154,6 +157,7 @@ impl Run {
                 if role == "robot" {
                     let robot = self.robot(name);
                     self.robots[robot].absent.set(now, false);
+                    self.robots[robot].removed = None;
                 }
                 if *restarts > 0 {
                     self.notes.add("started", serde_json::to_value(&line).unwrap_or_default());
@@ -194,7 +198,7 @@ impl Run {
 
     fn map(&mut self, map: MapEntry) {
         // A team that is resumed writes its map again.
-        if self.has_world {
+        if std::mem::replace(&mut self.has_map, true) {
             return;
         }
         let site = Site::of_map(&map);
@@ -220,6 +224,18 @@ impl Run {
         }
     }
 
+    /// A robot is removed when an observation takes the last fact about it.
+    fn observed(&mut self, change: &Change) {
+        let now = self.steps.now();
+        self.change(now, change);
+        let facts = change.deleted.iter().chain(&change.added);
+        let named: BTreeSet<usize> =
+            facts.flat_map(|fact| words(fact).1).filter_map(|arg| self.robot_names.find(arg)).collect();
+        for robot in named {
+            self.robots[robot].removed = (!self.facts.mention(&self.robot_names.all()[robot])).then_some(now);
+        }
+    }
+
     /// A change that is no step's.
     fn change(&mut self, time: f64, change: &Change) {
         self.facts.apply(time, change);
@@ -235,6 +251,7 @@ impl Run {
         let time = if kind == Kind::Open { start } else { end };
         self.facts.apply(time, &change);
         self.robots[robot].last_step = Some(index);
+        self.robots[robot].removed = None;
         let step = &mut self.steps.all[index];
         self.resources.apply(index, start, end, &change, &self.robot_names);
         if kind == Kind::Working {
@@ -284,6 +301,10 @@ impl Run {
         let robot =
             line["robot"].as_str().or(line["name"].as_str()).and_then(|name| self.robot_names.find(name));
         let at = robot.map_or(self.steps.now(), |robot| self.time_of(robot));
+        // Removing a robot ends its process.
+        if robot.is_some_and(|robot| self.robots[robot].removed.is_some()) && kind == "died" {
+            return;
+        }
         line["at"] = at.into();
         match (kind, robot.map(|robot| &mut self.robots[robot])) {
             ("lost" | "died", Some(robot)) => {

@@ -48,6 +48,7 @@ struct Member<'a> {
     /// Start, end and place of each move.
     track: Vec<(Short, Short, usize)>,
     absences: Vec<(Short, Option<Short>)>,
+    removed: Option<Short>,
     has_steps_left: bool,
     /// Its charge among the numbers.
     battery: Option<&'a str>,
@@ -140,6 +141,7 @@ fn team(run: &Run) -> Vec<Member<'_>> {
             name,
             track: track.map(|to| (Short(to.start), Short(to.end), to.place)).collect(),
             absences: spans(&robot.absent),
+            removed: robot.removed.map(Short),
             has_steps_left: run.has_steps_left(index),
             battery: batteries.get(&Some(index)).copied(),
         }

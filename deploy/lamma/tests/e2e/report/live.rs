@@ -63,7 +63,7 @@ impl Drop for Watched {
 }
 
 #[test]
-fn the_live_page_shows_missions_a_new_robot_and_a_kill() {
+fn the_live_page_shows_missions_changes_of_the_team_and_a_kill() {
     let team = Watched::start("live");
     let Some(mut browser) = Browser::start(&team.folder) else { return };
     browser.look(1200, false);
@@ -76,12 +76,15 @@ fn the_live_page_shows_missions_a_new_robot_and_a_kill() {
     succeed(&team.folder, &["add", "r4", "robot", "(robot-at r4 bay5)", "(empty r4)", "--run", "run"]);
     let drawn = "document.querySelectorAll('.robot:not(.unplaced)').length";
     eventually(PATIENCE, "the new robot is drawn", || (browser.ask(drawn) == 4).then_some(()));
+    succeed(&team.folder, &["remove", "r1", "--run", "run"]);
+    eventually(PATIENCE, "the removed robot is gone", || (browser.ask(drawn) == 3).then_some(()));
     let lines = record(&team.folder.0.join("run"));
     let r2 = of(&lines, "started").into_iter().rfind(|line| line["name"] == "r2").unwrap();
     let killed = Instant::now();
     signal(r2["pid"].as_u64().unwrap() as u32, "KILL");
     eventually(PATIENCE, "the kill is shown", || browser.text("#trouble").contains("r2").then_some(()));
     println!("the kill is on the page after {} ms", killed.elapsed().as_millis());
+    assert!(!browser.text("#trouble").contains("r1"), "a removal is no fault");
 }
 
 #[test]

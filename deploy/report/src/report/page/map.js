@@ -81,8 +81,8 @@ class MapView {
     this.changesDrawn = changes;
     const { loads } = this;
     for (const dot of dots) {
-      const position = positionAt(dot.robot.track, time);
       dot.activity = activityAt(run, dot.robot, time);
+      const position = dot.activity.state === 'removed' ? null : positionAt(dot.robot.track, time);
       dot.charge = dot.robot.battery && valueAt(dot.robot.battery, time);
       dot.point = position && between(this.stands[position.from], this.stands[position.to], position.part);
       dot.position = position;

@@ -34,8 +34,9 @@ function valueAt(samples, time) {
   return t1 > t0 && time > t0 ? v0 + (v1 - v0) * (time - t0) / (t1 - t0) : v0;
 }
 
-/** `lost`, `failed`, `working`, `driving`, `waiting` or `idle`, with the step that it does or waits to do. */
+/** `removed`, `lost`, `failed`, `working`, `driving`, `waiting` or `idle`, with the step that it does or waits to do. */
 function activityAt(run, robot, time) {
+  if (time >= (robot.removed ?? Infinity)) return { state: 'removed' };
   if (robot.absences.some(span => within(time, span))) return { state: 'lost' };
   const index = lastUntil(robot.steps, time, step => step.start);
   const [step, next] = [robot.steps[index], robot.steps[index + 1]];
