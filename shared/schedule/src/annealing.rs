@@ -1,8 +1,8 @@
 //! Simulated annealing on the timeline, with changes along the critical path (van Laarhoven, Aarts & Lenstra, "Job shop
 //! scheduling by simulated annealing", Oper. Res. 40, 1992).
 
-use crate::Effort;
 use crate::edit::Edit;
+use crate::effort::Effort;
 use crate::model::Model;
 use crate::neighbourhood::Neighbourhood;
 use crate::random::Random;
@@ -12,8 +12,9 @@ use crate::timeline::{Clock, Timeline, Times};
 const CHANGES_PER_PAIR: f64 = 150.0;
 const WORK: f64 = 1.3e8;
 /// The first and last temperature, as shares of the time that a robot spends on an operation.
-const HOT: f64 = 0.3;
-const COLD: f64 = 0.03;
+/// Where only orders can change, every change is to the critical path, and most cost much.
+const ROUTES: (f64, f64) = (0.3, 0.03);
+const ORDERS: (f64, f64) = (0.7, 0.12);
 /// What a tick of lateness costs, in ticks of makespan.
 const LATENESS: f64 = 10.0;
 
@@ -43,6 +44,7 @@ pub(crate) fn search(
     let mut neighbourhood = Neighbourhood::new(model, &timeline);
     let events: usize = timeline.itineraries.iter().map(|itinerary| itinerary.events.len() + 2).sum();
     let mut work = 0.0;
+    let (hot, cold) = if neighbourhood.changes_routes() { ROUTES } else { ORDERS };
     for change in 0_u64.. {
         let progress = (change as f64 / changes).max(work / (effort.factor * WORK));
         if changes <= 0.0 || progress >= 1.0 || change % 256 == 0 && (effort.stop)() {
@@ -55,7 +57,7 @@ pub(crate) fn search(
             continue;
         }
         let changed = smoothed(model, &timeline, &times, per_tick);
-        if changed > value + random.tolerance(scale * HOT * (COLD / HOT).powf(progress)) {
+        if changed > value + random.tolerance(scale * hot * (cold / hot).powf(progress)) {
             edit.undo(&mut timeline);
             continue;
         }

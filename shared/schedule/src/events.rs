@@ -1,13 +1,30 @@
 //! A route as the events at which its robot may wait for another, with the fixed delays between them.
 
 use crate::model::{Model, resolve};
-use crate::problem::{NEVER, Network, Site, Time};
+use crate::problem::{NEVER, Network, OperationId, Site, Time};
 use crate::recharging::Recharge;
 use crate::route::evaluate;
-use crate::schedule::Kind;
 
 /// Takes that one step can have: its own, those of a recharge, and rides on the way to it.
 pub(crate) const TAGS: usize = 4;
+
+/// The kinds of activity.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Kind {
+    /// Work on a job.
+    Operation(OperationId),
+    /// A ride, by the `id` of its [`Passage`](crate::Passage).
+    Ride(usize),
+    /// A stay at a charger.
+    Recharge {
+        /// An index into [`Network::chargers`](crate::Network::chargers).
+        charger: usize,
+        /// How often its action is done.
+        repeats: usize,
+        /// The charge afterwards.
+        charge: f64,
+    },
+}
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Action {

@@ -1,9 +1,9 @@
 //! The best place for a job in the routes.
 
-use crate::model::{FlatMode, Model};
+use crate::model::{FlatMode, Model, Outcome};
 use crate::problem::{Network, Time};
 use crate::random::Random;
-use crate::route::{Outcome, Progress, Route, evaluate};
+use crate::route::{Progress, Route, evaluate};
 
 /// The share of positions that are overlooked, so that the same jobs are not always put back in the same way.
 const BLINK: f64 = 0.01;

@@ -9,6 +9,7 @@
 mod annealing;
 mod construction;
 mod edit;
+mod effort;
 mod events;
 mod insertion;
 mod model;
@@ -19,24 +20,17 @@ mod recharging;
 mod route;
 mod ruin_recreate;
 mod schedule;
+#[cfg(test)]
+mod tests;
 mod timeline;
 
+pub use effort::Effort;
+pub use events::Kind;
 pub use problem::*;
-pub use schedule::{Activity, ActivityId, Kind, Schedule};
+pub use schedule::{Activity, ActivityId, Schedule};
 
 use model::Model;
 use random::Random;
-
-/// What a search may spend.
-#[derive(Clone, Copy)]
-pub struct Effort<'a> {
-    /// A multiple of the default work, which grows with the problem up to about a second.
-    pub factor: f64,
-    /// The seed of the random numbers.
-    pub seed: u64,
-    /// When this holds, the search returns the best schedule so far.
-    pub stop: &'a (dyn Fn() -> bool + Sync),
-}
 
 /// The best schedule that is found, with the jobs that fit nowhere left out. `None` if a robot cannot reach its end or
 /// keep its initial route, or if every order on the resources that was tried ends in a deadlock.

@@ -51,6 +51,14 @@ pub(crate) struct FlatJob {
     pub is_fixed: bool,
 }
 
+/// What a route comes to.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Outcome {
+    /// When the robot is done; 0 if it does nothing.
+    pub end: Time,
+    pub cost: f64,
+}
+
 impl<'a> Model<'a> {
     pub fn new(problem: &'a Problem) -> Self {
         let mut model = Model {

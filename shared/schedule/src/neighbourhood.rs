@@ -1,11 +1,11 @@
 //! The changes that annealing tries on a timeline.
 
 use crate::edit::{Edit, Turn};
-use crate::events::Action;
+use crate::events::{Action, Kind};
 use crate::model::Model;
 use crate::problem::{ANYWHERE, Load, Time};
 use crate::random::Random;
-use crate::schedule::Kind;
+
 use crate::timeline::{EventId, Timeline};
 
 /// The share of changes that concern the critical path.
@@ -56,6 +56,10 @@ impl<'a> Neighbourhood<'a> {
             Neighbourhood { model, critical_takes: Vec::new(), critical_visits: Vec::new(), route_share };
         neighbourhood.follow(timeline);
         neighbourhood
+    }
+
+    pub fn changes_routes(&self) -> bool {
+        self.route_share > 0.0
     }
 
     /// Finds the critical path: that to a missed window, or else to the last end.

@@ -2,9 +2,8 @@
 //! other beats in both time and charge (the fixed-route vehicle charging problem: Montoya et al., "The electric vehicle
 //! routing problem with nonlinear charging function", Transp. Res. B 103, 2017).
 
-use crate::model::{Model, resolve};
+use crate::model::{Model, Outcome, resolve};
 use crate::problem::{Charger, NEVER, Network, Operation, Site, Time};
-use crate::route::Outcome;
 
 /// Labels that are kept at each operation.
 const MOST_LABELS: usize = 6;

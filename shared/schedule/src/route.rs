@@ -4,7 +4,7 @@
 //! time (Vidal et al., "A hybrid genetic algorithm with adaptive diversity management for a large class of vehicle routing
 //! problems with time-windows", Comput. Oper. Res. 40, 2013).
 
-use crate::model::{Model, resolve};
+use crate::model::{Model, Outcome, resolve};
 use crate::problem::{ANYWHERE, Load, Network, Operation, Site, Time};
 use crate::recharging::{self, Recharge};
 
@@ -46,14 +46,6 @@ impl Progress {
         self.load = self.load + operation.load;
         possible
     }
-}
-
-/// What a route comes to.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Outcome {
-    /// When the robot is done; 0 if it does nothing.
-    pub end: Time,
-    pub cost: f64,
 }
 
 /// The outcome of a route and the recharging that it needs; `None` if it is impossible.

@@ -4,7 +4,7 @@
 //! nowhere count by how often they have been left out (Christiaens & Vanden Berghe, "Slack induction by string removals for
 //! vehicle routing problems", Transp. Sci. 54, 2020).
 
-use crate::Effort;
+use crate::effort::Effort;
 use crate::insertion::{Inserter, Weighing};
 use crate::model::Model;
 use crate::problem::{NEVER, Time};

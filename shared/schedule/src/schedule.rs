@@ -1,8 +1,8 @@
 //! The scheduler's output: what each robot does when, and whom it waits for.
 
-use crate::events::Action;
+use crate::events::{Action, Kind};
 use crate::model::Model;
-use crate::problem::{OperationId, Time};
+use crate::problem::Time;
 use crate::timeline::Timeline;
 
 /// What all robots do. They travel between their activities, and after the last to their ends.
@@ -38,24 +38,6 @@ pub struct ActivityId {
     pub robot: usize,
     /// Which of its activities.
     pub index: usize,
-}
-
-/// The kinds of activity.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Kind {
-    /// Work on a job.
-    Operation(OperationId),
-    /// A ride, by the `id` of its [`Passage`](crate::Passage).
-    Ride(usize),
-    /// A stay at a charger.
-    Recharge {
-        /// An index into [`Network::chargers`](crate::Network::chargers).
-        charger: usize,
-        /// How often its action is done.
-        repeats: usize,
-        /// The charge afterwards.
-        charge: f64,
-    },
 }
 
 impl Schedule {

@@ -1,0 +1,113 @@
+//! Small problems whose best schedules are known, and random ones against a checker.
+
+use super::*;
+
+fn line(sites: usize) -> Network {
+    let leg = |at: usize| {
+        let (from, to) = (at / sites, at % sites);
+        let length = if from == ANYWHERE || to == ANYWHERE { 0 } else { from.abs_diff(to) };
+        Leg { time: 10 * length as u32, cost: 0.0, energy: length as f32, journey: None }
+    };
+    Network { sites, legs: (0..sites * sites).map(leg).collect(), ..Network::default() }
+}
+
+fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
+    let robot = Robot {
+        network: 0,
+        start: 1,
+        end: ANYWHERE,
+        ready: 0,
+        horizon: NEVER,
+        load: Load::default(),
+        charge: f64::INFINITY,
+        keeps_reserve: false,
+        initial: Vec::new(),
+    };
+    let job = |operations| {
+        let task = Task { modes: vec![Mode { group: 0, operations }], ..Task::default() };
+        Job { recipes: vec![Recipe { tasks: vec![task] }] }
+    };
+    Problem {
+        robots: vec![robot; robots],
+        groups: vec![(0..robots).collect()],
+        jobs: jobs.into_iter().map(job).collect(),
+        networks: vec![line(sites)],
+        makespan_weight: 1.0,
+        ..Problem::default()
+    }
+}
+
+fn delivery(from: Site, to: Site, capacity: f64) -> Vec<Operation> {
+    let load = |amount| Load([amount, 0.0, 0.0, 0.0]);
+    let pick = Operation { load: load(1.0), most_load: load(capacity - 1.0), ..Operation::at(from, 1) };
+    vec![pick, Operation { load: load(-1.0), ..Operation::at(to, 1) }]
+}
+
+fn solved(problem: &Problem) -> Schedule {
+    solve(problem, Effort { factor: 1.0, seed: 0, stop: &|| false }).unwrap()
+}
+
+#[test]
+fn a_robot_carries_as_much_as_it_has_room_for() {
+    for (capacity, trips) in [(1.0, 7), (2.0, 3), (4.0, 1)] {
+        let schedule = solved(&problem(1, 3, vec![delivery(1, 2, capacity); 4]));
+        assert_eq!(schedule.makespan, 10 * trips + 8);
+    }
+}
+
+#[test]
+fn a_robot_recharges_only_where_it_must() {
+    for (charge, recharges) in [(5.0, 0), (3.0, 1)] {
+        let mut problem = problem(1, 7, vec![vec![Operation::at(6, 1)]]);
+        problem.robots[0].charge = charge;
+        let fixed = |constant| OfCharge { constant, factor: 0.0 };
+        let (charge, duration) = (fixed(10.0), fixed(100.0));
+        let charger =
+            Charger { site: 3, most_charge: f64::INFINITY, charge, duration, cost: 0.0, holds: Vec::new() };
+        problem.networks[0].chargers.push(charger);
+        assert_eq!(solved(&problem).makespan, 51 + 100 * recharges);
+    }
+}
+
+#[test]
+fn a_job_whose_window_closes_too_soon_is_left_out() {
+    let by = |latest| vec![Operation { latest, ..Operation::at(4, 1) }];
+    assert_eq!(solved(&problem(1, 5, vec![by(30), by(29)])).left_out, [1]);
+}
+
+#[test]
+fn random_schedules_respect_travel_loads_windows_and_resources() {
+    for seed in 0..40 {
+        let mut random = Random::new(seed);
+        let mut job = |_| {
+            let mut operations = delivery(1 + random.below(5), 1 + random.below(5), 2.0);
+            let station = vec![random.below(2)];
+            let drop = &mut operations[1];
+            (drop.takes, drop.gives, drop.duration) = (station.clone(), station, 15);
+            drop.earliest = random.below(100) as Time;
+            operations
+        };
+        let mut problem = problem(3, 6, (0..6).map(&mut job).collect());
+        problem.resources = vec![Resource::default(); 2];
+        let schedule = solved(&problem);
+        let (mut uses, mut done) = (Vec::new(), 0);
+        for activities in &schedule.activities {
+            let (mut at, mut free, mut load) = (1, 0, Load::default());
+            for activity in activities {
+                let Kind::Operation(id) = activity.kind else { panic!("{activity:?}") };
+                let operation = &problem.jobs[id.job].recipes[0].tasks[0].modes[0].operations[id.index];
+                let arrival = free + 10 * operation.site.abs_diff(at) as Time;
+                assert!(activity.start >= arrival.max(operation.earliest), "seed {seed}");
+                assert!(load.fits(&operation.most_load), "seed {seed}");
+                (at, free, load) =
+                    (operation.site, activity.start + activity.duration, load + operation.load);
+                uses.extend(operation.takes.iter().map(|&resource| (resource, activity.start, free)));
+                done += 1;
+            }
+            assert_eq!(load, Load::default(), "seed {seed}");
+        }
+        uses.sort_unstable();
+        assert!(uses.windows(2).all(|pair| pair[0].0 != pair[1].0 || pair[0].2 <= pair[1].1), "seed {seed}");
+        assert_eq!(done, 12, "seed {seed}");
+    }
+}
