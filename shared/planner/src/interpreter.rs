@@ -176,12 +176,12 @@ impl Interpreter {
 
     /// Whether the condition holds, with what follows from the state by the axioms.
     pub fn holds(&self, state: &WorldState, condition: &GroundCondition) -> bool {
-        condition.holds_in(&self.view(state))
+        condition.holds_in(&self.view_for(state, [condition]))
     }
 
     /// Whether the action may be done.
     pub fn check(&self, state: &WorldState, action: &GroundAction) -> Result<(), Violation> {
-        self.check_in(&self.view(state), action)
+        self.check_in(&self.view_for(state, [&action.precondition]), action)
     }
 
     fn check_in(&self, view: &View<'_>, action: &GroundAction) -> Result<(), Violation> {
@@ -192,7 +192,8 @@ impl Interpreter {
     /// Does the action. On a violation the state stays as it was.
     pub fn apply(&self, state: &mut WorldState, action: &GroundAction) -> Result<Change, Violation> {
         let effects = {
-            let view = self.view(state);
+            let conditions = action.effects.iter().map(|effect| &effect.condition);
+            let view = self.view_for(state, conditions.chain([&action.precondition]));
             self.check_in(&view, action)?;
             action.evaluate(&view)?
         };
@@ -222,6 +223,19 @@ impl Interpreter {
 
     fn view<'a>(&self, state: &'a WorldState) -> View<'a> {
         View { state, derived: self.axioms.consequences(self, state) }
+    }
+
+    /// The same for these conditions only: deriving facts takes time in the size of the state, and most steps read none.
+    fn view_for<'a, 'c>(
+        &self,
+        state: &'a WorldState,
+        conditions: impl IntoIterator<Item = &'c GroundCondition>,
+    ) -> View<'a> {
+        let mut literals = conditions.into_iter().flat_map(GroundCondition::literals);
+        if self.has_axioms() && literals.any(|literal| self.axioms.derives(&literal.atom.predicate)) {
+            return self.view(state);
+        }
+        View { state, derived: BTreeSet::new() }
     }
 
     /// The objects of any of the types; no type means all.
