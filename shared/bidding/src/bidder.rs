@@ -11,7 +11,8 @@ use lamma_planner::{
 use lamma_protocol::message::{Act, PlanResult};
 
 use crate::call::{Call, Terms};
-use crate::reserve::{DONE, with_refill};
+use crate::prices::price;
+use crate::reserve::{until_done, with_refill};
 use crate::schema::{minimise_time, require};
 
 /// States evaluated to shorten a first plan: each step saved may be a time step of the whole team.
@@ -54,10 +55,10 @@ impl Bidder {
         let domain = under(&terms, domain, &mut problem);
         let expansions = Some(terms.expansions.unwrap_or(u64::MAX).min(expansions));
         let limits = Limits { expansions, ..Limits::default() };
-        if let Some((domain, problem)) = terms.reserve.then(|| with_refill(&domain, &problem)).flatten()
-            && let Ok(Outcome::Found(plan)) = self.plan(&terms, &domain, &problem, &limits, cancel)
+        if let Some((extended, refilled)) = terms.reserve.then(|| with_refill(&domain, &problem)).flatten()
+            && let Ok(Outcome::Found(plan)) = self.plan(&terms, &extended, &refilled, &limits, cancel)
         {
-            return found(plan.acts.iter().take_while(|act| act.action != DONE));
+            return found(until_done(&domain, &problem, &plan.acts).iter());
         }
         match self.plan(&terms, &domain, &problem, &limits, cancel) {
             Ok(Outcome::Found(plan)) => found(plan.acts.iter()),
@@ -117,6 +118,8 @@ fn found<'a>(acts: impl Iterator<Item = &'a GroundAct>) -> PlanResult {
 /// Compiles the terms into the task.
 fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Domain {
     let mut domain = domain.clone();
+    price(&mut domain, &terms.prices);
+    terms.outline.apply(&mut domain);
     for action in &mut domain.actions {
         let name = action.name.clone();
         for (_, condition) in terms.required.iter().filter(|(of, _)| *of == name) {

@@ -6,6 +6,8 @@ use lamma_pddl::ast::{Condition, Init, Problem};
 use lamma_pddl::{Name, Report, Source, parse_condition, parse_problem};
 use thiserror::Error;
 
+use crate::outline::{Outline, Way};
+
 /// What a bid must respect beside the problem.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
@@ -18,6 +20,12 @@ pub struct Terms {
     pub reserve: bool,
     /// States that the search may expand, if fewer than the robot's own limit.
     pub expansions: Option<u64>,
+    /// What replaces the map.
+    #[doc(hidden)]
+    pub outline: Outline,
+    /// Under a metric: the price of adding one to each function, and that of `total-time`.
+    #[doc(hidden)]
+    pub prices: Vec<(Name, f64)>,
 }
 
 /// A call for bids.
@@ -61,11 +69,30 @@ impl Call {
                     let (action, condition) = rest.split_once(' ').ok_or_else(wrong)?;
                     terms.required.push((Name::new(action), parse_condition(condition)?));
                 }
+                ("without", action) => terms.outline.without.push(Name::new(action)),
+                ("price", rest) => {
+                    let (function, price) = rest.split_once(' ').ok_or_else(wrong)?;
+                    terms.prices.push((Name::new(function), amount(price).ok_or_else(wrong)?));
+                }
+                ("way", rest) => terms.outline.ways.push(way(rest).ok_or_else(wrong)?),
                 _ => {}
             }
         }
         Ok(Call { terms, problem: parse_problem(source)?.value })
     }
+}
+
+fn amount(text: &str) -> Option<f64> {
+    text.parse().ok().filter(|amount: &f64| amount.is_finite() && *amount >= 0.0)
+}
+
+/// Reads `ROBOT COST (and ORIGIN ARRIVAL)`.
+fn way(text: &str) -> Option<Way> {
+    let (robot, rest) = text.split_once(' ')?;
+    let (cost, rest) = rest.split_once(' ')?;
+    let Condition::And(parts) = parse_condition(rest).ok()? else { return None };
+    let [Condition::Atom(from), arrival] = <[Condition; 2]>::try_from(parts).ok()? else { return None };
+    Some(Way { robot: Name::new(robot), cost: amount(cost)?, from, arrival })
 }
 
 impl fmt::Display for Call {
@@ -78,6 +105,12 @@ impl fmt::Display for Call {
         }
         for (action, condition) in &terms.required {
             writeln!(f, "; require {action} {}", condition.to_string().replace('\n', " "))?;
+        }
+        terms.prices.iter().try_for_each(|(function, price)| writeln!(f, "; price {function} {price}"))?;
+        terms.outline.without.iter().try_for_each(|action| writeln!(f, "; without {action}"))?;
+        for Way { robot, cost, from, arrival } in &terms.outline.ways {
+            let from = Condition::Atom(from.clone());
+            writeln!(f, "; way {robot} {cost} (and {from} {})", arrival.to_string().replace('\n', " "))?;
         }
         // Without the printer's layout: a large auction writes thousands of these.
         write!(f, "(define (problem {}) (:domain {})\n(:objects", problem.name, problem.domain)?;

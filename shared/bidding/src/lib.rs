@@ -17,8 +17,17 @@
 
 mod bidder;
 mod call;
+mod outline;
+mod prices;
 mod reserve;
 pub mod schema;
 
 pub use bidder::Bidder;
 pub use call::{Call, CallError, Terms};
+
+/// Shared among lamma's crates, and no interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::outline::{Outline, Way};
+    pub use crate::prices::price;
+}
