@@ -190,5 +190,5 @@ fn the_units_try_again_for_as_long_as_it_takes() {
             again += 1;
         }
     }
-    assert_eq!(again, 3, "router, simulator and robots");
+    assert_eq!(again, 4, "router, simulator, coordinator and robots");
 }
