@@ -4,6 +4,9 @@
 //! [`decompose`]; Task Allocator, Problem Generator and Sub-Plan Combiner are the [`auction`]. The state machine that
 //! calls on them is [`machine`].
 //!
+//! For users: [`Coordinator`] with its [`CoordinatorConfig`] and [`Options`], and the [`result`] of a run. The rest serves
+//! lamma's other crates.
+//!
 //! ```
 //! use lamma_coordinator::Understanding;
 //!
@@ -32,8 +35,10 @@ pub mod merge;
 pub mod method;
 pub mod mission;
 
+mod operations;
 pub mod parts;
 mod phase;
+mod plan;
 pub mod problem;
 mod reason;
 pub mod result;
@@ -54,7 +59,7 @@ pub mod written;
 pub use allocation::AllocationRule;
 pub use fleet::patience::Patience;
 pub use job::{Author, CoordinatorDone, CoordinatorJob};
-pub use machine::{Coordinator, CoordinatorConfig, Options, Recovery, Responsive};
+pub use machine::{Coordinator, CoordinatorConfig, Objective, Options, Recovery, Responsive};
 pub use method::{Method, Steps};
 pub use mission::Mission;
 pub use team::{Member, Relaxation, Team};

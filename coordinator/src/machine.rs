@@ -21,6 +21,7 @@ pub(crate) mod service;
 use std::sync::{Arc, OnceLock};
 
 use lamma_pddl::Timing;
+use lamma_pddl::ast::Metric;
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
@@ -43,7 +44,7 @@ use crate::understand::{ScoreGoal, Understanding};
 use crate::work::{Done, WorkDone};
 pub use drive::Responsive;
 use memory::Journalling;
-pub use options::{Options, Recovery};
+pub use options::{Objective, Options, Recovery};
 use publish::Outbox;
 
 /// What a coordinator is born with.
@@ -84,6 +85,7 @@ pub struct Coordinator {
     pub(crate) timing: Arc<Timing>,
     /// Built when an executor's durative step is first seen.
     timed: OnceLock<Option<TimedInterpreter>>,
+    pub(crate) metric: Option<Metric>,
     pub(crate) fleet: Fleet,
     pub(crate) mission: MissionState,
     pub(crate) phase: Phase,
@@ -110,6 +112,7 @@ impl Coordinator {
             options: Options::default(),
             timing: Arc::default(),
             timed: OnceLock::new(),
+            metric: None,
             fleet: Fleet::new(members),
             mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,
@@ -130,6 +133,12 @@ impl Coordinator {
     #[must_use]
     pub fn with_timing(self, timing: Timing) -> Self {
         Coordinator { timing: Arc::new(timing), ..self }
+    }
+
+    /// Sets the problem's metric, before the first input.
+    #[must_use]
+    pub fn with_metric(self, metric: Option<Metric>) -> Self {
+        Coordinator { metric, ..self }
     }
 
     /// The result as JSON, once the run is over.

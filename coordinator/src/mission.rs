@@ -132,6 +132,12 @@ impl Team {
         Team::with_domain(task, names, without_costs(&task.domain, &task.goal))
     }
 
+    /// The same with the costs of actions, for a team that minimises them.
+    #[doc(hidden)]
+    pub fn of_priced_task(task: &TeamTask, names: &[Name]) -> Team {
+        Team::with_domain(task, names, task.domain.clone())
+    }
+
     /// The team of a world, whose goals may come later and may ask for any number. Actions that are nobody's are left out.
     pub fn of_world(task: &TeamTask) -> Team {
         let mut domain = task.domain.clone();

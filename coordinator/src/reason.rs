@@ -11,7 +11,7 @@ use lamma_planner::{Limits, Outcome, Plan, Unsolvable, explain_unreachable};
 use crate::combine::world_state;
 use crate::problem::joint_problem;
 use crate::split::team_plan;
-use crate::team::{Relaxation, Team};
+use crate::team::{Relaxation, SKILL, Team};
 
 /// Whose obstacles are looked at.
 #[derive(Clone, Copy)]
@@ -85,9 +85,18 @@ pub(crate) fn with_causes(
             return Some(format!("; {lasting} holds and nothing that the team can do undoes it"));
         }
         let atom = parse_ground_atom(part).ok()?;
-        explain_unreachable(&domain, &problem, &atom).map(|cause| format!("; {cause}"))
+        explain_unreachable(&domain, &problem, &atom)
+            .map(|cause| format!("; {}", without_skill_facts(&cause)))
     };
     format!("{why}{}", parts.iter().filter_map(cause).collect::<String>())
+}
+
+/// A cause that ends at one of the facts by which a joint task says who can do an action, in the user's terms.
+fn without_skill_facts(cause: &str) -> String {
+    match cause.split_once(&format!("({SKILL}")) {
+        Some((before, _)) => format!("{before}a robot that is available and has this action"),
+        None => cause.to_owned(),
+    }
 }
 
 /// The team without these obstacles, and the facts that are then so.

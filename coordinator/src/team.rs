@@ -62,8 +62,11 @@ pub struct Team {
     pub travel: Option<Arc<Travel>>,
 }
 
+/// What the predicates begin with that say who can do an action in a joint task.
+pub(crate) const SKILL: &str = "has-skill-";
+
 fn skill_predicate(action: &Name) -> Name {
-    Name::new(format!("has-skill-{action}"))
+    Name::new(format!("{SKILL}{action}"))
 }
 
 impl Team {

@@ -6,4 +6,5 @@ mod task;
 
 pub use dispatch::schedule;
 pub use joint::plan_jointly;
+pub(crate) use joint::plan_within;
 pub use task::{ScheduleError, end_state};

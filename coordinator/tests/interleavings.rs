@@ -4,22 +4,21 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::AllocationRule;
-use lamma_coordinator::allocate::allocate;
+use lamma_coordinator::allocate::plan;
 use lamma_coordinator::allocation::{AllocateInput, Cut, NoAllocation};
-use lamma_coordinator::combine::{TeamPlan, combine, ground_act, world_state};
+use lamma_coordinator::combine::{TeamPlan, ground_act};
 use lamma_coordinator::decompose::given;
 use lamma_coordinator::house::team;
-use lamma_coordinator::merge::Merger;
-use lamma_coordinator::problem::member_problem;
-use lamma_coordinator::shorten::{Shorten, Wanted, shorten};
+use lamma_coordinator::{AllocationRule, Member, Team, Understanding};
 use lamma_domains::{generate, tasks::Task};
+use lamma_pddl::ast::{GroundAtom, Init};
+use lamma_pddl::{Name, Source, parse_domain, parse_problem};
+use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
-use lamma_planner::{Limits, MakespanLimits, Outcome, SearchOptions, plan_with};
 
 /// Of one plan, so many ways to be underway are looked at; generated tasks have fewer.
 const WAYS: usize = 20_000;
@@ -29,77 +28,34 @@ struct Planned {
     interpreter: Interpreter,
     initial: WorldState,
     goal: GroundCondition,
-    /// As merged from the robots' own plans, and as made anew by the scheduler.
+    /// As the auction gives it, and after central improvement.
     plans: Vec<TeamPlan>,
 }
 
 /// Plans as a run does, with every robot's planning in this process. `None` where the team cannot do it.
-fn planned(task: &Task) -> Option<Planned> {
-    let never = AtomicBool::new(false);
-    let (world, _) = task.world(0).unwrap();
-    let understanding = given(&world, &task.goal).unwrap();
-    let team = Arc::new(team(&world));
-    let interpreter = Interpreter::new(&team.domain, &team.objects).unwrap();
-    let final_goal = understanding.final_goal();
+fn planned(team: Team, facts: BTreeSet<GroundAtom>, understanding: &Understanding) -> Option<Planned> {
+    let interpreter = team.interpreter().unwrap();
+    let (initial, final_goal) = (team.state(facts.clone()), understanding.final_goal());
     let goal = interpreter.ground_condition(&final_goal).unwrap();
-    let mut input = AllocateInput {
+    let input = AllocateInput {
         cut: Cut::default(),
         rule: AllocationRule::Shortest,
-        team: team.clone(),
         available: (0..team.members.len()).collect(),
-        facts: world.facts().cloned().collect(),
-        final_goal: final_goal.clone(),
+        team: Arc::new(team),
+        facts,
+        final_goal,
         subgoals: understanding.subgoals.clone(),
         excluded: Default::default(),
-        expansions: 2_000,
+        expansions: 20_000,
     };
-    loop {
-        let allocation = match allocate(&input, &never) {
-            Ok(allocation) => Some(allocation),
-            Err(NoAllocation::Infeasible(_)) => return None,
-            Err(NoAllocation::NotThisWay(_) | NoAllocation::GaveUp(_)) => None,
-        };
-        let merged = allocation.and_then(|allocation| {
-            let mut merger = Merger::new(world_state(&input.facts));
-            for (index, package) in allocation.packages.iter().enumerate() {
-                let problem = member_problem(&team, package.member, &merger.state.facts, &package.goal);
-                let domain = &team.members[package.member].domain;
-                let own = match plan_with(
-                    domain,
-                    &problem,
-                    &SearchOptions::default(),
-                    &Limits::default(),
-                    &never,
-                ) {
-                    Ok(Outcome::Found(plan)) => Some(plan.acts),
-                    _ => None,
-                };
-                let whole = package.fallback.clone().filter(|_| input.cut == Cut::Team);
-                let acts = whole.or(own).or(package.fallback.clone())?;
-                let goal = interpreter.ground_condition(&package.goal).unwrap();
-                merger.merge(&interpreter, index, package.member, &acts, &goal).ok()?;
-            }
-            interpreter.holds(&merger.state, &goal).then_some((allocation, merger))
-        });
-        let Some((allocation, merger)) = merged else {
-            input.cut = input.cut.coarser()?;
-            continue;
-        };
-        let plan = combine(&team, &interpreter, &merger, &allocation.packages, &final_goal, &never).unwrap();
-        let wanted = understanding.subgoals.iter();
-        let how = Shorten {
-            available: input.available.clone(),
-            bound: allocation.lower_bound,
-            wanted: Some(
-                wanted.map(|s| Wanted { goal: s.goal.clone(), after: s.after.clone(), by: None }).collect(),
-            ),
-            limits: MakespanLimits { conflicts: 1_000, size: 400_000, ..MakespanLimits::default() },
-        };
-        let shorter = shorten(&team, &interpreter, &merger, plan.clone(), &final_goal, &how, &never);
-        assert!(shorter.plan.makespan <= plan.makespan && shorter.bound <= shorter.plan.makespan);
-        let initial = merger.initial.clone();
-        return Some(Planned { interpreter, initial, goal, plans: vec![plan, shorter.plan] });
-    }
+    let improvement = MakespanLimits { conflicts: 1_000, size: 400_000, ..MakespanLimits::default() };
+    let plans = [None, Some(improvement)].map(|limits| plan(&input, limits, &AtomicBool::new(false)));
+    let [auctioned, improved] = match plans {
+        [Err(NoAllocation::Infeasible(_)), _] => return None,
+        plans => plans.map(Result::unwrap),
+    };
+    assert!(improved.makespan <= auctioned.makespan);
+    Some(Planned { interpreter, initial, goal, plans: vec![auctioned, improved] })
 }
 
 /// Every way the steps can interleave: by how far everybody is, the states that the world can be in.
@@ -145,7 +101,11 @@ fn interleave(planned: &Planned, plan: &TeamPlan) -> Result<usize, String> {
 }
 
 fn check(task: &Task) -> bool {
-    let Some(planned) = planned(task) else { return false };
+    let (world, _) = task.world(0).unwrap();
+    let understanding = given(&world, &task.goal).unwrap();
+    let Some(planned) = planned(team(&world), world.facts().cloned().collect(), &understanding) else {
+        return false;
+    };
     for plan in &planned.plans {
         let ways: usize = plan.steps.iter().map(|own| own.len() + 1).product();
         assert!(ways < WAYS, "{}: {ways} ways to be underway", task.id);
@@ -187,5 +147,41 @@ fn any_interleaving_of_a_joint_lift_reaches_the_goal() {
         );
         let task: Task = serde_json::from_str(&text).unwrap();
         assert!(check(&task), "{}: no plan", task.id);
+    }
+}
+
+/// With a cost the plan is ordered by what steps read and write, without one by causal links.
+#[test]
+fn any_interleaving_of_traffic_in_a_corridor_reaches_the_goal() {
+    for cost in ["", "(increase (driven) 1)"] {
+        let domain = format!(
+            "(define (domain aisle) (:requirements :typing :numeric-fluents) (:types cart cell)
+               (:predicates (on ?r - cart ?c - cell) (clear ?c - cell) (link ?a ?b - cell)) (:functions (driven))
+               (:action roll :parameters (?r - cart ?a ?b - cell)
+                 :precondition (and (on ?r ?a) (clear ?b) (or (link ?a ?b) (link ?b ?a)))
+                 :effect (and (not (on ?r ?a)) (on ?r ?b) (clear ?a) (not (clear ?b)) {cost})))"
+        );
+        let problem = "(define (problem swap) (:domain aisle) (:objects a b c - cart c1 c2 c3 c4 c5 bay dock - cell)
+            (:init (link c1 c2) (link c2 c3) (link c3 c4) (link c4 c5) (link c3 bay) (link bay dock) (= (driven) 0)
+                   (on a c1) (on b c5) (on c c3) (clear c2) (clear c4) (clear bay) (clear dock))
+            (:goal (and (on a c5) (on b c1) (on c c3))))";
+        let domain = Arc::new(parse_domain(&Source::new("domain", domain)).unwrap().value);
+        let problem = parse_problem(&Source::new("problem", problem)).unwrap().value;
+        let mut team = Team::of_names([]);
+        team.members =
+            ["a", "b", "c"].map(|name| Member { name: Name::new(name), domain: domain.clone() }).into();
+        (team.domain, team.objects) = (domain, problem.objects);
+        let mut facts = BTreeSet::new();
+        for item in problem.init {
+            match item {
+                Init::Fact(fact) => facts.extend([fact]),
+                Init::Value(..) => team.numbers.extend((!cost.is_empty()).then_some(item)),
+            }
+        }
+        let planned = planned(team, facts, &Understanding::of_parts(&problem.goal)).unwrap();
+        for plan in &planned.plans {
+            assert!(plan.makespan < plan.timeline.len() as f64, "the carts move one after the other");
+            assert!(interleave(&planned, plan).unwrap() > plan.timeline.len());
+        }
     }
 }

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::classes::{numbered, own_states};
-use super::draft::Draft;
-use super::lots::Lot;
 use super::market::{Market, View};
 use super::routing::Slot;
+use crate::plan::draft::Draft;
+use crate::plan::lots::Lot;
 
 /// Robots that are asked at once in an open call.
 const OPEN_CALL: usize = 4;

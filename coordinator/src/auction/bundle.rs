@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::draft::Draft;
-use super::lots::Lot;
 use super::market::{Market, View};
+use crate::plan::draft::Draft;
+use crate::plan::lots::Lot;
 
 /// Lots in one bundle, and steps replayed for all bundles together.
 const MOST_LOTS: usize = 8;

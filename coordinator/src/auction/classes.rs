@@ -8,10 +8,10 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, Literal, WorldState};
 
-use super::access::{Extent, Resource, accesses, read};
 use super::distances::{Distances, anonymous};
-use super::draft::Draft;
-use super::model::Model;
+use crate::plan::access::{Extent, Resource, accesses, read};
+use crate::plan::draft::Draft;
+use crate::plan::model::Model;
 
 /// With more classes than this, those with the same actions share their distances.
 const MOST_GRAPHS: usize = 16;
@@ -53,6 +53,11 @@ pub(super) fn numbered<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<usize>
     items.into_iter().map(number).collect()
 }
 
+/// For each member a number, equal for those with the same actions.
+pub(super) fn kinds(model: &Model) -> Vec<usize> {
+    numbered(model.team.members.iter().map(|m| m.domain.actions.iter().map(|a| &a.name).collect::<Vec<_>>()))
+}
+
 /// All by member.
 pub(super) struct Classes {
     /// Equal for robots with the same actions.
@@ -84,8 +89,7 @@ pub(super) struct Profile {
 impl Classes {
     pub fn new(model: &Model) -> Self {
         let members = &model.team.members;
-        let kind =
-            numbered(members.iter().map(|m| m.domain.actions.iter().map(|a| &a.name).collect::<Vec<_>>()));
+        let kind = kinds(model);
         let (mut traits, own) = (own_states(model, &model.statics), own_states(model, &model.start));
         let mut changed = BTreeMap::new();
         for (m, traits) in traits.iter_mut().enumerate() {

@@ -11,11 +11,11 @@ use lamma_planner::{
     GroundAct, GroundCondition, GroundLimits, Limits, Literal, Outcome, SearchOptions, Task,
 };
 
-use super::access::{Accesses, Extent, Mode, Resource, accesses, precedence, read, reads};
 use super::classes::own_states;
-use super::draft::Draft;
-use super::lots::Lot;
 use super::market::{Market, View};
+use crate::plan::access::{Accesses, Extent, Mode, Resource, accesses, precedence, read, reads};
+use crate::plan::draft::Draft;
+use crate::plan::lots::Lot;
 
 /// Robots of each class that are considered, in growing circles.
 const CIRCLES: [usize; 3] = [2, 8, usize::MAX];

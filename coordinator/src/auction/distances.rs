@@ -11,7 +11,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, GroundAtom, NumericExpr, Term};
 use lamma_planner::interpreter::GroundExpr;
 
-use super::model::{Model, fillers};
+use crate::plan::model::{Model, fillers};
 
 /// Edges of one action, and pairs tried in one join. Beyond that the action counts as possible from anywhere.
 const MOST_EDGES: usize = 100_000;

@@ -3,10 +3,10 @@
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, WorldState};
 
-use super::draft::Draft;
 use super::market::Market;
 use super::schedule::SHORT;
-use super::trace::Trace;
+use crate::plan::draft::Draft;
+use crate::plan::trace::Trace;
 
 /// Up to so many steps, needless ones are also looked for in groups.
 const VERY_SHORT: usize = 40;

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_protocol::StepIndex;
 
-use super::lots::Lot;
 use super::market::Market;
-use super::request::Planned;
 use super::schedule::Scheduled;
 use crate::allocation::{Allocation, PackageSpec};
 use crate::award::Award;
 use crate::combine::PackageEnd;
+use crate::plan::lots::Lot;
+use crate::plan::request::Planned;
 use crate::result::Origin;
 
 impl Market<'_> {
@@ -52,12 +52,16 @@ impl Market<'_> {
                 awards.push(award);
             }
         }
+        let unused_metric = self.model.unused_metric.as_ref().filter(|_| self.request.kept.is_empty());
+        let unused_metric = unused_metric.map(|why| {
+            format!("the metric cannot be optimised, since {why}: the makespan is minimised instead")
+        });
         let allocation = Allocation {
             packages: self.packages(&scheduled),
             lower_bound: scheduled.bound,
             awards,
             kept_to: self.named.clone(),
-            notes: self.notes.clone(),
+            notes: self.notes.iter().cloned().chain(unused_metric).collect(),
         };
         let ends = self.ends(&scheduled);
         let Scheduled { mut plan, end, origin, .. } = scheduled;
@@ -80,6 +84,8 @@ impl Market<'_> {
             Origin::Robots | Origin::Joint | Origin::Improved if book.winners.contains(&member) => {
                 if book.winners.len() > 1 && members.len() > 1 {
                     "it is split where robots hand over, and this is its part"
+                } else if !self.model.objective.is_makespan() {
+                    "by the bids and the distances, the metric is least this way"
                 } else if all_asked && book.bids.contains_key(&member) {
                     return None;
                 } else {

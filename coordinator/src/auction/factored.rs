@@ -9,7 +9,7 @@ use lamma_pddl::ast::{Condition, GroundAtom, Init};
 use lamma_pddl::multi_agent::{Part, own_name};
 use lamma_planner::GroundAct;
 
-use super::model::Model;
+use crate::plan::model::Model;
 
 /// The text of the call without what the agent does not know; `None` if it cannot even be told the goal.
 pub(super) fn call_text(model: &Model, part: &Part, mut call: Call) -> Option<String> {

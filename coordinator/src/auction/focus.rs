@@ -10,7 +10,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, GroundAtom, Init, Problem, Term};
 use lamma_planner::WorldState;
 
-use super::model::{Model, fillers};
+use crate::plan::model::{Model, fillers};
 
 /// Objects of a sort are left out only if there are more than so many. An object with more neighbours than this, such
 /// as a colour, does not relate them to each other.

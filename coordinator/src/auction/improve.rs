@@ -9,15 +9,15 @@ use lamma_planner::{
     Countdown, GroundAct, GroundLimits, Limits, MakespanLimits, Outcome, Plan, SearchOptions,
 };
 
-use super::draft::Draft;
 use super::market::Market;
 use super::schedule::Scheduled;
-use super::trace::Trace;
 use crate::allocation::{AllocationRule, NoAllocation};
 use crate::bound::JointTask;
 use crate::combine::{TeamPlan, ground_act};
 use crate::joint::JointInput;
 use crate::merge::Merger;
+use crate::plan::draft::Draft;
+use crate::plan::trace::Trace;
 use crate::result::Origin;
 use crate::shorten::{Shorten, Wanted, shorten};
 use crate::team::Team;
@@ -32,9 +32,11 @@ const INSTANCES: usize = 300_000;
 const HORIZON: f64 = 30.0;
 /// What one joint search may cost as a second opinion: operators times expanded states.
 const SECOND_OPINION: u64 = 20_000_000;
-/// A temporal or numeric task is planned jointly as well up to so many operators, for so long at most.
+/// A temporal or numeric task is planned jointly as well up to so many operators, with so many expanded states.
 const TIMED_OPERATORS: usize = 150;
-const TIMED: Duration = Duration::from_secs(2);
+const TIMED: u64 = 50_000;
+/// The same for a plan of the scheduler, in steps.
+const TIMED_STEPS: usize = 24;
 
 impl Market<'_> {
     /// The plan or a shorter one, and a lower bound. Whatever fails here leaves the plan as it is.
@@ -42,6 +44,17 @@ impl Market<'_> {
         let Some(limits) = self.request.improvement.as_ref().filter(|_| !best.steps.is_empty()) else {
             return best;
         };
+        // The scheduler's plans are beaten only where an exact search gets through: on few steps.
+        let is_short = if self.model.timing.is_empty() {
+            best.plan.makespan <= HORIZON
+        } else {
+            best.steps.len() <= TIMED_STEPS
+        };
+        if self.is_scheduled && !is_short && !self.request.ma_pddl && limits.time.is_none()
+            || !self.model.objective.is_makespan()
+        {
+            return best;
+        }
         // Half of the time is left for carrying the plan out.
         let time = [limits.time, countdown.left().map(|left| left / 2)].into_iter().flatten().min();
         let (asked_for, limits) = (limits.time.is_some(), MakespanLimits { time, ..limits.clone() });
@@ -66,9 +79,8 @@ impl Market<'_> {
         let mut bound = if timed { 0 } else { joint.floor_of(&team, &state.facts).unwrap_or(0) };
         if timed || joint.task.has_numbers() {
             if free && whole && (asked_for || joint.task.operators.len() <= TIMED_OPERATORS) {
-                let time = time.unwrap_or(TIMED).min(if asked_for { Duration::MAX } else { TIMED });
                 let shorter = self
-                    .plan_jointly(time)
+                    .plan_jointly(time.unwrap_or(Duration::MAX), (!asked_for).then_some(TIMED))
                     .ok()
                     .filter(|other| other.plan.makespan < 0.99 * best.plan.makespan);
                 best = shorter.map_or(best, |other| Scheduled { origin: Origin::Improved, ..other });
@@ -171,7 +183,7 @@ impl Market<'_> {
     }
 
     /// One search for the whole team and the whole final goal.
-    pub fn plan_jointly(&self, time: Duration) -> Result<Scheduled, NoAllocation> {
+    pub fn plan_jointly(&self, time: Duration, expansions: Option<u64>) -> Result<Scheduled, NoAllocation> {
         let (model, request) = (self.model, self.request);
         let input = JointInput {
             team: model.team.clone(),
@@ -184,7 +196,7 @@ impl Market<'_> {
                 .clone()
                 .unwrap_or(MakespanLimits { time: Some(Duration::ZERO), ..Default::default() }),
         };
-        let joint = timed::plan_jointly(&input, &model.timing, request.now, self.cancel)?;
+        let joint = timed::plan_within(&input, &model.timing, request.now, expansions, self.cancel)?;
         let (acts, bound) = (acts(&joint.plan), joint.allocation.lower_bound);
         if model.timing.is_empty() {
             let draft =

@@ -10,16 +10,16 @@ use lamma_pddl::ast::{Condition, Problem};
 use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::message::PlanResult;
 
-use super::classes::{Classes, Profile};
-use super::draft::Draft;
+use super::classes::{Classes, Profile, kinds};
 use super::exchange::Exchange;
 use super::factored;
 use super::focus::{Focus, problem};
-use super::lots::Lot;
-use super::model::Model;
-use super::request::{LeftOut, Request};
 use crate::allocation::AllocationRule;
 use crate::combine::ground_act;
+use crate::plan::draft::Draft;
+use crate::plan::lots::Lot;
+use crate::plan::model::Model;
+use crate::plan::request::{LeftOut, Request};
 
 /// Calls under way at once, and their bytes for one robot: bounds messages and shared memory.
 const ROUND: usize = 48;
@@ -45,6 +45,8 @@ pub(super) struct Book {
     /// Who was awarded it, or a part of it.
     pub winners: BTreeSet<usize>,
     pub left_out: Option<LeftOut>,
+    /// Whether its steps are those of the last plan.
+    pub is_kept: bool,
 }
 
 /// The state of one attempt to auction all lots.
@@ -65,6 +67,10 @@ pub(super) struct Market<'a> {
     pub expansions: u64,
     /// Whether some steps were planned centrally.
     pub joint: bool,
+    /// Whether the scheduler has made some of the plan.
+    pub is_scheduled: bool,
+    /// For each member a number, equal for those with the same actions.
+    pub kinds: Vec<usize>,
 }
 
 impl<'a> Market<'a> {
@@ -94,6 +100,8 @@ impl<'a> Market<'a> {
             draft: Draft::at(&model.start),
             expansions: request.expansions,
             joint: false,
+            is_scheduled: false,
+            kinds: kinds(model),
             request,
             model,
             cancel,
@@ -126,6 +134,13 @@ impl<'a> Market<'a> {
             1 => format!("\"{text}\""),
             _ => format!("{} of \"{text}\"", lot.goal),
         }
+    }
+
+    /// A member that a lot names and that cannot act.
+    pub fn absent_in(&self, lot: &Lot) -> Option<usize> {
+        self.model
+            .members_in(&lot.objects)
+            .find(|member| self.request.available.binary_search(member).is_err())
     }
 
     /// Who may work on a sub-goal.
@@ -170,6 +185,19 @@ impl<'a> Market<'a> {
         problem(self.model, state, &lot.goal, &hidden.into_iter().collect())
     }
 
+    /// The terms of a call to a member.
+    pub fn terms(&self, member: usize) -> Terms {
+        let robot = &self.model.team.members[member];
+        let mut terms = Terms::default();
+        terms.actor = Some(robot.name.clone());
+        terms.required =
+            self.model.required.iter().filter(|(action, _)| robot.can(action)).cloned().collect();
+        terms.reserve = !self.model.start.values.is_empty();
+        terms.expansions = Some(self.expansions);
+        terms.prices = self.model.objective.by_name();
+        terms
+    }
+
     fn call(&self, member: usize, lot: &Lot, state: &WorldState, view: View) -> Result<String, String> {
         let robot = &self.model.team.members[member];
         if matches!(lot.goal, Condition::Atom(_)) && !lot.holds(self.model, state) {
@@ -180,13 +208,7 @@ impl<'a> Market<'a> {
                 return Err(format!("none of its actions brings about {}", lot.goal));
             }
         }
-        let mut terms = Terms::default();
-        terms.actor = Some(robot.name.clone());
-        terms.required =
-            self.model.required.iter().filter(|(action, _)| robot.can(action)).cloned().collect();
-        terms.reserve = !self.model.start.values.is_empty();
-        terms.expansions = Some(self.expansions);
-        let call = Call::new(terms, self.problem(lot, state, &[member], view));
+        let call = Call::new(self.terms(member), self.problem(lot, state, &[member], view));
         match self.request.knowledge.get(&member) {
             Some(part) => factored::call_text(self.model, part, call)
                 .ok_or("its files do not have this goal's names".into()),
@@ -196,16 +218,26 @@ impl<'a> Market<'a> {
 
     /// Asks members for plans from one state. The bids are in the order of the calls, and not yet checked.
     pub async fn ask(&self, calls: &[(usize, &Lot)], state: &WorldState, view: View) -> Vec<Bid> {
-        let mut bids: Vec<Bid> = Vec::with_capacity(calls.len());
-        while bids.len() < calls.len() {
+        let members: Vec<usize> = calls.iter().map(|call| call.0).collect();
+        self.exchange_calls(&members, |at| self.call(calls[at].0, calls[at].1, state, view)).await
+    }
+
+    /// Sends each member the call of that position, in rounds of a bounded size.
+    pub async fn exchange_calls(
+        &self,
+        members: &[usize],
+        call: impl Fn(usize) -> Result<String, String>,
+    ) -> Vec<Bid> {
+        let mut bids: Vec<Bid> = Vec::with_capacity(members.len());
+        while bids.len() < members.len() {
             let (mut round, mut sent, mut bytes) = (Vec::new(), Vec::new(), BTreeMap::new());
-            for &(member, lot) in calls[bids.len()..].iter().take(ROUND) {
+            for &member in members[bids.len()..].iter().take(ROUND) {
                 let bytes: &mut usize = bytes.entry(member).or_default();
                 if *bytes > BYTES_PER_ROBOT {
                     break;
                 }
                 let at = bids.len();
-                bids.push(self.call(member, lot, state, view).map(|text| {
+                bids.push(call(at).map(|text| {
                     *bytes += text.len();
                     round.push((member, text));
                     sent.push(at);
@@ -213,7 +245,7 @@ impl<'a> Market<'a> {
                 }));
             }
             for (at, answer) in sent.into_iter().zip(self.exchange.ask(round).await) {
-                bids[at] = self.read(calls[at].0, answer);
+                bids[at] = self.read(members[at], answer);
             }
         }
         bids

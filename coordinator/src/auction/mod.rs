@@ -3,32 +3,26 @@
 //! A sequential single-item auction (Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` has
 //! its course; ARCHITECTURE.md says what each step is for.
 
-mod access;
 mod award;
 mod bundle;
 mod classes;
 mod coalition;
 mod distances;
-mod draft;
 mod eliminate;
 mod exchange;
 mod explain;
 mod factored;
 mod focus;
 mod improve;
-mod keep;
-mod lots;
 mod market;
-mod model;
 mod pipeline;
 mod proof;
 pub mod reach;
-mod request;
 mod routing;
 mod sale;
 mod schedule;
 mod survey;
-mod trace;
+mod tender;
 
 use std::pin::Pin;
 use std::sync::atomic::AtomicBool;
@@ -38,10 +32,10 @@ use std::task::{Context, Poll, Waker};
 use lamma_protocol::message::PlanResult;
 
 use crate::allocation::NoAllocation;
+pub(crate) use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
 pub(crate) use exchange::{Addressed, Stage};
 use exchange::{Exchange, Round};
 pub(crate) use proof::refute;
-pub(crate) use request::{KeptStep, LeftOut, Planned, Request, Scope};
 
 /// An auction between two rounds.
 pub(crate) struct Auction<'a> {

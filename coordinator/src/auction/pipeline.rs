@@ -7,14 +7,14 @@ use std::time::Duration;
 use lamma_planner::Countdown;
 
 use super::exchange::{Exchange, Stage};
-use super::keep::kept_plan;
-use super::lots::{Lot, lots};
 use super::market::Market;
-use super::model::Model;
-use super::request::{LeftOut, Planned, Request, Scope};
-use super::sale::Reached;
+use super::sale::{Method, Reached};
 use super::schedule::Scheduled;
 use crate::allocation::{Cut, NoAllocation};
+use crate::plan::keep::kept_plan;
+use crate::plan::lots::{Lot, depths, lots};
+use crate::plan::model::Model;
+use crate::plan::request::{LeftOut, Planned, Request, Scope};
 use crate::result::Origin;
 
 /// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
@@ -34,6 +34,7 @@ struct Attempts<'a> {
     model: &'a Model,
     exchange: &'a Exchange,
     cancel: &'a AtomicBool,
+    cut: Cut,
     lots: Vec<Lot>,
     /// Lots that are not offered again.
     dropped: BTreeMap<usize, LeftOut>,
@@ -42,6 +43,8 @@ struct Attempts<'a> {
     why: String,
     /// The plan that leaves out least, of those that leave out what may be reachable.
     partial: Option<(Market<'a>, Scheduled)>,
+    /// Whether the last attempt has used the scheduler.
+    has_scheduled: bool,
 }
 
 pub(super) async fn plan(
@@ -55,7 +58,19 @@ pub(super) async fn plan(
     let cut = if request.ma_pddl && request.team.members.len() == 1 { Cut::Whole } else { request.cut };
     let lots = lots(model, &request.subgoals, cut)?;
     let (dropped, failed, why, partial) = Default::default();
-    let attempts = Attempts { request, model, exchange, cancel, lots, dropped, failed, why, partial };
+    let attempts = Attempts {
+        request,
+        model,
+        exchange,
+        cancel,
+        cut,
+        lots,
+        dropped,
+        failed,
+        why,
+        partial,
+        has_scheduled: false,
+    };
     let (market, scheduled) = attempts.run(countdown).await?;
     exchange.enter(Stage::Combining).await;
     let improved = scheduled.bound > 0.0 || request.scope == Scope::KeptOnly;
@@ -68,9 +83,32 @@ impl<'a> Attempts<'a> {
         let small = request.available.len() * self.lots.len() <= SMALL;
         let retries =
             if request.scope == Scope::KeptOnly || small && request.ma_pddl { 0 } else { REORDERINGS };
-        for attempt in 0..=retries {
+        let is_late = |attempts: &Self| {
+            attempts.partial.is_some() && countdown.left().is_some_and(|left| left < request.time / 2)
+        };
+        // Agents of a factored task do not know each other's names for things, so their steps cannot be compared.
+        let is_divisible =
+            request.knowledge.is_empty() && request.scope != Scope::KeptOnly && self.cut == Cut::Parts;
+        let method = if is_divisible { Method::Scheduled(countdown) } else { Method::Sequential };
+        let first = self.attempt(true, Reached::MayBeUndone, method).await?;
+        let has_scheduled = self.has_scheduled;
+        match first {
+            Some(done) if has_scheduled && small && request.ma_pddl => {
+                let other = self.attempt(true, Reached::MayBeUndone, Method::Sequential).await.ok().flatten();
+                return Ok(other.filter(|other| other.1.is_better(&done.1, self.model)).unwrap_or(done));
+            }
+            Some(done) => return Ok(done),
+            None if has_scheduled && !small && self.partial.is_some() => {
+                return self.partial.ok_or(NoAllocation::GaveUp(self.why));
+            }
+            None => {}
+        }
+        for attempt in usize::from(!has_scheduled)..=retries {
             let failed = self.failed.clone();
-            if let Some(done) = self.attempt(attempt == 0, Reached::MayBeUndone).await? {
+            if is_late(&self) {
+                break;
+            }
+            if let Some(done) = self.attempt(attempt == 0, Reached::MayBeUndone, Method::Sequential).await? {
                 return Ok(done);
             }
             if attempt > 0 && failed == self.failed {
@@ -78,6 +116,7 @@ impl<'a> Attempts<'a> {
             }
         }
         if request.scope != Scope::KeptOnly
+            && !is_late(&self)
             && let Some(done) = self.centrally(small, countdown).await?
         {
             return Ok(done);
@@ -86,7 +125,7 @@ impl<'a> Attempts<'a> {
         while self.partial.is_none() && request.scope != Scope::Everything && !self.failed.is_empty() {
             let late = std::mem::take(&mut self.failed)[0];
             if self.dropped.insert(late, LeftOut { why: self.why.clone(), proved: false }).is_none() {
-                self.attempt(true, Reached::MayBeUndone).await?;
+                self.attempt(true, Reached::MayBeUndone, Method::Sequential).await?;
             }
         }
         self.partial.ok_or(NoAllocation::GaveUp(self.why))
@@ -104,9 +143,20 @@ impl<'a> Attempts<'a> {
         &mut self,
         keep: bool,
         reached: Reached,
+        mut method: Method,
     ) -> Result<Option<(Market<'a>, Scheduled)>, NoAllocation> {
         let (request, mut market) = (self.request, self.market());
-        if keep {
+        // Without an order among the sub-goals, kept steps are scheduled anew with the rest. With one, each wave of lots is
+        // scheduled after the steps before it.
+        if let Method::Scheduled(countdown) = method
+            && depths(&request.subgoals).iter().all(|&depth| depth == 0)
+            && request.subgoals.iter().all(|subgoal| subgoal.lasting)
+        {
+            let lots = Vec::from_iter(market.wanted());
+            market.schedule_lots(&lots, &lots, &request.kept, countdown).await;
+            method = Method::Sequential;
+        }
+        if keep && !market.is_scheduled {
             market.draft =
                 kept_plan(request, self.model, &self.lots, &self.dropped.keys().copied().collect());
         }
@@ -114,7 +164,8 @@ impl<'a> Attempts<'a> {
         if protected && self.partial.is_none() {
             market.expansions = request.expansions;
         }
-        let sold = market.sell_all(if protected { &[] } else { &self.failed }, reached).await;
+        let sold = market.sell_all(if protected { &[] } else { &self.failed }, reached, method).await;
+        self.has_scheduled = market.is_scheduled;
         let mut complete = true;
         for (lot, book) in market.books.iter().enumerate().take(self.lots.len()).rev() {
             match &book.left_out {
@@ -134,12 +185,16 @@ impl<'a> Attempts<'a> {
             return Ok(None);
         }
         // A bundle's plan knows nothing of deadlines.
-        if fresh && request.is_unconstrained() && self.model.timing.literals.is_empty() {
+        if fresh
+            && !market.is_scheduled
+            && request.is_unconstrained()
+            && self.model.timing.literals.is_empty()
+        {
             market.bundle().await;
         }
         let mut draft = market.draft.clone();
         // Recharging for later work is not needless.
-        if draft.state.values.is_empty() {
+        if draft.state.values.is_empty() && !market.is_scheduled {
             draft = market.without_needless_steps(draft);
         }
         match market.schedule(draft, if market.joint { Origin::Joint } else { Origin::Robots }) {
@@ -180,7 +235,9 @@ impl<'a> Attempts<'a> {
         let proof = (!request.ma_pddl).then(|| market.refute_together(market.lasting().collect())).flatten();
         let result = match proof {
             Some(why) => Err(NoAllocation::Infeasible(why)),
-            None if !request.is_unconstrained() => return self.attempt(false, Reached::Protected).await,
+            None if !request.is_unconstrained() => {
+                return self.attempt(false, Reached::Protected, Method::Sequential).await;
+            }
             None if !small && market.joint_task(&market.final_goal().goal, INSTANCES).is_none() => {
                 return Ok(None);
             }
@@ -188,7 +245,7 @@ impl<'a> Attempts<'a> {
                 self.exchange.enter(Stage::Planning).await;
                 let left = countdown.left().unwrap_or(Duration::MAX);
                 let most = if self.partial.is_some() { WITH_A_PLAN } else { Duration::MAX };
-                market.plan_jointly(if all_or_nothing { left } else { most.min(left / 2) })
+                market.plan_jointly(if all_or_nothing { left } else { most.min(left / 2) }, None)
             }
         };
         match result {

@@ -7,12 +7,12 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
 use super::exchange::Exchange;
-use super::lots::{Lot, lots};
 use super::market::Market;
-use super::model::Model;
 use super::reach::is_unreachable;
-use super::request::Request;
 use crate::bound::JointTask;
+use crate::plan::lots::{Lot, lots};
+use crate::plan::model::Model;
+use crate::plan::request::Request;
 use crate::reason::{Obstacles, why_infeasible, with_causes};
 
 /// The largest task that is searched for a proof, in instances of actions and effects, and in bytes for a reason.

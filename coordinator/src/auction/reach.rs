@@ -16,9 +16,9 @@ use lamma_planner::{GroundLimits, WorldState, ground, hmax_unit};
 
 use super::classes::Classes;
 use super::focus::{Focus, problem};
-use super::model::Model;
-use super::request::Request;
 use crate::bans::Ban;
+use crate::plan::model::Model;
+use crate::plan::request::Request;
 use crate::team::Team;
 
 /// The largest relaxed task that is grounded, in instances of actions and effects.

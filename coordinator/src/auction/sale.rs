@@ -3,13 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-use super::draft::Draft;
+use lamma_planner::Countdown;
+
 use super::exchange::Stage;
-use super::lots::{Lot, depths};
 use super::market::{Book, Market, View};
-use super::request::{LeftOut, Scope};
-use super::trace::Trace;
+use super::reach::is_unreachable;
 use crate::allocation::AllocationRule;
+use crate::plan::draft::Draft;
+use crate::plan::lots::{Lot, depths};
+use crate::plan::request::{LeftOut, Scope};
+use crate::plan::trace::Trace;
 
 /// Lots that are assigned together: the table of estimates grows with the square.
 const MOST_AT_ONCE: usize = 2_000;
@@ -25,18 +28,43 @@ pub(super) enum Reached {
     Protected,
 }
 
+/// How lots are awarded.
+#[derive(Clone, Copy)]
+pub(super) enum Method {
+    /// All at once by the scheduler, where the world has a structure that it knows. Its search ends with this countdown.
+    Scheduled(Countdown),
+    /// One after the other, each as its robot has planned it.
+    Sequential,
+}
+
 impl Market<'_> {
     /// Extends the plan until it reaches every lot that is not left out. The lots in `first` go before their peers.
-    pub async fn sell_all(&mut self, first: &[usize], reached: Reached) -> Result<(), Unsold> {
+    pub async fn sell_all(
+        &mut self,
+        first: &[usize],
+        reached: Reached,
+        method: Method,
+    ) -> Result<(), Unsold> {
         let subgoals = &self.request.subgoals;
         let kept = Trace::new(self.model, subgoals, &self.lots, &self.draft.steps).achievers;
         let depths = depths(subgoals);
-        for depth in 0..=depths.iter().copied().max().unwrap_or(0) {
+        let deepest = depths.iter().copied().max().unwrap_or(0);
+        for depth in 0..=deepest {
             let due = |&lot: &usize| {
                 depths[self.lots[lot].subgoal] == depth && kept.get(lot).is_none_or(Option::is_none)
             };
             let mut wave: Vec<usize> = self.wanted().filter(due).collect();
             wave.retain(|&lot| self.may_start(lot) && !self.lots[lot].holds(self.model, &self.draft.state));
+            if let Method::Scheduled(countdown) = method
+                && !wave.is_empty()
+            {
+                let staying = self.lasting().filter(|_| depth == deepest);
+                let ending: Vec<usize> = wave.iter().copied().chain(staying).collect();
+                self.schedule_lots(&wave, &ending, &[], countdown).await;
+                wave.retain(|&lot| {
+                    self.books[lot].left_out.is_none() && !self.lots[lot].holds(self.model, &self.draft.state)
+                });
+            }
             for &lot in first.iter().filter(|lot| wave.contains(lot)) {
                 self.sell(lot, reached).await?;
             }
@@ -180,6 +208,15 @@ impl Market<'_> {
             return Err(unproved(format!(
                 "{} is not planned again under this recovery policy",
                 self.text(&own)
+            )));
+        }
+        if let Some(member) = self.absent_in(&own)
+            && is_unreachable(self.model, &self.focus, &own.goal, &self.request.available)
+        {
+            return Err(proved(format!(
+                "{} is the own goal of {}, which is lost",
+                self.text(&own),
+                self.model.name(member)
             )));
         }
         if let Some(trial) = self.open_call(index, lot, View::Focused).await {

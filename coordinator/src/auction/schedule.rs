@@ -5,11 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_planner::WorldState;
 use lamma_planner::partial_order::{PartialOrder, TeamStep, deorder_with};
 
-use super::access::{Extent, precedence};
-use super::draft::Draft;
 use super::market::Market;
-use super::trace::Trace;
 use crate::combine::{TeamPlan, team_plan};
+use crate::plan::access::{Extent, precedence};
+use crate::plan::draft::Draft;
+use crate::plan::model::Model;
+use crate::plan::trace::Trace;
 use crate::result::Origin;
 use crate::timed::{self, ScheduleError};
 
@@ -26,6 +27,16 @@ pub(super) struct Scheduled {
     pub origin: Origin,
     /// No plan is shorter.
     pub bound: f64,
+}
+
+impl Scheduled {
+    /// Whether it is better by the objective, and then by the makespan.
+    pub fn is_better(&self, other: &Scheduled, model: &Model) -> bool {
+        let rank = |plan: &Scheduled| {
+            (model.objective.between(&model.start, &plan.end, plan.plan.makespan), plan.plan.makespan)
+        };
+        rank(self) < rank(other)
+    }
 }
 
 /// Why steps are no plan, and the lots that this is due to.

@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::ast::GroundAtom;
 
 use super::classes::{Own, numbered, own_states};
-use super::lots::Lot;
 use super::market::{Market, View};
 use super::routing::{Problem, Slot, Way};
+use crate::plan::lots::Lot;
 
 /// Up to so many bids, everybody is asked.
 const SMALL: usize = 32;

@@ -20,6 +20,28 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub robot_slots: Option<u16>,
+    /// What a plan is chosen by.
+    pub objective: Objective,
+}
+
+/// What the coordinator minimises.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Objective {
+    /// The problem's `:metric`, and then the makespan; the makespan where there is no metric.
+    #[default]
+    Metric,
+    /// The makespan, whatever the metric.
+    Makespan,
+}
+
+impl std::str::FromStr for Objective {
+    type Err = serde::de::value::Error;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        Objective::deserialize(serde::de::value::StrDeserializer::new(&name.to_ascii_lowercase()))
+    }
 }
 
 impl Default for Options {
@@ -30,6 +52,7 @@ impl Default for Options {
             best_effort: false,
             recovery: Recovery::Repair,
             robot_slots: None,
+            objective: Objective::Metric,
         }
     }
 }

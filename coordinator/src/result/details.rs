@@ -36,6 +36,9 @@ pub struct PlanDetails {
     /// Who made the plan, if a planner did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<Origin>,
+    /// The value of the problem's metric, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cost: Option<f64>,
 }
 
 /// Who made a plan, from the least central to the most.

@@ -28,6 +28,17 @@ pub fn plan_jointly(
     now: f64,
     cancel: &AtomicBool,
 ) -> Result<JointPlan, NoAllocation> {
+    plan_within(input, timing, now, None, cancel)
+}
+
+/// The same, where each temporal search ends after so many expanded states.
+pub(crate) fn plan_within(
+    input: &JointInput,
+    timing: &Timing,
+    now: f64,
+    expansions: Option<u64>,
+    cancel: &AtomicBool,
+) -> Result<JointPlan, NoAllocation> {
     let team = &*input.team;
     if timing.is_empty() && !changes_numbers(&team.domain) && !compares_numbers(&input.goal) {
         return joint::plan_jointly(input, cancel);
@@ -37,7 +48,8 @@ pub fn plan_jointly(
     let one_at_a_time = Constraints::default().actors(&actors).instant(task.instant());
     let time = Duration::from_millis(input.time_ms);
     let countdown = Countdown::from(time);
-    let search = |constraints, time| search(input, &task, timing, constraints, time, cancel);
+    let limits = |time| Limits { time: Some(time), memory_bytes: Some(MEMORY), expansions };
+    let search = |constraints, time| search(input, &task, timing, constraints, &limits(time), cancel);
     let steps = match search(one_at_a_time, if task.temporal { time / 2 } else { time }) {
         Err(NoAllocation::GaveUp(_)) if task.temporal => {
             search(Constraints::default(), countdown.left().unwrap_or_default())
@@ -56,7 +68,7 @@ fn search(
     task: &TimedTask<'_>,
     timing: &Timing,
     constraints: Constraints<'_>,
-    time: Duration,
+    limits: &Limits,
     cancel: &AtomicBool,
 ) -> Result<Vec<TimedStep>, NoAllocation> {
     // Packed, the durative actions get the conditions on skills too.
@@ -67,9 +79,9 @@ fn search(
     let problem = joint_problem(task.team, &input.facts, &skills, &input.goal);
     let mut start = task.start.clone();
     start.facts.extend(skills);
-    let limits = Limits { time: Some(time), memory_bytes: Some(MEMORY), ..Limits::default() };
+
     let planner = TemporalPlanner::new(&domain, &problem, &timing).from_state(&start, task.now);
-    match planner.constraints(constraints).plan(&limits, cancel).map_err(gave_up)? {
+    match planner.constraints(constraints).plan(limits, cancel).map_err(gave_up)? {
         TemporalOutcome::Found(plan) => Ok(plan.steps),
         TemporalOutcome::Unsolvable(why) => {
             let obstacles = Obstacles { team: task.team, available: &input.available };

@@ -130,7 +130,23 @@ impl Coordinator {
         reasons.extend(
             (left_out.len() > MOST_REASONS).then(|| format!("and {} more", left_out.len() - MOST_REASONS)),
         );
-        self.finish_without_goal(kind, &reasons.join("; "));
+        let prefix = if self.only_lost_goals_are_open() {
+            "the work is done, and only a lost robot's own goal is open: "
+        } else {
+            ""
+        };
+        self.finish_without_goal(kind, &format!("{prefix}{}", reasons.join("; ")));
+    }
+
+    fn only_lost_goals_are_open(&self) -> bool {
+        let Some(understanding) = &self.mission.understanding else { return false };
+        let lost: Vec<String> =
+            self.fleet.roster.lost().into_iter().map(|agent| self.name_of(agent)).collect();
+        let missing = self.judge(&understanding.goal, &self.final_state()).0.missing;
+        let names_lost = |fact: &String| {
+            fact.split([' ', '(', ')']).any(|word| lost.iter().any(|name| name.eq_ignore_ascii_case(word)))
+        };
+        !missing.is_empty() && missing.iter().all(names_lost)
     }
 
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.

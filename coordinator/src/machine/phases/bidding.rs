@@ -6,7 +6,7 @@ use lamma_protocol::message::{Order, Package, PlanResult};
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::auction::{Addressed, Auction, Progress, Request, Stage};
-use crate::machine::Coordinator;
+use crate::machine::{Coordinator, Objective};
 use crate::phase::{Awaited, Bidding, CancelOnDrop, Phase};
 use crate::work::Task;
 
@@ -17,6 +17,8 @@ const REPORT_MS: u64 = 2_000;
 
 impl Coordinator {
     pub(crate) fn start_auction(&mut self, request: Request) {
+        let metric = self.metric.clone().filter(|_| self.options.objective == Objective::Metric);
+        let request = Request { metric, ..request };
         let cancel = CancelOnDrop::default();
         let job = self.hand_out(Task::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));

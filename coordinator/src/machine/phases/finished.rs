@@ -3,6 +3,7 @@
 use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::message::Order;
 use lamma_protocol::{AgentId, StepIndex};
+use lamma_structure::Objective;
 
 use crate::machine::Coordinator;
 use crate::mission::deadlines::late;
@@ -41,6 +42,9 @@ impl Coordinator {
         self.write_outcome(&result);
         self.mission.details.understood.ignored =
             self.mission.understanding.iter().flat_map(|u| u.ignored()).collect();
+        let metric = self.metric.as_ref().filter(|_| self.mission.first_plan.is_some());
+        self.mission.details.plan.cost =
+            metric.and_then(|metric| Objective::value(metric, &self.final_state(), result.plan.makespan));
         let result = FullResult { result, details: self.mission.details.clone() };
         self.mission.result = serde_json::to_string(&result).ok();
         for agent in (0..self.outbox.directives.agents() as u16).map(AgentId) {

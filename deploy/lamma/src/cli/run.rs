@@ -135,6 +135,9 @@ pub struct CommonArgs {
     /// Keep the robots' own plans: the coordinator looks for no shorter one and no lower bound.
     #[arg(long, conflicts_with = "makespan_limit", help_heading = "Planning")]
     pub no_improve: bool,
+    /// What is minimised: metric (the problem's `:metric`, then the makespan) or makespan.
+    #[arg(long, default_value = "metric", help_heading = "Planning")]
+    pub objective: lamma_coordinator::Objective,
     /// Execute the reachable part of an infeasible goal. After a fault this is the default.
     #[arg(long, help_heading = "Planning")]
     pub best_effort: bool,

@@ -80,6 +80,8 @@ type Tried = (RunResult, Value, Option<String>);
 
 fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, Failure> {
     let mut spec = spec_from(&args.common, task.source(args.privacy)?);
+    // The table compares makespans.
+    spec.options.objective = lamma_coordinator::Objective::Makespan;
     spec.id = task.id.clone();
     // The factored form is carried out; of the unfactored one only the plan is wanted.
     spec.solve_only = !args.factored;

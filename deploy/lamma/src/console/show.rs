@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use anstyle::{AnsiColor, Style};
-use lamma_coordinator::result::{ActionResult, OutcomeKind, Reference, RunResult};
+use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, Reference, RunResult};
 use lamma_team::text::plain;
 
 const GOOD: Style = AnsiColor::Green.on_default().bold();
@@ -11,7 +11,7 @@ const BAD: Style = AnsiColor::Red.on_default().bold();
 const HEAD: Style = Style::new().bold();
 
 /// The whole text, with colours that the stream may strip.
-pub fn result(result: &RunResult) -> String {
+pub fn result(result: &FullResult) -> String {
     let mut out = String::new();
     // Writing to a string does not fail.
     let _ = outcome(&mut out, result);
@@ -114,7 +114,7 @@ fn against(reference: Reference) -> &'static str {
     }
 }
 
-fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
+fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
     let plan = &result.plan;
     writeln!(
         out,
@@ -123,6 +123,9 @@ fn numbers(out: &mut String, result: &RunResult) -> std::fmt::Result {
         plan.makespan,
         bound(result)
     )?;
+    if let Some(cost) = result.details.plan.cost {
+        writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", (cost * 1e3).round() / 1e3)?;
+    }
     let goal = &result.goal;
     writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;
     for missing in &goal.missing {

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use anstyle::Style;
-use lamma_coordinator::result::RunResult;
+
 use lamma_report::internal::Replay;
 use lamma_team::launch::Launched;
 use lamma_team::run::account::Account;
@@ -18,9 +18,9 @@ const MOST_LISTED: usize = 4;
 /// The outcome and figures without the steps, then the bottleneck and the faults. Writes the report that it points to.
 pub fn summary(launched: &Launched) -> String {
     let replay = Replay::open(&launched.folder).ok();
-    let mut brief = RunResult::clone(&launched.result);
+    let mut brief = launched.result.clone();
     brief.plan.actions.clear();
-    brief.goal.missing = first(brief.goal.missing);
+    brief.goal.missing = first(std::mem::take(&mut brief.goal.missing));
     let mut out = show::result(&brief);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {

@@ -97,6 +97,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     let mut options = Options::default();
     (options.improve, options.best_effort, options.recovery) =
         (!common.no_improve, common.best_effort, common.recovery);
+    options.objective = common.objective;
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;
     RunSpec {
         options,

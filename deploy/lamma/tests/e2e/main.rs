@@ -12,6 +12,8 @@ mod experiments;
 mod export;
 mod faults;
 mod files;
+mod fleet_property;
+mod fleets;
 mod host;
 mod ill_models;
 mod instructions;

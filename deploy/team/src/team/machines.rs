@@ -15,12 +15,12 @@ use lamma_coordinator::house::{team, travel};
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
-    AllocationRule, Author, Coordinator, CoordinatorConfig, Mission, Responsive, ScoreGoal, Team,
+    AllocationRule, Author, Coordinator, CoordinatorConfig, Mission, Objective, Responsive, ScoreGoal, Team,
     Understanding, Understood, Work, WorkDone,
 };
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{LanguageModel, Script};
-use lamma_pddl::ast::{Domain, GroundAtom};
+use lamma_pddl::ast::{Domain, GroundAtom, Metric};
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
@@ -183,6 +183,7 @@ struct Briefing {
     team: Team,
     mission: Mission,
     score: Option<ScoreGoal>,
+    metric: Option<Metric>,
     /// For the language model.
     household: Option<Arc<World>>,
 }
@@ -210,6 +211,7 @@ fn briefing(
                 team: team(setup),
                 mission: Mission::Divide(given),
                 score: score.transpose().map_err(Failure::bad_input)?,
+                metric: None,
                 household: Some(world.clone()),
             })
         }
@@ -224,12 +226,19 @@ fn briefing(
                     team: Team::of_world(task),
                     mission: Mission::Divide(given),
                     score: None,
+                    metric: task.metric.clone(),
                     household: None,
                 });
             }
             let names: Vec<Name> = task.agents.iter().map(|agent| agent.name.clone()).collect();
+            let metric = task.metric.clone().filter(|_| spec.options.objective == Objective::Metric);
             Ok(Briefing {
-                team: Team::of_task(task, &names),
+                team: if metric.is_some() {
+                    Team::of_priced_task(task, &names)
+                } else {
+                    Team::of_task(task, &names)
+                },
+                metric,
                 mission: Mission::Joint(Understanding::of_goal(&task.goal)),
                 score: None,
                 household: None,
@@ -238,6 +247,7 @@ fn briefing(
         WorldSource::Factored(_) => Ok(Briefing {
             team: Team::of_names(spec.source.names().into_iter().map(Name::new)),
             mission: Mission::JointAsTold,
+            metric: None,
             score: None,
             household: None,
         }),
@@ -251,7 +261,7 @@ pub fn coordinator_parts(
     kept: Option<&Kept>,
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
 ) -> Result<Parts<Responsive, Work, WorkDone>, Failure> {
-    let Briefing { team, mission, score, household } = briefing(spec, world)?;
+    let Briefing { team, mission, score, metric, household } = briefing(spec, world)?;
     if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mission {
         write_mission(folder, given);
     }
@@ -276,7 +286,7 @@ pub fn coordinator_parts(
         Some(kept) => Coordinator::resume(config, kept.lines(), kept.now()),
         None => Coordinator::new(config),
     };
-    let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone());
+    let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone()).with_metric(metric);
     let machine = Responsive(match spec.source {
         // The agents tell theirs.
         WorldSource::Factored(_) => machine,

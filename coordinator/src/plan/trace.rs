@@ -11,7 +11,7 @@ use super::lots::Lot;
 use super::model::Model;
 use crate::understand::Subgoal;
 
-pub(super) struct Trace {
+pub(crate) struct Trace {
     /// For each lot that comes to hold in its turn: the steps that made it so.
     pub achievers: Vec<Option<BTreeSet<usize>>>,
     /// For each step, the lots that it serves.
@@ -98,15 +98,19 @@ impl Trace {
                 }
             }
         }
-        trace.attribute(steps, &consumer);
+        trace.attribute(model, steps, &consumer);
         trace
     }
 
     /// A step that achieves no lot serves what the first step that relies on it serves, or else its robot's next one.
-    fn attribute(&mut self, steps: &[TeamStep], consumer: &[Option<usize>]) {
+    /// A move serves the next one first: another robot may only wait for the place that it leaves.
+    fn attribute(&mut self, model: &Model, steps: &[TeamStep], consumer: &[Option<usize>]) {
         let mut next = BTreeMap::new();
         for (at, step) in steps.iter().enumerate().rev() {
-            let later = consumer[at].or(next.insert(step.agent, at));
+            let own = next.insert(step.agent, at);
+            let yields = model.moves.contains(&step.action.act.action)
+                && consumer[at].is_some_and(|later| steps[later].agent != step.agent);
+            let later = if yields { own.or(consumer[at]) } else { consumer[at].or(own) };
             if let Some(later) = later.filter(|_| self.serves[at].is_empty()) {
                 self.serves[at] = self.serves[later].clone();
             }

@@ -2,21 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use lamma_bidding::schema::named_objects;
+use lamma_bidding::schema::{atoms, named_objects};
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
-use lamma_planner::{GroundCondition, WorldState};
+use lamma_pddl::ast::{Axiom, Condition, Term, TypedName};
+use lamma_planner::{GroundCondition, Literal, WorldState};
 
-use super::model::Model;
+use super::model::{Model, fillers};
 use crate::allocation::{Cut, NoAllocation};
 use crate::parts::{condition_from, independent_parts};
 use crate::understand::Subgoal;
 
 /// Facts about one object stay together up to so many. More of them are a list of jobs, such as totes for one dock.
 const MOST_TOGETHER: usize = 4;
+/// How many derived predicates deep a goal is unfolded.
+const UNFOLDINGS: usize = 4;
 
 #[derive(Clone, Debug)]
-pub(super) struct Lot {
+pub(crate) struct Lot {
     pub subgoal: usize,
     pub goal: Condition,
     /// The same, without what is static.
@@ -28,7 +30,7 @@ pub(super) struct Lot {
 impl Lot {
     pub fn new(model: &Model, subgoal: usize, mut ground: GroundCondition) -> Self {
         let goal = condition_from(&ground);
-        model.fold(&mut ground);
+        model.statics().fold(&mut ground);
         Lot { subgoal, objects: named_objects(&goal), goal, ground }
     }
 
@@ -59,11 +61,12 @@ impl Lot {
 }
 
 /// The lots of all sub-goals, in their order. Each sub-goal has at least one.
-pub(super) fn lots(model: &Model, subgoals: &[Subgoal], cut: Cut) -> Result<Vec<Lot>, NoAllocation> {
+pub(crate) fn lots(model: &Model, subgoals: &[Subgoal], cut: Cut) -> Result<Vec<Lot>, NoAllocation> {
     let mut lots = Vec::new();
     for (index, subgoal) in subgoals.iter().enumerate() {
         let ground = model.interpreter.ground_condition(&subgoal.goal);
         let ground = ground.map_err(|e| NoAllocation::GaveUp(format!("\"{}\": {e}", subgoal.text)))?;
+        let ground = if model.derived.is_empty() { ground } else { unfolded(model, ground, UNFOLDINGS) };
         let parts = if cut == Cut::Parts { independent_parts(&ground) } else { Vec::new() };
         if parts.is_empty() {
             lots.push(Lot::new(model, index, ground));
@@ -79,6 +82,61 @@ pub(super) fn lots(model: &Model, subgoals: &[Subgoal], cut: Cut) -> Result<Vec<
     Ok(lots)
 }
 
+/// The conjunction with each derived fact replaced by what it is derived from, where that is a conjunction too. "The hall
+/// is finished" is then a list of tiles, which several robots can share.
+fn unfolded(model: &Model, goal: GroundCondition, depth: usize) -> GroundCondition {
+    match goal {
+        GroundCondition::And(parts) => {
+            GroundCondition::And(parts.into_iter().map(|part| unfolded(model, part, depth)).collect())
+        }
+        GroundCondition::Literal(literal) if depth > 0 && model.derived.contains(&literal.atom.predicate) => {
+            match definition(model, &literal) {
+                Some(body @ (GroundCondition::And(_) | GroundCondition::Literal(_))) => {
+                    unfolded(model, body, depth - 1)
+                }
+                _ => GroundCondition::Literal(literal),
+            }
+        }
+        other => other,
+    }
+}
+
+/// What a derived literal means, unless its predicate is recursive.
+fn definition(model: &Model, literal: &Literal) -> Option<GroundCondition> {
+    let axioms = model.team.domain.axioms.iter().filter(|axiom| axiom.head.name == literal.atom.predicate);
+    let mut bodies = Vec::new();
+    for Axiom { head, body } in axioms {
+        let typed = head.params.iter().zip(&literal.atom.args);
+        if atoms(body).any(|atom| atom.predicate == head.name)
+            || !typed.clone().all(|(param, arg)| fillers(&model.interpreter, param).contains(arg))
+        {
+            return None;
+        }
+        let bound = |param: &TypedName, arg: &Name| {
+            Condition::Equal(Term::Variable(param.name.clone()), Term::Constant(arg.clone()))
+        };
+        let body =
+            Condition::And(typed.map(|(param, arg)| bound(param, arg)).chain([body.clone()]).collect());
+        bodies.push(Condition::Exists(head.params.clone(), Box::new(body)));
+    }
+    let meaning =
+        if literal.holds { Condition::Or(bodies) } else { Condition::Not(Box::new(Condition::Or(bodies))) };
+    let mut ground = model.interpreter.ground_condition(&meaning).ok()?;
+    model.statics().fold(&mut ground);
+    Some(simplified(ground))
+}
+
+/// The condition without conjunctions and disjunctions of one part.
+fn simplified(condition: GroundCondition) -> GroundCondition {
+    match condition {
+        GroundCondition::And(mut parts) | GroundCondition::Or(mut parts) if parts.len() == 1 => {
+            simplified(parts.remove(0))
+        }
+        GroundCondition::And(parts) => GroundCondition::And(parts.into_iter().map(simplified).collect()),
+        other => other,
+    }
+}
+
 /// Whether all are facts of one predicate.
 fn is_list(parts: &[GroundCondition]) -> bool {
     parts.windows(2).all(|pair| match pair {
@@ -90,7 +148,7 @@ fn is_list(parts: &[GroundCondition]) -> bool {
 }
 
 /// For each sub-goal, how many others must be reached one after the other before it.
-pub(super) fn depths(subgoals: &[Subgoal]) -> Vec<usize> {
+pub(crate) fn depths(subgoals: &[Subgoal]) -> Vec<usize> {
     let mut depths: Vec<usize> = Vec::with_capacity(subgoals.len());
     for subgoal in subgoals {
         depths.push(subgoal.after.iter().filter_map(|&p| Some(depths.get(p)? + 1)).max().unwrap_or(0));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_pddl::Timing;
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, Metric};
 use lamma_pddl::multi_agent::Part;
 use lamma_planner::{MakespanLimits, WorldState};
 use lamma_protocol::message::Act;
@@ -38,6 +38,8 @@ pub(crate) struct Request {
     /// What is left of the last plan, in a valid order.
     pub kept: Vec<KeptStep>,
     pub scope: Scope,
+    /// What is minimised, if not the makespan.
+    pub metric: Option<Metric>,
     pub rule: AllocationRule,
     /// The finest decomposition that is tried.
     pub cut: Cut,
@@ -66,6 +68,7 @@ impl Request {
             excluded: BTreeSet::new(),
             kept: Vec::new(),
             scope: Scope::Everything,
+            metric: None,
             rule: AllocationRule::Shortest,
             cut: Cut::Parts,
             ma_pddl: false,

@@ -6,15 +6,16 @@ use std::sync::{Arc, Mutex, PoisonError};
 use lamma_bidding::schema::{atoms, conjuncts, destinations, fluents};
 use lamma_pddl::ast::{Action, Condition, GroundAtom, TypedName};
 use lamma_pddl::{Name, Timing};
-use lamma_planner::interpreter::{GroundExpr, InterpretError, Outcome};
+use lamma_planner::interpreter::InterpretError;
 use lamma_planner::partial_order::TeamStep;
-use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter, WorldState};
+use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
+use lamma_structure::{Objective, Statics};
 
 use super::request::Request;
 use crate::bans::{Ban, restrict};
 use crate::team::Team;
 
-pub(super) struct Model {
+pub(crate) struct Model {
     /// The team, with forbidden actions inapplicable.
     pub team: Arc<Team>,
     pub timing: Timing,
@@ -34,6 +35,9 @@ pub(super) struct Model {
     pub moves: BTreeSet<Name>,
     /// Whether a robot among another's parameters is busy meanwhile.
     pub partners_are_busy: bool,
+    /// What is minimised, and why the metric is not, if there is one.
+    pub objective: Objective,
+    pub unused_metric: Option<String>,
     members: BTreeMap<Name, usize>,
     actions: Mutex<BTreeMap<GroundAct, Arc<GroundAction>>>,
 }
@@ -74,8 +78,20 @@ impl Model {
         start.values.retain(|function, _| in_state(function));
         statics.facts.retain(|fact| !changing.contains(&fact.predicate));
         statics.values.retain(|function, _| !changing.contains(&function.predicate));
-        let opening = timing.literals.iter().filter(|literal| literal.holds && literal.time >= request.now);
-        start.facts.extend(opening.map(|literal| literal.atom.clone()));
+        let negated = negated_only(&domain.actions);
+        for literal in timing.literals.iter().filter(|literal| literal.time >= request.now) {
+            match (literal.holds, negated.contains(&literal.atom.predicate)) {
+                (true, false) => drop(start.facts.insert(literal.atom.clone())),
+                (false, true) => drop(start.facts.remove(&literal.atom)),
+                _ => {}
+            }
+        }
+        let effects = domain.actions.iter().map(|action| &action.effect);
+        let fixed = Statics { state: &statics, changing: &changing };
+        let objective = request
+            .metric
+            .as_ref()
+            .map_or(Ok(Objective::default()), |metric| Objective::of(metric, fixed, effects));
         let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
         Ok(Model {
             interpreter: if bans.is_empty() { plain } else { team.interpreter()? },
@@ -83,6 +99,8 @@ impl Model {
             members: team.members.iter().enumerate().map(|(at, m)| (m.name.clone(), at)).collect(),
             partners_are_busy: !request.ma_pddl,
             actions: Mutex::default(),
+            unused_metric: objective.as_ref().err().cloned(),
+            objective: objective.unwrap_or_default(),
             team: Arc::new(team),
             timing,
             required,
@@ -119,55 +137,12 @@ impl Model {
         if let Some(action) = known.get(act) {
             return Some(TeamStep { agent, action: action.clone() });
         }
-        let mut action = self.interpreter.instantiate(act).ok()?;
-        self.fold(&mut action.precondition);
-        self.fold_number(&mut action.duration);
-        action.effects.retain_mut(|effect| {
-            self.fold(&mut effect.condition);
-            if let Outcome::Assign(_, _, value) = &mut effect.outcome {
-                self.fold_number(value);
-            }
-            !effect.condition.is_false()
-        });
-        action.effects.shrink_to_fit();
+        let action = self.statics().instantiate(&self.interpreter, act)?;
         Some(TeamStep { agent, action: known.entry(act.clone()).or_insert(Arc::new(action)).clone() })
     }
 
-    /// Evaluates what is static in a condition.
-    pub fn fold(&self, condition: &mut GroundCondition) {
-        use GroundCondition as C;
-        let all = matches!(condition, C::And(_));
-        match condition {
-            C::And(parts) | C::Or(parts) => {
-                let (neutral, deciding) = if all { (C::TRUE, C::FALSE) } else { (C::FALSE, C::TRUE) };
-                for part in parts.iter_mut() {
-                    self.fold(part);
-                    if *part == deciding {
-                        return *condition = deciding;
-                    }
-                }
-                parts.retain(|part| *part != neutral);
-                parts.shrink_to_fit();
-            }
-            C::Literal(literal) if !self.changing.contains(&literal.atom.predicate) => {
-                let holds = self.statics.facts.contains(&literal.atom) == literal.holds;
-                *condition = if holds { C::TRUE } else { C::FALSE };
-            }
-            C::Literal(_) => {}
-            C::Compare(_, left, right) => [left, right].into_iter().for_each(|side| self.fold_number(side)),
-        }
-    }
-
-    fn fold_number(&self, expression: &mut GroundExpr) {
-        match expression {
-            GroundExpr::Number(_) => {}
-            GroundExpr::Operation(_, operands) => operands.iter_mut().for_each(|o| self.fold_number(o)),
-            GroundExpr::Value(function) => {
-                if let Some(value) = self.statics.values.get(function) {
-                    *expression = GroundExpr::Number(*value);
-                }
-            }
-        }
+    pub fn statics(&self) -> Statics<'_> {
+        Statics { state: &self.statics, changing: &self.changing }
     }
 
     /// A state with the static facts put back.
@@ -179,8 +154,22 @@ impl Model {
     }
 }
 
+/// The predicates that preconditions only ever require to be false: such a window opens when its fact ceases to hold.
+fn negated_only(actions: &[Action]) -> BTreeSet<Name> {
+    let uses = std::cell::RefCell::new(BTreeSet::new());
+    for action in actions {
+        action.precondition.map_leaves(true, &|leaf, positive| {
+            uses.borrow_mut().extend(atoms(leaf).map(|atom| (atom.predicate.clone(), positive)));
+            leaf.clone()
+        });
+    }
+    let uses = uses.into_inner();
+    let negated = uses.iter().filter(|(predicate, _)| !uses.contains(&(predicate.clone(), true)));
+    negated.map(|(predicate, _)| predicate.clone()).collect()
+}
+
 /// The objects that can be the value of a parameter.
-pub(super) fn fillers(interpreter: &Interpreter, param: &TypedName) -> Vec<Name> {
+pub(crate) fn fillers(interpreter: &Interpreter, param: &TypedName) -> Vec<Name> {
     let any = [Name::new("object")];
     let types = if param.types.is_empty() { &any[..] } else { &param.types };
     types.iter().flat_map(|name| interpreter.objects_of(name)).cloned().collect()

@@ -10,7 +10,7 @@ use super::model::Model;
 
 /// A plan, or a tentative continuation of one.
 #[derive(Clone)]
-pub(super) struct Draft {
+pub(crate) struct Draft {
     pub steps: Vec<TeamStep>,
     pub durations: Vec<f64>,
     pub state: WorldState,
@@ -111,7 +111,7 @@ impl Draft {
 }
 
 /// Whether everything that the action is sure to bring about holds.
-fn is_done_already(state: &WorldState, action: &GroundAction) -> bool {
+pub(crate) fn is_done_already(state: &WorldState, action: &GroundAction) -> bool {
     let mut certain = action.literal_effects().filter(|(condition, _)| condition.is_true()).peekable();
     certain.peek().is_some() && certain.all(|(_, effect)| state.facts.contains(&effect.atom) == effect.holds)
 }

@@ -14,7 +14,7 @@ const RESTARTS: usize = 64;
 
 /// The plan of the kept jobs. A job is dropped if its robot is gone, if a step of it is no longer possible, if it serves
 /// nothing that is still wanted, or if it would come before a sub-goal that it must follow.
-pub(super) fn kept_plan(request: &Request, model: &Model, lots: &[Lot], given_up: &BTreeSet<usize>) -> Draft {
+pub(crate) fn kept_plan(request: &Request, model: &Model, lots: &[Lot], given_up: &BTreeSet<usize>) -> Draft {
     let mut kept: Vec<&KeptStep> = request.kept.iter().collect();
     kept.retain(|step| request.available.binary_search(&step.member).is_ok());
     let mut restarts = 0..RESTARTS;

@@ -11,7 +11,7 @@ use super::model::Model;
 
 /// What steps can contend for.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Resource {
+pub(crate) enum Resource {
     /// A fact or a number.
     Atom(GroundAtom),
     Robot(usize),
@@ -21,7 +21,7 @@ pub(super) enum Resource {
 
 /// How a step uses a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Mode {
+pub(crate) enum Mode {
     Read,
     Add,
     Delete,
@@ -38,11 +38,11 @@ impl Mode {
     }
 }
 
-pub(super) type Accesses = BTreeSet<(Resource, Mode)>;
+pub(crate) type Accesses = BTreeSet<(Resource, Mode)>;
 
 /// Which accesses count.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Extent {
+pub(crate) enum Extent {
     /// What the step relies on and really changes: for estimates and explanations.
     Causal,
     /// Also what would matter in another order: safe to execute by.
@@ -50,7 +50,7 @@ pub(super) enum Extent {
 }
 
 /// What a step accesses when it is done in this state.
-pub(super) fn accesses(model: &Model, state: &WorldState, step: &TeamStep, extent: Extent) -> Accesses {
+pub(crate) fn accesses(model: &Model, state: &WorldState, step: &TeamStep, extent: Extent) -> Accesses {
     let action = &step.action;
     let mut all = Accesses::from([(Resource::Robot(step.agent), Mode::Exclusive)]);
     if model.partners_are_busy {
@@ -85,7 +85,7 @@ pub(super) fn accesses(model: &Model, state: &WorldState, step: &TeamStep, exten
 }
 
 /// Adds what a condition reads. Of a disjunction that holds in `state`, one true part is enough.
-pub(super) fn reads(
+pub(crate) fn reads(
     model: &Model,
     condition: &GroundCondition,
     state: Option<&WorldState>,
@@ -119,12 +119,12 @@ fn reads_number(expression: &GroundExpr, into: &mut Accesses) {
 }
 
 /// The facts and numbers that are read.
-pub(super) fn read(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
+pub(crate) fn read(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
     accesses.iter().filter(|(_, mode)| *mode == Mode::Read).map(|(resource, _)| resource)
 }
 
 /// The facts and numbers that are written.
-pub(super) fn written(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
+pub(crate) fn written(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
     let writes = accesses.iter().filter(|(r, mode)| *mode != Mode::Read && !matches!(r, Resource::Robot(_)));
     writes.map(|(resource, _)| resource)
 }
@@ -138,7 +138,7 @@ struct Users {
 }
 
 /// For each step of a valid plan, the earlier steps that it conflicts with.
-pub(super) fn precedence(
+pub(crate) fn precedence(
     model: &Model,
     start: &WorldState,
     steps: &[TeamStep],

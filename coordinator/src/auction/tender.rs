@@ -1,0 +1,344 @@
+//! The auction for the scheduler: robots bid for each lot on an outline of the map, and all lots are awarded at once.
+//!
+//! One bid stands for every robot that can do the same steps, so robots of another kind are asked only while they have no
+//! part in a lot. Winners that have not bid, and those of a central plan's legs, then plan their task themselves.
+
+use std::collections::BTreeSet;
+
+use lamma_bidding::Call;
+use lamma_bidding::internal::price;
+use lamma_bidding::schema::minimise_time;
+use lamma_pddl::ast::Init;
+use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
+use lamma_structure::{TICKS, Time};
+
+use super::exchange::Stage;
+use super::market::{Book, Market};
+use crate::operations::{
+    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Solution, solve,
+};
+use crate::plan::request::{KeptStep, LeftOut, Scope};
+
+/// Up to so many bids, everybody is asked.
+const SMALL: usize = 32;
+/// In a larger market: how many robots are asked for a lot in each round, and whether they see the wide excerpt.
+const ROUNDS: [(usize, bool); 4] = [(1, false), (3, false), (12, false), (3, true)];
+/// The scheduler is not used if more than this share of the lots have bids that it cannot represent.
+const MOST_UNFIT: f64 = 0.25;
+/// The largest task that is grounded for a coalition, in instances of actions and effects.
+const INSTANCES: usize = 200_000;
+/// The share of the effort that is spent where most of the plan is kept.
+const REPAIR: f64 = 0.1;
+
+/// The bids of one auction.
+struct Tender<'a, 'm> {
+    market: &'a Market<'m>,
+    catalogue: Catalogue<'a>,
+    /// For each job.
+    books: Vec<Book>,
+    /// Jobs that have only bids which the scheduler cannot represent, and jobs that were planned centrally.
+    unfit: BTreeSet<usize>,
+    central: BTreeSet<usize>,
+    /// The robots that have been sent a call.
+    asked: BTreeSet<usize>,
+}
+
+impl Market<'_> {
+    /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
+    /// `ending` lots state are part of it. Says whether that worked; lots may be left open all the same.
+    pub async fn schedule_lots(
+        &mut self,
+        lots: &[usize],
+        ending: &[usize],
+        kept: &[KeptStep],
+        countdown: Countdown,
+    ) -> bool {
+        let state = self.draft.state.clone();
+        let Some(analysis) = Analysis::new(self.request, self.model, &state, &self.lots) else {
+            return false;
+        };
+        let open = lots.iter().filter(|&&lot| self.absent_in(&self.lots[lot]).is_none()).filter_map(|&lot| {
+            Some((lot, analysis.goal(&self.lots[lot], &self.eligible(self.lots[lot].subgoal))?))
+        });
+        let (lots, goals): (Vec<usize>, Vec<Goal>) =
+            open.filter(|(_, goal)| !goal.lot.holds(self.model, &state)).unzip();
+        let catalogue = Catalogue::new(&analysis, &goals);
+        let (unfit, central, asked) = Default::default();
+        let mut tender = Tender {
+            market: self,
+            catalogue,
+            books: vec![Book::default(); lots.len()],
+            unfit,
+            central,
+            asked,
+        };
+        if !tender.collect(kept).await {
+            return false;
+        }
+        self.exchange.enter(Stage::Planning).await;
+        let frame = tender.frame(&lots, ending);
+        let bought =
+            self.request.improvement.as_ref().and_then(|limits| limits.time).map(|time| time.as_secs_f64());
+        let factor = bought.unwrap_or(1.0).max(1.0) * if kept.is_empty() { 1.0 } else { REPAIR };
+        let countdown = countdown.left().map_or(countdown, |left| Countdown::from(left / 2));
+        let Some(solution) =
+            solve(&mut tender.catalogue, &frame, Budget { factor, countdown, cancel: self.cancel })
+        else {
+            return false;
+        };
+        let Some(trial) = self.draft.trial(self.model, &solution.acts) else { return false };
+        let is_confirmed = tender.confirm(&solution).await;
+        let (mut books, included_in) = (tender.books, tender.catalogue.included_in);
+        for (id, robot) in &solution.tasks {
+            let book = &mut books[id.job];
+            book.winners.extend((!book.is_kept).then_some(analysis.members[*robot]));
+        }
+        for job in 0..books.len() {
+            let whole =
+                std::iter::successors(included_in[job], |&other| included_in[other]).take(books.len()).last();
+            books[job].winners = books[whole.unwrap_or(job)].winners.clone();
+        }
+        for &job in solution
+            .left_out
+            .iter()
+            .filter(|_| self.request.scope == Scope::BestEffort && !self.model.timing.literals.is_empty())
+        {
+            let why =
+                format!("no schedule was found in which {} is in time", self.text(&self.lots[lots[job]]));
+            books[job].left_out = Some(LeftOut { why, proved: false });
+        }
+        lots.into_iter().zip(books).for_each(|(lot, book)| self.books[lot] = book);
+        self.joint |= !is_confirmed;
+        self.is_scheduled = true;
+        self.draft.append(trial);
+        true
+    }
+}
+
+impl Tender<'_, '_> {
+    /// Finds recipes for the jobs. Says whether the scheduler suits them.
+    async fn collect(&mut self, kept: &[KeptStep]) -> bool {
+        let mut chains = self.catalogue.kept_chains(kept);
+        let (carried, others): (Vec<usize>, Vec<usize>) =
+            (0..self.books.len()).partition(|&job| self.catalogue.carriers[job].is_some());
+        for mut jobs in [carried, others] {
+            for &job in &jobs {
+                self.books[job].is_kept =
+                    chains.remove(&job).is_some_and(|chain| self.catalogue.add(job, chain));
+            }
+            jobs.retain(|&job| !self.books[job].is_kept);
+            for (round, (most, is_wide)) in ROUNDS.into_iter().enumerate() {
+                // Jobs that need several robots are commoner than those that need more of the world.
+                if is_wide {
+                    self.plan_centrally(&jobs, false);
+                }
+                self.ask(&jobs, most, is_wide, round == 0).await;
+                if self.unfit.len() as f64 > MOST_UNFIT * self.books.len() as f64 {
+                    return false;
+                }
+            }
+            self.plan_centrally(&jobs, true);
+            self.catalogue.unload();
+        }
+        let open = (0..self.books.len()).filter(|&job| !self.catalogue.has_recipe(job)).count();
+        self.unfit.len() as f64 <= MOST_UNFIT * self.books.len() as f64
+            && (open < self.books.len() || open == 0 || self.catalogue.analysis.map.has_traffic())
+    }
+
+    /// The robots that are asked for a job in a round.
+    fn bidders(&mut self, job: usize, most: usize, is_wide: bool, is_first: bool) -> Vec<usize> {
+        let (analysis, goal, book) = (self.catalogue.analysis, &self.catalogue.goals[job], &self.books[job]);
+        let was_asked = |robot: &usize| {
+            [
+                book.bids.contains_key(&analysis.members[*robot]),
+                book.refusals.contains_key(&analysis.members[*robot]),
+            ]
+            .contains(&true)
+        };
+        let named = goal
+            .lot
+            .objects
+            .iter()
+            .filter_map(|object| analysis.robot(object))
+            .filter(|robot| goal.eligible.contains(robot));
+        let mut robots: Vec<usize> = self.catalogue.carriers[job].into_iter().chain(named).collect();
+        if is_wide && self.catalogue.has_recipe(job) || self.catalogue.included_in[job].is_some() {
+            return Vec::new();
+        }
+        if robots.is_empty() {
+            if is_first && self.books.len() * goal.eligible.len() <= SMALL {
+                return goal.eligible.clone();
+            }
+            // The robots take turns, so that they plan in parallel.
+            robots = goal.eligible.clone();
+            robots.rotate_left(job % goal.eligible.len().max(1));
+            let near = self.catalogue.robots_near(job);
+            robots.sort_by_key(|robot| !near.contains(robot));
+        }
+        let (able, has_recipe) = (self.catalogue.able(job), self.catalogue.has_recipe(job));
+        let class = |catalogue: &Catalogue<'_>, robot: usize| {
+            if has_recipe || is_wide {
+                self.market.kinds[analysis.members[robot]]
+            } else {
+                catalogue.group(robot)
+            }
+        };
+        let known = robots.iter().filter(|robot| !is_wide && (able.contains(robot) || was_asked(robot)));
+        let mut classes: BTreeSet<usize> = known.map(|&robot| class(&self.catalogue, robot)).collect();
+        let mut chosen = Vec::new();
+        // A robot that cannot get to the job says nothing about its class.
+        for must_reach in [true, false] {
+            for &robot in &robots {
+                let own = class(&self.catalogue, robot);
+                if chosen.len() < most
+                    && !classes.contains(&own)
+                    && (!must_reach || self.catalogue.reaches(robot, job))
+                {
+                    classes.insert(own);
+                    chosen.push(robot);
+                }
+            }
+        }
+        chosen
+    }
+
+    async fn ask(&mut self, jobs: &[usize], most: usize, is_wide: bool, is_first: bool) {
+        let mut calls: Vec<(usize, usize, Excerpt)> = Vec::new();
+        for &job in jobs {
+            for robot in self.bidders(job, most, is_wide, is_first) {
+                calls.push((job, robot, self.catalogue.excerpt(job, &[robot], is_wide)));
+            }
+        }
+        let bids = self.send(calls.iter().map(|(_, robot, excerpt)| (*robot, excerpt)).collect()).await;
+        let (analysis, goals) = (self.catalogue.analysis, self.catalogue.goals);
+        for ((job, robot, excerpt), bid) in calls.into_iter().zip(bids) {
+            let (book, member) = (&mut self.books[job], analysis.members[robot]);
+            match bid.and_then(|acts| {
+                Chain::of(analysis, &excerpt, &goals[job], &acts)
+                    .ok_or_else(|| "its plan is not valid".to_owned())
+            }) {
+                Ok(chain) => {
+                    book.refusals.remove(&member);
+                    // Rounded, since the ticks between dependent steps are not part of a bid.
+                    book.bids.insert(
+                        member,
+                        (chain.acts().cloned().collect(), (chain.cost * 10.0).round() / 10.0),
+                    );
+                    self.enter(job, chain);
+                }
+                Err(why) => drop(book.refusals.insert(member, why)),
+            }
+        }
+    }
+
+    fn enter(&mut self, job: usize, chain: Chain) {
+        if self.catalogue.add(job, chain) {
+            self.unfit.remove(&job);
+        } else if !self.catalogue.has_recipe(job) {
+            self.unfit.insert(job);
+        }
+    }
+
+    async fn send(&mut self, calls: Vec<(usize, &Excerpt)>) -> Vec<Result<Vec<GroundAct>, String>> {
+        let (market, members) = (self.market, self.catalogue.analysis.members);
+        self.asked.extend(calls.iter().map(|call| call.0));
+        let text = |at: usize| {
+            let (robot, excerpt) = calls[at];
+            let mut terms = market.terms(members[robot]);
+            (terms.reserve, terms.outline) = (false, excerpt.outline.clone());
+            Ok(Call::new(terms, excerpt.problem.clone()).to_string())
+        };
+        market.exchange_calls(&Vec::from_iter(calls.iter().map(|call| members[call.0])), text).await
+    }
+
+    /// Plans the jobs without a recipe for several robots together.
+    fn plan_centrally(&mut self, jobs: &[usize], is_wide: bool) {
+        // Goals tend to be listed in the order of work, and a later one may include the earlier.
+        for &job in jobs.iter().rev() {
+            if self.catalogue.has_recipe(job) || self.unfit.contains(&job) {
+                continue;
+            }
+            let (each, all) = self.catalogue.coalitions(job);
+            each.iter().for_each(|robots| self.plan_for(job, robots, is_wide));
+            if !self.catalogue.has_recipe(job) && all.len() > 1 && each.len() != 1 {
+                self.plan_for(job, &all, is_wide);
+            }
+        }
+    }
+
+    fn plan_for(&mut self, job: usize, robots: &[usize], is_wide: bool) {
+        let (market, analysis) = (self.market, self.catalogue.analysis);
+        let excerpt = self.catalogue.excerpt(job, robots, is_wide);
+        let members: Vec<usize> = robots.iter().map(|&robot| analysis.members[robot]).collect();
+        let (mut domain, skills) = market.model.team.joint(&members);
+        price(&mut domain, &market.model.objective.by_name());
+        excerpt.outline.apply(&mut domain);
+        let mut problem = excerpt.problem.clone();
+        problem.init.extend(skills.into_iter().map(Init::Fact));
+        problem.metric = minimise_time(&mut domain);
+        let grounding =
+            GroundLimits { instances: INSTANCES, cancel: Some(market.cancel), ..GroundLimits::default() };
+        let Ok(task) = lamma_planner::ground(&domain, &problem, &grounding) else { return };
+        let limits = Limits { expansions: Some(market.expansions), ..Limits::default() };
+        if let Outcome::Found(plan) =
+            lamma_planner::solve(&task, &SearchOptions::default(), &limits, market.cancel)
+            && let Some(chain) = Chain::of(analysis, &excerpt, &self.catalogue.goals[job], &plan.acts)
+        {
+            self.central.insert(job);
+            self.enter(job, chain);
+        }
+    }
+
+    fn frame(&mut self, lots: &[usize], ending: &[usize]) -> Frame {
+        let (market, analysis) = (self.market, self.catalogue.analysis);
+        let mut ends = vec![None; analysis.members.len()];
+        for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.lots[lot])) {
+            // One that is out of reach, or taken, is left to the sale of its lot, which says why.
+            let is_taken = analysis.map.room.contains_key(&place) && ends.contains(&Some(place));
+            if !is_taken && self.catalogue.can_go(robot, place) {
+                ends[robot].get_or_insert(place);
+            }
+        }
+        let (request, deadlines) = (market.request, crate::bans::deadlines(&market.request.bans));
+        let deadline = |&lot: &usize| {
+            let goal = &request.subgoals[market.lots[lot].subgoal].goal;
+            let own = deadlines.iter().filter(|(_, due)| due == goal);
+            own.map(|(time, _)| ((time - request.now) * TICKS) as Time).min()
+        };
+        Frame {
+            ready: analysis
+                .members
+                .iter()
+                .map(|&member| (market.draft.free(member) * TICKS) as Time)
+                .collect(),
+            ends,
+            deadlines: lots.iter().map(deadline).collect(),
+            kept_first: market.request.scope == Scope::Everything,
+        }
+    }
+
+    /// Has the robots plan the legs of central plans, and those that have not bid their first task. Says whether all did.
+    async fn confirm(&mut self, solution: &Solution) -> bool {
+        let mut calls: Vec<Confirmation> = Vec::new();
+        let mut busy = BTreeSet::new();
+        for &(id, robot) in solution.tasks.iter().filter(|(id, _)| !self.books[id.job].is_kept) {
+            busy.insert(robot);
+            if self.central.contains(&id.job) || !self.asked.contains(&robot) {
+                let call = self.catalogue.confirmation(id.job, id.recipe, id.task, robot);
+                self.asked.extend(call.as_ref().map(|call| call.robot));
+                calls.extend(call);
+            }
+        }
+        for (robot, &target) in
+            solution.targets.iter().enumerate().filter(|(robot, _)| !self.asked.contains(robot))
+        {
+            let is_new = busy.contains(&robot) || self.market.request.kept.is_empty();
+            let target = target.filter(|_| {
+                is_new && (busy.contains(&robot) || target != self.catalogue.analysis.map.starts[robot])
+            });
+            calls.extend(target.map(|place| self.catalogue.journey(robot, place)));
+        }
+        let bids = self.send(calls.iter().map(|call| (call.robot, &call.excerpt)).collect()).await;
+        bids.iter().all(Result::is_ok)
+    }
+}

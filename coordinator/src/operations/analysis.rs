@@ -1,0 +1,267 @@
+//! What is known of a world before any robot bids.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::schema::{atoms, objects_in};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
+use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
+use lamma_structure::{Map, Place, Robot, Windows, World, anonymous, requirements, symbols};
+
+use crate::plan::lots::Lot;
+use crate::plan::model::Model;
+use crate::plan::request::Request;
+
+/// The structure of a world in one state. Robots are numbered by their position among the available members.
+pub(crate) struct Analysis<'a> {
+    pub model: &'a Model,
+    pub world: World<'a>,
+    pub map: Map,
+    pub windows: Windows,
+    /// For each robot.
+    pub members: &'a [usize],
+    robots: BTreeMap<Name, usize>,
+    /// The objects that name places.
+    pub places: BTreeSet<Name>,
+    /// Objects that belong to one robot, such as its slots or grippers.
+    owners: BTreeMap<Name, usize>,
+    /// The predicates and functions that work and goals read.
+    pub relevant: BTreeSet<Name>,
+    /// The actions that bids leave to the coordinator.
+    pub omitted: Vec<Name>,
+}
+
+/// A lot without the final places of robots.
+#[derive(Clone)]
+pub(crate) struct Goal {
+    pub lot: Lot,
+    /// Its objects other than places and robots.
+    pub things: BTreeSet<Name>,
+    /// The robots that may work on it, ascending.
+    pub eligible: Vec<usize>,
+}
+
+impl<'a> Analysis<'a> {
+    /// `None` where robots may get around by actions with quantified effects, which give no map.
+    pub fn new(request: &'a Request, model: &'a Model, state: &'a WorldState, lots: &[Lot]) -> Option<Self> {
+        let (team, members) = (&*model.team, &request.available[..]);
+        if team.travel.is_some() {
+            return None;
+        }
+        let robot = |&member: &usize| Robot {
+            name: model.name(member).clone(),
+            skills: team.members[member].domain.actions.iter().map(|action| action.name.clone()).collect(),
+        };
+        let world = World {
+            domain: &team.domain,
+            timing: &model.timing,
+            objects: &team.objects,
+            interpreter: &model.interpreter,
+            statics: model.statics(),
+            state,
+            robots: members.iter().map(robot).collect(),
+        };
+        let windows = Windows::new(&model.timing, &request.state, request.now);
+        let map = Map::new(&world, &windows, &model.objective)?;
+        if map.roles.moves.is_empty() && team.domain.actions.iter().any(is_quantified) {
+            return None;
+        }
+        let mut analysis = Analysis {
+            robots: world.robots.iter().enumerate().map(|(at, robot)| (robot.name.clone(), at)).collect(),
+            places: (0..map.places.len()).flat_map(|place| map.objects(place)).cloned().collect(),
+            owners: BTreeMap::new(),
+            relevant: model.premises.clone(),
+            omitted: Vec::new(),
+            model,
+            world,
+            map,
+            windows,
+            members,
+        };
+        analysis.find_relevant(lots);
+        analysis.find_owners(lots);
+        Some(analysis)
+    }
+
+    fn find_relevant(&mut self, lots: &[Lot]) {
+        let (roles, actions) = (&self.map.roles, &self.world.domain.actions);
+        for leaf in lots.iter().flat_map(|lot| lot.goal.leaves()) {
+            self.relevant.extend(atoms(leaf).map(|atom| atom.predicate.clone()));
+            if let Condition::Compare(_, left, right) = leaf {
+                self.relevant.extend(
+                    [left, right].iter().flat_map(|side| side.functions()).map(|f| f.function.clone()),
+                );
+            }
+        }
+        let (work, others): (Vec<_>, Vec<_>) = actions.iter().partition(|action| roles.is_work(&action.name));
+        for action in work.into_iter().chain(others) {
+            // Opening a door is work too where a goal or other work needs it open.
+            let serves = |effect: &&Effect| matches!(effect, Effect::Add(atom) | Effect::Delete(atom) if self.relevant.contains(&atom.predicate));
+            if roles.is_work(&action.name) && !is_quantified(action)
+                || roles.enablers.contains(&action.name) && action.effect.leaves().iter().any(serves)
+            {
+                let conditions =
+                    action.effect.conditions().into_iter().flat_map(atoms).map(|atom| &atom.predicate);
+                self.relevant.extend(symbols(action).into_iter().chain(conditions).cloned());
+            } else {
+                self.omitted.push(action.name.clone());
+            }
+        }
+    }
+
+    fn find_owners(&mut self, lots: &[Lot]) {
+        let mut owners: BTreeMap<&Name, BTreeSet<usize>> = BTreeMap::new();
+        for fact in self.model.statics.facts.iter().filter(|fact| fact.args.len() == 2) {
+            for (owner, object) in [(0, 1), (1, 0)].map(|(a, b)| (&fact.args[a], &fact.args[b])) {
+                if let Some(member) = self.model.member(owner).filter(|_| self.is_thing(object)) {
+                    owners.entry(object).or_default().insert(member);
+                }
+            }
+        }
+        lots.iter().flat_map(|lot| &lot.objects).for_each(|object| drop(owners.remove(object)));
+        let sole = owners.into_iter().filter(|(_, members)| members.len() == 1);
+        self.owners =
+            sole.filter_map(|(object, members)| Some((object.clone(), *members.first()?))).collect();
+    }
+
+    pub fn name(&self, robot: usize) -> &Name {
+        &self.world.robots[robot].name
+    }
+
+    pub fn robot(&self, name: &Name) -> Option<usize> {
+        self.robots.get(name).copied()
+    }
+
+    /// Whether an object is neither a place nor a member of the team.
+    pub fn is_thing(&self, object: &Name) -> bool {
+        !self.places.contains(object) && self.model.member(object).is_none()
+    }
+
+    /// The member that an object is, or belongs to.
+    pub fn owner(&self, object: &Name) -> Option<usize> {
+        self.model.member(object).or_else(|| self.owners.get(object).copied())
+    }
+
+    /// Whether a fact or number is about this robot or what belongs to it.
+    pub fn is_own(&self, atom: &GroundAtom, robot: usize) -> bool {
+        atom.args.iter().any(|arg| self.owner(arg) == Some(self.members[robot]))
+    }
+
+    /// Whether a fact or number is about no robot.
+    pub fn is_shared(&self, atom: &GroundAtom) -> bool {
+        atom.args.iter().all(|arg| self.owner(arg).is_none())
+    }
+
+    /// The robot that a fact locates, if it is one that moves.
+    pub fn traveller(&self, fact: &GroundAtom) -> Option<usize> {
+        let robot = self.robot(fact.args.get(*self.map.roles.positions.get(&fact.predicate)?)?)?;
+        self.map.is_mobile(robot).then_some(robot)
+    }
+
+    /// The place among these literals that a moving robot is at.
+    pub fn place_in<'l>(
+        &self,
+        literals: impl IntoIterator<Item = &'l Literal>,
+        robot: usize,
+    ) -> Option<Place> {
+        let mut own = literals
+            .into_iter()
+            .filter(|literal| literal.holds && self.traveller(&literal.atom) == Some(robot));
+        self.map.place_of(&own.next()?.atom, self.name(robot))
+    }
+
+    /// The step of an act, with this robot as its actor.
+    pub fn action(&self, act: &GroundAct, robot: usize) -> Option<GroundAction> {
+        self.world.robots[robot].skills.get(&act.action)?;
+        self.world.instantiate(&self.by(act, robot))
+    }
+
+    /// An act with this robot as its actor.
+    pub fn by(&self, act: &GroundAct, robot: usize) -> GroundAct {
+        let args = [self.name(robot)].into_iter().chain(act.args.iter().skip(1));
+        GroundAct { action: act.action.clone(), args: args.cloned().collect() }
+    }
+
+    /// What a robot brings about for good by arriving at a place, if anything reads it.
+    pub fn marks(&self, robot: usize, place: Place) -> Vec<Literal> {
+        let (graph, roles) = (self.map.graph(robot), &self.map.roles);
+        let edge = graph.incoming[place].first().map(|&edge| &graph.edges[edge]);
+        let Some(action) = edge.and_then(|edge| self.action(&edge.act, robot)) else { return Vec::new() };
+        let is_mark = |literal: &&Literal| {
+            let GroundAtom { predicate, args } = anonymous(&literal.atom, self.name(robot));
+            roles.is_monotone(&predicate)
+                && self.relevant.contains(&predicate)
+                && !roles.positions.contains_key(&predicate)
+                && args.iter().all(|arg| self.map.places[place].args.contains(arg))
+        };
+        action.literal_effects().map(|(_, literal)| literal).filter(is_mark).cloned().collect()
+    }
+
+    /// The robots whose final place a lot states.
+    pub fn ends<'l>(&'l self, lot: &'l Lot) -> impl Iterator<Item = (usize, Place)> + 'l {
+        requirements(&lot.ground).into_iter().filter_map(|literal| {
+            let robot = self.traveller(&literal.atom)?;
+            Some((robot, self.place_in([literal], robot)?))
+        })
+    }
+
+    /// The rest of a lot, for these members. `None` if it asks for a battery's level, which all other work changes.
+    pub fn goal(&self, lot: &Lot, members: &[usize]) -> Option<Goal> {
+        fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
+            match condition {
+                GroundCondition::And(parts) => parts.iter().flat_map(conjuncts).collect(),
+                other => vec![other],
+            }
+        }
+        let is_end = |part: &&GroundCondition| matches!(part, GroundCondition::Literal(literal) if literal.holds && self.traveller(&literal.atom).is_some());
+        let rest = conjuncts(&lot.ground).into_iter().filter(|part| !is_end(part)).cloned().collect();
+        let lot = Lot::new(self.model, lot.subgoal, GroundCondition::And(rest));
+        let reads_battery = |leaf: &&Condition| match leaf {
+            Condition::Compare(_, left, right) => [left, right]
+                .iter()
+                .flat_map(|side| side.functions())
+                .any(|f| self.map.roles.batteries.contains_key(&f.function)),
+            _ => false,
+        };
+        let things = lot.objects.iter().filter(|object| self.is_thing(object)).cloned().collect();
+        let eligible = members.iter().filter_map(|member| self.members.binary_search(member).ok()).collect();
+        (!lot.goal.leaves().iter().any(reads_battery)).then_some(Goal { lot, things, eligible })
+    }
+
+    /// For each robot a number, equal for those that can do the same work in the same way in this state.
+    pub fn groups(&self, state: &WorldState) -> Vec<usize> {
+        let (roles, statics) = (&self.map.roles, &self.model.statics);
+        let facts = statics.facts.iter().chain(&state.facts).filter(|fact| self.traveller(fact).is_none());
+        let numbers = statics.values.iter().chain(&state.values).filter(|(function, _)| {
+            !roles.batteries.contains_key(&function.predicate) && !roles.tallies.contains(&function.predicate)
+        });
+        let numbers =
+            numbers.chain(&self.model.objective.prices).map(|(function, value)| (function, value.to_bits()));
+        let mut traits = vec![Vec::new(); self.members.len()];
+        for (atom, value) in facts
+            .map(|fact| (fact, 0))
+            .chain(numbers)
+            .filter(|(atom, _)| self.relevant.contains(&atom.predicate))
+        {
+            for robot in atom.args.iter().filter_map(|arg| self.robot(arg)) {
+                traits[robot].push((anonymous(atom, self.name(robot)), value));
+            }
+        }
+        let mut unique = objects_in(self.world.domain);
+        unique.extend(self.windows.facts().flat_map(|fact| &fact.args).cloned());
+        let mut numbers = BTreeMap::new();
+        let groups = traits.into_iter().enumerate().map(|(robot, mut traits)| {
+            traits.sort();
+            let kind =
+                (&self.world.robots[robot].skills, self.map.graph_of[robot], self.map.is_mobile(robot));
+            let next = numbers.len();
+            *numbers.entry((kind, traits, unique.get(self.name(robot)))).or_insert(next)
+        });
+        groups.collect()
+    }
+}
+
+/// Whether an action changes a whole set of facts. Its steps belong to no single job, so they are not scheduled.
+fn is_quantified(action: &Action) -> bool {
+    action.effect.conjuncts().iter().any(|effect| matches!(effect, Effect::Forall(..)))
+}

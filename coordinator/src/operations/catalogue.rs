@@ -1,0 +1,271 @@
+//! The jobs of one auction, with the recipes that bids and kept steps have given so far.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_planner::{GroundAct, GroundCondition, Literal};
+use lamma_structure::{Paths, Place, requirements};
+
+use super::analysis::{Analysis, Goal};
+use super::chain::{Chain, Work};
+use super::demands::Capacities;
+use super::modes::{Builder, Recipe};
+use super::outline::{Excerpt, Index};
+use super::sandbox::Sandbox;
+use crate::combine::ground_act;
+use crate::plan::lots::Lot;
+use crate::plan::request::KeptStep;
+
+/// Stations that a job with hand-overs is planned for, one after the other.
+const STATIONS: usize = 7;
+/// The most robots in one central search.
+const COALITION: usize = 16;
+
+pub(crate) struct Catalogue<'a> {
+    pub analysis: &'a Analysis<'a>,
+    pub goals: &'a [Goal],
+    pub(super) recipes: Vec<Vec<Recipe>>,
+    pub(super) paths: Paths<'a>,
+    index: Index<'a>,
+    sandbox: Sandbox<'a>,
+    capacities: Capacities,
+    /// For each robot: its group in the sandbox's state.
+    groups: Vec<usize>,
+    /// For each job: the robot that holds its object.
+    pub carriers: Vec<Option<usize>>,
+    /// For each job: another one whose steps reach its goal on the way, as the last stage of a part does its first.
+    pub included_in: Vec<Option<usize>>,
+    /// The jobs by the first literal of their goals.
+    wanting: BTreeMap<&'a Literal, Vec<usize>>,
+}
+
+/// A task that its robot is asked to plan itself.
+pub(crate) struct Confirmation {
+    pub robot: usize,
+    pub excerpt: Excerpt,
+}
+
+impl<'a> Catalogue<'a> {
+    pub fn new(analysis: &'a Analysis<'a>, goals: &'a [Goal]) -> Self {
+        let (index, sandbox) = (Index::new(analysis, goals), Sandbox::new(analysis));
+        let mut wanting: BTreeMap<&Literal, Vec<usize>> = BTreeMap::new();
+        for (job, goal) in goals.iter().enumerate() {
+            requirements(&goal.lot.ground)
+                .into_iter()
+                .take(1)
+                .for_each(|literal| wanting.entry(literal).or_default().push(job));
+        }
+        Catalogue {
+            included_in: vec![None; goals.len()],
+            wanting,
+            recipes: goals.iter().map(|_| Vec::new()).collect(),
+            paths: Paths::new(&analysis.map, &analysis.model.objective),
+            capacities: Capacities::new(),
+            groups: analysis.groups(&sandbox.state),
+            carriers: goals.iter().map(|goal| index.carrier(goal)).collect(),
+            analysis,
+            goals,
+            index,
+            sandbox,
+        }
+    }
+
+    pub fn has_recipe(&self, job: usize) -> bool {
+        !self.recipes[job].is_empty() || self.included_in[job].is_some()
+    }
+
+    /// The robots that share a fact with a job's objects.
+    pub fn robots_near(&self, job: usize) -> BTreeSet<usize> {
+        self.index.robots_near(&self.goals[job])
+    }
+
+    pub fn group(&self, robot: usize) -> usize {
+        self.groups[robot]
+    }
+
+    /// The robots that have a part in some recipe of a job.
+    pub fn able(&self, job: usize) -> BTreeSet<usize> {
+        let modes = self.recipes[job].iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
+        modes.flat_map(|mode| &mode.robots).copied().collect()
+    }
+
+    /// What some robots are shown of a job.
+    pub fn excerpt(&mut self, job: usize, robots: &[usize], is_wide: bool) -> Excerpt {
+        let placed: Vec<_> = robots.iter().map(|&robot| (robot, self.analysis.map.starts[robot])).collect();
+        self.index.excerpt(&self.sandbox, &mut self.paths, &self.goals[job], &placed, is_wide)
+    }
+
+    /// Whether a robot can get to where a job's objects are.
+    pub fn reaches(&mut self, robot: usize, job: usize) -> bool {
+        let places = self.index.places_of(&self.goals[job]);
+        !self.analysis.map.is_mobile(robot) || places.into_iter().all(|place| self.can_go(robot, place))
+    }
+
+    pub fn can_go(&mut self, robot: usize, place: Place) -> bool {
+        let map = &self.analysis.map;
+        map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)).is_some()
+    }
+
+    /// Adds the recipe of a chain, unless one with the same actions covers its robot. Says whether the chain can be used.
+    pub fn add(&mut self, job: usize, chain: Chain) -> bool {
+        let actions = |chain: &Chain| Vec::from_iter(chain.acts().map(|act| act.action.clone()));
+        let covers = |recipe: &Recipe| {
+            let has = |robot: &usize| {
+                recipe.tasks.iter().all(|task| task.modes.iter().any(|mode| mode.robots.contains(robot)))
+            };
+            actions(&recipe.chain) == actions(&chain) && chain.robots().iter().all(has)
+        };
+        if self.included_in[job].is_some() || self.recipes[job].iter().any(covers) {
+            return true;
+        }
+        let Catalogue { analysis, sandbox, paths, capacities, groups, goals, .. } = self;
+        let mut builder = Builder { analysis, sandbox, paths, capacities, groups, goal: &goals[job] };
+        let Some(recipe) = builder.recipe(chain, self.carriers[job]) else { return false };
+        for &other in recipe.changes.iter().filter_map(|literal| self.wanting.get(literal)).flatten() {
+            let is_reached = self.goals[other]
+                .lot
+                .ground
+                .literals()
+                .iter()
+                .all(|literal| recipe.changes.contains(literal));
+            if other != job && is_reached && self.recipes[job].is_empty() {
+                self.included_in[other] = Some(job);
+                self.recipes[other].clear();
+            }
+        }
+        self.recipes[job].push(recipe);
+        true
+    }
+
+    /// Lets the robots finish the jobs that they carry, so that all other jobs are planned for robots with free hands.
+    pub fn unload(&mut self) {
+        let (analysis, start) = (self.analysis, self.sandbox.log.len());
+        for (job, goal) in self.goals.iter().enumerate().filter(|(job, _)| self.carriers[*job].is_some()) {
+            let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || analysis.places.contains(arg);
+            for (robot, work) in self.recipes[job].iter().take(1).flat_map(|recipe| &recipe.chain.steps) {
+                if let Work::Act(act) = work {
+                    self.sandbox.apply_like(act, *robot, is_fixed);
+                }
+            }
+        }
+        if self.sandbox.log.len() > start {
+            self.groups = analysis.groups(&self.sandbox.state);
+            self.capacities.clear();
+        }
+    }
+
+    /// The work steps of the last plan, each with the job that shares most objects with it.
+    pub fn kept_chains(&self, kept: &[KeptStep]) -> BTreeMap<usize, Chain> {
+        let analysis = self.analysis;
+        let mut jobs_of: BTreeMap<&Name, Vec<usize>> = BTreeMap::new();
+        for (job, goal) in self.goals.iter().enumerate() {
+            goal.lot.objects.iter().for_each(|object| jobs_of.entry(object).or_default().push(job));
+        }
+        let (mut chains, mut broken) = (BTreeMap::<usize, Chain>::new(), BTreeSet::new());
+        for (position, step) in kept.iter().enumerate() {
+            let act: GroundAct = ground_act(&step.act);
+            if analysis.omitted.contains(&act.action) {
+                continue;
+            }
+            let mut scores: BTreeMap<usize, f64> = BTreeMap::new();
+            for (object, jobs) in act.args.iter().filter_map(|arg| jobs_of.get_key_value(arg)) {
+                let weight = if analysis.places.contains(*object) { 0.1 } else { 1.0 } / jobs.len() as f64;
+                jobs.iter().for_each(|&job| *scores.entry(job).or_default() += weight);
+            }
+            let Some((job, _)) = scores.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
+            match analysis.members.binary_search(&step.member) {
+                Ok(robot) => {
+                    let chain = chains.entry(job).or_default();
+                    chain.steps.push((robot, Work::Act(act)));
+                    chain.kept.push(position);
+                }
+                Err(_) => drop(broken.insert(job)),
+            }
+        }
+        chains.retain(|job, _| !broken.contains(job));
+        chains
+    }
+
+    /// The teams that a job is planned for if no robot can do it alone: the moving robots of each group with each of the
+    /// nearest stationary ones, and at last all together.
+    pub fn coalitions(&mut self, job: usize) -> (Vec<Vec<usize>>, Vec<usize>) {
+        let (analysis, goal, map) = (self.analysis, &self.goals[job], &self.analysis.map);
+        let near = self.index.robots_near(goal);
+        let mut robots: Vec<usize> = goal.eligible.iter().copied().chain(self.carriers[job]).collect();
+        robots.sort_by_key(|robot| (self.carriers[job] != Some(*robot), !near.contains(robot)));
+        robots.dedup();
+        let takes_partner = |robot: usize| {
+            let mut others = analysis
+                .model
+                .skills(analysis.members[robot])
+                .flat_map(|action| action.params.iter().skip(1));
+            others.any(|param| analysis.world.fillers(param).contains(analysis.name(robot)))
+        };
+        let mut wanted: BTreeMap<usize, usize> = BTreeMap::new();
+        robots.retain(|&robot| {
+            let left =
+                wanted.entry(self.groups[robot]).or_insert_with(|| 1 + usize::from(takes_partner(robot)));
+            let is_wanted = *left > 0 || self.carriers[job] == Some(robot);
+            *left = left.saturating_sub(1);
+            is_wanted
+        });
+        let is_station = |robot: &usize| {
+            map.starts[*robot].is_some() && !map.is_mobile(*robot) && self.carriers[job] != Some(*robot)
+        };
+        let (mut stations, mut others): (Vec<usize>, Vec<usize>) = robots.into_iter().partition(is_station);
+        others.truncate(COALITION);
+        let guide = others.iter().find(|&&robot| map.is_mobile(robot));
+        if let Some((&guide, &place)) = guide.zip(self.index.places_of(goal).first()) {
+            let way_from = self.paths.to(map.graph_of[guide], place);
+            stations.sort_by_key(|&station| {
+                map.starts[station].and_then(&way_from).map_or(u32::MAX, |way| way.time)
+            });
+        }
+        let each =
+            stations.iter().take(STATIONS).map(|&station| [&others[..], &[station]].concat()).collect();
+        (each, others.into_iter().chain(stations.into_iter().take(COALITION)).collect())
+    }
+
+    /// The call in which a robot plans a task of a recipe, from the state in which the task starts.
+    pub fn confirmation(
+        &mut self,
+        job: usize,
+        recipe: usize,
+        task: usize,
+        robot: usize,
+    ) -> Option<Confirmation> {
+        let (analysis, goal) = (self.analysis, &self.goals[job]);
+        let Recipe { chain, tasks, .. } = &self.recipes[job][recipe];
+        let task = &tasks[task];
+        let first = &task.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];
+        if self.carriers[job].is_some() || task.is_joint || task.outcome.is_empty() {
+            return None;
+        }
+        let start = self.sandbox.log.len();
+        for (robot, work) in &chain.steps[..task.steps[0]] {
+            super::chain::replay(analysis, &mut self.sandbox, *robot, work);
+        }
+        let outcome =
+            GroundCondition::And(task.outcome.iter().cloned().map(GroundCondition::Literal).collect());
+        let mut lot = Lot::new(analysis.model, goal.lot.subgoal, outcome);
+        lot.objects.extend(goal.things.iter().cloned());
+        let at = analysis.map.starts[robot].or(first.demands.place);
+        let part = Goal { lot, ..goal.clone() };
+        let excerpt = self.index.excerpt(&self.sandbox, &mut self.paths, &part, &[(robot, at)], false);
+        self.sandbox.roll_back(start);
+        Some(Confirmation { robot, excerpt })
+    }
+
+    /// The call in which a robot plans its way to a place.
+    pub fn journey(&mut self, robot: usize, place: Place) -> Confirmation {
+        let analysis = self.analysis;
+        let atom = lamma_structure::personal(&analysis.map.places[place], analysis.name(robot));
+        let lot = Lot::new(analysis.model, 0, GroundCondition::Literal(Literal { atom, holds: true }));
+        let goal = Goal { lot, things: BTreeSet::new(), eligible: Vec::new() };
+        let placed = [(robot, analysis.map.starts[robot])];
+        Confirmation {
+            robot,
+            excerpt: self.index.excerpt(&self.sandbox, &mut self.paths, &goal, &placed, false),
+        }
+    }
+}

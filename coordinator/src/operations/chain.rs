@@ -1,0 +1,216 @@
+//! The work steps of a plan for one job, and their division into tasks.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::internal::Outline;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::interpreter::Outcome;
+use lamma_planner::{GroundAct, GroundAction, Literal};
+use lamma_structure::{Place, margins};
+
+use super::analysis::{Analysis, Goal};
+use super::outline::Excerpt;
+use super::sandbox::{Delta, Sandbox};
+
+/// What a robot does for a job, apart from getting there.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Work {
+    Act(GroundAct),
+    /// Arriving is all the work.
+    Visit(Place),
+}
+
+/// The steps for one job, each with its robot.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Chain {
+    pub(super) steps: Vec<(usize, Work)>,
+    /// How long the plan takes, travel included, or what it costs.
+    pub cost: f64,
+    /// For steps that are kept from the last plan: their positions in it.
+    pub(super) kept: Vec<usize>,
+}
+
+/// A step as it was replayed.
+#[derive(Clone)]
+pub(super) struct Replayed {
+    /// `None` for a visit.
+    pub action: Option<GroundAction>,
+    pub deltas: Vec<Delta>,
+    /// The actor, and then the robots that take part.
+    pub robots: Vec<usize>,
+}
+
+/// Steps of a chain that stay with one robot.
+pub(super) struct Part {
+    pub robot: usize,
+    pub steps: Vec<usize>,
+}
+
+/// A shared fact or number that one step takes and the same or a later one gives back.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Hold {
+    pub resource: GroundAtom,
+    pub taken: usize,
+    pub given: usize,
+}
+
+impl Chain {
+    /// The chain of a plan for an excerpt; `None` if that names an unknown robot or way.
+    pub fn of(analysis: &Analysis<'_>, excerpt: &Excerpt, goal: &Goal, acts: &[GroundAct]) -> Option<Chain> {
+        let mut chain = Chain::default();
+        let wanted = goal.lot.ground.literals();
+        for act in acts {
+            if let Some(way) = Outline::way_of(&act.action) {
+                let &(robot, place) = excerpt.targets.get(way)?;
+                chain.cost += excerpt.outline.ways[way].cost;
+                if analysis.marks(robot, place).iter().any(|mark| wanted.contains(&mark)) {
+                    chain.steps.push((robot, Work::Visit(place)));
+                }
+                continue;
+            }
+            let robot = analysis.robot(act.args.first()?)?;
+            let (action, objective) = (analysis.action(act, robot)?, &analysis.model.objective);
+            let ticks = analysis.world.ticks(&action, analysis.world.state).unwrap_or(0);
+            chain.cost += objective.cost(&action) + objective.time * ticks as f64 / lamma_structure::TICKS;
+            chain.steps.push((robot, Work::Act(act.clone())));
+        }
+        Some(chain)
+    }
+
+    /// Its acts, without the visits.
+    pub fn acts(&self) -> impl Iterator<Item = &GroundAct> {
+        self.steps.iter().filter_map(|(_, work)| match work {
+            Work::Act(act) => Some(act),
+            Work::Visit(_) => None,
+        })
+    }
+
+    /// The robots that act in it.
+    pub fn robots(&self) -> BTreeSet<usize> {
+        self.steps.iter().map(|(robot, _)| *robot).collect()
+    }
+
+    /// Does the steps in the sandbox; `None` if one fails or the goal is missed. The sandbox is not restored.
+    pub(super) fn replay(
+        &self,
+        analysis: &Analysis<'_>,
+        sandbox: &mut Sandbox<'_>,
+        goal: &Goal,
+    ) -> Option<Vec<Replayed>> {
+        let steps = self.steps.iter().map(|(robot, work)| replay(analysis, sandbox, *robot, work));
+        let steps = steps.collect::<Option<Vec<_>>>()?;
+        (!steps.is_empty() && goal.lot.holds(analysis.model, &sandbox.state)).then_some(steps)
+    }
+}
+
+/// Does one step of a robot in the sandbox.
+pub(super) fn replay(
+    analysis: &Analysis<'_>,
+    sandbox: &mut Sandbox<'_>,
+    robot: usize,
+    work: &Work,
+) -> Option<Replayed> {
+    match work {
+        Work::Act(act) => {
+            let action = analysis.action(act, robot)?;
+            let partners = action.act.args[1..].iter().filter_map(|arg| analysis.robot(arg));
+            let robots = [robot].into_iter().chain(partners.filter(|&partner| partner != robot)).collect();
+            Some(Replayed { deltas: sandbox.apply(&action)?, action: Some(action), robots })
+        }
+        Work::Visit(place) => {
+            let marks = analysis.marks(robot, *place).into_iter();
+            let new = marks.filter(|mark| sandbox.state.facts.contains(&mark.atom) != mark.holds);
+            let delta = |Literal { atom, holds }| Delta {
+                atom,
+                is_number: false,
+                before: f64::from(u8::from(!holds)),
+                after: f64::from(u8::from(holds)),
+            };
+            let deltas: Vec<Delta> = new.map(delta).collect();
+            deltas.iter().for_each(|delta| sandbox.redo(delta));
+            Some(Replayed { action: None, deltas, robots: vec![robot] })
+        }
+    }
+}
+
+/// What these steps take and give back, in either polarity.
+pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
+    let mut holds: Vec<Hold> = Vec::new();
+    for (taken, step) in steps.iter().enumerate() {
+        let Some(action) = &step.action else { continue };
+        let mut read: BTreeSet<GroundAtom> =
+            margins(&action.precondition).into_iter().flat_map(|m| m.factors.into_keys()).collect();
+        read.extend(action.precondition.literals().into_iter().map(|literal| literal.atom.clone()));
+        for effect in &action.effects {
+            let (Outcome::Literal(Literal { atom, .. }) | Outcome::Assign(_, atom, _)) = &effect.outcome;
+            let is_known = holds.iter().any(|hold| hold.resource == *atom && hold.given >= taken);
+            if is_known || !analysis.is_shared(atom) || !read.contains(atom) {
+                continue;
+            }
+            let change = |step: &Replayed| {
+                step.deltas.iter().find(|delta| delta.atom == *atom).map(|delta| (delta.before, delta.after))
+            };
+            let given = match change(step) {
+                None => Some(taken),
+                Some((before, _)) => (taken + 1..steps.len())
+                    .find(|&at| change(steps[at]).is_some_and(|(_, after)| after == before)),
+            };
+            holds.extend(given.map(|given| Hold { resource: atom.clone(), taken, given }));
+        }
+    }
+    holds
+}
+
+/// Cuts a chain where its robot is as free as before, and either waits for another robot or has no way to go.
+///
+/// `None` if a robot is left changed, with another tool for example: then jobs depend on their order in a way that the
+/// scheduler does not know. The `carrier` holds the job's object at the start.
+pub(super) fn parts(
+    analysis: &Analysis<'_>,
+    goal: &Goal,
+    steps: &[Replayed],
+    carrier: Option<usize>,
+) -> Option<Vec<Part>> {
+    let holds = holds(analysis, &Vec::from_iter(steps));
+    let wanted = goal.lot.ground.literals();
+    let mut parts: Vec<Part> = Vec::new();
+    // For each robot: its latest part, and its facts that are not as they were.
+    let mut open: BTreeMap<usize, (usize, BTreeSet<&GroundAtom>)> = BTreeMap::new();
+    let mut carrier = carrier;
+    for (at, step) in steps.iter().enumerate() {
+        for &robot in &step.robots {
+            let goes_on = open.get(&robot).is_some_and(|(part, changed)| {
+                let last = parts[*part].steps[parts[*part].steps.len() - 1];
+                let is_its = |step: usize| steps[step].robots.contains(&robot);
+                let holding = holds.iter().any(|hold| {
+                    (hold.taken..hold.given).contains(&last) && is_its(hold.taken) && is_its(hold.given)
+                });
+                !changed.is_empty()
+                    || carrier == Some(robot)
+                    || holding
+                    || last + 1 == at && analysis.map.is_mobile(robot)
+            });
+            if !goes_on {
+                open.insert(robot, (parts.len(), BTreeSet::new()));
+                parts.push(Part { robot, steps: Vec::new() });
+            }
+            let (part, changed) = open.get_mut(&robot)?;
+            parts[*part].steps.push(at);
+            let own =
+                step.deltas.iter().filter(|delta| !delta.is_number && analysis.is_own(&delta.atom, robot));
+            let mut lets_go = false;
+            for Delta { atom, after, .. } in own {
+                lets_go |= *after == 0.0 && atom.args.iter().any(|arg| goal.things.contains(arg));
+                let is_progress = wanted.iter().any(|literal| literal.atom.predicate == atom.predicate);
+                if !is_progress && !analysis.map.roles.is_monotone(&atom.predicate) && !changed.remove(atom) {
+                    changed.insert(atom);
+                }
+            }
+            if lets_go && carrier == Some(robot) {
+                (carrier, *changed) = (None, BTreeSet::new());
+            }
+        }
+    }
+    let is_named = |robot: usize| goal.lot.objects.contains(analysis.name(robot));
+    open.iter().all(|(&robot, (_, changed))| changed.is_empty() || is_named(robot)).then_some(parts)
+}

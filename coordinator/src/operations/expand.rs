@@ -1,0 +1,204 @@
+//! From the jobs to a valid sequence of steps: scheduled, routed, and replayed on the real state.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use lamma_pddl::Name;
+use lamma_planner::{Countdown, GroundAct, WorldState};
+use lamma_schedule::{Effort, Kind, OperationId, Schedule};
+use lamma_structure::{Place, requirements};
+
+use super::analysis::{Analysis, Goal};
+use super::catalogue::Catalogue;
+use super::problem::{Frame, Settings, translate};
+use super::sandbox::instances;
+use super::stops::{Doing, Start, on_best_ways, stops};
+use super::traffic::in_traffic;
+use crate::plan::draft::is_done_already;
+
+/// The router's effort at the scheduler's default effort.
+const ROUTING: f64 = 1e7;
+/// The scheduler does not see traffic, so a few jobs are scheduled several times, and the best routed result counts: so
+/// many jobs in all, and so many times at most.
+const RESTARTED_JOBS: usize = 64;
+const MOST_RESTARTS: usize = 8;
+
+/// What the search may spend.
+#[derive(Clone, Copy)]
+pub(crate) struct Budget<'a> {
+    /// A multiple of the default effort.
+    pub factor: f64,
+    /// When this has run out, the search ends with what it has.
+    pub countdown: Countdown,
+    pub cancel: &'a AtomicBool,
+}
+
+/// Steps that do the jobs.
+pub(crate) struct Solution {
+    /// Valid one after the other.
+    pub acts: Vec<GroundAct>,
+    /// The first operation of each task, with its robot.
+    pub tasks: Vec<(OperationId, usize)>,
+    /// For each robot: the first place that it has to be at.
+    pub targets: Vec<Option<Place>>,
+    /// The jobs that have a recipe and fit nowhere.
+    pub left_out: Vec<usize>,
+    /// The objective, with the makespan as it is routed.
+    value: f64,
+}
+
+/// The solution that leaves out least. Where jobs are left out or a step fails, the next attempt asks for less.
+pub(crate) fn solve(catalogue: &mut Catalogue<'_>, frame: &Frame, budget: Budget<'_>) -> Option<Solution> {
+    let has_kept = catalogue.recipes.iter().flatten().any(|recipe| !recipe.chain.kept.is_empty());
+    let has_chargers = catalogue
+        .analysis
+        .map
+        .graphs
+        .iter()
+        .filter_map(|graph| graph.battery.as_ref())
+        .any(|b| !b.refills.is_empty());
+    let mut settings = Settings { keeps_routes: has_kept, keeps_reserve: has_chargers, interleaves: true };
+    let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
+    let is_worth_it = catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0;
+    let restarts = if is_worth_it { (RESTARTED_JOBS / jobs).clamp(1, MOST_RESTARTS) } else { 1 };
+    let mut best: Option<Solution> = None;
+    loop {
+        let seeds = if settings.keeps_routes { 1 } else { restarts };
+        let solutions = (0..seeds as u64).map_while(|seed| attempt(catalogue, frame, settings, budget, seed));
+        let solution = solutions
+            .min_by(|a, b| a.left_out.len().cmp(&b.left_out.len()).then(a.value.total_cmp(&b.value)));
+        let has_failed = solution.is_none();
+        best = [best, solution].into_iter().flatten().min_by_key(|solution| solution.left_out.len());
+        settings = match settings {
+            _ if best.as_ref().is_some_and(|best| best.left_out.is_empty())
+                || budget.cancel.load(Ordering::Relaxed) =>
+            {
+                break;
+            }
+            Settings { keeps_routes: true, .. } => Settings { keeps_routes: false, ..settings },
+            Settings { interleaves: true, .. } if has_failed => Settings { interleaves: false, ..settings },
+            Settings { keeps_reserve: true, .. } => Settings { keeps_reserve: false, ..settings },
+            Settings { .. } => break,
+        };
+    }
+    best
+}
+
+fn attempt(
+    catalogue: &mut Catalogue<'_>,
+    frame: &Frame,
+    settings: Settings,
+    budget: Budget<'_>,
+    seed: u64,
+) -> Option<Solution> {
+    let Catalogue { analysis, goals, recipes, paths, .. } = catalogue;
+    let cancelled = || budget.cancel.load(Ordering::Relaxed);
+    let stop = || cancelled() || budget.countdown.left().is_some_and(|left| left.is_zero());
+    let translation = translate(analysis, recipes, paths, frame, settings);
+    let schedule: Schedule =
+        lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
+    let stops = stops(analysis, recipes, &translation, &schedule);
+    let mut starts = if analysis.map.has_traffic() {
+        let effort = if stop() { 0.0 } else { ROUTING * budget.factor };
+        in_traffic(analysis, &translation.problem.robots, &stops, frame, effort as u64, &cancelled)?
+    } else {
+        on_best_ways(analysis, paths, &stops, frame)
+    };
+    starts.sort_by_key(|start| start.time);
+    let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
+    starts.iter().try_for_each(|start| replay.start(start))?;
+    let activities = schedule
+        .activities
+        .iter()
+        .enumerate()
+        .flat_map(|(robot, own)| own.iter().map(move |activity| (robot, activity)));
+    let tasks = activities.filter_map(|(robot, activity)| match activity.kind {
+        Kind::Operation(id) if id.index == 0 => Some((id, robot)),
+        _ => None,
+    });
+    let ends = starts.iter().map(|start| match start.what {
+        Doing::Move(edge) => start.time + edge.time + edge.preparation,
+        Doing::Stop(stop) => start.time + stop.duration,
+    });
+    Some(Solution {
+        value: schedule.cost + translation.problem.makespan_weight * ends.max().unwrap_or(0) as f64,
+        acts: replay.acts,
+        tasks: tasks.collect(),
+        targets: stops
+            .iter()
+            .zip(&frame.ends)
+            .map(|(stops, end)| stops.first().and_then(|stop| stop.place).or(*end))
+            .collect(),
+        left_out: schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect(),
+    })
+}
+
+/// Does the steps on the real state, and mends what the schedule does not know: doors, lifts, and which slot is free.
+struct Replay<'a> {
+    analysis: &'a Analysis<'a>,
+    goals: &'a [Goal],
+    state: WorldState,
+    acts: Vec<GroundAct>,
+}
+
+impl Replay<'_> {
+    fn start(&mut self, &Start { robot, ref what, .. }: &Start<'_>) -> Option<()> {
+        let analysis = self.analysis;
+        match what {
+            Doing::Move(edge) => {
+                // A loaded robot may need another action for the same move.
+                let graph = analysis.map.graph(robot);
+                let parallel = graph.incoming[edge.to]
+                    .iter()
+                    .map(|&other| &graph.edges[other])
+                    .filter(|other| other.from == edge.from);
+                [*edge]
+                    .into_iter()
+                    .chain(parallel)
+                    .find_map(|edge| self.prepare_and_do(&edge.act, robot, Some(edge.from)))
+            }
+            Doing::Stop(stop) => stop.acts.iter().try_for_each(|act| {
+                let goal = stop.job.map(|job| &self.goals[job]);
+                self.prepare_and_do(act, robot, stop.place).or_else(|| self.mend(act, robot, goal))
+            }),
+        }
+    }
+
+    fn apply(&mut self, act: &GroundAct, robot: usize) -> Option<()> {
+        let (model, act) = (self.analysis.model, self.analysis.by(act, robot));
+        model.interpreter.apply(&mut self.state, &model.step(&act)?.action).ok()?;
+        self.acts.push(act);
+        Some(())
+    }
+
+    fn prepare_and_do(&mut self, act: &GroundAct, robot: usize, place: Option<Place>) -> Option<()> {
+        let analysis = self.analysis;
+        self.apply(act, robot).or_else(|| {
+            let (step, place) =
+                (analysis.model.step(&analysis.by(act, robot))?, &analysis.map.places[place?]);
+            let holds =
+                |literal: &lamma_planner::Literal| self.state.facts.contains(&literal.atom) == literal.holds;
+            let missing =
+                requirements(&step.action.precondition).into_iter().filter(|literal| !holds(literal));
+            let enabling =
+                missing.map(|literal| analysis.map.graph(robot).enablers.steps(place, literal, holds));
+            let enabling: Vec<GroundAct> =
+                enabling.collect::<Option<Vec<_>>>()?.into_iter().flat_map(|(acts, _)| acts).collect();
+            enabling.iter().chain([act]).try_for_each(|act| self.apply(act, robot))
+        })
+    }
+
+    /// Does the step with another slot or item, or leaves it out if it is not needed any more.
+    fn mend(&mut self, act: &GroundAct, robot: usize, goal: Option<&Goal>) -> Option<()> {
+        let analysis = self.analysis;
+        let Some(goal) = goal else {
+            // A battery that is fuller than planned may refuse a refill.
+            return analysis.map.roles.refills.contains(&act.action).then_some(());
+        };
+        let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || analysis.places.contains(arg);
+        let others = instances(analysis, &self.state, act, robot, is_fixed);
+        others
+            .iter()
+            .find_map(|other| self.apply(other, robot))
+            .or_else(|| is_done_already(&self.state, &analysis.action(act, robot)?).then_some(()))
+    }
+}

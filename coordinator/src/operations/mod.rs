@@ -1,0 +1,24 @@
+//! Between PDDL and the scheduler: bids become jobs of operations, and a schedule becomes steps again.
+//!
+//! A bid is a plan on an outline of the map. Without its travel it is a *chain* of work steps, which is cut into *tasks*
+//! where another robot could take over. Replaying a task for each group of robots gives its *modes*, and with them the
+//! loads, windows and shared resources of each operation.
+
+mod analysis;
+mod catalogue;
+mod chain;
+mod demands;
+mod expand;
+mod modes;
+mod outline;
+mod problem;
+mod sandbox;
+mod stops;
+mod traffic;
+
+pub(crate) use analysis::{Analysis, Goal};
+pub(crate) use catalogue::{Catalogue, Confirmation};
+pub(crate) use chain::Chain;
+pub(crate) use expand::{Budget, Solution, solve};
+pub(crate) use outline::Excerpt;
+pub(crate) use problem::Frame;

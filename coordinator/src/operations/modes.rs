@@ -1,0 +1,354 @@
+//! The ways in which each group of robots can do a task, found by replaying it with other robots, stations and docks.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::Literal;
+use lamma_planner::interpreter::Outcome;
+use lamma_schedule::TaskOperation;
+use lamma_structure::{Paths, Place};
+
+use super::analysis::{Analysis, Goal};
+use super::chain::{Chain, Hold, Part, Replayed, Work, holds, parts, replay};
+use super::demands::{Capacities, Demands, Meter};
+use super::sandbox::{Sandbox, instances};
+
+/// Instances that are tried for one step, and modes of a task for one group.
+const MOST_INSTANCES: usize = 12;
+const MOST_MODES: usize = 12;
+
+/// One way to do a job.
+pub(super) struct Recipe {
+    pub chain: Chain,
+    pub tasks: Vec<Task>,
+    /// The facts that it changes for good.
+    pub changes: BTreeSet<Literal>,
+}
+
+pub(super) struct Task {
+    /// The robot that has it in the chain.
+    pub robot: usize,
+    /// For each operation: its step in the chain.
+    pub steps: Vec<usize>,
+    pub modes: Vec<Mode>,
+    pub after: Vec<(usize, TaskOperation)>,
+    pub apart: Vec<usize>,
+    /// What later steps or the goal need of it.
+    pub outcome: Vec<Literal>,
+    /// Whether the robot holds the job's object already.
+    pub is_loaded: bool,
+    /// Whether robots act in it together.
+    pub is_joint: bool,
+}
+
+#[derive(Clone)]
+pub(super) struct Mode {
+    /// Ascending.
+    pub robots: Vec<usize>,
+    pub operations: Vec<Operation>,
+}
+
+#[derive(Clone)]
+pub(super) struct Operation {
+    /// `None` where the robot only takes part in another's step.
+    pub work: Option<Work>,
+    pub demands: Demands,
+}
+
+/// Turns chains into recipes.
+pub(super) struct Builder<'a, 'b> {
+    pub analysis: &'a Analysis<'a>,
+    pub sandbox: &'b mut Sandbox<'a>,
+    pub paths: &'b mut Paths<'a>,
+    pub capacities: &'b mut Capacities,
+    /// For each robot.
+    pub groups: &'b [usize],
+    pub goal: &'b Goal,
+}
+
+/// A mode while its steps are tried.
+#[derive(Clone)]
+struct Trial<'a> {
+    meter: Meter<'a>,
+    steps: Vec<Replayed>,
+    operations: Vec<Operation>,
+}
+
+impl<'a: 'b, 'b> Builder<'a, 'b> {
+    /// The recipe of a chain that starts in the sandbox's state; `None` if the chain is not valid or cannot be scheduled.
+    pub fn recipe(&mut self, chain: Chain, carrier: Option<usize>) -> Option<Recipe> {
+        let start = self.sandbox.log.len();
+        let steps = chain.replay(self.analysis, self.sandbox, self.goal);
+        let changed = self.sandbox.log[start..].iter().filter(|delta| !delta.is_number);
+        let now = |atom: &GroundAtom| Literal {
+            atom: atom.clone(),
+            holds: self.sandbox.state.facts.contains(atom),
+        };
+        let changes = changed.map(|delta| now(&delta.atom)).collect();
+        self.sandbox.roll_back(start);
+        let tasks = steps.and_then(|steps| self.tasks(&chain, &steps, carrier));
+        self.sandbox.roll_back(start);
+        Some(Recipe { chain, tasks: tasks?, changes })
+    }
+
+    fn tasks(&mut self, chain: &Chain, steps: &[Replayed], carrier: Option<usize>) -> Option<Vec<Task>> {
+        if !self.analysis.model.partners_are_busy && steps.iter().any(|step| step.robots.len() > 1) {
+            return None;
+        }
+        let parts = parts(self.analysis, self.goal, steps, carrier)?;
+        let (holds, mut done) = (holds(self.analysis, &Vec::from_iter(steps)), 0);
+        let mut tasks: Vec<Task> = Vec::new();
+        for part in &parts {
+            let (first, last) = (part.steps[0], part.steps[part.steps.len() - 1]);
+            steps[done..first]
+                .iter()
+                .flat_map(|step| &step.deltas)
+                .for_each(|delta| self.sandbox.redo(delta));
+            done = first;
+            let mut task = Task {
+                robot: part.robot,
+                steps: part
+                    .steps
+                    .iter()
+                    .flat_map(|&at| vec![at; if steps[at].robots[0] == part.robot { 1 } else { 2 }])
+                    .collect(),
+                modes: Vec::new(),
+                after: Vec::new(),
+                apart: (0..tasks.len()).filter(|&other| tasks[other].steps.last() >= Some(&first)).collect(),
+                outcome: self.outcome(part, steps),
+                is_loaded: carrier == Some(part.robot) && tasks.iter().all(|task| task.robot != part.robot),
+                is_joint: last - first >= part.steps.len()
+                    || part.steps.iter().any(|&at| steps[at].robots.len() > 1),
+            };
+            task.modes = self.modes(chain, steps, part, &task)?;
+            let is_within = |hold: &&Hold| {
+                !task.is_joint && part.steps.contains(&hold.taken) && part.steps.contains(&hold.given)
+            };
+            for hold in holds.iter().filter(|hold| !is_within(hold)) {
+                let own = |step: usize| {
+                    task.steps.iter().position(|&at| at == step && steps[at].robots[0] == part.robot)
+                };
+                for mode in &mut task.modes {
+                    own(hold.taken)
+                        .into_iter()
+                        .for_each(|at| mode.operations[at].demands.takes.push(hold.resource.clone()));
+                    own(hold.given)
+                        .into_iter()
+                        .for_each(|at| mode.operations[at].demands.gives.push(hold.resource.clone()));
+                }
+            }
+            tasks.push(task);
+        }
+        link(&mut tasks, steps)?;
+        Some(tasks)
+    }
+
+    /// The changes of a part that the goal or a later step reads, or that a later step takes back.
+    fn outcome(&self, part: &Part, steps: &[Replayed]) -> Vec<Literal> {
+        let mut changed: BTreeMap<&GroundAtom, bool> = BTreeMap::new();
+        for delta in part.steps.iter().flat_map(|&at| &steps[at].deltas).filter(|delta| !delta.is_number) {
+            if changed.remove(&delta.atom).is_none() {
+                changed.insert(&delta.atom, delta.after > 0.0);
+            }
+        }
+        let mut needed: BTreeSet<&GroundAtom> =
+            self.goal.lot.ground.literals().into_iter().map(|l| &l.atom).collect();
+        for action in
+            steps[part.steps[part.steps.len() - 1] + 1..].iter().filter_map(|step| step.action.as_ref())
+        {
+            let written = action.effects.iter().filter_map(|effect| match &effect.outcome {
+                Outcome::Literal(literal) => Some(literal),
+                Outcome::Assign(..) => None,
+            });
+            let atoms =
+                action.precondition.literals().into_iter().chain(written).map(|literal| &literal.atom);
+            needed.extend(atoms.filter(|atom| self.analysis.is_shared(atom) || self.is_named(part.robot)));
+        }
+        let outcome = changed.into_iter().filter(|(atom, _)| needed.contains(atom));
+        outcome.map(|(atom, holds)| Literal { atom: atom.clone(), holds }).collect()
+    }
+
+    fn is_named(&self, robot: usize) -> bool {
+        self.goal.lot.objects.contains(self.analysis.name(robot))
+    }
+
+    fn modes(&mut self, chain: &Chain, steps: &[Replayed], part: &Part, task: &Task) -> Option<Vec<Mode>> {
+        let mut groups: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        if task.is_loaded || self.is_named(part.robot) {
+            groups.insert(0, vec![part.robot]);
+        } else {
+            let own = (!chain.kept.is_empty()).then_some(part.robot);
+            let robots: BTreeSet<usize> = self.goal.eligible.iter().copied().chain(own).collect();
+            let suits = |robot: &usize| !task.is_joint || self.groups[*robot] == self.groups[part.robot];
+            robots
+                .into_iter()
+                .filter(suits)
+                .for_each(|robot| groups.entry(self.groups[robot]).or_default().push(robot));
+        }
+        let work: Vec<&Work> = part.steps.iter().map(|&at| &chain.steps[at].1).collect();
+        let mut modes = Vec::new();
+        for robots in groups.into_values() {
+            let robot = if robots.contains(&part.robot) { part.robot } else { robots[0] };
+            let meter = Meter {
+                analysis: self.analysis,
+                goal: self.goal,
+                robot,
+                is_loaded: task.is_loaded,
+                changed: Vec::new(),
+            };
+            let mut found = Vec::new();
+            if task.is_joint {
+                found.push(self.as_planned(meter, chain, steps, part)?);
+            } else {
+                self.explore(
+                    Trial { meter, steps: Vec::new(), operations: Vec::new() },
+                    &work,
+                    task,
+                    &mut found,
+                );
+            }
+            modes.extend(found.into_iter().map(|operations| Mode { robots: robots.clone(), operations }));
+        }
+        Some(modes).filter(|modes| !modes.is_empty())
+    }
+
+    /// The operations of a part that is interwoven with other robots' steps, and so can only be taken over as it is.
+    fn as_planned(
+        &mut self,
+        mut meter: Meter<'_>,
+        chain: &Chain,
+        steps: &[Replayed],
+        part: &Part,
+    ) -> Option<Vec<Operation>> {
+        let (start, mut operations) = (self.sandbox.log.len(), Vec::new());
+        let span = part.steps[0]..=part.steps[part.steps.len() - 1];
+        for (at, step) in span.clone().zip(&steps[span]) {
+            let work = &chain.steps[at].1;
+            if part.steps.contains(&at) {
+                let mut demands = self.demands(&meter, work, step)?;
+                step.action
+                    .iter()
+                    .for_each(|action| meter.after(&mut demands, action, &step.deltas, |_, _| 1));
+                if step.robots[0] == part.robot {
+                    operations.push(Operation { work: Some(work.clone()), demands });
+                } else {
+                    let Demands { place, exit, loads, limits, .. } = demands;
+                    let halves = [
+                        Demands { limits, ..Demands::presence(place, place) },
+                        Demands { loads, ..Demands::presence(place, exit) },
+                    ];
+                    operations.extend(halves.map(|demands| Operation { work: None, demands }));
+                }
+            }
+            step.deltas.iter().for_each(|delta| self.sandbox.redo(delta));
+        }
+        self.sandbox.roll_back(start);
+        Some(operations)
+    }
+
+    fn demands(&self, meter: &Meter<'_>, work: &Work, step: &Replayed) -> Option<Demands> {
+        match (work, &step.action) {
+            (Work::Visit(place), _) => Some(Demands::presence(Some(*place), Some(*place))),
+            (Work::Act(_), action) => meter.before(action.as_ref()?, &self.sandbox.state),
+        }
+    }
+
+    /// Tries the instances of the next step in turn, and adds the modes that they lead to.
+    fn explore(
+        &mut self,
+        mut trial: Trial<'_>,
+        work: &[&Work],
+        task: &Task,
+        found: &mut Vec<Vec<Operation>>,
+    ) {
+        let Some((next, rest)) = work.split_first() else {
+            for hold in holds(self.analysis, &Vec::from_iter(&trial.steps)) {
+                trial.operations[hold.taken].demands.takes.push(hold.resource.clone());
+                trial.operations[hold.given].demands.gives.push(hold.resource);
+            }
+            let is_same = |known: &Vec<Operation>| {
+                known.iter().zip(&trial.operations).all(|(a, b)| a.demands == b.demands)
+            };
+            let holds = |literal: &Literal| self.sandbox.state.facts.contains(&literal.atom) == literal.holds;
+            if task.outcome.iter().all(holds) && !found.iter().any(is_same) {
+                found.push(trial.operations);
+            }
+            return;
+        };
+        let (robot, start) = (trial.meter.robot, self.sandbox.log.len());
+        let mut tried: Vec<Demands> = Vec::new();
+        for work in self.alternatives(&trial, next) {
+            let Some(step) = replay(self.analysis, self.sandbox, robot, &work) else { continue };
+            self.sandbox.roll_back(start);
+            let mut longer = trial.clone();
+            let Some(mut demands) = self.demands(&longer.meter, &work, &step) else { continue };
+            if let Some(action) = &step.action {
+                longer.meter.after(&mut demands, action, &step.deltas, |meter, predicate| {
+                    let key = (self.groups[robot], action.act.action.clone(), predicate.clone());
+                    *self.capacities.entry(key).or_insert_with(|| meter.room(self.sandbox, action, predicate))
+                });
+            }
+            // One free slot is as good as another.
+            let is_own = |arg: &Name| self.analysis.owner(arg).is_some();
+            let is_new = matches!(&work, Work::Act(act) if !act.args[1..].iter().any(is_own))
+                || !tried.contains(&demands);
+            if is_new && found.len() < MOST_MODES {
+                tried.push(demands.clone());
+                step.deltas.iter().for_each(|delta| self.sandbox.redo(delta));
+                longer.steps.push(step);
+                longer.operations.push(Operation { work: Some(work), demands });
+                self.explore(longer, rest, task, found);
+                self.sandbox.roll_back(start);
+            }
+        }
+    }
+
+    /// The step itself, and the like at other stations or places, the nearest first.
+    fn alternatives(&mut self, trial: &Trial<'_>, work: &Work) -> Vec<Work> {
+        let (analysis, robot) = (self.analysis, trial.meter.robot);
+        let act = match work {
+            Work::Act(act) => act,
+            Work::Visit(_) => return Vec::from_iter(analysis.map.is_mobile(robot).then(|| work.clone())),
+        };
+        let moves = analysis.world.action(&act.action).is_some_and(|action| {
+            let targets = lamma_bidding::schema::destinations(action);
+            targets.iter().any(|to| analysis.map.roles.positions.contains_key(&to.predicate))
+        });
+        let is_fixed =
+            |arg: &Name| self.goal.lot.objects.contains(arg) || moves && analysis.places.contains(arg);
+        let mut acts = instances(analysis, &self.sandbox.state, act, robot, is_fixed);
+        let here: Option<Place> = trial.operations.iter().rev().find_map(|operation| operation.demands.exit);
+        if let Some(here) = here.filter(|_| acts.len() > MOST_INSTANCES) {
+            let way_from = self.paths.to(analysis.map.graph_of[robot], here);
+            acts[1..].sort_by_cached_key(|act| {
+                let action = analysis.action(act, robot);
+                let place = action.and_then(|action| {
+                    analysis.place_in(lamma_structure::requirements(&action.precondition), robot)
+                });
+                place.and_then(&way_from).map_or(u32::MAX, |way| way.time)
+            });
+        }
+        acts.into_iter().take(MOST_INSTANCES).map(Work::Act).collect()
+    }
+}
+
+/// Orders the operations of different tasks as their steps are in the chain. A robot that takes part in another's step
+/// arrives before it, and is free after it.
+fn link(tasks: &mut [Task], steps: &[Replayed]) -> Option<()> {
+    let mut previous: Option<TaskOperation> = None;
+    for (at, step) in steps.iter().enumerate() {
+        let find = |&robot: &usize| {
+            let mut own = tasks.iter().enumerate().filter(|(_, task)| task.robot == robot);
+            own.find_map(|(task, own)| {
+                Some(TaskOperation { task, index: own.steps.iter().position(|&step| step == at)? })
+            })
+        };
+        let operations = step.robots.iter().map(find).collect::<Option<Vec<_>>>()?;
+        let (&lead, partners) = operations.split_first()?;
+        let earlier = previous.replace(lead).filter(|previous| previous.task != lead.task);
+        tasks[lead.task].after.extend(earlier.iter().chain(partners).map(|&other| (lead.index, other)));
+        partners.iter().for_each(|partner| tasks[partner.task].after.push((partner.index + 1, lead)));
+    }
+    Some(())
+}

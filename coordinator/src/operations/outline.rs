@@ -1,0 +1,302 @@
+//! The part of the world that a call for bids shows: the job's objects, the places that matter, and the ways between them.
+//!
+//! What matters is a guess. A job without a bid is offered again with a wider excerpt, and at last with the whole world.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::internal::{Outline, Way};
+use lamma_bidding::schema::objects_in;
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, Decimal, GroundAtom, Init, Problem, TypedName};
+use lamma_planner::Literal;
+use lamma_structure::{Paths, Place, TICKS, personal};
+
+use super::analysis::{Analysis, Goal};
+use super::sandbox::Sandbox;
+use crate::split::condition_of;
+
+/// In the narrow excerpt: the most facts of one predicate that are followed from an object, the nearest places of each
+/// sort, and the most objects without a place. The wide one has so many times more.
+const FOLLOWED: usize = 6;
+const NEAREST: usize = 2;
+const UNPLACED: usize = 24;
+const WIDER: usize = 5;
+/// The most places between which ways are given.
+const MOST_PLACES: usize = 40;
+
+/// A problem for some robots, and what replaces the map in it.
+pub(crate) struct Excerpt {
+    pub problem: Problem,
+    pub outline: Outline,
+    /// For each way: its robot and its target.
+    pub(super) targets: Vec<(usize, Place)>,
+}
+
+/// The relevant facts and numbers of a world, by object.
+pub(super) struct Index<'a> {
+    analysis: &'a Analysis<'a>,
+    declared: BTreeMap<&'a Name, &'a TypedName>,
+    about: BTreeMap<&'a Name, Vec<&'a GroundAtom>>,
+    /// Those without arguments.
+    global: Vec<&'a GroundAtom>,
+    /// The places by their first object.
+    places: BTreeMap<&'a Name, Vec<Place>>,
+    /// By predicate: the facts about one place and no job's object, such as docks and stations.
+    landmarks: BTreeMap<&'a Name, Vec<(Place, &'a GroundAtom)>>,
+    /// The objects that have no place, no owner and no goal: stages, numbers, machines.
+    unplaced: Vec<&'a Name>,
+    named: BTreeSet<Name>,
+    /// Whether some work takes robots along, and so needs the places on the way.
+    has_carrying: bool,
+}
+
+impl<'a> Index<'a> {
+    pub fn new(analysis: &'a Analysis<'a>, goals: &[Goal]) -> Self {
+        let (world, map, statics) = (&analysis.world, &analysis.map, &analysis.model.statics);
+        let work = || world.domain.actions.iter().filter(|action| map.roles.is_work(&action.name));
+        let moved = work().flat_map(lamma_bidding::schema::destinations);
+        let mut index = Index {
+            analysis,
+            declared: world.objects.iter().map(|object| (&object.name, object)).collect(),
+            about: BTreeMap::new(),
+            global: Vec::new(),
+            places: BTreeMap::new(),
+            landmarks: BTreeMap::new(),
+            unplaced: Vec::new(),
+            named: objects_in(world.domain),
+            has_carrying: moved.into_iter().any(|to| map.roles.positions.contains_key(&to.predicate)),
+        };
+        for place in 0..map.places.len() {
+            map.objects(place).take(1).for_each(|object| index.places.entry(object).or_default().push(place));
+        }
+        let wanted: BTreeSet<&Name> = goals.iter().flat_map(|goal| &goal.things).collect();
+        let mut placed = BTreeSet::new();
+        let facts = statics.facts.union(&world.state.facts).map(|fact| (fact, true));
+        let numbers =
+            statics.values.keys().chain(world.state.values.keys()).map(|function| (function, false));
+        for (atom, is_fact) in
+            facts.chain(numbers).filter(|(atom, _)| analysis.relevant.contains(&atom.predicate))
+        {
+            if analysis.traveller(atom).is_some() {
+                continue;
+            }
+            atom.args.iter().for_each(|arg| index.about.entry(arg).or_default().push(atom));
+            index.global.extend(atom.args.is_empty().then_some(atom));
+            let places: Vec<Place> =
+                atom.args.iter().filter_map(|arg| index.places.get(arg)?.first().copied()).collect();
+            placed.extend(atom.args.iter().filter(|_| !places.is_empty()));
+            let is_free = atom.args.iter().all(|arg| !wanted.contains(arg) && analysis.owner(arg).is_none());
+            if let ([place], true) = (&places[..], is_fact && is_free) {
+                index.landmarks.entry(&atom.predicate).or_default().push((*place, atom));
+            }
+        }
+        let objects = world.objects.iter().map(|object| &object.name);
+        let is_taken = |object: &Name| {
+            placed.contains(object) || wanted.contains(object) || analysis.owner(object).is_some()
+        };
+        index.unplaced = objects.filter(|object| analysis.is_thing(object) && !is_taken(object)).collect();
+        index
+    }
+
+    /// The robots that share a fact with the goal's objects.
+    pub fn robots_near(&self, goal: &Goal) -> BTreeSet<usize> {
+        let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
+        facts.flat_map(|fact| &fact.args).filter_map(|arg| self.analysis.robot(arg)).collect()
+    }
+
+    /// The robot that holds one of the goal's objects.
+    pub fn carrier(&self, goal: &Goal) -> Option<usize> {
+        let analysis = self.analysis;
+        let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
+        let changing = facts.filter(|fact| !analysis.map.roles.is_monotone(&fact.predicate));
+        let mut owners = changing.flat_map(|fact| &fact.args).filter_map(|arg| analysis.owner(arg));
+        owners.find_map(|member| analysis.members.binary_search(&member).ok())
+    }
+
+    /// The places that facts put the goal's objects at.
+    pub fn places_of(&self, goal: &Goal) -> Vec<Place> {
+        let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
+        let objects = facts.flat_map(|fact| &fact.args).chain(&goal.lot.objects);
+        objects.filter_map(|object| self.places.get(object)?.first().copied()).collect()
+    }
+
+    /// The problem of reaching a goal in the sandbox's state, for these robots at these places.
+    pub fn excerpt(
+        &self,
+        sandbox: &Sandbox<'_>,
+        paths: &mut Paths<'_>,
+        goal: &Goal,
+        robots: &[(usize, Option<Place>)],
+        is_wide: bool,
+    ) -> Excerpt {
+        let (analysis, map) = (self.analysis, &self.analysis.map);
+        let breadth = if is_wide { WIDER } else { 1 };
+        let mut view = View { index: self, sandbox, shown: BTreeSet::new(), followed: FOLLOWED * breadth };
+        view.shown.extend(robots.iter().map(|&(robot, _)| analysis.name(robot)));
+        goal.lot.objects.iter().chain(&self.named).for_each(|object| view.show(object));
+        robots.iter().for_each(|&(robot, _)| view.follow(analysis.name(robot)));
+        if self.unplaced.len() <= UNPLACED * breadth {
+            self.unplaced.iter().for_each(|object| view.show(object));
+        }
+        let mobile: Vec<(usize, Place)> = robots
+            .iter()
+            .filter(|robot| map.is_mobile(robot.0))
+            .filter_map(|&(robot, at)| Some((robot, at?)))
+            .collect();
+        let mut anchors = view.places();
+        if let Some(&(robot, at)) = mobile.first() {
+            anchors.extend(anchors.is_empty().then_some(at));
+            view.show_landmarks(paths, map.graph_of[robot], &anchors, NEAREST * breadth);
+        }
+        view.shown.extend(mobile.iter().flat_map(|&(_, at)| map.objects(at)));
+        if is_wide && map.places.len() <= MOST_PLACES {
+            view.shown.extend(&analysis.places);
+        }
+        let mut places = view.places();
+        places.truncate(MOST_PLACES);
+        let (mut ways, mut targets) = (Vec::new(), Vec::new());
+        for &(robot, at) in &mobile {
+            let origins: BTreeSet<Place> = places.iter().copied().chain([at]).collect();
+            for &to in &places {
+                let new = self.ways(paths, robot, &origins, to);
+                targets.extend(new.iter().map(|_| (robot, to)));
+                ways.extend(new);
+                for &from in anchors.iter().filter(|_| self.has_carrying) {
+                    view.shown.extend(
+                        paths.edges(map.graph_of[robot], from, to).flat_map(|(_, edge)| map.objects(edge.to)),
+                    );
+                }
+            }
+        }
+        let positions =
+            mobile.iter().map(|&(robot, at)| Init::Fact(personal(&map.places[at], analysis.name(robot))));
+        let problem = Problem {
+            name: Name::new("lot"),
+            domain: analysis.world.domain.name.clone(),
+            objects: view
+                .shown
+                .iter()
+                .filter_map(|object| self.declared.get(object).copied().cloned())
+                .collect(),
+            init: view.init().into_iter().chain(positions).collect(),
+            goal: goal.lot.goal.clone(),
+            metric: None,
+        };
+        Excerpt { problem, outline: Outline { without: analysis.omitted.clone(), ways }, targets }
+    }
+
+    fn ways(&self, paths: &mut Paths<'_>, robot: usize, origins: &BTreeSet<Place>, to: Place) -> Vec<Way> {
+        let (analysis, name) = (self.analysis, self.analysis.name(robot));
+        let position =
+            |place: Place| Literal { atom: personal(&analysis.map.places[place], name), holds: true };
+        let arrival = analysis.marks(robot, to).into_iter().chain([position(to)]);
+        let arrival = Condition::And(arrival.map(|literal| condition_of(&literal)).collect());
+        let way_from = paths.to(analysis.map.graph_of[robot], to);
+        let ways = origins.iter().filter(|&&from| from != to).filter_map(|&origin| {
+            let (way, Condition::Atom(from)) = (way_from(origin)?, condition_of(&position(origin))) else {
+                return None;
+            };
+            let cost =
+                f64::from(way.cost) + analysis.model.objective.time.max(1e-3) * f64::from(way.time) / TICKS;
+            Some(Way { robot: name.clone(), cost, from, arrival: arrival.clone() })
+        });
+        ways.collect()
+    }
+}
+
+/// The objects of an excerpt while they are collected.
+struct View<'v> {
+    index: &'v Index<'v>,
+    sandbox: &'v Sandbox<'v>,
+    shown: BTreeSet<&'v Name>,
+    followed: usize,
+}
+
+impl<'v> View<'v> {
+    fn show(&mut self, object: &'v Name) {
+        if self.shown.insert(object) && self.index.analysis.is_thing(object) {
+            self.follow(object);
+        }
+    }
+
+    /// What holds of an object, unless it concerns a robot that is not shown.
+    fn atoms(&self, object: &Name) -> BTreeSet<&'v GroundAtom> {
+        let (analysis, state) = (self.index.analysis, &self.sandbox.state);
+        let changed =
+            self.sandbox.log.iter().map(|delta| &delta.atom).filter(|atom| atom.args.contains(object));
+        let all = self.index.about.get(object).into_iter().flatten().copied().chain(changed);
+        let is_foreign = |arg: &Name| {
+            analysis.owner(arg).is_some_and(|member| !self.shown.contains(analysis.model.name(member)))
+        };
+        let holds = |atom: &GroundAtom| {
+            !analysis.model.changing.contains(&atom.predicate)
+                || state.facts.contains(atom)
+                || state.values.contains_key(atom)
+        };
+        all.filter(|atom| !atom.args.iter().any(is_foreign) && holds(atom)).collect()
+    }
+
+    /// Shows the objects that share a fact with this one, unless there are many of that predicate.
+    fn follow(&mut self, object: &Name) {
+        let atoms = Vec::from_iter(self.atoms(object));
+        for same in atoms.chunk_by(|a, b| a.predicate == b.predicate) {
+            if same.len() <= self.followed {
+                same.iter().flat_map(|atom| &atom.args).for_each(|arg| self.show(arg));
+            }
+        }
+    }
+
+    fn places(&self) -> Vec<Place> {
+        let places = self.shown.iter().filter_map(|object| self.index.places.get(object)).flatten();
+        let map = &self.index.analysis.map;
+        places
+            .copied()
+            .filter(|&place| map.objects(place).all(|object| self.shown.contains(object)))
+            .collect()
+    }
+
+    /// Shows the nearest landmarks of each sort that an anchor lacks, and the places from which it can be worked on.
+    fn show_landmarks(&mut self, paths: &mut Paths<'_>, graph: usize, anchors: &[Place], count: usize) {
+        let (index, analysis) = (self.index, self.index.analysis);
+        for &anchor in anchors {
+            for landmarks in index.landmarks.values() {
+                let way_from = paths.to(graph, anchor);
+                let mut near: Vec<(u32, &GroundAtom)> = landmarks
+                    .iter()
+                    .filter_map(|&(place, fact)| Some((way_from(place)?.time, fact)))
+                    .collect();
+                near.sort_by_key(|(time, _)| *time);
+                let is_here = near.first().is_some_and(|(time, fact)| *time == 0 && fact.args.len() == 1);
+                let wanted = if is_here { 1 } else { count };
+                near.iter().take(wanted).flat_map(|(_, fact)| &fact.args).for_each(|arg| self.show(arg));
+            }
+            let facts = analysis.map.objects(anchor).flat_map(|object| self.atoms(object));
+            let links: Vec<&GroundAtom> = facts
+                .filter(|fact| {
+                    fact.args.len() > 1 && fact.args.iter().all(|arg| analysis.places.contains(arg))
+                })
+                .collect();
+            if !index.has_carrying && links.len() <= 2 * self.followed {
+                self.shown.extend(links.iter().flat_map(|fact| &fact.args));
+            }
+        }
+    }
+
+    /// The facts and numbers about the shown objects alone.
+    fn init(&self) -> Vec<Init> {
+        let (statics, state) = (&self.index.analysis.model.statics, &self.sandbox.state);
+        let changed = self.sandbox.log.iter().map(|delta| &delta.atom);
+        let about = self.shown.iter().filter_map(|object| self.index.about.get(object)).flatten().copied();
+        let all = about.chain(self.index.global.iter().copied()).chain(changed);
+        let atoms: BTreeSet<&GroundAtom> =
+            all.filter(|atom| atom.args.iter().all(|arg| self.shown.contains(arg))).collect();
+        let items = atoms.into_iter().filter_map(|atom| {
+            match state.values.get(atom).or_else(|| statics.values.get(atom)) {
+                Some(value) => Some(Init::Value(atom.clone(), Decimal(value.to_string()))),
+                None => (state.facts.contains(atom) || statics.facts.contains(atom))
+                    .then(|| Init::Fact(atom.clone())),
+            }
+        });
+        items.collect()
+    }
+}

@@ -1,0 +1,397 @@
+//! The scheduler's problem for the jobs of a catalogue.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroU32;
+
+use lamma_pddl::ast::GroundAtom;
+use lamma_schedule as schedule;
+use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
+use lamma_structure::{Edge, Interval, Paths, Place, TICKS, Time, personal};
+
+use super::analysis::Analysis;
+use super::demands::{Counter, Demands};
+use super::modes::{Mode, Recipe, Task};
+
+/// What a unit of makespan counts for where the metric does not count time, relative to a typical cost.
+const TIE_BREAK: f64 = 1e-6;
+/// Combinations of time windows that one mode is tried in.
+const MOST_WINDOWS: usize = 16;
+
+/// What differs from one attempt to the next.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Settings {
+    /// Kept steps stay with their robots, in their order.
+    pub keeps_routes: bool,
+    /// Robots end where they can still reach a charger.
+    pub keeps_reserve: bool,
+    /// A robot may work on several jobs at once.
+    pub interleaves: bool,
+}
+
+/// What the robots are to do beside the jobs.
+pub(crate) struct Frame {
+    /// For each robot: when it can begin, and where it must end.
+    pub ready: Vec<Time>,
+    pub ends: Vec<Option<Place>>,
+    /// For each job: when it must be done.
+    pub deadlines: Vec<Option<Time>>,
+    /// Whether new jobs wait for the kept ones.
+    pub kept_first: bool,
+}
+
+/// A problem, and what its numbers stand for.
+pub(super) struct Translation<'a> {
+    pub problem: schedule::Problem,
+    /// For each job, recipe and task: the modes of the problem.
+    modes: Vec<Vec<Vec<Vec<&'a Mode>>>>,
+    /// The edge of each passage.
+    pub passages: Vec<&'a Edge>,
+}
+
+impl<'a> Translation<'a> {
+    pub fn operation(&self, id: OperationId) -> &'a super::modes::Operation {
+        &self.modes[id.job][id.recipe][id.task][id.mode].operations[id.index]
+    }
+
+    pub fn spec(&self, id: OperationId) -> &schedule::Operation {
+        &self.problem.jobs[id.job].recipes[id.recipe].tasks[id.task].modes[id.mode].operations[id.index]
+    }
+}
+
+struct Translator<'a> {
+    analysis: &'a Analysis<'a>,
+    settings: Settings,
+    /// The place of each site but the first.
+    sites: BTreeMap<Place, Site>,
+    /// Resources are numbered after the vehicles.
+    resources: BTreeMap<&'a GroundAtom, usize>,
+    /// Each counter, and whether it is negated.
+    dimensions: Vec<(&'a Counter, bool)>,
+    groups: BTreeMap<&'a [usize], usize>,
+}
+
+pub(super) fn translate<'a>(
+    analysis: &'a Analysis<'a>,
+    jobs: &'a [Vec<Recipe>],
+    paths: &mut Paths<'_>,
+    frame: &Frame,
+    settings: Settings,
+) -> Translation<'a> {
+    let mut translator = Translator::new(analysis, jobs, frame, settings);
+    let mut translation =
+        Translation { problem: schedule::Problem::default(), modes: Vec::new(), passages: Vec::new() };
+    for (recipes, deadline) in jobs.iter().zip(&frame.deadlines) {
+        let (mut job, mut modes) = (schedule::Job::default(), Vec::new());
+        for recipe in recipes {
+            let (tasks, own): (Vec<_>, Vec<_>) =
+                recipe.tasks.iter().map(|task| translator.task(task, *deadline)).unzip();
+            job.recipes.push(schedule::Recipe { tasks });
+            modes.push(own);
+        }
+        translation.problem.jobs.push(job);
+        translation.modes.push(modes);
+    }
+    let networks = (0..analysis.map.graphs.len())
+        .map(|graph| translator.network(paths, graph, &mut translation.passages));
+    translation.problem.networks = networks.collect();
+    let mut robots: Vec<_> =
+        (0..analysis.members.len()).map(|robot| translator.robot(robot, frame)).collect();
+    translator.start_with_loads(jobs, &mut robots);
+    if settings.keeps_routes {
+        keep_routes(jobs, &translation, &mut robots);
+    }
+    let vehicles = analysis.map.vehicles.iter().map(|vehicle| {
+        let count = vehicle.states.len();
+        let row = |from: usize| {
+            (0..count)
+                .map(move |to| vehicle.setup.get(from).and_then(|row| row.get(to)).copied().unwrap_or(NEVER))
+        };
+        schedule::Resource {
+            state: vehicle.state,
+            setup: (0..count).map(|from| row(from).collect()).collect(),
+        }
+    });
+    let problem = &mut translation.problem;
+    problem.resources =
+        vehicles.chain(translator.resources.keys().map(|_| schedule::Resource::default())).collect();
+    problem.groups = vec![Vec::new(); translator.groups.len()];
+    translator.groups.into_iter().for_each(|(robots, group)| problem.groups[group] = robots.to_vec());
+    problem.makespan_weight = analysis.model.objective.time.max(TIE_BREAK) / TICKS;
+    (problem.robots, problem.initial_first) = (robots, frame.kept_first);
+    translation
+}
+
+impl<'a> Translator<'a> {
+    fn new(analysis: &'a Analysis<'a>, jobs: &'a [Vec<Recipe>], frame: &Frame, settings: Settings) -> Self {
+        let map = &analysis.map;
+        let mobile = (0..map.starts.len()).filter(|&robot| map.is_mobile(robot));
+        let mut places: BTreeSet<Place> =
+            mobile.flat_map(|robot| [map.starts[robot], frame.ends[robot]]).flatten().collect();
+        let mut users: BTreeMap<&GroundAtom, BTreeSet<usize>> = BTreeMap::new();
+        let mut limited: BTreeMap<(&Counter, bool), usize> = BTreeMap::new();
+        for (job, recipes) in jobs.iter().enumerate() {
+            let modes = recipes.iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
+            for demands in modes.flat_map(|mode| &mode.operations).map(|operation| &operation.demands) {
+                places.extend(demands.place.iter().chain(&demands.exit));
+                for resource in &demands.takes {
+                    users.entry(resource).or_default().insert(job);
+                }
+                demands
+                    .limits
+                    .iter()
+                    .for_each(|limit| *limited.entry((&limit.counter, limit.is_lower)).or_default() += 1);
+            }
+        }
+        users.retain(|_, jobs| jobs.len() > 1);
+        for refill in
+            map.graphs.iter().filter_map(|graph| graph.battery.as_ref()).flat_map(|battery| &battery.refills)
+        {
+            places.extend(refill.place.as_ref().and_then(|fact| map.place(fact)));
+            users.extend(refill.holds.iter().map(|resource| (resource, BTreeSet::new())));
+        }
+        let mut dimensions: Vec<_> = limited.keys().copied().collect();
+        dimensions.sort_by_key(|dimension| std::cmp::Reverse(limited[dimension]));
+        let interleaves = settings.interleaves && dimensions.len() <= DIMENSIONS;
+        dimensions.truncate(DIMENSIONS);
+        Translator {
+            analysis,
+            settings: Settings { interleaves, ..settings },
+            sites: places.into_iter().zip(1..).collect(),
+            resources: users.into_keys().zip(map.vehicles.len()..).collect(),
+            dimensions,
+            groups: BTreeMap::new(),
+        }
+    }
+
+    fn site(&self, place: Option<Place>) -> Site {
+        place.and_then(|place| self.sites.get(&place).copied()).unwrap_or(ANYWHERE)
+    }
+
+    fn resources(&self, atoms: &[GroundAtom]) -> Vec<usize> {
+        atoms.iter().filter_map(|atom| self.resources.get(atom).copied()).collect()
+    }
+
+    fn load(&self, amount: impl Fn(&Counter) -> f64) -> Load {
+        let signed = |&(counter, is_negated): &(&Counter, bool)| {
+            if is_negated { -amount(counter) } else { amount(counter) }
+        };
+        Load(std::array::from_fn(|at| self.dimensions.get(at).map_or(0.0, signed)))
+    }
+
+    /// A task with a mode for each combination of its operations' windows.
+    fn task(&mut self, task: &'a Task, deadline: Option<Time>) -> (schedule::Task, Vec<&'a Mode>) {
+        let (mut modes, mut origins) = (Vec::new(), Vec::new());
+        for mode in &task.modes {
+            let next = self.groups.len();
+            let group = *self.groups.entry(&mode.robots).or_insert(next);
+            let (mut timed, mut held) = (vec![Vec::<schedule::Operation>::new()], 0);
+            for (at, operation) in mode.operations.iter().enumerate() {
+                let mut plain = self.operation(mode, at);
+                held += plain.takes.len() as isize - plain.gives.len() as isize;
+                plain.tied = at + 1 < mode.operations.len()
+                    && (held > 0 || task.is_joint || !self.settings.interleaves);
+                let latest = deadline.map_or(NEVER, |deadline| deadline + 1 - plain.duration);
+                let within = |before: &Vec<schedule::Operation>, window: &Interval| {
+                    let own = schedule::Operation {
+                        earliest: window.from,
+                        latest: window.until.min(latest),
+                        ..plain.clone()
+                    };
+                    before
+                        .iter()
+                        .all(|earlier| earlier.earliest <= own.latest)
+                        .then(|| [before.clone(), vec![own]].concat())
+                };
+                let pairs = timed
+                    .iter()
+                    .flat_map(|before| operation.demands.windows.iter().map(move |window| (before, window)));
+                let longer: Vec<_> =
+                    pairs.filter_map(|(before, window)| within(before, window)).take(MOST_WINDOWS).collect();
+                // A mode that no window allows stays, so that the task has one; the scheduler finds it impossible.
+                let never = schedule::Operation { latest: -1, ..plain.clone() };
+                timed = if longer.is_empty() {
+                    vec![[timed.swap_remove(0), vec![never]].concat()]
+                } else {
+                    longer
+                };
+            }
+            origins.extend(timed.iter().map(|_| mode));
+            modes.extend(timed.into_iter().map(|operations| schedule::Mode { group, operations }));
+        }
+        (schedule::Task { modes, after: task.after.clone(), apart: task.apart.clone() }, origins)
+    }
+
+    fn operation(&self, mode: &Mode, at: usize) -> schedule::Operation {
+        let Demands { duration, cost, energy, least_level, loads, limits, takes, gives, exit, .. } =
+            &mode.operations[at].demands;
+        // A step that needs no place is done where the task's previous or next one is.
+        let earlier = mode.operations[..at].iter().rev().filter_map(|operation| operation.demands.exit);
+        let later = mode.operations[at..].iter().filter_map(|operation| operation.demands.place);
+        let place = mode.operations[at].demands.place.or(earlier.chain(later).next());
+        let most = |at: usize| {
+            let own = limits
+                .iter()
+                .filter(|limit| self.dimensions.get(at) == Some(&(&limit.counter, limit.is_lower)));
+            own.map(|limit| limit.most).fold(f64::INFINITY, f64::min)
+        };
+        let floor =
+            self.analysis.map.graph(mode.robots[0]).battery.as_ref().map_or(0.0, |battery| battery.floor);
+        schedule::Operation {
+            exit: self.site(exit.or(place)),
+            cost: *cost,
+            load: self
+                .load(|counter| loads.iter().filter(|load| load.0 == *counter).map(|load| load.1).sum()),
+            most_load: Load(std::array::from_fn(most)),
+            energy: *energy,
+            least_charge: (least_level - floor).max(0.0),
+            takes: self.resources(takes),
+            gives: self.resources(gives),
+            ..schedule::Operation::at(self.site(place), *duration)
+        }
+    }
+
+    fn network(
+        &self,
+        paths: &mut Paths<'_>,
+        graph: usize,
+        passages: &mut Vec<&'a Edge>,
+    ) -> schedule::Network {
+        let (map, sites) = (&self.analysis.map, self.sites.len() + 1);
+        let mut network =
+            schedule::Network { sites, legs: vec![Leg::default(); sites * sites], ..Default::default() };
+        let mut rides: BTreeMap<(Place, Place), Vec<schedule::Passage>> = BTreeMap::new();
+        for edge in &map.graphs[graph].edges {
+            if let Some(ride) = edge.ride {
+                let passage = schedule::Passage {
+                    id: passages.len(),
+                    resource: ride.vehicle,
+                    from: ride.from,
+                    to: ride.to,
+                    duration: edge.time,
+                };
+                rides.entry((edge.from, edge.to)).or_default().push(passage);
+                passages.push(edge);
+            }
+        }
+        let pairs = self.sites.iter().flat_map(|to| self.sites.iter().map(move |from| (from, to)));
+        for (&to, &target) in self.sites.iter().filter(|_| !map.graphs[graph].edges.is_empty()) {
+            let way_from = paths.to(graph, to);
+            for (&from, &origin) in &self.sites {
+                let leg = way_from(from).map(|way| Leg {
+                    time: way.time,
+                    cost: way.cost,
+                    energy: way.energy,
+                    journey: None,
+                });
+                network.legs[origin * sites + target] = leg.unwrap_or(Leg::IMPOSSIBLE);
+            }
+        }
+        for ((&from, &origin), (&to, &target)) in pairs.take_while(|_| !rides.is_empty()) {
+            let mut journey = schedule::Journey::default();
+            for (_, edge) in paths.edges(graph, from, to) {
+                match rides.get(&(edge.from, edge.to)).filter(|_| edge.ride.is_some()) {
+                    Some(vehicles) => {
+                        journey.rides.push(schedule::Ride {
+                            approach: std::mem::take(&mut journey.rest),
+                            vehicles: vehicles.clone(),
+                        });
+                    }
+                    None => journey.rest += edge.time + edge.preparation,
+                }
+            }
+            if !journey.rides.is_empty() {
+                network.journeys.push(journey);
+                network.legs[origin * sites + target].journey =
+                    NonZeroU32::new(network.journeys.len() as u32);
+            }
+        }
+        // The scheduler counts charge from the floor.
+        for (battery, refill) in map.graphs[graph]
+            .battery
+            .iter()
+            .flat_map(|battery| battery.refills.iter().map(move |r| (battery, r)))
+        {
+            let from_floor = |(constant, factor): (f64, f64), less: f64| OfCharge {
+                constant: constant + factor * battery.floor - less,
+                factor,
+            };
+            let place = refill.place.as_ref().map(|fact| map.place(fact));
+            network.chargers.push(schedule::Charger {
+                site: self.site(place.flatten()),
+                most_charge: if place == Some(None) {
+                    f64::NEG_INFINITY
+                } else {
+                    refill.most - battery.floor
+                },
+                charge: from_floor(refill.level, battery.floor),
+                duration: from_floor(refill.duration, 0.0),
+                cost: refill.cost,
+                holds: self.resources(&refill.holds),
+            });
+        }
+        network
+    }
+
+    fn robot(&self, robot: usize, frame: &Frame) -> schedule::Robot {
+        let (analysis, map, name) = (self.analysis, &self.analysis.map, self.analysis.name(robot));
+        let (state, shift) = (analysis.world.state, map.shifts[robot]);
+        let charge = map
+            .graph(robot)
+            .battery
+            .as_ref()
+            .and_then(|battery| Some(battery.level(name, state)? - battery.floor));
+        schedule::Robot {
+            network: map.graph_of[robot],
+            start: self.site(map.starts[robot].filter(|_| map.is_mobile(robot))),
+            end: self.site(frame.ends[robot]),
+            ready: frame.ready[robot].max(shift.from),
+            horizon: shift.until.min(NEVER),
+            load: self.load(|counter| match counter {
+                Counter::Number(function) => {
+                    state.values.get(&personal(function, name)).copied().unwrap_or(0.0)
+                }
+                Counter::Facts(_) => 0.0,
+            }),
+            charge: charge.unwrap_or(f64::INFINITY),
+            keeps_reserve: self.settings.keeps_reserve,
+            initial: Vec::new(),
+        }
+    }
+
+    /// A robot starts with the facts taken that its carried jobs give back.
+    fn start_with_loads(&self, jobs: &[Vec<Recipe>], robots: &mut [schedule::Robot]) {
+        let tasks = jobs.iter().filter_map(|recipes| recipes.first()).flat_map(|recipe| &recipe.tasks);
+        for task in tasks.filter(|task| task.is_loaded) {
+            let loads = || task.modes[0].operations.iter().flat_map(|operation| &operation.demands.loads);
+            let given = |counter: &Counter| {
+                loads()
+                    .filter(|load| load.0 == *counter && matches!(counter, Counter::Facts(_)))
+                    .map(|load| load.1)
+                    .sum()
+            };
+            robots[task.robot].load = robots[task.robot].load - self.load(given);
+        }
+    }
+}
+
+/// Makes the kept steps the robots' initial routes.
+fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut [schedule::Robot]) {
+    let mut kept: Vec<(usize, OperationId, usize)> = Vec::new();
+    for (job, recipes) in jobs.iter().enumerate() {
+        let Some(recipe) = recipes.first().filter(|recipe| !recipe.chain.kept.is_empty()) else { continue };
+        let own = recipe.tasks.iter().enumerate().map(|(task, spec)| {
+            let mode =
+                translation.modes[job][0][task].iter().position(|mode| mode.robots.contains(&spec.robot))?;
+            let id = move |index| OperationId { job, recipe: 0, task, mode, index };
+            Some(
+                spec.steps
+                    .iter()
+                    .enumerate()
+                    .map(move |(index, &step)| (recipe.chain.kept[step], id(index), spec.robot)),
+            )
+        });
+        kept.extend(own.collect::<Option<Vec<_>>>().into_iter().flatten().flatten());
+    }
+    kept.sort_unstable();
+    kept.into_iter().for_each(|(_, id, robot)| robots[robot].initial.push(id));
+}

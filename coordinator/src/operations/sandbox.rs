@@ -1,0 +1,164 @@
+//! A state for trying work steps out: robots are wherever a step needs them, batteries are full, and changes can be undone.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::interpreter::Outcome;
+use lamma_planner::{GroundAct, GroundAction, WorldState};
+use lamma_structure::{Join, personal, requirements};
+
+use super::analysis::Analysis;
+
+/// A battery's level that no job uses up.
+const FULL: f64 = 1e7;
+/// The most instances of a step that are looked at.
+const MOST_INSTANCES: usize = 5_000;
+
+/// A fact's truth as 0 or 1, or a number, before and after.
+#[derive(Clone, Debug)]
+pub(super) struct Delta {
+    pub atom: GroundAtom,
+    pub is_number: bool,
+    pub before: f64,
+    pub after: f64,
+}
+
+pub(super) struct Sandbox<'a> {
+    analysis: &'a Analysis<'a>,
+    pub state: WorldState,
+    /// Every change so far. Its length is a point to return to.
+    pub log: Vec<Delta>,
+}
+
+impl<'a> Sandbox<'a> {
+    pub fn new(analysis: &'a Analysis<'a>) -> Self {
+        let mut state = analysis.world.state.clone();
+        for robot in 0..analysis.members.len() {
+            if let Some(battery) = &analysis.map.graph(robot).battery {
+                state.values.insert(personal(&battery.function, analysis.name(robot)), battery.sign * FULL);
+            }
+        }
+        Sandbox { analysis, state, log: Vec::new() }
+    }
+
+    /// Does a step, and gives what it has changed other than positions and batteries.
+    pub fn apply(&mut self, action: &GroundAction) -> Option<Vec<Delta>> {
+        let analysis = self.analysis;
+        let positions = requirements(&action.precondition).into_iter().filter(|literal| literal.holds);
+        let positions =
+            positions.map(|literal| &literal.atom).filter(|fact| analysis.traveller(fact).is_some());
+        let borrowed: Vec<&GroundAtom> =
+            positions.filter(|&fact| self.state.facts.insert(fact.clone())).collect();
+        let numbers = action.effects.iter().filter_map(|effect| match &effect.outcome {
+            Outcome::Assign(_, function, _) => Some((function, self.state.values.get(function).copied())),
+            Outcome::Literal(_) => None,
+        });
+        let numbers: Vec<_> = numbers.collect();
+        let change = analysis.model.interpreter.apply(&mut self.state, action).ok();
+        let mut deltas = Vec::new();
+        if let Some(change) = &change {
+            let facts = change
+                .added
+                .iter()
+                .map(|fact| (fact, 1.0))
+                .chain(change.deleted.iter().map(|fact| (fact, 0.0)));
+            deltas.extend(facts.map(|(atom, after)| Delta {
+                atom: atom.clone(),
+                is_number: false,
+                before: 1.0 - after,
+                after,
+            }));
+            for (atom, after) in &change.values {
+                let before =
+                    numbers.iter().find(|(function, _)| *function == atom).and_then(|(_, value)| *value);
+                deltas.push(Delta {
+                    atom: atom.clone(),
+                    is_number: true,
+                    before: before.unwrap_or(f64::NAN),
+                    after: *after,
+                });
+            }
+        }
+        let roles = &analysis.map.roles;
+        let (ignored, deltas): (Vec<Delta>, Vec<Delta>) = deltas.into_iter().partition(|delta| {
+            delta.before == delta.after
+                || analysis.traveller(&delta.atom).is_some()
+                || roles.batteries.contains_key(&delta.atom.predicate)
+        });
+        ignored.iter().for_each(|delta| self.set(delta, delta.before));
+        for fact in borrowed {
+            self.state.facts.remove(fact);
+        }
+        self.log.extend(deltas.iter().cloned());
+        change.map(|_| deltas)
+    }
+
+    /// Makes a change again.
+    pub fn redo(&mut self, delta: &Delta) {
+        self.set(delta, delta.after);
+        self.log.push(delta.clone());
+    }
+
+    /// Undoes all but the first `length` changes.
+    pub fn roll_back(&mut self, length: usize) {
+        for delta in self.log.split_off(length).iter().rev() {
+            self.set(delta, delta.before);
+        }
+    }
+
+    fn set(&mut self, delta: &Delta, value: f64) {
+        match delta.is_number {
+            true if value.is_nan() => drop(self.state.values.remove(&delta.atom)),
+            true => drop(self.state.values.insert(delta.atom.clone(), value)),
+            false if value > 0.0 => drop(self.state.facts.insert(delta.atom.clone())),
+            false => drop(self.state.facts.remove(&delta.atom)),
+        }
+    }
+
+    /// Does a step, if need be with other values for the parameters that are not `fixed`.
+    pub fn apply_like(
+        &mut self,
+        act: &GroundAct,
+        robot: usize,
+        fixed: impl Fn(&Name) -> bool,
+    ) -> Option<Vec<Delta>> {
+        let analysis = self.analysis;
+        let acts = instances(analysis, &self.state, act, robot, fixed);
+        acts.iter().find_map(|act| self.apply(&analysis.action(act, robot)?))
+    }
+}
+
+/// The acts of a robot that are like `act` and whose positive preconditions hold, wherever the robot is: with another
+/// slot, station or dock, for example. The `fixed` objects stay, and so does what no precondition binds. The act that is
+/// most like the given one comes first.
+pub(super) fn instances(
+    analysis: &Analysis<'_>,
+    state: &WorldState,
+    act: &GroundAct,
+    robot: usize,
+    fixed: impl Fn(&Name) -> bool,
+) -> Vec<GroundAct> {
+    let (world, own, nothing) = (&analysis.world, analysis.by(act, robot), Default::default());
+    let Some(action) = world.action(&act.action).filter(|_| world.robots[robot].skills.contains(&act.action))
+    else {
+        return Vec::new();
+    };
+    let stays = |arg: &Name| fixed(arg) || analysis.model.member(arg).is_some();
+    if own.args.iter().all(stays) {
+        return vec![own];
+    }
+    let positions = if analysis.map.is_mobile(robot) { &analysis.map.roles.positions } else { &nothing };
+    let join = Join { world, action, state: Some(state), positions, most: MOST_INSTANCES };
+    let binding = own.args.iter().map(|arg| stays(arg).then(|| arg.clone())).collect();
+    let Some(bindings) = join.extend(binding) else { return vec![own] };
+    let complete = |binding: Vec<Option<Name>>| GroundAct {
+        action: act.action.clone(),
+        args: binding
+            .into_iter()
+            .zip(&own.args)
+            .map(|(value, arg)| value.unwrap_or_else(|| arg.clone()))
+            .collect(),
+    };
+    let mut acts: Vec<GroundAct> = bindings.into_iter().map(complete).collect();
+    acts.sort_by_cached_key(|other| other.args.iter().zip(&own.args).filter(|(a, b)| a != b).count());
+    acts
+}

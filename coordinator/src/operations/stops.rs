@@ -1,0 +1,177 @@
+//! A schedule as the stops of each robot, and the moves between them where robots are never in each other's way.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::Name;
+use lamma_planner::GroundAct;
+use lamma_schedule::{Activity, ActivityId, Kind, OperationId, Schedule};
+use lamma_structure::{Edge, Interval, Paths, Place, Time};
+
+use super::analysis::Analysis;
+use super::chain::Work;
+use super::modes::Recipe;
+use super::problem::{Frame, Translation};
+
+/// Where a robot does something other than driving.
+pub(super) struct Stop {
+    /// `None` for a robot that does not move.
+    pub place: Option<Place>,
+    pub exit: Option<Place>,
+    pub acts: Vec<GroundAct>,
+    /// The job that it is work for.
+    pub job: Option<usize>,
+    pub start: Time,
+    pub duration: Time,
+    pub window: Interval,
+    pub after: Vec<ActivityId>,
+    pub energy: f64,
+    /// The charge afterwards, if it recharges.
+    pub refill: Option<f64>,
+}
+
+/// Something that a robot starts at a time.
+pub(super) struct Start<'a> {
+    pub time: Time,
+    pub robot: usize,
+    pub what: Doing<'a>,
+}
+
+pub(super) enum Doing<'a> {
+    Move(&'a Edge),
+    Stop(&'a Stop),
+}
+
+/// For each robot, a stop for each of its activities.
+pub(super) fn stops(
+    analysis: &Analysis<'_>,
+    jobs: &[Vec<Recipe>],
+    translation: &Translation<'_>,
+    schedule: &Schedule,
+) -> Vec<Vec<Stop>> {
+    let mut doers: BTreeMap<(usize, usize), usize> = BTreeMap::new();
+    for (robot, activities) in schedule.activities.iter().enumerate() {
+        for activity in activities {
+            if let Kind::Operation(id) = activity.kind {
+                doers.insert((id.job, id.task), robot);
+            }
+        }
+    }
+    // The robots of a step are those that have got the tasks which share it.
+    let cast = |id: OperationId, act: &GroundAct| {
+        let tasks = &jobs[id.job][id.recipe].tasks;
+        let step = tasks[id.task].steps[id.index];
+        let doer = |arg: &Name| {
+            let task = tasks
+                .iter()
+                .position(|task| task.steps.contains(&step) && analysis.name(task.robot) == arg)?;
+            Some(analysis.name(*doers.get(&(id.job, task))?).clone())
+        };
+        GroundAct {
+            action: act.action.clone(),
+            args: act.args.iter().map(|arg| doer(arg).unwrap_or_else(|| arg.clone())).collect(),
+        }
+    };
+    let stop = |robot: usize, here: Option<Place>, Activity { kind, start, duration, after }: &Activity| {
+        let (start, duration, after, window) = (*start, *duration, after.clone(), Interval::ALWAYS);
+        let idle = Stop {
+            place: here,
+            exit: here,
+            acts: Vec::new(),
+            job: None,
+            start,
+            duration,
+            window,
+            after,
+            energy: 0.0,
+            refill: None,
+        };
+        match *kind {
+            Kind::Operation(id) => {
+                let (operation, spec) = (translation.operation(id), translation.spec(id));
+                let place = operation.demands.place.or(here);
+                let act = match &operation.work {
+                    Some(Work::Act(act)) => Some(cast(id, act)),
+                    Some(Work::Visit(_)) | None => None,
+                };
+                let (exit, window) =
+                    (operation.demands.exit.or(place), Interval { from: spec.earliest, until: spec.latest });
+                Stop {
+                    place,
+                    exit,
+                    acts: Vec::from_iter(act),
+                    job: Some(id.job),
+                    window,
+                    energy: spec.energy,
+                    ..idle
+                }
+            }
+            Kind::Ride(passage) => {
+                let edge = translation.passages[passage];
+                Stop {
+                    place: Some(edge.from),
+                    exit: Some(edge.to),
+                    acts: vec![edge.act.clone()],
+                    energy: edge.energy,
+                    ..idle
+                }
+            }
+            Kind::Recharge { charger, repeats, charge } => {
+                let Some(refill) =
+                    analysis.map.graph(robot).battery.as_ref().map(|battery| &battery.refills[charger])
+                else {
+                    return idle;
+                };
+                let place = refill
+                    .place
+                    .as_ref()
+                    .and_then(|fact| analysis.map.place(fact))
+                    .filter(|_| here.is_some())
+                    .or(here);
+                Stop {
+                    place,
+                    exit: place,
+                    acts: vec![refill.act.clone(); repeats],
+                    refill: Some(charge),
+                    ..idle
+                }
+            }
+        }
+    };
+    let own = |(robot, activities): (usize, &Vec<Activity>)| {
+        let mut here = analysis.map.starts[robot].filter(|_| analysis.map.is_mobile(robot));
+        let stops = activities.iter().map(|activity| {
+            let stop = stop(robot, here, activity);
+            here = stop.exit;
+            stop
+        });
+        stops.collect()
+    };
+    schedule.activities.iter().enumerate().map(own).collect()
+}
+
+/// The stops at their planned times, and the best ways between them.
+pub(super) fn on_best_ways<'a: 's, 's>(
+    analysis: &Analysis<'_>,
+    paths: &mut Paths<'a>,
+    stops: &'s [Vec<Stop>],
+    frame: &Frame,
+) -> Vec<Start<'s>> {
+    let mut starts = Vec::new();
+    for (robot, stops) in stops.iter().enumerate() {
+        let (mut here, mut time) = (analysis.map.starts[robot], frame.ready[robot]);
+        for stop in stops.iter().map(Some).chain([None]) {
+            let target = stop.map_or(frame.ends[robot], |stop| stop.place);
+            if let Some((from, to)) = here.zip(target) {
+                for (_, edge) in paths.edges(analysis.map.graph_of[robot], from, to) {
+                    starts.push(Start { time, robot, what: Doing::Move(edge) });
+                    time += edge.time + edge.preparation;
+                }
+            }
+            if let Some(stop) = stop {
+                starts.push(Start { time: stop.start.max(time), robot, what: Doing::Stop(stop) });
+                (here, time) = (stop.exit.or(here), stop.start.max(time) + stop.duration);
+            }
+        }
+    }
+    starts
+}

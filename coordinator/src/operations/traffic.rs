@@ -1,0 +1,104 @@
+//! The moves between the stops, where places or lanes hold only so many robots.
+
+use std::collections::BTreeMap;
+
+use lamma_schedule::NEVER;
+use lamma_structure::{Edge, Place};
+use lamma_traffic as traffic;
+
+use super::analysis::Analysis;
+use super::problem::Frame;
+use super::stops::{Doing, Start, Stop};
+
+/// The stops and moves of all robots without a collision; `None` if the router finds none.
+pub(super) fn in_traffic<'s>(
+    analysis: &'s Analysis<'_>,
+    robots: &[lamma_schedule::Robot],
+    stops: &'s [Vec<Stop>],
+    frame: &Frame,
+    effort: u64,
+    cancelled: &(dyn Fn() -> bool + Sync),
+) -> Option<Vec<Start<'s>>> {
+    let map = &analysis.map;
+    // Kinds of robot may have different facts for one place; what counts the room says that it is the same. Robots that
+    // have no place are at an extra one.
+    let (mut first, nowhere) = (BTreeMap::new(), map.places.len());
+    let cells: Vec<usize> = (0..nowhere)
+        .map(|place| {
+            map.room.get(&place).map_or(place, |(counter, _)| *first.entry(counter).or_insert(place))
+        })
+        .collect();
+    let cell = |place: Option<Place>| place.map_or(nowhere, |place| cells[place]) as traffic::Place;
+    let mut capacity = vec![traffic::UNLIMITED; nowhere + 1];
+    map.room.iter().for_each(|(&place, (_, room))| capacity[cells[place]] = *room);
+    for start in map.starts.iter().map(|&start| cell(start) as usize) {
+        capacity[start] = capacity[start].saturating_add(1);
+    }
+    let leaving = map.graphs.iter().map(|graph| {
+        let mut leaving: Vec<Vec<&Edge>> = vec![Vec::new(); nowhere + 1];
+        // Rides are stops, so that vehicles serve robots in the planned order.
+        let edges =
+            graph.edges.iter().filter(|edge| edge.ride.is_none() && cells[edge.from] != cells[edge.to]);
+        edges.for_each(|edge| leaving[cells[edge.from]].push(edge));
+        leaving
+    });
+    let leaving: Vec<Vec<Vec<&Edge>>> = leaving.collect();
+    let edge = |edge: &&Edge| traffic::Edge {
+        to: cell(Some(edge.to)),
+        duration: edge.time + edge.preparation,
+        vacates: edge.preparation + if edge.vacates_at_start { 1 } else { edge.time },
+        lane: edge.lane,
+        cost: edge.cost,
+        energy: edge.energy,
+    };
+    let graph = |leaving: &Vec<Vec<&Edge>>| traffic::Graph {
+        edges: leaving.iter().map(|edges| edges.iter().map(edge).collect()).collect(),
+    };
+    let robot = |(robot, spec): (usize, &lamma_schedule::Robot)| {
+        let stop = |stop: &Stop| traffic::Stop {
+            place: cell(stop.place.or(map.starts[robot])),
+            exit: cell(stop.exit.or(map.starts[robot])),
+            duration: stop.duration,
+            earliest: stop.window.from,
+            latest: if stop.window.until >= NEVER { traffic::Time::MAX } else { stop.window.until },
+            after: stop
+                .after
+                .iter()
+                .map(|other| traffic::StopId { robot: other.robot, stop: other.index })
+                .collect(),
+            planned: stop.start,
+            energy: stop.energy,
+            refill: stop.refill,
+        };
+        traffic::Robot {
+            graph: map.graph_of[robot],
+            start: cell(map.starts[robot]),
+            ready: spec.ready,
+            stops: stops[robot].iter().map(stop).collect(),
+            end: frame.ends[robot].map(|end| cell(Some(end))),
+            charge: spec.charge.max(0.0),
+        }
+    };
+    let is_makespan = analysis.model.objective.is_makespan();
+    let problem = traffic::Problem {
+        capacity,
+        graphs: leaving.iter().map(graph).collect(),
+        robots: robots.iter().enumerate().map(robot).collect(),
+        objective: if is_makespan { traffic::Objective::Makespan } else { traffic::Objective::Cost },
+    };
+    let routes = traffic::route(&problem, effort, cancelled).ok()?;
+    let steps = routes
+        .steps
+        .iter()
+        .enumerate()
+        .flat_map(|(robot, steps)| steps.iter().map(move |step| (robot, step)));
+    let starts = steps.map(|(robot, step)| match *step {
+        traffic::Step::Move { from, edge, start } => {
+            Start { time: start, robot, what: Doing::Move(leaving[map.graph_of[robot]][from as usize][edge]) }
+        }
+        traffic::Step::Stop { index, start } => {
+            Start { time: start, robot, what: Doing::Stop(&stops[robot][index]) }
+        }
+    });
+    Some(starts.collect())
+}
