@@ -1,5 +1,13 @@
 //! Language models behind one trait: the embedded default and a chat-completions client.
 //!
+//! These items are meant for users:
+//!
+//! - [`LanguageModel`], the trait, and [`from_spec`], which makes the model that `--lm` names from [`Options`].
+//! - [`Offline`], the built-in model, and [`ChatModel`], the client.
+//! - [`Request`] and [`Answer`]: an instruction in the household, and its sub-tasks or a question.
+//! - [`world::WorldRequest`] and [`world::Interpretation`]: the same in any PDDL world, whose names are a
+//!   [`world::Vocabulary`].
+//!
 //! ```
 //! use lamma_lm::{Answer, Offline, Request};
 //!

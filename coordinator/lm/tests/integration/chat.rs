@@ -1,14 +1,13 @@
 //! The chat-completions client against a server that also answers with errors, delays and nonsense.
 
-mod server;
-
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use lamma_lm::cassette::{Record, Replay};
 use lamma_lm::{Answer, ChatModel, Fallback, LanguageModel, LmError, Offline, Options, from_spec};
-use server::{Act, GOOD, Server, ask, assert_understood, refuses, request, says};
+
+use crate::server::{Act, GOOD, Server, ask, assert_understood, refuses, request, says};
 
 #[test]
 fn a_good_answer_is_taken_and_accounted_for() {

@@ -1,25 +1,23 @@
 //! Accuracy floors of the built-in model on the sentence sets that `training/README.md` describes.
 
-#[allow(dead_code, reason = "the scoring example needs more of it")]
-mod judge;
-
-use judge::Kind;
 use lamma_lm::Offline;
+
+use crate::judge::{self, Kind};
 
 /// Sentences, and which part of them at least must be read as they are meant.
 const FILES: [(&str, &[(Kind, f64)]); 12] = [
-    (include_str!("data/tenants.txt"), &[(Kind::Plain, 0.91), (Kind::Vague, 0.86)]),
-    (include_str!("data/researchers.txt"), &[(Kind::Plain, 0.85)]),
-    (include_str!("data/lodgers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.7)]),
-    (include_str!("data/newcomers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
-    (include_str!("data/listeners.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.83), (Kind::Asks, 0.8)]),
-    (include_str!("data/strangers.txt"), &[(Kind::Plain, 0.85)]),
-    (include_str!("data/guests.txt"), &[(Kind::Plain, 0.68), (Kind::Vague, 0.77)]),
-    (include_str!("data/visitors.txt"), &[(Kind::Plain, 0.83), (Kind::Vague, 0.65)]),
-    (include_str!("data/plain.txt"), &[(Kind::Plain, 0.88)]),
-    (include_str!("data/household.txt"), &[(Kind::Plain, 0.86), (Kind::Vague, 0.68)]),
-    (include_str!("data/coverage.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.93)]),
-    (include_str!("data/coverage_held_out.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.95)]),
+    (include_str!("../data/tenants.txt"), &[(Kind::Plain, 0.91), (Kind::Vague, 0.86)]),
+    (include_str!("../data/researchers.txt"), &[(Kind::Plain, 0.85)]),
+    (include_str!("../data/lodgers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.7)]),
+    (include_str!("../data/newcomers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
+    (include_str!("../data/listeners.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.83), (Kind::Asks, 0.8)]),
+    (include_str!("../data/strangers.txt"), &[(Kind::Plain, 0.85)]),
+    (include_str!("../data/guests.txt"), &[(Kind::Plain, 0.68), (Kind::Vague, 0.77)]),
+    (include_str!("../data/visitors.txt"), &[(Kind::Plain, 0.83), (Kind::Vague, 0.65)]),
+    (include_str!("../data/plain.txt"), &[(Kind::Plain, 0.88)]),
+    (include_str!("../data/household.txt"), &[(Kind::Plain, 0.86), (Kind::Vague, 0.68)]),
+    (include_str!("../data/coverage.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.93)]),
+    (include_str!("../data/coverage_held_out.txt"), &[(Kind::Plain, 0.95), (Kind::Asks, 0.95)]),
 ];
 
 #[test]

@@ -1,6 +1,5 @@
 //! A chat-completions server that does as it is told, and what it is asked.
 
-#![allow(dead_code, reason = "no test needs all of it")]
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use std::io::{Read, Write};

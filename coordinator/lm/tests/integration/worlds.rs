@@ -1,7 +1,5 @@
 //! Instructions in worlds other than the household, read by the matcher and by a scripted chat model.
 
-mod server;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -11,7 +9,8 @@ use lamma_lm::world::{Forbidden, Interpretation, Meaning, Step, Vocabulary, Worl
 use lamma_lm::{LanguageModel, Offline};
 use lamma_pddl::ast::{Condition, GroundAtom, Init, TypedName};
 use lamma_pddl::{Source, parse_condition, parse_domain, parse_problem};
-use server::{Server, says};
+
+use crate::server::{Server, says};
 
 struct World {
     vocabulary: Vocabulary,

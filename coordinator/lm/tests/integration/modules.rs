@@ -1,7 +1,5 @@
 //! The paper's modules, each asked by a question of its own, before a server that plays the model.
 
-mod server;
-
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
@@ -11,7 +9,8 @@ use lamma_lm::{
     Answer, ChatModel, Decomposition, LanguageModel, ObjectView, Prompts, Request, RobotView, Wording,
 };
 use serde_json::{Value, json};
-use server::{Act, Server, refuses, says};
+
+use crate::server::{Act, Server, refuses, says};
 
 fn kitchen(instruction: &str) -> Request {
     let object = |name: &str, affordances: &[&str], place: Option<&str>, states: &[&str]| ObjectView {

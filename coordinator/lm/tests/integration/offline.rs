@@ -221,7 +221,7 @@ fn what_is_not_here_is_asked_about() {
 
 #[test]
 fn other_languages_are_asked_for_in_english() {
-    for line in include_str!("data/foreign.txt").lines() {
+    for line in include_str!("../data/foreign.txt").lines() {
         let (language, said) = line.split_once(" | ").expect("a language and a sentence");
         let question = asked(said, "FloorPlan6").question;
         assert!(question.contains(language), "{said}: {question}");

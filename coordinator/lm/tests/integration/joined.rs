@@ -1,11 +1,9 @@
 //! Orders joined in one instruction: two to four of `data/orders.txt`, each said in one of many ways, with pronouns,
 //! conjunctions, sentences and politeness between them. The seed decides which; the goal is that of each.
 
-#[path = "judge/mod.rs"]
-#[allow(dead_code, reason = "the lines of a grammar have no numbers")]
-mod judge;
-
 use lamma_lm::Offline;
+
+use crate::judge;
 
 /// Of so many sentences, so many in a hundred at least must have exactly the goal of their orders.
 const SENTENCES: usize = 400;
@@ -60,7 +58,7 @@ fn things(text: &'static str) -> Vec<(&'static str, &'static str)> {
 
 fn orders() -> Vec<Order> {
     let mut orders: Vec<Order> = Vec::new();
-    for line in include_str!("data/orders.txt").lines().filter(|line| !line.is_empty()) {
+    for line in include_str!("../data/orders.txt").lines().filter(|line| !line.is_empty()) {
         if let Some((_, head)) = line.strip_prefix('[').and_then(|line| line.split_once("] ")) {
             let mut parts = head.split('|').map(str::trim);
             let mut next = || parts.next().unwrap_or_default();

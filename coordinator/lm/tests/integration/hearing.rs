@@ -2,15 +2,14 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
-mod server;
-
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_lm::cassette::Record;
 use lamma_lm::{Answer, ChatModel, Fallback, LanguageModel, LmError, Offline};
 use serde_json::{Value, json};
-use server::{Act, GOOD, Server, ask, assert_understood, refuses, request, says};
+
+use crate::server::{Act, GOOD, Server, ask, assert_understood, refuses, request, says};
 
 /// A server that holds its model to a schema has it write the keys in the schema's order: what comes before a key that
 /// is written already is lost.

@@ -1,0 +1,15 @@
+//! The language models from outside.
+
+mod chat;
+mod hearing;
+mod household;
+mod joined;
+#[path = "../judge/mod.rs"]
+#[allow(dead_code, reason = "the scoring examples need more of it")]
+mod judge;
+mod modules;
+mod names;
+mod offline;
+mod polarity;
+mod server;
+mod worlds;
