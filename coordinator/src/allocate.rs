@@ -5,10 +5,10 @@ use std::sync::atomic::AtomicBool;
 use lamma_bidding::Bidder;
 use lamma_planner::MakespanLimits;
 
-use crate::allocation::{AllocateInput, Allocation, NoAllocation};
 use crate::auction::{Auction, Planned, Progress, Request};
-use crate::bound::makespan_lower_bound;
-use crate::combine::TeamPlan;
+use crate::plan::allocation::{AllocateInput, Allocation, NoAllocation};
+use crate::plan::team_plan::TeamPlan;
+use crate::proof::bound::makespan_lower_bound;
 
 /// Allocates, with every member's bids computed here. Deterministic; the same input gives the same packages.
 pub fn allocate(input: &AllocateInput, cancel: &AtomicBool) -> Result<Allocation, NoAllocation> {

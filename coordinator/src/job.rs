@@ -4,19 +4,19 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::Script;
 use lamma_pddl::ast::{Condition, GroundAtom};
 
 use crate::allocate::allocate;
-use crate::allocation::{AllocateInput, Allocation, NoAllocation, PackageSpec};
-use crate::combine::combine;
-use crate::joint::{JointInput, JointPlan, plan_jointly};
-use crate::merge::Merger;
-use crate::shorten::{Combined, Shorten, shorten};
+use crate::baselines::waiting::{Plans, as_told, busy};
+use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
+pub use crate::language::author::Author;
+use crate::mission::understand::Understood;
+use crate::optimise::joint::{JointInput, JointPlan, plan_jointly};
+use crate::optimise::shorten::{Combined, Shorten, shorten};
+use crate::plan::allocation::{AllocateInput, Allocation, NoAllocation, PackageSpec};
+use crate::plan::merge::Merger;
+use crate::plan::team_plan::combine;
 use crate::team::Team;
-use crate::understand::Understood;
-use crate::waiting::{Plans, as_told, busy};
-use crate::written::{NotWritten, WriteInput, WrittenPlan};
 
 /// What the coordinator hands out.
 #[derive(Clone, Debug)]
@@ -73,37 +73,6 @@ pub enum CoordinatorDone {
     PlannedJointly(Result<Box<JointPlan>, NoAllocation>),
     /// Of [`CoordinatorJob::Write`].
     Written(Result<Box<WrittenPlan>, NotWritten>),
-}
-
-/// Who owns the language model.
-pub trait Author {
-    /// What the instruction means in a world where these facts hold.
-    fn understand(&mut self, facts: BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Understood;
-
-    /// The same after a planner has proved that what was understood cannot be reached, and why.
-    fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
-        let _ = why;
-        self.understand(facts, cancel)
-    }
-
-    /// Which plans wait for which, a list of others for each. What `check` finds wrong goes back to the model.
-    fn order(
-        &mut self,
-        plans: &[String],
-        check: &dyn Fn(&[Vec<usize>]) -> Vec<String>,
-        cancel: &AtomicBool,
-    ) -> Result<Vec<Vec<usize>>, String> {
-        let _ = (plans, check, cancel);
-        Err("there is no language model".into())
-    }
-
-    /// A plan of the model's own. What `check` finds wrong goes back to the model.
-    fn write(
-        &mut self,
-        input: &WriteInput,
-        check: &dyn Fn(&Script) -> Vec<String>,
-        cancel: &AtomicBool,
-    ) -> Result<Script, NotWritten>;
 }
 
 impl CoordinatorJob {

@@ -6,12 +6,12 @@ use lamma_protocol::StepIndex;
 
 use super::market::Market;
 use super::schedule::Scheduled;
-use crate::allocation::{Allocation, PackageSpec};
-use crate::award::Award;
-use crate::combine::PackageEnd;
+use crate::mission::result::Origin;
+use crate::plan::allocation::{Allocation, PackageSpec};
+use crate::plan::award::Award;
 use crate::plan::lots::Lot;
 use crate::plan::request::Planned;
-use crate::result::Origin;
+use crate::plan::team_plan::PackageEnd;
 
 impl Market<'_> {
     pub fn explain(&self, scheduled: Scheduled) -> Planned {

@@ -11,17 +11,17 @@ use lamma_planner::{
 
 use super::market::Market;
 use super::schedule::Scheduled;
-use crate::allocation::{AllocationRule, NoAllocation};
-use crate::bound::JointTask;
-use crate::combine::{TeamPlan, ground_act};
-use crate::joint::JointInput;
-use crate::merge::Merger;
+use crate::mission::result::Origin;
+use crate::optimise::joint::JointInput;
+use crate::optimise::shorten::{Shorten, Wanted, shorten};
+use crate::plan::allocation::{AllocationRule, NoAllocation};
 use crate::plan::draft::Draft;
+use crate::plan::merge::Merger;
+use crate::plan::team_plan::{TeamPlan, ground_act};
+use crate::plan::timed;
 use crate::plan::trace::Trace;
-use crate::result::Origin;
-use crate::shorten::{Shorten, Wanted, shorten};
+use crate::proof::bound::JointTask;
 use crate::team::Team;
-use crate::timed;
 
 /// Robots that a plan is improved among. Of a larger team: those that act and the next best bidders, up to `FEW`.
 const MOST_ROBOTS: usize = 12;
@@ -139,7 +139,7 @@ impl Market<'_> {
             }
         });
         let lasting = subgoals.iter().all(|subgoal| subgoal.lasting || subgoal.goal == Condition::TRUE);
-        (lasting && self.request.cut == crate::allocation::Cut::Parts).then(|| wanted.collect())
+        (lasting && self.request.cut == crate::plan::allocation::Cut::Parts).then(|| wanted.collect())
     }
 
     /// Reschedules parts of the better of this plan and a joint one. Gives a bound of at least `floor`.
@@ -196,7 +196,13 @@ impl Market<'_> {
                 .clone()
                 .unwrap_or(MakespanLimits { time: Some(Duration::ZERO), ..Default::default() }),
         };
-        let joint = timed::plan_within(&input, &model.timing, request.now, expansions, self.cancel)?;
+        let joint = crate::optimise::temporal::plan_within(
+            &input,
+            &model.timing,
+            request.now,
+            expansions,
+            self.cancel,
+        )?;
         let (acts, bound) = (acts(&joint.plan), joint.allocation.lower_bound);
         if model.timing.is_empty() {
             let draft =

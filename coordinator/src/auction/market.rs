@@ -13,13 +13,13 @@ use lamma_protocol::message::PlanResult;
 use super::classes::{Classes, Profile, kinds};
 use super::exchange::Exchange;
 use super::factored;
-use super::focus::{Focus, problem};
-use crate::allocation::AllocationRule;
-use crate::combine::ground_act;
+use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
+use crate::plan::focus::{Focus, problem};
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::{LeftOut, Request};
+use crate::plan::team_plan::ground_act;
 
 /// Calls under way at once, and their bytes for one robot: bounds messages and shared memory.
 const ROUND: usize = 48;

@@ -12,7 +12,6 @@ mod eliminate;
 mod exchange;
 mod explain;
 mod factored;
-mod focus;
 mod improve;
 mod market;
 mod pipeline;
@@ -31,7 +30,7 @@ use std::task::{Context, Poll, Waker};
 
 use lamma_protocol::message::PlanResult;
 
-use crate::allocation::NoAllocation;
+use crate::plan::allocation::NoAllocation;
 pub(crate) use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
 pub(crate) use exchange::{Addressed, Stage};
 use exchange::{Exchange, Round};

@@ -10,12 +10,12 @@ use super::exchange::{Exchange, Stage};
 use super::market::Market;
 use super::sale::{Method, Reached};
 use super::schedule::Scheduled;
-use crate::allocation::{Cut, NoAllocation};
+use crate::mission::result::Origin;
+use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::keep::kept_plan;
 use crate::plan::lots::{Lot, depths, lots};
 use crate::plan::model::Model;
 use crate::plan::request::{LeftOut, Planned, Request, Scope};
-use crate::result::Origin;
 
 /// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
 const QUICK: u64 = 5_000;

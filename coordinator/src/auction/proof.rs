@@ -8,12 +8,12 @@ use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
 use super::exchange::Exchange;
 use super::market::Market;
-use super::reach::is_unreachable;
-use crate::bound::JointTask;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
-use crate::reason::{Obstacles, why_infeasible, with_causes};
+use crate::proof::bound::JointTask;
+use crate::proof::reason::{Obstacles, why_infeasible, with_causes};
+use crate::proof::relaxation::is_unreachable;
 
 /// The largest task that is searched for a proof, in instances of actions and effects, and in bytes for a reason.
 const INSTANCES: usize = 400_000;

@@ -7,12 +7,12 @@ use lamma_planner::Countdown;
 
 use super::exchange::Stage;
 use super::market::{Book, Market, View};
-use super::reach::is_unreachable;
-use crate::allocation::AllocationRule;
+use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
 use crate::plan::lots::{Lot, depths};
 use crate::plan::request::{LeftOut, Scope};
 use crate::plan::trace::Trace;
+use crate::proof::relaxation::is_unreachable;
 
 /// Lots that are assigned together: the table of estimates grows with the square.
 const MOST_AT_ONCE: usize = 2_000;

@@ -6,13 +6,13 @@ use lamma_planner::WorldState;
 use lamma_planner::partial_order::{PartialOrder, TeamStep, deorder_with};
 
 use super::market::Market;
-use crate::combine::{TeamPlan, team_plan};
+use crate::mission::result::Origin;
 use crate::plan::access::{Extent, precedence};
 use crate::plan::draft::Draft;
 use crate::plan::model::Model;
+use crate::plan::team_plan::{TeamPlan, team_plan};
+use crate::plan::timed::{self, ScheduleError};
 use crate::plan::trace::Trace;
-use crate::result::Origin;
-use crate::timed::{self, ScheduleError};
 
 /// Up to so many steps, a plan is ordered by causal links and searched for needless steps. Both are quadratic.
 pub(super) const SHORT: usize = 400;

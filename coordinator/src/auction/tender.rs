@@ -299,7 +299,7 @@ impl Tender<'_, '_> {
                 ends[robot].get_or_insert(place);
             }
         }
-        let (request, deadlines) = (market.request, crate::bans::deadlines(&market.request.bans));
+        let (request, deadlines) = (market.request, crate::mission::bans::deadlines(&market.request.bans));
         let deadline = |&lot: &usize| {
             let goal = &request.subgoals[market.lots[lot].subgoal].goal;
             let own = deadlines.iter().filter(|(_, due)| due == goal);

@@ -2,6 +2,7 @@
 
 pub(crate) mod patience;
 pub(crate) mod roster;
+pub(crate) mod world_view;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,8 +12,8 @@ use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, Revision, Tick};
 
+use crate::fleet::world_view::WorldView;
 use crate::team::Team;
-use crate::world_view::WorldView;
 use roster::Roster;
 
 /// The coordinator's state that belongs to no mission.

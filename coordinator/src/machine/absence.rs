@@ -3,7 +3,7 @@
 use lamma_protocol::message::EventKind;
 
 use crate::machine::Coordinator;
-use crate::phase::Phase;
+use crate::machine::phase::Phase;
 
 impl Coordinator {
     /// Call before settling for less than the goal. True if a lost robot may still return: the coordinator then

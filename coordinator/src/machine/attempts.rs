@@ -6,10 +6,10 @@ use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 
-use crate::combine::ground_act;
 use crate::machine::Coordinator;
-use crate::phase::Phase;
-use crate::result::OutcomeKind;
+use crate::machine::phase::Phase;
+use crate::mission::result::OutcomeKind;
+use crate::plan::team_plan::ground_act;
 
 /// After so many failures in a row plans avoid a ground action.
 const FAILURES_TO_AVOID: u32 = 3;

@@ -3,8 +3,8 @@
 use lamma_protocol::{AgentId, Tick};
 
 use crate::machine::Coordinator;
-use crate::phase::Phase;
-use crate::result::OutcomeKind;
+use crate::machine::phase::Phase;
+use crate::mission::result::OutcomeKind;
 
 /// How long the arbiter may take to open an epoch. One whose process has died is told of by the supervisor, at once:
 /// this is for one that hangs, and a host that is busy with something else must not look like that.

@@ -4,7 +4,7 @@ use lamma_protocol::{Input, Machine, Output, Tick};
 
 use crate::job::{CoordinatorDone, CoordinatorJob};
 use crate::machine::Coordinator;
-use crate::work::{Done, Task, Work, WorkDone};
+use crate::machine::work::{Done, Task, Work, WorkDone};
 
 /// A coordinator that hands out all its long work, so that it answers and notices losses while an auction computes.
 pub struct Responsive(pub Coordinator);

@@ -4,7 +4,7 @@ use lamma_protocol::AgentId;
 use lamma_protocol::record::Entry;
 
 use crate::machine::Coordinator;
-use crate::phase::Phase;
+use crate::machine::phase::Phase;
 
 impl Coordinator {
     /// Counts a member as lost; true if that is news. After the end it never is: all were told to leave then.

@@ -10,13 +10,13 @@ use lamma_protocol::message::{Order, Share};
 use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
-use crate::allocation::Allocation;
-use crate::combine::TeamPlan;
 use crate::fleet::roster::Losses;
 use crate::machine::{Coordinator, CoordinatorConfig};
+use crate::plan::allocation::Allocation;
+use crate::plan::team_plan::TeamPlan;
 
-use crate::mission::state::MissionState;
-use crate::phase::{Following, Phase};
+use crate::machine::phase::{Following, Phase};
+use crate::machine::state::MissionState;
 
 /// The state of the journal.
 #[derive(Debug, Default)]

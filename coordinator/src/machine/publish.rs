@@ -8,12 +8,12 @@ use lamma_protocol::message::{Directive, Event, EventKind, Grant, Order, Outcome
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, JobId, Output, SaidToEach, Tick};
 
-use crate::allocation::Allocation;
 use crate::job::CoordinatorJob;
 use crate::machine::Coordinator;
-use crate::result::{FaultResult, OutcomeKind};
+use crate::mission::result::{FaultResult, OutcomeKind};
+use crate::plan::allocation::Allocation;
 
-use crate::work::{Task, Work};
+use crate::machine::work::{Task, Work};
 
 /// How often the coordinator looks whether something is to be said again, in milliseconds; grant and outcome are
 /// each time.

@@ -5,9 +5,9 @@ use lamma_protocol::Output;
 use lamma_protocol::message::{Report, Step};
 use lamma_protocol::record::{Entry, Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
 
-use crate::combine::{TeamPlan, TimedStep};
 use crate::machine::Coordinator;
-use crate::result::RunResult;
+use crate::mission::result::RunResult;
+use crate::plan::team_plan::{TeamPlan, TimedStep};
 
 impl Coordinator {
     pub(crate) fn write(&mut self, entry: Entry) {

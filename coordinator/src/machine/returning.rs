@@ -1,7 +1,7 @@
 //! Members that were given up and are here again.
 
 use crate::machine::Coordinator;
-use crate::phase::Phase;
+use crate::machine::phase::Phase;
 
 impl Coordinator {
     /// Counts in again who is back, and plans with it.

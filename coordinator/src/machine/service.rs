@@ -11,20 +11,20 @@ use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Refusal;
 use lamma_protocol::{AgentId, Epoch, Output, Tick};
 
-use crate::allocation::Cut;
 use crate::auction::{KeptStep, Request};
-use crate::bans::Ban;
-use crate::combine::TeamPlan;
 use crate::fleet::roster::Roster;
+use crate::fleet::world_view::WorldView;
+use crate::machine::phase::Phase;
+use crate::machine::state::MissionState;
+use crate::machine::work::Work;
 use crate::machine::{Coordinator, CoordinatorConfig, Options};
 use crate::mission::Mission;
-use crate::mission::state::MissionState;
-use crate::phase::Phase;
-use crate::result::{OutcomeKind, RunResult};
+use crate::mission::bans::Ban;
+use crate::mission::result::{OutcomeKind, RunResult};
+use crate::mission::understand::Understanding;
+use crate::plan::allocation::Cut;
+use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
-use crate::understand::Understanding;
-use crate::work::Work;
-use crate::world_view::WorldView;
 
 /// What the coordinator is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

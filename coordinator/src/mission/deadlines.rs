@@ -6,8 +6,8 @@ use lamma_pddl::ast::{AssignOp, Condition};
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, Interpreter};
 
-use crate::bans::deadlines;
-use crate::understand::Understanding;
+use crate::mission::bans::deadlines;
+use crate::mission::understand::Understanding;
 
 /// Dependent steps of a timed plan are a thousandth apart, which makes no plan late.
 const TOLERANCE: f64 = 0.05;

@@ -12,9 +12,9 @@ use super::demands::Capacities;
 use super::modes::{Builder, Recipe};
 use super::outline::{Excerpt, Index};
 use super::sandbox::Sandbox;
-use crate::combine::ground_act;
 use crate::plan::lots::Lot;
 use crate::plan::request::KeptStep;
+use crate::plan::team_plan::ground_act;
 
 /// Stations that a job with hand-overs is planned for, one after the other.
 const STATIONS: usize = 7;

@@ -13,7 +13,7 @@ use lamma_structure::{Paths, Place, TICKS, personal};
 
 use super::analysis::{Analysis, Goal};
 use super::sandbox::Sandbox;
-use crate::split::condition_of;
+use crate::mission::parts::condition_of;
 
 /// In the narrow excerpt: the most facts of one predicate that are followed from an object, the nearest places of each
 /// sort, and the most objects without a place. The wide one has so many times more.

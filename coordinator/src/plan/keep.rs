@@ -7,7 +7,7 @@ use super::lots::Lot;
 use super::model::Model;
 use super::request::{KeptStep, Request};
 use super::trace::Trace;
-use crate::combine::ground_act;
+use crate::plan::team_plan::ground_act;
 
 /// A dropped job's first steps may be in the way of later jobs, so the replay starts over; but only so often.
 const RESTARTS: usize = 64;

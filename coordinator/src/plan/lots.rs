@@ -8,9 +8,9 @@ use lamma_pddl::ast::{Axiom, Condition, Term, TypedName};
 use lamma_planner::{GroundCondition, Literal, WorldState};
 
 use super::model::{Model, fillers};
-use crate::allocation::{Cut, NoAllocation};
-use crate::parts::{condition_from, independent_parts};
-use crate::understand::Subgoal;
+use crate::mission::parts::{condition_from, independent_parts};
+use crate::mission::understand::Subgoal;
+use crate::plan::allocation::{Cut, NoAllocation};
 
 /// Facts about one object stay together up to so many. More of them are a list of jobs, such as totes for one dock.
 const MOST_TOGETHER: usize = 4;

@@ -12,7 +12,7 @@ use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
 use lamma_structure::{Objective, Statics};
 
 use super::request::Request;
-use crate::bans::{Ban, restrict};
+use crate::mission::bans::{Ban, restrict};
 use crate::team::Team;
 
 pub(crate) struct Model {

@@ -12,12 +12,12 @@ use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
 use serde::{Deserialize, Serialize};
 
-use crate::allocation::{Allocation, AllocationRule, Cut};
-use crate::bans::Ban;
-use crate::combine::TeamPlan;
-use crate::result::Origin;
+use crate::mission::bans::Ban;
+use crate::mission::result::Origin;
+use crate::mission::understand::Subgoal;
+use crate::plan::allocation::{Allocation, AllocationRule, Cut};
+use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
-use crate::understand::Subgoal;
 
 /// What is to be planned.
 #[derive(Clone, Debug)]

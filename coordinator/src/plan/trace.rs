@@ -9,7 +9,7 @@ use lamma_planner::partial_order::TeamStep;
 use super::access::{Accesses, Extent, Resource, accesses, read, reads, written};
 use super::lots::Lot;
 use super::model::Model;
-use crate::understand::Subgoal;
+use crate::mission::understand::Subgoal;
 
 pub(crate) struct Trace {
     /// For each lot that comes to hold in its turn: the steps that made it so.

@@ -7,7 +7,7 @@ use lamma_protocol::Tick;
 
 use super::api::State;
 use super::store::{Key, Open, Store};
-use crate::bans::Ban;
+use crate::mission::bans::Ban;
 
 /// After so many more urgent missions have finished, the oldest one behind them outranks all priorities.
 const MAX_OVERTAKEN: u32 = 16;
@@ -168,7 +168,7 @@ mod tests {
 
     use super::*;
     use crate::Understanding;
-    use crate::result::OutcomeKind;
+    use crate::mission::result::OutcomeKind;
     use crate::standing::{Objective, Submission};
 
     fn room(capacity: usize) -> Room {

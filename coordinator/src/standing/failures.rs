@@ -10,7 +10,7 @@ use lamma_protocol::{AgentId, Epoch, Tick};
 use super::Standing;
 use super::api::State;
 use super::store::{Hold, Key};
-use crate::result::OutcomeKind;
+use crate::mission::result::OutcomeKind;
 
 /// Failed or refused steps after which a mission is given up.
 const MAX_FAILURES: u32 = 24;

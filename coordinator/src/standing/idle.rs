@@ -8,8 +8,8 @@ use lamma_protocol::{AgentId, Tick};
 use super::Standing;
 use super::api::{Objective, State, Submission};
 use super::store::{Key, idle_key};
-use crate::result::OutcomeKind;
-use crate::understand::Understanding;
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::Understanding;
 
 /// Stands for the robot in the conditions of an [`IdleRule`].
 pub const IDLE_ROBOT: &str = "lamma-idle-robot";

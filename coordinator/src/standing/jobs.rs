@@ -12,12 +12,12 @@ use super::Standing;
 use super::api::{Request, State, Submission, Ticket};
 use super::range::RangeCheck;
 use super::store::{Hold, Key, Open};
-use crate::allocation::NoAllocation;
 use crate::auction::{self, Planned};
 use crate::machine::service::Activity;
-use crate::result::OutcomeKind;
-use crate::understand::Understood;
-use crate::work::{Task, Work, WorkDone};
+use crate::machine::work::{Task, Work, WorkDone};
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::Understood;
+use crate::plan::allocation::NoAllocation;
 
 /// The id of the one short job that runs beside the coordinator's, whose ids count up from 0. Those of long plans follow.
 const SIDE_JOB: JobId = JobId(1 << 63);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::store::{Key, Open};
-use crate::understand::{ScoreGoal, Subgoal, Understanding};
+use crate::mission::understand::{ScoreGoal, Subgoal, Understanding};
 
 /// For each sub-goal of the coordinator's task, its mission and its index there.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use super::Standing;
 use super::api::{Objective, Submission};
 use super::store::{Key, Open};
 use super::variables::changes;
-use crate::understand::Understanding;
+use crate::mission::understand::Understanding;
 
 /// The predicates that say that a robot carries an object: an action adds such a fact about its actor and the object,
 /// and deletes one that ties the object to something else.

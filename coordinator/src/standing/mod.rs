@@ -30,7 +30,7 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
 
 use crate::machine::Coordinator;
-use crate::work::{Done, WorkDone};
+use crate::machine::work::{Done, WorkDone};
 pub use api::{
     Answer, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState, RobotStatus,
     State, Submission, Ticket,
@@ -62,8 +62,8 @@ pub mod internal {
     use super::Standing;
     pub use super::idle::{IDLE_ROBOT, IdleRule};
     pub use super::journal::{open_missions, standstill_record};
+    pub use crate::machine::work::run_without_model;
     use crate::team::Team;
-    pub use crate::work::run_without_model;
 
     /// What `world.toml` says about a standing team.
     #[derive(Clone, Debug, Default)]

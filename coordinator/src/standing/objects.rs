@@ -10,7 +10,7 @@ use lamma_protocol::internal::OperatorInput;
 use super::Standing;
 use super::api::{Rejection, State};
 use super::store::{Key, Open};
-use crate::understand::Understanding;
+use crate::mission::understand::Understanding;
 
 impl Standing {
     pub(super) fn ground_goals(&self, mission: &Open) -> Result<Vec<GroundCondition>, InterpretError> {
@@ -73,8 +73,7 @@ impl Standing {
         let (name, team) = (Name::new(text), self.core.team());
         let refuse = |why: String| Err(Rejection::BadRequest(format!("{text} cannot be removed: {why}")));
         if !team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name) {
-            let hint =
-                lamma_domains::nearest::hint(text, team.objects.iter().map(|object| object.name.as_str()));
+            let hint = super::robots::hint(text, team.objects.iter().map(|object| &object.name));
             return Err(Rejection::NotFound(format!("the world has no object {text:?}{hint}")));
         }
         if let Some(mission) = self.store.submitted().find(|mission| mission.names(&name)) {

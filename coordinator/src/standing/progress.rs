@@ -10,7 +10,7 @@ use super::admission::age;
 use super::api::{Notice, State};
 use super::deadlines::lateness;
 use super::store::Key;
-use crate::result::OutcomeKind;
+use crate::mission::result::OutcomeKind;
 
 #[derive(Clone, Debug)]
 struct PlannedStep {

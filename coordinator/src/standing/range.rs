@@ -9,8 +9,8 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, GroundAtom, Signature};
 use lamma_planner::{Limits, Outcome, SearchOptions, WorldState, ground, solve};
 
-use crate::problem::joint_problem;
 use crate::team::Team;
+use crate::team::problem::joint_problem;
 
 const REFILLED: &str = "lamma-refilled";
 const EXPANSIONS: u64 = 20_000;

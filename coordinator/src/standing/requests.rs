@@ -10,8 +10,8 @@ use super::Standing;
 use super::api::{Answer, Notice, Objective, Rejection, Request, State, Submission, Ticket};
 use super::store::MAX_OPEN;
 use crate::machine::service::Activity;
-use crate::problem::joint_problem;
-use crate::understand::Understanding;
+use crate::mission::understand::Understanding;
+use crate::team::problem::joint_problem;
 
 const MAX_ID_BYTES: usize = 128;
 const MAX_TEXT_BYTES: usize = 16 << 10;

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_domains::nearest;
-use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::{Name, suggest};
 use lamma_planner::WorldState;
 use lamma_protocol::AgentId;
 
@@ -146,7 +145,7 @@ impl Standing {
         let (team, agents) = (self.core.team(), self.agents());
         let name_of = |agent: &AgentId| team.members[agent.index()].name.as_str();
         let Some(&agent) = agents.iter().find(|agent| name_of(agent).eq_ignore_ascii_case(robot)) else {
-            let hint = nearest::hint(robot, agents.iter().map(name_of));
+            let hint = hint(robot, agents.iter().map(|agent| &team.members[agent.index()].name));
             return Err(Rejection::NotFound(format!("the world has no robot {robot:?}{hint}")));
         };
         if on {
@@ -176,4 +175,9 @@ impl Standing {
         self.journalled.duty_changed = true;
         self.scheduling.stale = true;
     }
+}
+
+/// The end of a message about an unknown name.
+pub(super) fn hint<'a>(unknown: &str, known: impl IntoIterator<Item = &'a Name>) -> String {
+    suggest::nearest(unknown, known).map(|name| format!("; did you mean `{name}`?")).unwrap_or_default()
 }

@@ -11,7 +11,7 @@ use super::lineup::Lineup;
 use super::store::{Hold, Key, Open, idle_key};
 use crate::auction::KeptStep;
 use crate::machine::service::Round;
-use crate::result::OutcomeKind;
+use crate::mission::result::OutcomeKind;
 
 /// How long several missions may be planned for together. One alone has the team's time limit.
 const SHARED_PLANNING_MS: u64 = 10_000;

@@ -11,7 +11,7 @@ use super::api::State;
 use super::lineup::Lineup;
 use super::store::{Key, Open};
 use crate::machine::service::Activity;
-use crate::result::OutcomeKind;
+use crate::mission::result::OutcomeKind;
 
 /// Missions that run at once for each robot, and the bounds on their number.
 const RUNNING_PER_ROBOT: usize = 2;

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use super::api::{MissionStatus, State, Submission};
 use crate::auction::KeptStep;
-use crate::result::OutcomeKind;
-use crate::understand::Understanding;
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::Understanding;
 
 /// Missions that may be open at once.
 pub const MAX_OPEN: usize = 1_000;

@@ -8,14 +8,14 @@ use lamma_planner::WorldState;
 use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 
-use crate::allocation::{Cut, NoAllocation};
 use crate::auction::{Planned, Request, Scope};
-use crate::bans::Ban;
 use crate::job::CoordinatorJob;
+use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
-use crate::phase::Phase;
-use crate::result::OutcomeKind;
+use crate::mission::bans::Ban;
+use crate::mission::result::OutcomeKind;
+use crate::plan::allocation::{Cut, NoAllocation};
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
 const RESERVE: Duration = Duration::from_secs(1);

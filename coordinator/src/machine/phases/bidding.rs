@@ -6,9 +6,9 @@ use lamma_protocol::message::{Order, Package, PlanResult};
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::auction::{Addressed, Auction, Progress, Request, Stage};
+use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
+use crate::machine::work::Task;
 use crate::machine::{Coordinator, Objective};
-use crate::phase::{Awaited, Bidding, CancelOnDrop, Phase};
-use crate::work::Task;
 
 /// How long a robot may plan for one round.
 const PLAN_MS: u64 = 60_000;

@@ -2,13 +2,13 @@
 
 use lamma_planner::WorldState;
 
-use crate::allocation::Allocation;
 use crate::job::{CombineInput, CoordinatorJob};
 use crate::machine::Coordinator;
-use crate::merge::Merger;
-use crate::phase::Phase;
-use crate::result::OutcomeKind;
-use crate::shorten::{Combined, Shorten};
+use crate::machine::phase::Phase;
+use crate::mission::result::OutcomeKind;
+use crate::optimise::shorten::{Combined, Shorten};
+use crate::plan::allocation::Allocation;
+use crate::plan::merge::Merger;
 
 impl Coordinator {
     /// The job of combining the allocated plans from this state, if they can be taken one after the other.

@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::message::EventKind;
 
-use crate::bans::in_words;
-use crate::combine::world_state;
 use crate::machine::Coordinator;
-use crate::method::Steps;
 use crate::mission::Mission;
-use crate::result::OutcomeKind;
-use crate::understand::{Understanding, Understood};
+use crate::mission::bans::in_words;
+use crate::mission::method::Steps;
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::{Understanding, Understood};
+use crate::plan::team_plan::world_state;
 
 impl Coordinator {
     pub(crate) fn understood(&mut self, understood: Understood) {

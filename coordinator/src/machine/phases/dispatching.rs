@@ -5,13 +5,13 @@ use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::StepIndex;
 use lamma_protocol::message::{EventKind, Order};
 
-use crate::allocation::Allocation;
-use crate::bans::deadlines;
-use crate::combine::{TeamPlan, TimedStep};
 use crate::machine::Coordinator;
+use crate::machine::phase::{Following, Phase};
+use crate::mission::bans::deadlines;
 use crate::mission::deadlines::late;
-use crate::phase::{Following, Phase};
-use crate::result::OutcomeKind;
+use crate::mission::result::OutcomeKind;
+use crate::plan::allocation::Allocation;
+use crate::plan::team_plan::{TeamPlan, TimedStep};
 
 impl Coordinator {
     /// Everything that shall hold at the end.

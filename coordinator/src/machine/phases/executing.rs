@@ -4,10 +4,10 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::message::EventKind;
 use lamma_protocol::{AgentId, StepIndex};
 
-use crate::combine::{TeamPlan, TimedStep};
 use crate::machine::Coordinator;
-use crate::phase::{Following, Phase};
-use crate::result::{ActionResult, OutcomeKind};
+use crate::machine::phase::{Following, Phase};
+use crate::mission::result::{ActionResult, OutcomeKind};
+use crate::plan::team_plan::{TeamPlan, TimedStep};
 
 impl Coordinator {
     /// Tells what was applied, and notices the end and refusals.

@@ -6,13 +6,13 @@ use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::Objective;
 
 use crate::machine::Coordinator;
+use crate::machine::phase::Phase;
 use crate::mission::deadlines::late;
-use crate::phase::Phase;
-use crate::result::{
+use crate::mission::result::{
     ActionResult, FullResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult,
     SubtaskResult, UnderstoodResult,
 };
-use crate::understand::ScoreGoal;
+use crate::mission::understand::ScoreGoal;
 
 impl Coordinator {
     pub(crate) fn finish(&mut self, kind: OutcomeKind, reason: Option<String>) {

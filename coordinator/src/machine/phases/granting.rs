@@ -7,12 +7,12 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use crate::auction::KeptStep;
-use crate::combine::{TeamPlan, TimedStep};
 use crate::job::CoordinatorJob;
+use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};
-use crate::method::Steps;
-use crate::phase::Phase;
-use crate::result::OutcomeKind;
+use crate::mission::method::Steps;
+use crate::mission::result::OutcomeKind;
+use crate::plan::team_plan::{TeamPlan, TimedStep};
 
 /// Plans that may follow the first, beside one for each lost robot.
 const MAX_REPLANS: u32 = 24;

@@ -9,11 +9,11 @@ use lamma_protocol::AgentId;
 use lamma_protocol::message::{EventKind, Share};
 
 use crate::machine::Coordinator;
+use crate::machine::phase::Phase;
 use crate::mission::Mission;
-use crate::phase::Phase;
-use crate::result::OutcomeKind;
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::Understanding;
 use crate::team::Team;
-use crate::understand::Understanding;
 
 impl Coordinator {
     pub(crate) fn try_leave_joining(&mut self) {

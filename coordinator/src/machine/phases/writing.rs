@@ -5,13 +5,13 @@ use lamma_pddl::ast::Condition;
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Refusal;
 
-use crate::allocation::{Allocation, PackageSpec};
+use crate::baselines::written::{NotWritten, WriteInput, Written, WrittenPlan};
 use crate::job::CoordinatorJob;
 use crate::machine::Coordinator;
-use crate::method::Steps;
-use crate::phase::{Following, Phase};
-use crate::result::OutcomeKind;
-use crate::written::{NotWritten, WriteInput, Written, WrittenPlan};
+use crate::machine::phase::{Following, Phase};
+use crate::mission::method::Steps;
+use crate::mission::result::OutcomeKind;
+use crate::plan::allocation::{Allocation, PackageSpec};
 
 impl Coordinator {
     /// Asks the model for the plan: of these sub-tasks, or of the instruction as it is.
@@ -59,7 +59,7 @@ impl Coordinator {
     pub(crate) fn write_as_allocated(&mut self, allocation: Allocation) {
         let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
         let robots = |s| allocation.members_of(s).into_iter().map(|m| self.name_of(AgentId(m as u16)));
-        let part = |(s, subgoal): (usize, &crate::understand::Subgoal)| Allotted {
+        let part = |(s, subgoal): (usize, &crate::mission::understand::Subgoal)| Allotted {
             text: subgoal.text.clone(),
             robots: robots(s).collect(),
         };

@@ -1,0 +1,7 @@
+//! Released items that no command uses. They keep working at their old paths, and no other module imports them.
+#![allow(deprecated, reason = "these items build on each other")]
+
+pub(crate) mod assign;
+pub(crate) mod bans;
+pub(crate) mod problem;
+pub(crate) mod split;

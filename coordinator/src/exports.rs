@@ -1,0 +1,103 @@
+//! The public paths of items that lie in private folders. Code of this crate names the folders instead.
+
+/// What the allocator is asked, and what it answers.
+pub mod allocation {
+    pub use crate::plan::allocation::*;
+}
+
+/// Assignment of work with known costs.
+pub mod assign {
+    pub use crate::compat::assign::*;
+}
+
+/// Why a robot was given a part of a sub-task.
+pub mod award {
+    pub use crate::plan::award::*;
+}
+
+/// Prohibitions.
+pub mod bans {
+    pub use crate::compat::bans::*;
+    pub use crate::mission::bans::*;
+}
+
+/// Lower bounds of the makespan.
+pub mod bound {
+    pub use crate::proof::bound::*;
+}
+
+/// The team's plan, ready to be handed out.
+pub mod combine {
+    pub use crate::plan::team_plan::*;
+}
+
+/// From an instruction to sub-goals in PDDL.
+pub mod decompose {
+    pub use crate::household::decompose::*;
+    pub use crate::language::world::*;
+    pub use crate::mission::instruction::*;
+}
+
+/// A household's team.
+pub mod house {
+    pub use crate::household::team::*;
+}
+
+/// Planning for the whole team at once.
+pub mod joint {
+    pub use crate::optimise::joint::*;
+}
+
+/// Robots' plans, one after the other.
+pub mod merge {
+    pub use crate::plan::merge::*;
+}
+
+/// Ways from an instruction to a plan.
+pub mod method {
+    pub use crate::mission::method::*;
+}
+
+/// The independent parts of a goal.
+pub mod parts {
+    pub use crate::mission::parts::{condition_from, independent_parts};
+}
+
+/// PDDL problems from the state of the world.
+pub mod problem {
+    pub use crate::compat::problem::*;
+    pub use crate::team::problem::joint_problem;
+}
+
+/// The result of a run.
+pub mod result {
+    pub use crate::mission::result::*;
+}
+
+/// Central improvement of a plan.
+pub mod shorten {
+    pub use crate::optimise::shorten::*;
+}
+
+/// A joint plan, cut where robots hand over.
+pub mod split {
+    pub use crate::compat::split::*;
+    pub use crate::mission::parts::condition_of;
+    pub use crate::team::problem::team_plan;
+}
+
+/// Plans with durations, numbers or timed literals.
+pub mod timed {
+    pub use crate::optimise::temporal::plan_jointly;
+    pub use crate::plan::timed::*;
+}
+
+/// Sub-goals, and the goal that an outcome is judged by.
+pub mod understand {
+    pub use crate::mission::understand::*;
+}
+
+/// Plans that a language model has written.
+pub mod written {
+    pub use crate::baselines::written::*;
+}

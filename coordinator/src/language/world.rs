@@ -1,0 +1,110 @@
+//! Decomposes an instruction in any PDDL world.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::AtomicBool;
+
+use lamma_lm::world::{Interpretation, Meaning, Vocabulary, WorldRequest};
+use lamma_lm::{LanguageModel, Script};
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::internal::Constraint;
+
+use super::author::Author;
+use crate::baselines::written::{NotWritten, WriteInput};
+use crate::mission::bans::Ban;
+use crate::mission::instruction::Instruction;
+use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
+
+/// Reads an instruction with a chat model or, if the model is the built-in one, with the name matcher.
+pub fn in_world(
+    model: &mut dyn LanguageModel,
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    instruction: &Instruction,
+    cancel: &AtomicBool,
+) -> Understood {
+    let Instruction { text, assume, deadline } = instruction;
+    let request = WorldRequest { vocabulary, facts, instruction: text, assume: *assume, deadline: *deadline };
+    match model.interpret(&request, cancel) {
+        Ok(Interpretation::Understood(meaning)) => Understood::Yes(understanding(meaning)),
+        Ok(Interpretation::Clarify(question)) => Understood::Ask(question),
+        Err(error) => error.into(),
+    }
+}
+
+fn understanding(meaning: Meaning) -> Understanding {
+    let (mut subgoals, mut groups) = (Vec::new(), Vec::new());
+    for (number, step) in (1..).zip(&meaning.steps) {
+        let robots: Vec<String> = step.robots.iter().map(Name::to_string).collect();
+        let shares_clause = meaning.steps.iter().filter(|other| other.text == step.text).nth(1).is_some();
+        if step.lasting {
+            let item = GoalItem { text: step.goal.to_string(), condition: step.goal.clone() };
+            groups.push(GoalGroup { items: vec![item], joint: step.goal.clone() });
+        }
+        subgoals.push(Subgoal {
+            id: format!("s{number}"),
+            text: if shares_clause { format!("{}: {}", step.text, step.goal) } else { step.text.clone() },
+            goal: step.goal.clone(),
+            after: step.after.clone(),
+            lasting: step.lasting,
+            advice: if robots.is_empty() {
+                step.allocated.iter().map(Name::to_string).collect()
+            } else {
+                robots.clone()
+            },
+            meant_for: robots,
+            words: Vec::new(),
+        });
+    }
+    let deadlines =
+        meaning.steps.iter().filter_map(|step| Some(Constraint::Within(step.deadline?, step.goal.clone())));
+    let constraints = deadlines.chain(meaning.invariants.iter().cloned().map(Constraint::Always));
+    let forbidden = meaning.forbidden.iter().map(|ban| Ban::matching(ban.action.as_str(), &ban.args));
+    let bans = forbidden.chain(constraints.map(|constraint| Ban::keeping(&constraint))).collect();
+    Understanding { subgoals, goal: ScoreGoal { groups }, assumptions: meaning.assumptions, bans }
+}
+
+/// The [`Author`] for one instruction in any world.
+pub struct WorldAuthor {
+    vocabulary: Vocabulary,
+    instruction: Instruction,
+    model: Box<dyn LanguageModel>,
+}
+
+impl WorldAuthor {
+    /// `model` is what [`lamma_lm::from_spec`] returns.
+    pub fn new(vocabulary: Vocabulary, instruction: Instruction, model: Box<dyn LanguageModel>) -> Self {
+        Self { vocabulary, instruction, model }
+    }
+}
+
+impl Author for WorldAuthor {
+    fn understand(&mut self, facts: BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Understood {
+        in_world(self.model.as_mut(), &self.vocabulary, &facts, &self.instruction, cancel)
+    }
+
+    fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
+        self.model.object(why);
+        self.understand(facts, cancel)
+    }
+
+    fn order(
+        &mut self,
+        plans: &[String],
+        check: &dyn Fn(&[Vec<usize>]) -> Vec<String>,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<Vec<usize>>, String> {
+        self.model.order(plans, check, self.instruction.deadline, cancel).map_err(|error| error.to_string())
+    }
+
+    fn write(
+        &mut self,
+        _: &WriteInput,
+        _: &dyn Fn(&Script) -> Vec<String>,
+        _: &AtomicBool,
+    ) -> Result<Script, NotWritten> {
+        Err(NotWritten::Failed(
+            "methods without a planner run only in the household; use --method lamma-p".into(),
+        ))
+    }
+}

@@ -1,0 +1,343 @@
+//! The coordinator's state machine.
+//!
+//! Every input first changes what is known (roster, world view); then [`Coordinator::advance`] looks at
+//! what is known and takes every transition that has become possible. Nothing depends on having seen a
+//! message at the right moment, which is what makes lost and repeated messages harmless.
+
+mod absence;
+mod attempts;
+mod deadline;
+mod drive;
+mod loss;
+mod memory;
+mod objects;
+mod options;
+pub(crate) mod phase;
+mod phases;
+mod publish;
+mod record;
+mod returning;
+pub(crate) mod service;
+pub(crate) mod state;
+mod stopwatch;
+pub(crate) mod work;
+
+use std::sync::{Arc, OnceLock};
+
+use lamma_pddl::Timing;
+use lamma_pddl::ast::Metric;
+use lamma_planner::MakespanLimits;
+use lamma_planner::interpreter::Interpreter;
+use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::internal::Payload;
+use lamma_protocol::liveness::Liveness;
+use lamma_protocol::message::{EventKind, Report};
+use lamma_protocol::{AgentId, Input, JobId, Output, Revision, Tick};
+
+use crate::fleet::Fleet;
+use crate::fleet::patience::Patience;
+use crate::job::CoordinatorDone;
+use crate::machine::phase::Phase;
+use crate::machine::state::MissionState;
+use crate::machine::work::{Done, WorkDone};
+use crate::mission::Mission;
+use crate::mission::method::Method;
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::{ScoreGoal, Understanding};
+use crate::plan::allocation::AllocationRule;
+use crate::team::Team;
+pub use drive::Responsive;
+use memory::Journalling;
+pub use options::{Objective, Options, Recovery};
+use publish::Outbox;
+
+/// What a coordinator is born with.
+#[derive(Clone, Debug)]
+pub struct CoordinatorConfig {
+    /// The team.
+    pub team: Arc<Team>,
+    /// What is wanted, and the way to a plan for it.
+    pub mission: Mission,
+    /// What the outcome is judged by, when it is not what was understood (a benchmark's own goal).
+    pub score: Option<ScoreGoal>,
+    /// The best makespan known for the task and the robot-steps it needs, for Eff and RU. Without it the
+    /// first plan is the reference.
+    pub reference: Option<(f64, f64)>,
+    /// The way from the instruction to a plan.
+    pub method: Method,
+    /// Who decides which robot gets a sub-task.
+    pub rule: AllocationRule,
+    /// Stop when the plan is combined.
+    pub solve_only: bool,
+    /// Bound of each of the coordinator's searches, in expanded states.
+    pub expansions: u64,
+    /// What may be spent on a shorter plan and on the proof of how short it can be.
+    pub makespan: MakespanLimits,
+    /// When to give up.
+    pub time_limit_ms: u64,
+    /// How long the simulator takes for a time step, in milliseconds: nobody is late before that.
+    pub step_ms: u64,
+    /// How long the others are waited for.
+    pub patience: Patience,
+}
+
+/// The coordinator.
+pub struct Coordinator {
+    pub(crate) config: CoordinatorConfig,
+    pub(crate) options: Options,
+    pub(crate) interpreter: Interpreter,
+    pub(crate) timing: Arc<Timing>,
+    /// Built when an executor's durative step is first seen.
+    timed: OnceLock<Option<TimedInterpreter>>,
+    pub(crate) metric: Option<Metric>,
+    pub(crate) fleet: Fleet,
+    pub(crate) mission: MissionState,
+    pub(crate) phase: Phase,
+    pub(crate) outbox: Outbox,
+    pub(crate) journal: Journalling,
+    pub(crate) now: Tick,
+}
+
+impl CoordinatorConfig {
+    /// What is known to be wanted from the start.
+    fn understanding(&self) -> Option<Understanding> {
+        let given = self.mission.understanding();
+        if self.method.divide { given } else { given.map(Understanding::undivided) }
+    }
+}
+
+impl Coordinator {
+    /// A coordinator that waits for its team. Errors if the team's domain does not make sense.
+    pub fn new(config: CoordinatorConfig) -> Result<Self, String> {
+        let interpreter = config.team.interpreter().map_err(|e| e.to_string())?;
+        let members = config.team.members.len();
+        Ok(Coordinator {
+            interpreter,
+            options: Options::default(),
+            timing: Arc::default(),
+            timed: OnceLock::new(),
+            metric: None,
+            fleet: Fleet::new(members),
+            mission: MissionState::new(config.understanding()),
+            phase: Phase::Joining,
+            outbox: Outbox::new(members),
+            journal: Journalling::default(),
+            now: Tick(0),
+            config,
+        })
+    }
+
+    /// Sets the options, after [`Coordinator::new`] or [`Coordinator::resume`] and before the first input.
+    #[must_use]
+    pub fn with_options(self, options: Options) -> Self {
+        Coordinator { options, ..self }
+    }
+
+    /// Sets the durative actions and timed literals of the team's task, before the first input.
+    #[must_use]
+    pub fn with_timing(self, timing: Timing) -> Self {
+        Coordinator { timing: Arc::new(timing), ..self }
+    }
+
+    /// Sets the problem's metric, before the first input.
+    #[must_use]
+    pub fn with_metric(self, metric: Option<Metric>) -> Self {
+        Coordinator { metric, ..self }
+    }
+
+    /// The result as JSON, once the run is over.
+    pub fn result(&self) -> Option<&str> {
+        self.mission.result.as_deref()
+    }
+
+    /// The phase, for people and tests.
+    pub fn phase(&self) -> &'static str {
+        self.phase.label()
+    }
+
+    pub(crate) fn name_of(&self, agent: AgentId) -> String {
+        self.config
+            .team
+            .members
+            .get(agent.index())
+            .map_or_else(|| agent.0.to_string(), |m| m.name.to_string())
+    }
+
+    /// Takes the phase out to work on it; [`Coordinator::put_phase`] must follow.
+    pub(crate) fn take_phase(&mut self) -> Phase {
+        std::mem::replace(&mut self.phase, Phase::Finished)
+    }
+
+    pub(crate) fn put_phase(&mut self, phase: Phase) {
+        self.phase = phase;
+    }
+}
+
+impl Coordinator {
+    pub(crate) fn enter(&mut self, phase: Phase) {
+        self.cancel_job();
+        self.mission.stopwatch.enter(self.now, &phase);
+        if let Phase::Executing(following) = std::mem::replace(&mut self.phase, phase) {
+            self.mission.closing = Some(following.plan);
+        }
+        self.journal.dirty = true;
+        if !matches!(self.phase, Phase::Granting) {
+            self.event(EventKind::Phase, self.phase.label());
+        }
+    }
+
+    pub(crate) fn cancel_job(&mut self) {
+        if let Phase::Decomposing(job) | Phase::Combining(job, _) | Phase::Writing(job, _) = &self.phase {
+            self.outbox.outputs.push_back(Output::Cancel(*job));
+        }
+    }
+
+    /// Takes every transition that what is known allows.
+    pub(crate) fn advance(&mut self) {
+        loop {
+            let before = std::mem::discriminant(&self.phase);
+            let epoch = self.fleet.epoch;
+            match &self.phase {
+                Phase::Joining => self.try_leave_joining(),
+                Phase::Granting => self.try_leave_granting(),
+                Phase::Bidding(_) => self.collect_bids(),
+                Phase::Executing(_) => self.follow(),
+                Phase::Decomposing(_)
+                | Phase::Combining(..)
+                | Phase::Writing(..)
+                | Phase::Waiting
+                | Phase::Idle
+                | Phase::Finished => return,
+            }
+            if before == std::mem::discriminant(&self.phase) && epoch == self.fleet.epoch {
+                return;
+            }
+        }
+    }
+
+    fn message(&mut self, revision: Revision, payload: Payload) {
+        if matches!(payload, Payload::Stop | Payload::Liveness(_)) {
+            if self.fleet.commanded.is_some_and(|seen| revision <= seen) {
+                return;
+            }
+            self.fleet.commanded = Some(revision);
+        }
+        match payload {
+            Payload::Stop => self.stop(),
+            Payload::Liveness(liveness) => self.liveness(liveness),
+            Payload::Report(agent, report) => self.report(agent, revision, report),
+            Payload::FactTable { facts, objects } => {
+                if self.fleet.view.learn(&facts, objects) {
+                    self.follow_objects();
+                }
+            }
+            _ => {
+                self.outbox.outputs.push_back(Output::Log("a message that is not for the coordinator".into()))
+            }
+        }
+    }
+
+    fn stop(&mut self) {
+        // A standing team's missions stay open.
+        if !self.fleet.standing {
+            if !matches!(self.phase, Phase::Finished) {
+                self.finish(OutcomeKind::GaveUp, Some("interrupted".into()));
+            }
+            self.say_outcome();
+        }
+        self.outbox.outputs.push_back(Output::Finish);
+    }
+
+    fn liveness(&mut self, Liveness { dead, paused, .. }: Liveness) {
+        let dead: Vec<AgentId> = dead.into_iter().collect();
+        self.fleet.roster.declare_dead(&dead);
+        let mut news = false;
+        for agent in dead {
+            news |= self.lose(agent, "has died");
+        }
+        for agent in self.fleet.roster.declare_paused(paused) {
+            news |= self.lose(agent, "is paused");
+        }
+        if news {
+            self.after_loss();
+        }
+    }
+
+    pub(crate) fn report(&mut self, agent: AgentId, revision: Revision, report: Report) {
+        if let Phase::Bidding(bidding) = &mut self.phase {
+            bidding.asked.entry(agent).and_modify(|heard| *heard = self.now);
+        }
+        let news = self.fleet.roster.report(agent) != Some(&report);
+        if self.fleet.roster.hear(agent, revision, report.clone()) && news {
+            self.write_heard(self.name_of(agent), &report);
+        }
+        let broken = self.fleet.roster.report(agent).and_then(|report| report.broken.clone());
+        if let Some(why) = broken.filter(|_| self.fleet.standing)
+            && self.lose(agent, format!("cannot work: {why}"))
+        {
+            self.after_loss();
+        }
+    }
+
+    pub(crate) fn done(&mut self, job: JobId, done: CoordinatorDone) {
+        match (&self.phase, done) {
+            (Phase::Decomposing(id), CoordinatorDone::Understood(understood)) if *id == job => {
+                self.understood(*understood);
+            }
+
+            (Phase::Combining(id, _), CoordinatorDone::Combined(plan)) if *id == job => self.combined(plan),
+
+            (Phase::Writing(id, _), CoordinatorDone::Written(plan)) if *id == job => {
+                self.plan_written(plan.map(|plan| *plan));
+            }
+            // The answer to a question that is no longer asked.
+            (
+                _,
+                CoordinatorDone::Understood(_)
+                | CoordinatorDone::Allocated(_)
+                | CoordinatorDone::Combined(_)
+                | CoordinatorDone::PlannedJointly(_)
+                | CoordinatorDone::Written(_),
+            ) => {}
+        }
+    }
+}
+
+impl Coordinator {
+    pub(crate) fn input(&mut self, now: Tick, input: Input<'_, WorkDone>) {
+        self.now = now;
+        if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
+            self.fleet.active_at = now;
+        }
+        match input {
+            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
+                Some(payload) => self.message(envelope.revision, payload),
+                None => self.outbox.outputs.push_back(Output::Log(format!("unexpected message on {topic}"))),
+            },
+            Input::Frame(frame) => {
+                if self.fleet.view.see(&frame) {
+                    self.fleet.seen_at = now;
+                }
+                self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
+            }
+            Input::Done(job, WorkDone(Done::Job(done))) => self.done(job, done),
+            Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
+            // Only a standing team asks for it, and takes the answer itself.
+            Input::Done(_, WorkDone(Done::Alone(_))) => {}
+            Input::Timeout => self.timeout(),
+            // Certainty comes from the supervisor and from progress.
+            Input::PeerHint(_) => {}
+        }
+        self.welcome_back();
+        self.advance();
+        self.tell_return();
+        if self.outbox.untold {
+            self.say_outcome();
+        }
+        self.keep();
+    }
+
+    pub(crate) fn next_timeout(&self) -> Option<Tick> {
+        [Some(self.outbox.repeat_at), self.phase_deadline(), self.time_limit()].into_iter().flatten().min()
+    }
+}

@@ -1,0 +1,102 @@
+//! The state of the work in hand.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_planner::WorldState;
+use lamma_protocol::Tick;
+use lamma_protocol::message::Act;
+use serde::{Deserialize, Serialize};
+
+use super::stopwatch::Stopwatch;
+use crate::auction::{KeptStep, LeftOut};
+use crate::plan::team_plan::TeamPlan;
+
+use crate::baselines::written::Written;
+use crate::mission::result::{ActionResult, Details, FaultResult};
+use crate::mission::understand::Understanding;
+
+/// Goal, budget and progress of what the team works on. The fields are keys of the journal: a new one needs
+/// `#[serde(default)]`.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct MissionState {
+    pub understanding: Option<Understanding>,
+    /// The members that serve each sub-goal.
+    pub who: BTreeMap<usize, Vec<usize>>,
+    pub lower_bound: Option<f64>,
+    /// Makespan and busy time of the first plan.
+    pub first_plan: Option<(f64, f64)>,
+    /// The steps applied in closed epochs.
+    pub history: Vec<ActionResult>,
+    /// The logical time at which this epoch's plan starts.
+    #[serde(default)]
+    pub plan_start: f64,
+    pub faults: Vec<FaultResult>,
+    pub recoveries: Vec<FaultResult>,
+    pub stopwatch: Stopwatch,
+    /// Intermediate sub-goals that have been reached.
+    pub reached_on_the_way: BTreeSet<usize>,
+    /// What is left of the last plan, until there is a new one.
+    #[serde(default)]
+    pub kept: Vec<KeptStep>,
+    /// What the current plan does not reach.
+    #[serde(default)]
+    pub left_out: Vec<LeftOut>,
+    /// The facts of the goal that it does reach, if it leaves out any.
+    #[serde(default)]
+    pub expected: usize,
+    /// What is left of a plan that a model wrote.
+    pub written: Option<Written>,
+    pub replans: u32,
+    /// How often in a row each ground action has failed.
+    #[serde(default)]
+    pub failures: BTreeMap<String, u32>,
+    /// Ground actions that keep failing, which plans must avoid.
+    #[serde(default)]
+    pub forbidden: BTreeSet<Act>,
+    /// How often the language model was asked again.
+    #[serde(default)]
+    pub refined: u32,
+    #[serde(default)]
+    pub details: Details,
+    /// The result as JSON, once there is one.
+    pub result: Option<String>,
+    /// When the time limit began to run.
+    #[serde(default)]
+    pub began: Tick,
+    /// Where the plan leads, when it is not carried out.
+    #[serde(skip)]
+    pub planned_state: Option<WorldState>,
+    /// The plan of the epoch that is being closed.
+    #[serde(skip)]
+    pub closing: Option<TeamPlan>,
+}
+
+impl MissionState {
+    pub fn new(understanding: Option<Understanding>) -> Self {
+        MissionState {
+            understanding,
+            who: BTreeMap::new(),
+            lower_bound: None,
+            first_plan: None,
+            history: Vec::new(),
+            faults: Vec::new(),
+            recoveries: Vec::new(),
+            stopwatch: Stopwatch::default(),
+            reached_on_the_way: BTreeSet::new(),
+            kept: Vec::new(),
+            left_out: Vec::new(),
+            expected: 0,
+            written: None,
+            replans: 0,
+            plan_start: 0.0,
+            failures: BTreeMap::new(),
+            forbidden: BTreeSet::new(),
+            refined: 0,
+            details: Details::default(),
+            result: None,
+            began: Tick(0),
+            planned_state: None,
+            closing: None,
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! What a coordinator is there for, and the way from there to a plan.
+
+pub(crate) mod bans;
+pub(crate) mod deadlines;
+pub(crate) mod instruction;
+pub(crate) mod method;
+pub(crate) mod parts;
+pub(crate) mod result;
+pub(crate) mod text;
+pub(crate) mod understand;
+
+use std::collections::BTreeMap;
+
+use lamma_bidding::schema::{atoms, conjuncts};
+use lamma_pddl::ast::{Condition, Term};
+
+use understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding};
+
+/// What is wanted, and how the coordinator comes to a plan for it.
+#[derive(Clone, Debug)]
+pub enum Mission {
+    /// Sub-tasks are allocated, planned by each robot on its own and combined: the paper's way. Without an
+    /// understanding the language model is asked for one.
+    Divide(Option<Understanding>),
+    /// An MA-PDDL task that the coordinator knows. It is auctioned too, and falls back on joint search sooner.
+    Joint(Understanding),
+    /// The same, but the coordinator knows nothing except the names: the agents, who trust it, tell it their
+    /// parts when they join.
+    JointAsTold,
+}
+
+impl Mission {
+    /// What is known to be wanted from the start.
+    pub(crate) fn understanding(&self) -> Option<Understanding> {
+        match self {
+            Mission::Divide(given) => given.clone(),
+            Mission::Joint(understanding) => Some(understanding.clone()),
+            Mission::JointAsTold => None,
+        }
+    }
+}
+
+impl Understanding {
+    /// A goal with a sub-task for each conjunct. Facts with the same first argument stay together.
+    pub fn of_parts(goal: &Condition) -> Self {
+        let whole = Understanding::of_goal(goal);
+        let (mut parts, mut part_of): (Vec<Vec<Condition>>, _) = (Vec::new(), BTreeMap::new());
+        for conjunct in conjuncts(goal) {
+            let subject = atoms(conjunct).next().and_then(|atom| atom.args.first());
+            let subject = subject.filter(|term| matches!(term, Term::Constant(_)));
+            let at = subject.map_or(parts.len(), |subject| *part_of.entry(subject).or_insert(parts.len()));
+            parts.resize(parts.len().max(at + 1), Vec::new());
+            parts[at].push(conjunct.clone());
+        }
+        let subgoals = parts.into_iter().zip(1..).map(|(part, number)| {
+            let goal = <[_; 1]>::try_from(part).map_or_else(Condition::And, |[only]| only);
+            Subgoal {
+                id: format!("s{number}"),
+                text: goal.to_string(),
+                goal,
+                after: Vec::new(),
+                lasting: true,
+                advice: Vec::new(),
+                meant_for: Vec::new(),
+                words: Vec::new(),
+            }
+        });
+        Understanding { subgoals: subgoals.collect(), ..whole }
+    }
+
+    /// A goal as one task of the whole team; each of its conjuncts counts as a fact of the goal.
+    pub fn of_goal(goal: &Condition) -> Self {
+        let mut conjuncts = Vec::new();
+        let mut open = vec![goal];
+        while let Some(condition) = open.pop() {
+            match condition {
+                Condition::And(parts) => open.extend(parts.iter().rev()),
+                other => conjuncts.push(other.clone()),
+            }
+        }
+        let group = |condition: Condition| GoalGroup {
+            items: vec![GoalItem { text: condition.to_string(), condition: condition.clone() }],
+            joint: condition,
+        };
+        let subgoal = Subgoal {
+            id: "s1".into(),
+            text: "the goal of the task".into(),
+            goal: goal.clone(),
+            after: Vec::new(),
+            lasting: true,
+            advice: Vec::new(),
+            meant_for: Vec::new(),
+            words: Vec::new(),
+        };
+        Understanding {
+            subgoals: vec![subgoal],
+            goal: ScoreGoal { groups: conjuncts.into_iter().map(group).collect() },
+            assumptions: Vec::new(),
+            bans: Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! What no plan can do: unreachable goals with their reasons, and lower bounds.
+
+pub(crate) mod bound;
+pub(crate) mod reason;
+pub(crate) mod relaxation;
+mod travel_bound;

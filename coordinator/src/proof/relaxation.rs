@@ -1,0 +1,169 @@
+//! A quick proof that a goal is unreachable, for teams too large to be grounded.
+//!
+//! The task is relaxed: deletes, changing numbers and time are ignored, and a negative condition counts as true unless
+//! it is static. Robots that look alike are merged into one, and so are objects that the goal has nothing to do with.
+//! Every plan maps to a plan of the relaxed task, so what is unreachable there is unreachable.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_bidding::schema::{conjuncts, effects, functions, named_objects, objects_in, tests};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
+use lamma_pddl::durative::Moment;
+use lamma_planner::{GroundLimits, ground, hmax_unit};
+
+use crate::plan::focus::{Focus, problem};
+use crate::plan::model::Model;
+
+/// The largest relaxed task that is grounded, in instances of actions and effects.
+const INSTANCES: usize = 1_000_000;
+
+/// True proves that no plan in which only the `acting` members act reaches the goal. False proves nothing.
+pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, acting: &[usize]) -> bool {
+    let relax = Relax(model);
+    let (mut domain, skills) = model.team.joint(acting);
+    domain.actions = domain.actions.iter().flat_map(|action| relax.action(action)).collect();
+    domain.axioms.iter_mut().for_each(|axiom| axiom.body = relax.condition(&axiom.body, true));
+    let mut problem = problem(model, &model.start, &relax.condition(goal, true), &BTreeSet::new());
+    problem.init.extend(skills.into_iter().map(Init::Fact));
+    // Only objects are merged that agree in all that the relaxed task tests exactly.
+    let mut compared = BTreeSet::new();
+    let conditions =
+        domain.actions.iter().flat_map(|action| effects(&action.effect)).filter_map(|effect| match effect {
+            Effect::When(condition, _) => Some(condition),
+            _ => None,
+        });
+    let conditions = conditions.chain(domain.actions.iter().map(|action| &action.precondition));
+    for test in
+        conditions.chain(domain.axioms.iter().map(|axiom| &axiom.body)).chain([&problem.goal]).flat_map(tests)
+    {
+        if let Condition::Compare(_, left, right) = test {
+            compared.extend([left, right].into_iter().flat_map(functions).map(|term| term.function.clone()));
+        }
+    }
+    problem
+        .init
+        .retain(|item| !matches!(item, Init::Value(function, _) if !compared.contains(&function.predicate)));
+    let mut traits: BTreeMap<&Name, BTreeSet<(&Name, &str)>> = BTreeMap::new();
+    for item in &problem.init {
+        let (atom, value) = match item {
+            Init::Fact(fact) => (fact, ""),
+            Init::Value(function, value) => (function, value.0.as_str()),
+        };
+        if atom.args.len() == 1 && !model.changing.contains(&atom.predicate) {
+            traits.entry(&atom.args[0]).or_default().insert((&atom.predicate, value));
+        }
+    }
+    for object in domain.constants.iter().chain(&problem.objects) {
+        traits.entry(&object.name).or_default().extend(object.types.iter().map(|name| (name, "type")));
+    }
+    let objects = named_objects(goal);
+    let named = &objects_in(&domain) | &objects;
+    let unrelated = focus.unrelated(model, &model.start, &objects, &[]);
+    let (mut first, mut merged) = (BTreeMap::new(), BTreeMap::new());
+    for name in problem.objects.iter().map(|object| &object.name).filter(|name| !named.contains(*name)) {
+        if unrelated.contains(name) || model.member(name).is_some() {
+            merged.insert(name.clone(), Name::clone(first.entry(&traits[name]).or_insert(name)));
+        }
+    }
+    problem.objects.retain(|object| merged.get(&object.name).is_none_or(|into| *into == object.name));
+    for Init::Fact(atom) | Init::Value(atom, _) in &mut problem.init {
+        atom.args.iter_mut().for_each(|arg| *arg = merged.get(arg).unwrap_or(arg).clone());
+    }
+    let task = ground(&domain, &problem, &GroundLimits { instances: INSTANCES, ..GroundLimits::default() });
+    task.is_ok_and(|task| hmax_unit(&task).is_none())
+        || conjuncts(goal).iter().any(|c| stays(model, c, acting))
+}
+
+/// Whether the condition asks that a fact ceases to hold which nothing deletes.
+fn stays(model: &Model, condition: &Condition, acting: &[usize]) -> bool {
+    let Condition::Not(inner) = condition else { return false };
+    let Condition::Atom(atom) = &**inner else { return false };
+    let args = atom.args.iter().map(|(Term::Constant(name) | Term::Variable(name))| name.clone());
+    let fact = GroundAtom::new(atom.predicate.clone(), args);
+    let mut all =
+        acting.iter().flat_map(|&member| model.skills(member)).flat_map(|action| effects(&action.effect));
+    (model.start.facts.contains(&fact) || model.statics.facts.contains(&fact))
+        && model.timing.literals.iter().all(|literal| literal.atom != fact)
+        && !all.any(|effect| matches!(effect, Effect::Delete(deleted) if deleted.predicate == atom.predicate))
+}
+
+struct Relax<'a>(&'a Model);
+
+impl Relax<'_> {
+    /// A durative action becomes its start and its end: others may use what holds only while it runs.
+    fn action(&self, flat: &Action) -> Vec<Action> {
+        let relaxed = |name, precondition: &Condition, effect: &Effect| Action {
+            name,
+            agent: None,
+            params: flat.params.clone(),
+            precondition: self.condition(precondition, true),
+            effect: self.effect(effect),
+            duration: None,
+        };
+        let Some(durative) = self.0.timing.durative.iter().find(|durative| durative.name == flat.name) else {
+            return vec![relaxed(flat.name.clone(), &flat.precondition, &flat.effect)];
+        };
+        // `Team::joint` has put the skill first.
+        let start = Condition::And(vec![conjuncts(&flat.precondition)[0].clone(), durative.at_start.clone()]);
+        let end = Condition::And(vec![start.clone(), durative.over_all.clone(), durative.at_end.clone()]);
+        let half = |(at, precondition): (Moment, Condition)| {
+            let timed = durative.effects.iter().filter(|effect| effect.at == at);
+            let effects = timed
+                .map(|e| e.around.iter().rev().fold(e.effect.clone(), |inner, around| around.wrap(inner)));
+            relaxed(
+                Name::new(format!("{} {at:?}", flat.name)),
+                &precondition,
+                &Effect::And(effects.collect()),
+            )
+        };
+        [(Moment::Start, start), (Moment::End, end)].map(half).into()
+    }
+
+    fn effect(&self, effect: &Effect) -> Effect {
+        match effect {
+            Effect::And(parts) => Effect::And(parts.iter().map(|part| self.effect(part)).collect()),
+            Effect::Forall(params, inner) => Effect::Forall(params.clone(), Box::new(self.effect(inner))),
+            Effect::When(condition, inner) => {
+                Effect::When(self.condition(condition, true), Box::new(self.effect(inner)))
+            }
+            Effect::Add(_) => effect.clone(),
+            Effect::Delete(_) | Effect::Assign(..) => Effect::And(Vec::new()),
+        }
+    }
+
+    /// What follows from the condition, or from its negation.
+    fn condition(&self, condition: &Condition, holds: bool) -> Condition {
+        use Condition as C;
+        let is_exact = |symbol: &Name, args: &[Term]| {
+            args.len() <= 1 && !self.0.changing.contains(symbol) && !symbol.as_str().starts_with(['?', '#'])
+        };
+        let kept = match condition {
+            C::And(parts) | C::Or(parts) => {
+                let parts = parts.iter().map(|part| self.condition(part, holds)).collect();
+                return if matches!(condition, C::And(_)) == holds { C::And(parts) } else { C::Or(parts) };
+            }
+            C::Forall(params, inner) | C::Exists(params, inner) => {
+                let quantifier =
+                    if matches!(condition, C::Forall(..)) == holds { C::Forall } else { C::Exists };
+                return quantifier(params.clone(), Box::new(self.condition(inner, holds)));
+            }
+            C::Not(inner) => return self.condition(inner, !holds),
+            C::Imply(left, right) => {
+                return self.condition(&C::Or(vec![C::Not(left.clone()), C::clone(right)]), holds);
+            }
+            C::Atom(atom) => holds || is_exact(&atom.predicate, &atom.args),
+            C::Equal(left, right) => {
+                holds || [left, right].iter().any(|term| matches!(term, Term::Constant(_)))
+            }
+            C::Compare(_, a, b) => {
+                [a, b].into_iter().flat_map(functions).all(|f| is_exact(&f.function, &f.args))
+            }
+        };
+        match (kept, holds) {
+            (false, _) => C::TRUE,
+            (true, true) => condition.clone(),
+            (true, false) => C::Not(Box::new(condition.clone())),
+        }
+    }
+}
