@@ -69,6 +69,8 @@ pub(super) struct Market<'a> {
     pub joint: bool,
     /// Whether the scheduler has made some of the plan.
     pub is_scheduled: bool,
+    /// How many steps it has made.
+    pub scheduled_steps: usize,
     /// For each member a number, equal for those with the same actions.
     pub kinds: Vec<usize>,
 }
@@ -101,6 +103,7 @@ impl<'a> Market<'a> {
             expansions: request.expansions,
             joint: false,
             is_scheduled: false,
+            scheduled_steps: 0,
             kinds: kinds(model),
             request,
             model,

@@ -11,6 +11,7 @@ use super::market::Market;
 use super::sale::{Method, Reached};
 use super::schedule::Scheduled;
 use crate::mission::result::Origin;
+use crate::operations::stranding;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::keep::kept_plan;
 use crate::plan::lots::{Lot, depths, lots};
@@ -72,6 +73,13 @@ pub(super) async fn plan(
         has_scheduled: false,
     };
     let (market, scheduled) = attempts.run(countdown).await?;
+    // The scheduler's own steps keep the reserves.
+    if request.is_online
+        && market.scheduled_steps != scheduled.steps.len()
+        && let Some(why) = stranding(request, model, &scheduled.end)
+    {
+        return Err(NoAllocation::GaveUp(why));
+    }
     exchange.enter(Stage::Combining).await;
     let improved = scheduled.bound > 0.0 || request.scope == Scope::KeptOnly;
     Ok(market.explain(if improved { scheduled } else { market.improve(scheduled, countdown) }))
@@ -150,7 +158,7 @@ impl<'a> Attempts<'a> {
         // scheduled after the steps before it.
         if let Method::Scheduled(countdown) = method
             && depths(&request.subgoals).iter().all(|&depth| depth == 0)
-            && request.subgoals.iter().all(|subgoal| subgoal.lasting)
+            && (request.is_online || request.subgoals.iter().all(|subgoal| subgoal.lasting))
         {
             let lots = Vec::from_iter(market.wanted());
             market.schedule_lots(&lots, &lots, &request.kept, countdown).await;

@@ -15,7 +15,7 @@ use lamma_structure::{TICKS, Time};
 use super::exchange::Stage;
 use super::market::{Book, Market};
 use crate::operations::{
-    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Solution, solve,
+    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, solve,
 };
 use crate::plan::request::{KeptStep, LeftOut, Scope};
 
@@ -81,11 +81,8 @@ impl Market<'_> {
             self.request.improvement.as_ref().and_then(|limits| limits.time).map(|time| time.as_secs_f64());
         let factor = bought.unwrap_or(1.0).max(1.0) * if kept.is_empty() { 1.0 } else { REPAIR };
         let countdown = countdown.left().map_or(countdown, |left| Countdown::from(left / 2));
-        let Some(solution) =
-            solve(&mut tender.catalogue, &frame, Budget { factor, countdown, cancel: self.cancel })
-        else {
-            return false;
-        };
+        let budget = Budget { factor, is_online: self.request.is_online, countdown, cancel: self.cancel };
+        let Some(solution) = solve(&mut tender.catalogue, &frame, budget) else { return false };
         let Some(trial) = self.draft.trial(self.model, &solution.acts) else { return false };
         let is_confirmed = tender.confirm(&solution).await;
         let (mut books, included_in) = (tender.books, tender.catalogue.included_in);
@@ -110,6 +107,7 @@ impl Market<'_> {
         lots.into_iter().zip(books).for_each(|(lot, book)| self.books[lot] = book);
         self.joint |= !is_confirmed;
         self.is_scheduled = true;
+        self.scheduled_steps += trial.steps.len();
         self.draft.append(trial);
         true
     }
@@ -305,7 +303,9 @@ impl Tender<'_, '_> {
             let own = deadlines.iter().filter(|(_, due)| due == goal);
             own.map(|(time, _)| ((time - request.now) * TICKS) as Time).min()
         };
+        let ending = Vec::from_iter(ending.iter().map(|&lot| &market.lots[lot]));
         Frame {
+            reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request.is_online),
             ready: analysis
                 .members
                 .iter()

@@ -25,7 +25,7 @@ pub(crate) struct Catalogue<'a> {
     pub analysis: &'a Analysis<'a>,
     pub goals: &'a [Goal],
     pub(super) recipes: Vec<Vec<Recipe>>,
-    pub(super) paths: Paths<'a>,
+    pub paths: Paths<'a>,
     index: Index<'a>,
     sandbox: Sandbox<'a>,
     capacities: Capacities,

@@ -17,6 +17,8 @@ use crate::plan::draft::is_done_already;
 
 /// The router's effort at the scheduler's default effort.
 const ROUTING: f64 = 1e7;
+/// The same where robots wait for a plan that the next mission will replace.
+const ONLINE_ROUTING: f64 = 2e4;
 /// The scheduler does not see traffic, so a few jobs are scheduled several times, and the best routed result counts: so
 /// many jobs in all, and so many times at most.
 const RESTARTED_JOBS: usize = 64;
@@ -27,6 +29,8 @@ const MOST_RESTARTS: usize = 8;
 pub(crate) struct Budget<'a> {
     /// A multiple of the default effort.
     pub factor: f64,
+    /// See [`Request::is_online`](crate::plan::request::Request::is_online).
+    pub is_online: bool,
     /// When this has run out, the search ends with what it has.
     pub countdown: Countdown,
     pub cancel: &'a AtomicBool,
@@ -58,7 +62,7 @@ pub(crate) fn solve(catalogue: &mut Catalogue<'_>, frame: &Frame, budget: Budget
         .any(|b| !b.refills.is_empty());
     let mut settings = Settings { keeps_routes: has_kept, keeps_reserve: has_chargers, interleaves: true };
     let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
-    let is_worth_it = catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0;
+    let is_worth_it = catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0 && !budget.is_online;
     let restarts = if is_worth_it { (RESTARTED_JOBS / jobs).clamp(1, MOST_RESTARTS) } else { 1 };
     let mut best: Option<Solution> = None;
     loop {
@@ -98,7 +102,8 @@ fn attempt(
         lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
     let stops = stops(analysis, recipes, &translation, &schedule);
     let mut starts = if analysis.map.has_traffic() {
-        let effort = if stop() { 0.0 } else { ROUTING * budget.factor };
+        let effort = if budget.is_online { ONLINE_ROUTING } else { ROUTING * budget.factor };
+        let effort = if stop() { 0.0 } else { effort };
         in_traffic(analysis, &translation.problem.robots, &stops, frame, effort as u64, &cancelled)?
     } else {
         on_best_ways(analysis, paths, &stops, frame)
@@ -106,6 +111,9 @@ fn attempt(
     starts.sort_by_key(|start| start.time);
     let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
     starts.iter().try_for_each(|start| replay.start(start))?;
+    if frame.reserves.stranded(analysis, &replay.state).is_some() {
+        return None;
+    }
     let activities = schedule
         .activities
         .iter()

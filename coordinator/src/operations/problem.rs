@@ -11,6 +11,7 @@ use lamma_structure::{Edge, Interval, Paths, Place, TICKS, Time, personal};
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
 use super::modes::{Mode, Recipe, Task};
+use super::reserve::{Reserves, is_blocked};
 
 /// What a unit of makespan counts for where the metric does not count time, relative to a typical cost.
 const TIE_BREAK: f64 = 1e-6;
@@ -37,6 +38,7 @@ pub(crate) struct Frame {
     pub deadlines: Vec<Option<Time>>,
     /// Whether new jobs wait for the kept ones.
     pub kept_first: bool,
+    pub reserves: Reserves,
 }
 
 /// A problem, and what its numbers stand for.
@@ -318,7 +320,7 @@ impl<'a> Translator<'a> {
             let place = refill.place.as_ref().map(|fact| map.place(fact));
             network.chargers.push(schedule::Charger {
                 site: self.site(place.flatten()),
-                most_charge: if place == Some(None) {
+                most_charge: if place.is_some_and(|place| place.is_none_or(|at| is_blocked(self.analysis, at))) {
                     f64::NEG_INFINITY
                 } else {
                     refill.most - battery.floor
@@ -340,6 +342,7 @@ impl<'a> Translator<'a> {
             .battery
             .as_ref()
             .and_then(|battery| Some(battery.level(name, state)? - battery.floor));
+        let reserve = frame.reserves.robots[robot];
         schedule::Robot {
             network: map.graph_of[robot],
             start: self.site(map.starts[robot].filter(|_| map.is_mobile(robot))),
@@ -353,7 +356,9 @@ impl<'a> Translator<'a> {
                 Counter::Facts(_) => 0.0,
             }),
             charge: charge.unwrap_or(f64::INFINITY),
-            keeps_reserve: self.settings.keeps_reserve,
+            keeps_reserve: self.settings.keeps_reserve || reserve.is_binding,
+            spare: if self.settings.keeps_reserve { reserve.spare } else { 0.0 },
+            final_charge: reserve.final_charge,
             initial: Vec::new(),
         }
     }

@@ -8,6 +8,7 @@ use lamma_traffic as traffic;
 
 use super::analysis::Analysis;
 use super::problem::Frame;
+use super::reserve::TOLERANCE;
 use super::stops::{Doing, Start, Stop};
 
 /// The stops and moves of all robots without a collision; `None` if the router finds none.
@@ -43,18 +44,30 @@ pub(super) fn in_traffic<'s>(
         leaving
     });
     let leaving: Vec<Vec<Vec<&Edge>>> = leaving.collect();
-    let edge = |edge: &&Edge| traffic::Edge {
+    // A robot whose reserve is binding is routed with the charge that it has beyond its reserve, on a copy of its graph.
+    let reserves = &frame.reserves;
+    let edge = |edge: &Edge, reserve: &dyn Fn(Place) -> f64| traffic::Edge {
         to: cell(Some(edge.to)),
         duration: edge.time + edge.preparation,
         vacates: edge.preparation + if edge.vacates_at_start { 1 } else { edge.time },
         lane: edge.lane,
         cost: edge.cost,
-        energy: edge.energy,
+        energy: edge.energy + reserve(edge.to) - reserve(edge.from),
     };
-    let graph = |leaving: &Vec<Vec<&Edge>>| traffic::Graph {
-        edges: leaving.iter().map(|edges| edges.iter().map(edge).collect()).collect(),
+    let graph = |graph: usize, reserve: &dyn Fn(Place) -> f64| traffic::Graph {
+        edges: leaving[graph].iter().map(|edges| edges.iter().map(|it| edge(it, reserve)).collect()).collect(),
     };
+    let mut graphs = Vec::from_iter((0..leaving.len()).map(|at| graph(at, &|_| 0.0)));
+    if reserves.robots.iter().any(|reserve| reserve.is_binding) {
+        graphs.extend((0..leaving.len()).map(|at| graph(at, &|place| reserves.way(at, Some(place)))));
+    }
     let robot = |(robot, spec): (usize, &lamma_schedule::Robot)| {
+        let (graph, is_binding) = (map.graph_of[robot], reserves.robots[robot].is_binding);
+        let reserve = |place| if is_binding { reserves.way(graph, place) } else { 0.0 };
+        // Where a refill adds to what is left, the detours before it are missing afterwards.
+        let mut refills = map.graph(robot).battery.iter().flat_map(|battery| &battery.refills);
+        let missing = if refills.any(|refill| refill.level.1 > 0.0) { spec.spare } else { 0.0 };
+        let rounding = if is_binding { TOLERANCE } else { 0.0 };
         let stop = |stop: &Stop| traffic::Stop {
             place: cell(stop.place.or(map.starts[robot])),
             exit: cell(stop.exit.or(map.starts[robot])),
@@ -67,22 +80,22 @@ pub(super) fn in_traffic<'s>(
                 .map(|other| traffic::StopId { robot: other.robot, stop: other.index })
                 .collect(),
             planned: stop.start,
-            energy: stop.energy,
-            refill: stop.refill,
+            energy: stop.energy + reserve(stop.exit) - reserve(stop.place),
+            refill: stop.refill.map(|charge| charge - reserve(stop.place) - missing + rounding),
         };
         traffic::Robot {
-            graph: map.graph_of[robot],
+            graph: if is_binding { leaving.len() + graph } else { graph },
             start: cell(map.starts[robot]),
             ready: spec.ready,
             stops: stops[robot].iter().map(stop).collect(),
             end: frame.ends[robot].map(|end| cell(Some(end))),
-            charge: spec.charge.max(0.0),
+            charge: (spec.charge - reserve(map.starts[robot])).max(0.0) + rounding,
         }
     };
     let is_makespan = analysis.model.objective.is_makespan();
     let problem = traffic::Problem {
         capacity,
-        graphs: leaving.iter().map(graph).collect(),
+        graphs,
         robots: robots.iter().enumerate().map(robot).collect(),
         objective: if is_makespan { traffic::Objective::Makespan } else { traffic::Objective::Cost },
     };

@@ -38,6 +38,8 @@ pub(crate) struct Request {
     /// What is left of the last plan, in a valid order.
     pub kept: Vec<KeptStep>,
     pub scope: Scope,
+    /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
+    pub is_online: bool,
     /// What is minimised, if not the makespan.
     pub metric: Option<Metric>,
     pub rule: AllocationRule,
@@ -68,6 +70,7 @@ impl Request {
             excluded: BTreeSet::new(),
             kept: Vec::new(),
             scope: Scope::Everything,
+            is_online: false,
             metric: None,
             rule: AllocationRule::Shortest,
             cut: Cut::Parts,

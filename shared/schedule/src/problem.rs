@@ -86,6 +86,10 @@ pub struct Robot {
     pub charge: f64,
     /// Whether it must be able to reach a charger at the end.
     pub keeps_reserve: bool,
+    /// What it keeps beyond that, also on arrival at a charger.
+    pub spare: f64,
+    /// The least charge at the end.
+    pub final_charge: f64,
     /// Operations that stay with this robot, in this order.
     pub initial: Vec<OperationId>,
 }

@@ -73,12 +73,15 @@ impl Label {
     }
 }
 
-/// The energy that a robot keeps at the end of its route, to reach a charger from there.
+/// The energy that a robot keeps at the end of its route.
 pub(crate) fn reserve(model: &Model<'_>, robot: usize, at: Site) -> f64 {
-    if !model.problem.robots[robot].keeps_reserve {
-        return 0.0;
-    }
-    let network = model.network(robot);
+    let spec = &model.problem.robots[robot];
+    let way = if spec.keeps_reserve { to_charger(model.network(robot), at) + spec.spare } else { 0.0 };
+    way.max(spec.final_charge)
+}
+
+/// The energy of the way to the nearest charger.
+fn to_charger(network: &Network, at: Site) -> f64 {
     let legs = network.chargers.iter().map(|charger| network.leg(at, charger.site));
     let energies = legs.filter(|leg| Time::from(leg.time) <= NEVER).map(|leg| f64::from(leg.energy));
     energies.min_by(f64::total_cmp).unwrap_or(0.0)
@@ -93,7 +96,8 @@ pub(crate) fn plan(
     let (network, spec) = (model.network(robot), &model.problem.robots[robot]);
     let value = |label: &Label| label.cost + model.problem.makespan_weight * label.time as f64;
     let end = Operation { latest: spec.horizon, ..Operation::at(spec.end, 0) };
-    let mut search = Search { network, history: Vec::new() };
+    let first_spare = spec.spare.min(spec.charge - to_charger(network, spec.start));
+    let mut search = Search { network, history: Vec::new(), spare: spec.spare, first_spare };
     let mut labels =
         vec![Label { at: spec.start, time: spec.ready, cost: 0.0, charge: spec.charge, last: None }];
     let mut next: Vec<Label> = Vec::new();
@@ -132,6 +136,9 @@ struct Search<'a> {
     network: &'a Network,
     /// Every recharge that was tried, with the one before it.
     history: Vec<(Recharge, Option<usize>)>,
+    /// The least charge on arrival at a charger, and at the first one: the robot may have less to spare by now.
+    spare: f64,
+    first_spare: f64,
 }
 
 impl Search<'_> {
@@ -159,8 +166,12 @@ impl Search<'_> {
     /// The chargers within reach that make the shortest detours, with the arrival there.
     fn nearest(&self, label: &Label, target: Site) -> [Option<(usize, Label)>; NEAREST] {
         let mut best = [(Time::MAX, None); NEAREST];
+        let spare = if label.last.is_some() { self.spare } else { self.first_spare };
         for (number, charger) in self.network.chargers.iter().enumerate() {
             let Some(arrived) = label.travel(self.network, charger.site) else { continue };
+            if spare > 0.0 && arrived.charge + TOLERANCE < spare {
+                continue;
+            }
             let time = arrived.time + Time::from(self.network.leg(arrived.at, target).time);
             if let Some(rank) = best
                 .iter()

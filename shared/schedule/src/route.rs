@@ -55,7 +55,8 @@ pub(crate) fn evaluate(
     operations: &[usize],
 ) -> Option<(Outcome, Vec<Recharge>)> {
     let (network, spec) = (model.network(robot), &model.problem.robots[robot]);
-    if operations.is_empty() && resolve(spec.end, spec.start) == spec.start {
+    let is_charged = spec.charge.max(0.0) >= spec.final_charge;
+    if operations.is_empty() && resolve(spec.end, spec.start) == spec.start && is_charged {
         return Some(Default::default());
     }
     let (mut progress, mut needed) = (Progress::start(model, robot), 0.0_f64);

@@ -21,6 +21,8 @@ fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
         load: Load::default(),
         charge: f64::INFINITY,
         keeps_reserve: false,
+        spare: 0.0,
+        final_charge: 0.0,
         initial: Vec::new(),
     };
     let job = |operations| {

@@ -1,0 +1,164 @@
+//! The charge that robots keep: enough to reach a charger, and what a goal asks for.
+//!
+//! A plan that may be replaced at any step has to keep the reserve at every step, on detours and when making way too.
+
+use lamma_planner::WorldState;
+use lamma_structure::{Battery, Paths, Place, Refill, margins, personal};
+
+use super::analysis::Analysis;
+use crate::plan::lots::Lot;
+use crate::plan::model::Model;
+use crate::plan::request::Request;
+
+/// The scheduler does not see traffic, so it leaves each robot the charge for so many further moves.
+const SPARE_MOVES: f64 = 4.0;
+/// How often one refill is repeated to reach a level, at most.
+const MOST_REPEATS: usize = 64;
+/// The energies of ways are single-precision sums.
+pub(super) const TOLERANCE: f64 = 1e-5;
+
+/// What is asked of one robot's battery. Charge counts from the battery's floor.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Reserve {
+    /// It can reach a charger now, and no plan may end that.
+    pub is_binding: bool,
+    /// What the scheduler leaves for the router's detours.
+    pub spare: f64,
+    /// The least charge at the end.
+    pub final_charge: f64,
+}
+
+/// What is asked of all batteries.
+pub(crate) struct Reserves {
+    pub(super) robots: Vec<Reserve>,
+    /// By graph and place: the energy of the way to the nearest charger. Empty if no reserve is binding.
+    ways: Vec<Vec<f64>>,
+}
+
+impl Reserves {
+    /// For a plan after which the lots in `ending` hold.
+    pub fn new(analysis: &Analysis<'_>, paths: &mut Paths<'_>, ending: &[&Lot], is_online: bool) -> Self {
+        let graphs = if is_online { analysis.map.graphs.len() } else { 0 };
+        let ways = (0..graphs).map(|graph| ways_to_chargers(analysis, paths, graph)).collect();
+        let mut reserves = Reserves { robots: Vec::new(), ways };
+        for robot in 0..analysis.members.len() {
+            let reserve = reserves.of_robot(analysis, paths, ending, robot).unwrap_or_default();
+            reserves.robots.push(reserve);
+        }
+        reserves
+    }
+
+    fn of_robot(
+        &self,
+        analysis: &Analysis<'_>,
+        paths: &mut Paths<'_>,
+        ending: &[&Lot],
+        robot: usize,
+    ) -> Option<Reserve> {
+        let (map, state) = (&analysis.map, analysis.world.state);
+        let battery = map.graph(robot).battery.as_ref().filter(|battery| !battery.refills.is_empty())?;
+        let charge = charge(analysis, robot, state)?;
+        let slack = charge - self.way(map.graph_of[robot], map.starts[robot]);
+        let is_binding = !self.ways.is_empty() && map.is_mobile(robot) && slack >= -TOLERANCE;
+        let mut reserve = Reserve { is_binding, ..Reserve::default() };
+        let mut wanted = Vec::from_iter(ending.iter().filter_map(|lot| least_charge(analysis, lot, robot)));
+        if is_binding && map.has_traffic() {
+            let edges = &map.graph(robot).edges;
+            reserve.spare = SPARE_MOVES * edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
+            // One that has been pushed aside too often could soon not make way any more.
+            wanted.extend((slack < reserve.spare / 2.0).then_some(charge + reserve.spare / 2.0));
+        }
+        // A level that is out of reach is left to the sale of its lot, which says why.
+        wanted.retain(|&level| {
+            let attains = |refill| highest_charge(analysis, paths, robot, battery, refill) >= Some(level);
+            charge >= level || battery.refills.iter().any(attains)
+        });
+        reserve.final_charge = wanted.into_iter().fold(0.0, f64::max);
+        Some(reserve)
+    }
+
+    /// The energy of the way from a place to the nearest charger; 0 if there is none.
+    pub(super) fn way(&self, graph: usize, place: Option<Place>) -> f64 {
+        self.ways.get(graph).zip(place).map_or(0.0, |(ways, place)| ways[place])
+    }
+
+    /// A robot whose reserve is binding, and that lacks it in this state.
+    pub(super) fn stranded(&self, analysis: &Analysis<'_>, state: &WorldState) -> Option<usize> {
+        state.facts.iter().find_map(|fact| {
+            let robot = analysis.traveller(fact).filter(|&robot| self.robots[robot].is_binding)?;
+            let way = self.way(analysis.map.graph_of[robot], analysis.map.place_of(fact, analysis.name(robot)));
+            (charge(analysis, robot, state)? + 2.0 * TOLERANCE < way).then_some(robot)
+        })
+    }
+}
+
+/// Why a plan that ends in this state strands a robot, if it does.
+pub(crate) fn stranding(request: &Request, model: &Model, end: &WorldState) -> Option<String> {
+    if model.start.values.is_empty() {
+        return None;
+    }
+    let analysis = Analysis::new(request, model, &model.start, &[])?;
+    let mut paths = Paths::new(&analysis.map, &model.objective);
+    let robot = Reserves::new(&analysis, &mut paths, &[], true).stranded(&analysis, end)?;
+    let name = analysis.name(robot);
+    let function = personal(&analysis.map.graph(robot).battery.as_ref()?.function, name);
+    Some(format!("the only plan that was found strands {name}: {function} would not last to a place to refill"))
+}
+
+fn charge(analysis: &Analysis<'_>, robot: usize, state: &WorldState) -> Option<f64> {
+    let battery = analysis.map.graph(robot).battery.as_ref()?;
+    Some(battery.level(analysis.name(robot), state)? - battery.floor)
+}
+
+fn ways_to_chargers(analysis: &Analysis<'_>, paths: &mut Paths<'_>, graph: usize) -> Vec<f64> {
+    let map = &analysis.map;
+    let mut ways = vec![f64::INFINITY; map.places.len()];
+    for refill in map.graphs[graph].battery.iter().flat_map(|battery| &battery.refills) {
+        let Some(fact) = &refill.place else { return vec![0.0; ways.len()] };
+        let Some(charger) = map.place(fact).filter(|_| !map.graphs[graph].edges.is_empty()) else { continue };
+        let way_from = paths.to(graph, charger);
+        for (place, least) in ways.iter_mut().enumerate() {
+            *least = way_from(place).map_or(*least, |way| least.min(way.energy.into()));
+        }
+    }
+    ways.into_iter().map(|energy| if energy.is_finite() { energy } else { 0.0 }).collect()
+}
+
+/// The charge that a lot demands of a robot.
+fn least_charge(analysis: &Analysis<'_>, lot: &Lot, robot: usize) -> Option<f64> {
+    let battery = analysis.map.graph(robot).battery.as_ref()?;
+    let function = personal(&battery.function, analysis.name(robot));
+    let bounds = margins(&lot.ground).into_iter().filter_map(|mut margin| {
+        let factor = margin.factors.remove(&function)? * battery.sign;
+        let state = analysis.world.state;
+        let rest = margin.value(&state.values).or_else(|| margin.value(&analysis.model.statics.values))?;
+        (factor > 0.0).then(|| -rest / factor - battery.floor)
+    });
+    bounds.reduce(f64::max)
+}
+
+/// What a robot has after going straight to a charger and staying there; `None` if it cannot get there.
+fn highest_charge(
+    analysis: &Analysis<'_>,
+    paths: &mut Paths<'_>,
+    robot: usize,
+    battery: &Battery,
+    refill: &Refill,
+) -> Option<f64> {
+    let map = &analysis.map;
+    let mut charge = charge(analysis, robot, analysis.world.state)?;
+    if let Some(fact) = &refill.place {
+        let charger = map.place(fact).filter(|&place| map.is_mobile(robot) && !is_blocked(analysis, place))?;
+        charge -= f64::from(paths.to(map.graph_of[robot], charger)(map.starts[robot]?)?.energy);
+    }
+    let refilled = |level: &f64| (*level <= refill.most).then_some(refill.level.0 + refill.level.1 * level);
+    let levels = std::iter::successors((charge >= 0.0).then_some(charge + battery.floor), refilled);
+    Some(levels.take(MOST_REPEATS).last()? - battery.floor)
+}
+
+/// Whether a place is full of what no available robot can clear, such as a robot that is lost or off duty.
+pub(super) fn is_blocked(analysis: &Analysis<'_>, place: Place) -> bool {
+    let map = &analysis.map;
+    let Some((counter, 0)) = map.room.get(&place) else { return false };
+    !map.starts.iter().flatten().any(|start| map.room.get(start).is_some_and(|(other, _)| other == counter))
+}
