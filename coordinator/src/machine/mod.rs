@@ -83,19 +83,19 @@ pub struct CoordinatorConfig {
 
 /// The coordinator.
 pub struct Coordinator {
-    pub(crate) config: CoordinatorConfig,
-    pub(crate) options: Options,
-    pub(crate) interpreter: Interpreter,
-    pub(crate) timing: Arc<Timing>,
+    config: CoordinatorConfig,
+    options: Options,
+    interpreter: Interpreter,
+    timing: Arc<Timing>,
     /// Built when an executor's durative step is first seen.
     timed: OnceLock<Option<TimedInterpreter>>,
-    pub(crate) metric: Option<Metric>,
-    pub(crate) fleet: Fleet,
-    pub(crate) mission: MissionState,
-    pub(crate) phase: Phase,
-    pub(crate) outbox: Outbox,
-    pub(crate) journal: Journalling,
-    pub(crate) now: Tick,
+    metric: Option<Metric>,
+    fleet: Fleet,
+    mission: MissionState,
+    phase: Phase,
+    outbox: Outbox,
+    journal: Journalling,
+    now: Tick,
 }
 
 impl CoordinatorConfig {

@@ -62,7 +62,8 @@ pub(crate) fn solve(catalogue: &mut Catalogue<'_>, frame: &Frame, budget: Budget
         .any(|b| !b.refills.is_empty());
     let mut settings = Settings { keeps_routes: has_kept, keeps_reserve: has_chargers, interleaves: true };
     let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
-    let is_worth_it = catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0 && !budget.is_online;
+    let is_worth_it =
+        catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0 && !budget.is_online;
     let restarts = if is_worth_it { (RESTARTED_JOBS / jobs).clamp(1, MOST_RESTARTS) } else { 1 };
     let mut best: Option<Solution> = None;
     loop {

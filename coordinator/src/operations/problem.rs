@@ -320,7 +320,9 @@ impl<'a> Translator<'a> {
             let place = refill.place.as_ref().map(|fact| map.place(fact));
             network.chargers.push(schedule::Charger {
                 site: self.site(place.flatten()),
-                most_charge: if place.is_some_and(|place| place.is_none_or(|at| is_blocked(self.analysis, at))) {
+                most_charge: if place
+                    .is_some_and(|place| place.is_none_or(|at| is_blocked(self.analysis, at)))
+                {
                     f64::NEG_INFINITY
                 } else {
                     refill.most - battery.floor

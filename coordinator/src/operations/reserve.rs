@@ -64,7 +64,8 @@ impl Reserves {
         let mut wanted = Vec::from_iter(ending.iter().filter_map(|lot| least_charge(analysis, lot, robot)));
         if is_binding && map.has_traffic() {
             let edges = &map.graph(robot).edges;
-            reserve.spare = SPARE_MOVES * edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
+            reserve.spare =
+                SPARE_MOVES * edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
             // One that has been pushed aside too often could soon not make way any more.
             wanted.extend((slack < reserve.spare / 2.0).then_some(charge + reserve.spare / 2.0));
         }
@@ -86,7 +87,8 @@ impl Reserves {
     pub(super) fn stranded(&self, analysis: &Analysis<'_>, state: &WorldState) -> Option<usize> {
         state.facts.iter().find_map(|fact| {
             let robot = analysis.traveller(fact).filter(|&robot| self.robots[robot].is_binding)?;
-            let way = self.way(analysis.map.graph_of[robot], analysis.map.place_of(fact, analysis.name(robot)));
+            let way =
+                self.way(analysis.map.graph_of[robot], analysis.map.place_of(fact, analysis.name(robot)));
             (charge(analysis, robot, state)? + 2.0 * TOLERANCE < way).then_some(robot)
         })
     }
@@ -102,7 +104,9 @@ pub(crate) fn stranding(request: &Request, model: &Model, end: &WorldState) -> O
     let robot = Reserves::new(&analysis, &mut paths, &[], true).stranded(&analysis, end)?;
     let name = analysis.name(robot);
     let function = personal(&analysis.map.graph(robot).battery.as_ref()?.function, name);
-    Some(format!("the only plan that was found strands {name}: {function} would not last to a place to refill"))
+    Some(format!(
+        "the only plan that was found strands {name}: {function} would not last to a place to refill"
+    ))
 }
 
 fn charge(analysis: &Analysis<'_>, robot: usize, state: &WorldState) -> Option<f64> {
@@ -148,7 +152,8 @@ fn highest_charge(
     let map = &analysis.map;
     let mut charge = charge(analysis, robot, analysis.world.state)?;
     if let Some(fact) = &refill.place {
-        let charger = map.place(fact).filter(|&place| map.is_mobile(robot) && !is_blocked(analysis, place))?;
+        let charger =
+            map.place(fact).filter(|&place| map.is_mobile(robot) && !is_blocked(analysis, place))?;
         charge -= f64::from(paths.to(map.graph_of[robot], charger)(map.starts[robot]?)?.energy);
     }
     let refilled = |level: &f64| (*level <= refill.most).then_some(refill.level.0 + refill.level.1 * level);

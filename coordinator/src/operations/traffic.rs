@@ -55,7 +55,10 @@ pub(super) fn in_traffic<'s>(
         energy: edge.energy + reserve(edge.to) - reserve(edge.from),
     };
     let graph = |graph: usize, reserve: &dyn Fn(Place) -> f64| traffic::Graph {
-        edges: leaving[graph].iter().map(|edges| edges.iter().map(|it| edge(it, reserve)).collect()).collect(),
+        edges: leaving[graph]
+            .iter()
+            .map(|edges| edges.iter().map(|it| edge(it, reserve)).collect())
+            .collect(),
     };
     let mut graphs = Vec::from_iter((0..leaving.len()).map(|at| graph(at, &|_| 0.0)));
     if reserves.robots.iter().any(|reserve| reserve.is_binding) {

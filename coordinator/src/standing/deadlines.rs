@@ -48,7 +48,7 @@ impl Standing {
     fn time_unit_ms(&self) -> Option<f64> {
         match self.rules.time_unit {
             Some(unit) => Some(unit.as_secs_f64() * 1e3),
-            None if !self.core.view().status().has_executors => Some(self.core.settings().0.step_ms as f64),
+            None if !self.core.view().status().has_executors => Some(self.core.durations().step_ms as f64),
             None => (self.pace.units > 0.0).then(|| self.pace.elapsed_ms / self.pace.units),
         }
     }

@@ -114,7 +114,7 @@ impl Standing {
         for key in self.store.keys(|mission| is_over(mission.hold)) {
             self.store.edit(key, |mission| mission.hold = None);
         }
-        self.core.roster_mut().resting = resting;
+        self.core.set_resting(resting);
     }
 
     /// A refused step counts against the missions that it served, and no others.

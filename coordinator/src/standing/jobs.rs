@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_protocol::{AgentId, JobId, Output, StepIndex};
+use lamma_protocol::{AgentId, JobId, Output};
 
 use super::Standing;
 use super::api::{Request, State, Submission, Ticket};
@@ -152,7 +152,7 @@ impl Standing {
         let request =
             mission.understanding.as_ref().and_then(|task| self.core.request_for(task, &mission.reached));
         let Some(mut request) = request else { return };
-        request.time = Duration::from_millis(self.scheduling.planning_limit_ms);
+        request.time = Duration::from_millis(self.core.durations().planning_ms);
         self.jobs.long_plans += 1;
         let job = JobId(SIDE_JOB.0 + self.jobs.long_plans);
         let (generation, short_handed) = (self.scheduling.generation, self.is_short_handed());
@@ -173,8 +173,7 @@ impl Standing {
         }
         match planned {
             Ok(planned) => {
-                let steps =
-                    self.core.steps_left(&planned.plan, &vec![StepIndex(0); planned.plan.steps.len()]);
+                let steps = self.core.steps_to_keep(&planned.plan);
                 self.store.edit(key, |mission| mission.prepared = steps);
                 self.store.set(key, State::Queued, None, self.core.now());
             }

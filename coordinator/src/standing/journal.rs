@@ -91,7 +91,7 @@ impl Standing {
     }
 
     pub(super) fn replay<'a>(&mut self, records: impl IntoIterator<Item = &'a str>) -> Result<(), String> {
-        let mut core = None;
+        let (mut core, mut off_duty) = (None, BTreeSet::new());
         for record in records {
             self.journalled.bytes += record.len();
             let contents = match serde_json::from_str(record).map_err(|e| e.to_string())? {
@@ -103,13 +103,12 @@ impl Standing {
             };
             self.store.apply(contents.missions);
             self.leaving = contents.leaving;
-            self.core.roster_mut().off_duty = contents.off_duty;
+            off_duty = contents.off_duty;
             core = contents.core.or(core).filter(|_| !contents.start_over);
         }
+        off_duty.into_iter().for_each(|agent| self.core.set_off_duty(agent, true));
         if let Some((record, lineup)) = core {
             self.core.restore(&record)?;
-            // Robots may hold calls for bids of this epoch.
-            self.scheduling.used_epoch = self.core.epoch();
             self.lineup = lineup;
         }
         let planned = self.lineup.missions();

@@ -30,6 +30,7 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
 
 use crate::machine::Coordinator;
+use crate::machine::service::Service;
 use crate::machine::work::{Done, WorkDone};
 pub use api::{
     Answer, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState, RobotStatus,
@@ -92,7 +93,7 @@ pub mod internal {
 
 /// The state machine of a standing team's coordinator. Requests arrive as [`StandingDone::Request`].
 pub struct Standing {
-    core: Coordinator,
+    core: Service,
     store: Store,
     lineup: Lineup,
     progress: Progress,
@@ -129,14 +130,14 @@ impl Standing {
     /// The team that has journalled `records`, or a new one without any. `core` is a new coordinator: its own mission is
     /// ignored, and its time limit bounds each planning round.
     pub fn resume<'a>(
-        mut core: Coordinator,
+        core: Coordinator,
         records: impl IntoIterator<Item = &'a str>,
         now: Tick,
     ) -> Result<Self, JournalMismatch> {
-        core.stand(now);
+        let core = Service::new(core, now);
         let domain = core.team().domain.clone();
         let mut standing = Standing {
-            scheduling: Scheduling::new(core.settings().0.time_limit_ms),
+            scheduling: Scheduling::default(),
             core,
             store: Store::default(),
             lineup: Lineup::default(),
@@ -188,17 +189,17 @@ impl Machine for Standing {
     fn handle(&mut self, now: Tick, input: Input<'_, StandingDone>) {
         self.core.set_now(now);
         match input {
-            Input::Message(topic, envelope) => self.core.input(now, Input::Message(topic, envelope)),
-            Input::Frame(frame) => self.core.input(now, Input::Frame(frame)),
-            Input::PeerHint(agent) => self.core.input(now, Input::PeerHint(agent)),
+            Input::Message(topic, envelope) => self.core.input(Input::Message(topic, envelope)),
+            Input::Frame(frame) => self.core.input(Input::Frame(frame)),
+            Input::PeerHint(agent) => self.core.input(Input::PeerHint(agent)),
             Input::Timeout => {
-                self.core.input(now, Input::Timeout);
+                self.core.input(Input::Timeout);
                 self.enforce_time_limits();
             }
             Input::Done(job, StandingDone::Core(WorkDone(Done::Alone(planned)))) => {
                 self.planned_alone(job, planned)
             }
-            Input::Done(job, StandingDone::Core(done)) => self.core.input(now, Input::Done(job, done)),
+            Input::Done(job, StandingDone::Core(done)) => self.core.input(Input::Done(job, done)),
             Input::Done(_, StandingDone::Read(understood)) => self.read(*understood),
             Input::Done(_, StandingDone::Checked(impossible)) => self.checked(impossible),
             Input::Done(_, StandingDone::Request(ticket, request)) => self.request(ticket, request),

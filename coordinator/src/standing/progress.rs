@@ -195,13 +195,7 @@ impl Standing {
         if keys.is_empty() {
             return Some(());
         }
-        let mut states = vec![self.core.world_state()?];
-        for attempt in &self.core.view().status().attempts {
-            let mut after = states[0].clone();
-            if self.core.conclude(&mut after, attempt) {
-                states.push(after);
-            }
-        }
+        let states = self.core.possible_states()?;
         for key in keys {
             let goal = self.store.get(key)?.understanding.as_ref()?.final_goal();
             if states.iter().all(|state| self.core.reaches(state, &goal)) {
@@ -219,6 +213,6 @@ impl Standing {
         self.store.end(key, State::Done, OutcomeKind::Success, reason, now);
         self.core.forget_replans();
         // Done stays done.
-        self.lineup.subgoals(key).for_each(|subgoal| self.core.retire(subgoal));
+        self.core.retire(self.lineup.subgoals(key));
     }
 }

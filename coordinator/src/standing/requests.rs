@@ -2,7 +2,7 @@
 
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::ast::Condition;
-use lamma_pddl::{Source, check_problem, parse_condition};
+use lamma_pddl::{Name, Source, check_problem, parse_condition};
 use lamma_protocol::control::MAX_INTERVENTIONS;
 use lamma_protocol::internal::{Object, OperatorInput};
 
@@ -46,7 +46,13 @@ impl Standing {
                     .forward(ticket, OperatorInput::Add { object: Object { name, object_type }, facts });
             }
             Request::Remove { name } => match self.may_remove(&name) {
-                Ok(()) => return self.forward(ticket, OperatorInput::Remove { name }),
+                Ok(()) => {
+                    // Otherwise the robot might take up a load while the request is on its way.
+                    if self.core.team().member(&Name::new(&name)).is_some() {
+                        self.core.fence();
+                    }
+                    return self.forward(ticket, OperatorInput::Remove { name });
+                }
                 Err(rejection) => Err(rejection),
             },
             Request::Leave { robot } => self.set_duty(&robot, false),

@@ -150,7 +150,7 @@ impl Standing {
         };
         if on {
             self.leaving.remove(&agent);
-            self.core.roster_mut().off_duty.remove(&agent);
+            self.core.set_off_duty(agent, false);
             self.failures.pardon(agent);
             self.setbacks.remove(&agent);
         } else {
@@ -166,7 +166,7 @@ impl Standing {
         let done: Vec<AgentId> = self.leaving.iter().copied().filter(is_done).collect();
         for agent in done {
             self.leaving.remove(&agent);
-            self.core.roster_mut().off_duty.insert(agent);
+            self.core.set_off_duty(agent, true);
             self.duty_changed();
         }
     }

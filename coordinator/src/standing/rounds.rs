@@ -135,20 +135,23 @@ impl Standing {
         } else if self.rounds.offer == Offer::FreeRobots {
             self.rounds.offer = Offer::Undecided;
         }
-        if self.store.open().all(|mission| mission.failures == 0) {
-            self.core.forget_failures();
-        }
-        let limit = self.scheduling.planning_limit_ms;
+        let avoids_failures = self.store.open().any(|mission| mission.failures > 0);
+        let limit = self.core.durations().planning_ms;
         let time_limit_ms = if running.len() > 1 { limit.min(SHARED_PLANNING_MS) } else { limit };
         self.rounds.began = now;
         self.rounds.generation = self.scheduling.generation;
         self.rounds.short_handed = self.is_short_handed();
-        self.scheduling.used_epoch = self.core.epoch();
         let kept = self.kept_steps(&lineup);
-        self.core.plan_round(Round { task, reached, kept, excluded, time_limit_ms });
-        if lineup != self.lineup {
-            self.core.write_understanding();
-        }
+        let is_new_task = lineup != self.lineup;
+        self.core.plan_round(Round {
+            task,
+            is_new_task,
+            reached,
+            kept,
+            excluded,
+            avoids_failures,
+            time_limit_ms,
+        });
         self.lineup = lineup;
         self.follow();
     }

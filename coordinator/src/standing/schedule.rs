@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_protocol::internal::OperatorInput;
-use lamma_protocol::{AgentId, Epoch, Tick};
+use lamma_protocol::{AgentId, Tick};
 
 use super::Standing;
 use super::admission::{Admission, Room, admit};
@@ -28,8 +28,6 @@ struct Circumstances {
 
 #[derive(Debug, Default)]
 pub(super) struct Scheduling {
-    /// The last epoch in which planning began. An epoch has one plan.
-    pub used_epoch: Epoch,
     /// When the plan is interrupted for the missions that can be admitted.
     pub interrupt_at: Option<Tick>,
     /// Counts the changes of `circumstances`.
@@ -41,13 +39,6 @@ pub(super) struct Scheduling {
     pub protected_until: Tick,
     /// Admission has to be decided again although no mission has changed.
     pub stale: bool,
-    pub planning_limit_ms: u64,
-}
-
-impl Scheduling {
-    pub fn new(planning_limit_ms: u64) -> Self {
-        Scheduling { planning_limit_ms, ..Scheduling::default() }
-    }
 }
 
 impl Standing {
@@ -105,8 +96,8 @@ impl Standing {
 
     /// Admits missions and has the coordinator plan for all that run.
     fn open_plan(&mut self) {
-        if self.core.epoch() == self.scheduling.used_epoch || !self.core.has_granted_losses() {
-            return self.core.begin_epoch();
+        if !self.core.prepare_epoch() {
+            return;
         }
         let has_work =
             self.store.open().any(|mission| mission.is(State::Queued) || mission.is(State::Running));
@@ -118,8 +109,7 @@ impl Standing {
             self.store.set(key, State::Queued, None, now);
         }
         if self.running().is_empty() {
-            self.core.set_task(None);
-            self.core.forget_replans();
+            self.core.clear_task();
             self.lineup = Lineup::default();
         }
         let mut admission = self.admission();
@@ -261,7 +251,7 @@ impl Standing {
             self.withdraw(key, Some("its time limit has passed".into()));
         }
         // Who waits for a blocked mission is answered once the lost robots have had their time to return.
-        let (roster, timeout) = (self.core.roster(), self.core.settings().1.return_timeout_ms);
+        let (roster, timeout) = (self.core.roster(), self.core.durations().return_ms);
         let is_settled = |mission: &Open| {
             let awaits_rest = mission.failures > 0 && !roster.resting.is_empty();
             !mission.needs_check && !awaits_rest && mission.since.after_ms(timeout) <= now

@@ -27,6 +27,13 @@ impl Coordinator {
         self.say_grant();
     }
 
+    /// Ends the present plan, or its making. Steps in flight go on.
+    pub(crate) fn interrupt(&mut self) {
+        if self.phase.has_plan() {
+            self.begin_epoch();
+        }
+    }
+
     pub(crate) fn try_leave_granting(&mut self) {
         if self.fleet.view.epoch() != self.fleet.epoch || self.fleet.view.state().is_none() {
             return;

@@ -1,0 +1,198 @@
+//! What a standing team may read of its coordinator.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lamma_pddl::ast::Condition;
+use lamma_planner::WorldState;
+use lamma_planner::interpreter::Interpreter;
+use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::status::Attempt;
+use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+
+use super::Service;
+use crate::auction::{KeptStep, Request};
+use crate::fleet::roster::Roster;
+use crate::fleet::world_view::WorldView;
+use crate::machine::phase::Phase;
+use crate::mission::Mission;
+use crate::mission::understand::Understanding;
+use crate::plan::allocation::Cut;
+use crate::plan::team_plan::TeamPlan;
+use crate::team::Team;
+
+/// What the coordinator is doing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Activity {
+    Joining,
+    /// It waits for the next epoch.
+    Granting,
+    /// An epoch is open, and nothing is planned in it.
+    Idle,
+    Planning,
+    Executing,
+}
+
+/// The settings that a standing team shares with its coordinator, in milliseconds.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Durations {
+    /// The limit of planning for one mission.
+    pub planning_ms: u64,
+    /// A simulated step.
+    pub step_ms: u64,
+    /// How long a lost robot is waited for.
+    pub return_ms: u64,
+}
+
+/// Time and the fleet.
+impl Service {
+    pub fn now(&self) -> Tick {
+        self.core.now
+    }
+
+    pub fn next_timeout(&self) -> Option<Tick> {
+        self.core.next_timeout()
+    }
+
+    pub fn durations(&self) -> Durations {
+        Durations {
+            planning_ms: self.planning_limit_ms,
+            step_ms: self.core.config.step_ms,
+            return_ms: self.core.options.return_timeout_ms,
+        }
+    }
+
+    pub fn team(&self) -> &Arc<Team> {
+        &self.core.config.team
+    }
+
+    pub fn name_of(&self, agent: AgentId) -> String {
+        self.core.name_of(agent)
+    }
+
+    pub fn roster(&self) -> &Roster {
+        &self.core.fleet.roster
+    }
+
+    /// Whether the epoch last requested names exactly the robots that are lost.
+    pub fn has_granted_losses(&self) -> bool {
+        self.roster().lost() == self.core.fleet.granted_lost
+    }
+}
+
+/// The world.
+impl Service {
+    pub fn interpreter(&self) -> &Interpreter {
+        &self.core.interpreter
+    }
+
+    pub fn view(&self) -> &WorldView {
+        &self.core.fleet.view
+    }
+
+    /// The state of the newest frame, once it can be read.
+    pub fn world_state(&self) -> Option<WorldState> {
+        self.view().world_state(self.team())
+    }
+
+    /// The same after the steps that were carried over from earlier epochs.
+    pub fn expected_state(&self) -> Option<WorldState> {
+        self.core.expected_state()
+    }
+
+    /// The state of the newest frame, and what it becomes if any one open step ends next.
+    pub fn possible_states(&self) -> Option<Vec<WorldState>> {
+        let mut states = vec![self.world_state()?];
+        for attempt in &self.view().status().attempts {
+            let mut after = states[0].clone();
+            if self.core.conclude(&mut after, attempt) {
+                states.push(after);
+            }
+        }
+        Some(states)
+    }
+
+    pub fn reaches(&self, state: &WorldState, goal: &Condition) -> bool {
+        self.core.reaches(state, goal)
+    }
+
+    pub fn running_attempts(&self) -> impl Iterator<Item = &Attempt> {
+        self.core.running_attempts()
+    }
+
+    /// Describes the first of the `wanted` attempts that is in doubt.
+    pub fn doubt(&self, wanted: impl Fn(&Attempt) -> bool) -> Option<String> {
+        self.core.doubt(wanted)
+    }
+
+    /// Input that the arbiter has not acknowledged.
+    pub fn pending_inputs(&self) -> impl Iterator<Item = &OperatorInput> {
+        self.core.fleet.interventions.iter().map(|(_, input)| input)
+    }
+}
+
+/// Plans.
+impl Service {
+    pub fn activity(&self) -> Activity {
+        match &self.core.phase {
+            Phase::Joining => Activity::Joining,
+            Phase::Idle => Activity::Idle,
+            Phase::Executing(_) => Activity::Executing,
+            phase if phase.has_plan() => Activity::Planning,
+            _ => Activity::Granting,
+        }
+    }
+
+    /// The epoch last requested.
+    pub fn epoch(&self) -> Epoch {
+        self.core.fleet.epoch
+    }
+
+    /// The plan that is being carried out.
+    pub fn running_plan(&self) -> Option<&TeamPlan> {
+        let Phase::Executing(following) = &self.core.phase else { return None };
+        Some(&following.plan)
+    }
+
+    /// The plan of the epoch that is being closed.
+    pub fn closing_plan(&self) -> Option<&TeamPlan> {
+        self.core.mission.closing.as_ref()
+    }
+
+    /// The sub-goals for which the running plan has steps left.
+    pub fn open_subgoals(&self) -> Option<Vec<usize>> {
+        let Phase::Executing(following) = &self.core.phase else { return None };
+        let open = following.plan.ends.iter().filter(|end| following.told[end.member] < end.done);
+        Some(open.flat_map(|end| end.subgoals.iter().copied()).collect())
+    }
+
+    /// A plan that was made beside the running one, as steps for a round to keep.
+    pub fn steps_to_keep(&self, plan: &TeamPlan) -> Vec<KeptStep> {
+        self.core.steps_left(plan, &vec![StepIndex(0); plan.steps.len()])
+    }
+
+    /// The request for a task from the expected state, with all available robots.
+    pub fn request_for(&self, task: &Understanding, reached: &BTreeSet<usize>) -> Option<Request> {
+        let (core, status) = (&self.core, self.view().status());
+        let mut subgoals = task.subgoals.clone();
+        for &index in reached {
+            subgoals[index].goal = Condition::TRUE;
+            subgoals[index].after.clear();
+        }
+        let since_frame =
+            status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
+        Some(Request {
+            timing: core.timing.clone(),
+            available: self.roster().available(),
+            now: status.time + since_frame.unwrap_or(0.0),
+            subgoals,
+            bans: task.bans.clone(),
+            is_online: true,
+            rule: core.config.rule,
+            cut: if core.config.method.divide { Cut::Parts } else { Cut::Whole },
+            ma_pddl: !matches!(core.config.mission, Mission::Divide(_)),
+            expansions: core.config.expansions,
+            ..Request::new(self.team().clone(), self.expected_state()?)
+        })
+    }
+}
