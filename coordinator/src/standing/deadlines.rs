@@ -1,13 +1,19 @@
 //! Deadlines: when a mission's plan ends on the wall clock, and what follows if that is too late.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use lamma_protocol::Tick;
 use lamma_protocol::status::Attempt;
 
 use super::Standing;
 use super::api::State;
-use super::store::Open;
+use super::store::{Key, Open};
+use crate::mission::bans::deadlines;
+use crate::mission::understand::Understanding;
+
+/// What a unit of time in an instruction stands for where `time_unit` is not set.
+pub const SPOKEN_UNIT: Duration = Duration::from_secs(1);
 
 /// How long a unit of logical time has taken in executors' steps.
 #[derive(Debug, Default)]
@@ -44,6 +50,19 @@ pub(super) fn lateness(mission: &Open, ms: f64) -> Option<f64> {
 }
 
 impl Standing {
+    /// Makes the earliest deadline in an instruction that of its mission, counted from the submission.
+    pub(super) fn take_deadline(&mut self, key: Key, task: &mut Understanding) {
+        let spoken = deadlines(&task.bans);
+        let Some(units) = spoken.iter().map(|(time, _)| *time).reduce(f64::min) else { return };
+        task.bans.retain(|ban| deadlines(std::slice::from_ref(ban)).is_empty());
+        let ms = (units * self.rules.time_unit.unwrap_or(SPOKEN_UNIT).as_secs_f64() * 1e3).round() as u64;
+        self.store.edit(key, |mission| {
+            let deadline = &mut mission.status.submission.deadline_ms;
+            let ms = *deadline.insert(deadline.map_or(ms, |given| given.min(ms)));
+            task.assumptions.push(format!("all of it is due {} s after its submission", ms as f64 / 1e3));
+        });
+    }
+
     /// The wall time of one unit, in milliseconds: as set, or else as simulated or measured.
     fn time_unit_ms(&self) -> Option<f64> {
         match self.rules.time_unit {

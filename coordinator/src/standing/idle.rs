@@ -44,10 +44,7 @@ impl Standing {
         let (available, now) = (self.core.roster().available(), self.core.now());
         for agent in self.agents() {
             let key = idle_key(agent);
-            if !available.contains(&agent.index())
-                || self.leaving.contains(&agent)
-                || self.next_step(agent).is_some()
-            {
+            if !available.contains(&agent.index()) || self.leaving.contains(&agent) || self.has_work(agent) {
                 if self.store.is(key, State::Running) {
                     self.core.interrupt();
                 }
@@ -70,6 +67,8 @@ impl Standing {
                 let mut task = Understanding::of_goal(&goal);
                 task.subgoals[0].text = goal.to_string();
                 task.subgoals[0].meant_for = vec![name.clone()];
+                // It may have to leave the charger to the next robot.
+                task.subgoals[0].lasting = false;
                 self.store.insert(
                     key,
                     Submission::new(format!("idle/{name}"), Objective::Goal(goal.to_string())),
@@ -83,7 +82,7 @@ impl Standing {
     /// The next idle job to admit. One at a time, so that it is clear which has no plan.
     pub(super) fn queued_idle_job(&self) -> Option<Key> {
         let mut jobs = self.store.open().filter(|job| job.is_idle_job() && job.is(State::Queued));
-        let is_free = |agent| self.next_step(agent).is_none();
+        let is_free = |agent| !self.has_work(agent);
         jobs.find(|job| job.hold.is_none() && job.idle_robot().is_some_and(is_free)).map(|job| job.key)
     }
 

@@ -77,12 +77,13 @@ enum Subject {
 }
 
 /// A mission that is being planned beside the others.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct LongPlan {
     job: JobId,
     key: Key,
     generation: u64,
-    short_handed: bool,
+    available: Vec<usize>,
+    lacks_robots: bool,
 }
 
 #[derive(Debug, Default)]
@@ -139,10 +140,19 @@ impl Standing {
         Some((Subject::Robot(agent), StandingJob::Check(Check(Box::new(Question::Range(check))))))
     }
 
+    /// Has a mission planned beside the others.
+    pub(super) fn plan_aside(&mut self, key: Key) {
+        let reason = "is being planned beside the other missions, since that takes long".into();
+        self.store.set(key, State::Queued, Some(reason), self.core.now());
+        self.store.edit(key, |mission| mission.hold = Some(Hold::Planning));
+    }
+
     fn start_long_plan(&mut self) {
         let is_waiting = |mission: &&Open| mission.is(State::Queued) && mission.hold == Some(Hold::Planning);
-        if let Some(LongPlan { job, key, .. }) = self.jobs.long_plan {
-            if self.store.get(key).filter(is_waiting).is_some() {
+        if let Some(LongPlan { job, key, ref available, .. }) = self.jobs.long_plan {
+            // The search may be long only for want of a robot that is back now.
+            let has_all = self.core.roster().available().iter().all(|member| available.contains(member));
+            if has_all && self.store.get(key).filter(is_waiting).is_some() {
                 return;
             }
             self.jobs.long_plan = None;
@@ -155,14 +165,19 @@ impl Standing {
         request.time = Duration::from_millis(self.core.durations().planning_ms);
         self.jobs.long_plans += 1;
         let job = JobId(SIDE_JOB.0 + self.jobs.long_plans);
-        let (generation, short_handed) = (self.scheduling.generation, self.is_short_handed());
-        self.jobs.long_plan = Some(LongPlan { job, key: mission.key, generation, short_handed });
+        self.jobs.long_plan = Some(LongPlan {
+            job,
+            key: mission.key,
+            generation: self.scheduling.generation,
+            available: request.available.clone(),
+            lacks_robots: self.lacks_robots(),
+        });
         self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Alone(Box::new(request))))));
     }
 
     /// The plan is kept by the next auction, as far as it still works then.
     pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
-        let Some(LongPlan { key, generation, short_handed, .. }) =
+        let Some(LongPlan { key, generation, lacks_robots, .. }) =
             self.jobs.long_plan.take_if(|long| long.job == job)
         else {
             return;
@@ -177,9 +192,9 @@ impl Standing {
                 self.store.edit(key, |mission| mission.prepared = steps);
                 self.store.set(key, State::Queued, None, self.core.now());
             }
-            Err(NoAllocation::Infeasible(why)) => self.block(key, why, generation),
-            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if short_handed => {
-                self.block(key, why, generation);
+            Err(NoAllocation::Infeasible(why)) => self.block(key, OutcomeKind::Infeasible, why, generation),
+            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if lacks_robots => {
+                self.block(key, OutcomeKind::GaveUp, why, generation);
             }
             Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => {
                 self.give_up(key, OutcomeKind::GaveUp, why);
@@ -190,7 +205,10 @@ impl Standing {
     pub(super) fn read(&mut self, understood: Understood) {
         let Some(Subject::Mission(key, _)) = self.jobs.running.take() else { return };
         let (state, outcome, why) = match understood {
-            Understood::Yes(understanding) => return self.understand(key, understanding),
+            Understood::Yes(mut understanding) => {
+                self.take_deadline(key, &mut understanding);
+                return self.understand(key, understanding);
+            }
             Understood::Ask(ask) => {
                 (State::NeedsClarification, OutcomeKind::NeedsClarification, ask.question)
             }
@@ -214,7 +232,10 @@ impl Standing {
         self.store.edit(key, |mission| mission.needs_check = false);
         if self.store.is(key, State::Blocked) || self.store.is(key, State::Queued) {
             match impossible {
-                Some(why) => self.block(key, why, generation),
+                Some(why) => self.block(key, OutcomeKind::Infeasible, why, generation),
+                None if self.store.get(key).is_some_and(|m| m.is(State::Blocked) && m.is_unproved) => {
+                    self.plan_aside(key);
+                }
                 None => self.store.set(key, State::Queued, None, self.core.now()),
             }
         }

@@ -61,6 +61,7 @@ pub mod internal {
     use lamma_protocol::AgentId;
 
     use super::Standing;
+    pub use super::deadlines::SPOKEN_UNIT;
     pub use super::idle::{IDLE_ROBOT, IdleRule};
     pub use super::journal::{open_missions, standstill_record};
     pub use crate::machine::work::run_without_model;
@@ -103,6 +104,7 @@ pub struct Standing {
     rules: Rules,
     /// What the domain's actions show.
     variables: Variables,
+    moves: BTreeSet<Name>,
     carrying: BTreeSet<Name>,
     has_consumables: bool,
     failures: Failures,
@@ -146,6 +148,7 @@ impl Standing {
             jobs: Jobs::default(),
             rules: Rules::default(),
             variables: Variables::of(&domain),
+            moves: range::moves(&domain).map(|action| action.name.clone()).collect(),
             carrying: loads::carrying_predicates(&domain),
             has_consumables: !range::consumables(&domain).is_empty(),
             failures: Failures::default(),

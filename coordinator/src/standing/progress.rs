@@ -1,7 +1,8 @@
 //! Which step serves which mission, and when a mission is done.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
@@ -9,7 +10,7 @@ use super::Standing;
 use super::admission::age;
 use super::api::{Notice, State};
 use super::deadlines::lateness;
-use super::store::Key;
+use super::store::{Key, Open};
 use crate::mission::result::OutcomeKind;
 
 #[derive(Clone, Debug)]
@@ -17,6 +18,8 @@ struct PlannedStep {
     act: Act,
     /// The missions that it serves.
     owners: BTreeSet<Key>,
+    /// The robot only makes way for those that work on these missions.
+    gives_way: bool,
     /// In logical time since the plan began.
     start: f64,
     end: f64,
@@ -37,9 +40,12 @@ pub(super) struct Progress {
 }
 
 impl Progress {
+    fn step(&self, epoch: Epoch, agent: AgentId, step: StepIndex) -> Option<&PlannedStep> {
+        self.steps.get(agent.index()).filter(|_| epoch == self.epoch)?.get(step.index())
+    }
+
     pub fn owners(&self, epoch: Epoch, agent: AgentId, step: StepIndex) -> BTreeSet<Key> {
-        let steps = self.steps.get(agent.index()).filter(|_| epoch == self.epoch);
-        steps.and_then(|steps| steps.get(step.index())).map(|step| step.owners.clone()).unwrap_or_default()
+        self.step(epoch, agent, step).map(|step| step.owners.clone()).unwrap_or_default()
     }
 
     /// The robot's steps that are not done.
@@ -48,9 +54,14 @@ impl Progress {
         self.steps.get(agent.index()).and_then(|steps| steps.get(done..)).unwrap_or_default()
     }
 
-    /// Whether the robot has steps left for the mission.
+    /// The missions for which the robot has more left to do than making way, with repetitions.
+    fn work(&self, agent: AgentId) -> impl Iterator<Item = Key> {
+        self.rest(agent).iter().filter(|step| !step.gives_way).flat_map(|step| &step.owners).copied()
+    }
+
+    /// Whether the robot has work left for the mission.
     pub fn serves(&self, agent: AgentId, key: Key) -> bool {
-        self.rest(agent).iter().any(|step| step.owners.contains(&key))
+        self.work(agent).any(|own| own == key)
     }
 
     /// The logical time until the mission's last step ends.
@@ -96,12 +107,19 @@ impl Standing {
             .map(|step| &step.act)
     }
 
-    /// Whether the robot has steps for a mission that would stay in the next plan.
+    fn missions_of(&self, agent: AgentId) -> impl Iterator<Item = &Open> {
+        let missions = self.progress.work(agent).filter_map(|key| self.store.get(key));
+        missions.filter(|mission| mission.is(State::Running) && !mission.is_idle_job())
+    }
+
+    /// Whether the robot has work for a running mission. Making way is none.
+    pub(super) fn has_work(&self, agent: AgentId) -> bool {
+        self.missions_of(agent).next().is_some()
+    }
+
+    /// Whether the robot has work for a mission that would stay in the next plan.
     pub(super) fn keeps_steps(&self, agent: AgentId) -> bool {
-        let owners = self.progress.rest(agent).iter().flat_map(|step| &step.owners);
-        let mut missions = owners.filter_map(|key| self.store.get(*key));
-        missions
-            .any(|mission| mission.is(State::Running) && !mission.is_idle_job() && !mission.awaits_own_step())
+        self.missions_of(agent).any(|mission| !mission.awaits_own_step())
     }
 
     pub(super) fn next_step(&self, agent: AgentId) -> Option<&Act> {
@@ -125,11 +143,36 @@ impl Standing {
             let ends = later().filter(|end| Some(end.done) == next && !end.idle);
             let owners = ends.flat_map(|end| self.lineup.owners(&end.subgoals)).collect();
             let (start, end) = (step.start, step.start + step.duration);
-            steps[step.member].push(PlannedStep { act: step.act.clone(), owners, start, end });
+            steps[step.member].push(PlannedStep {
+                act: step.act.clone(),
+                owners,
+                gives_way: false,
+                start,
+                end,
+            });
         }
+        self.mark_giving_way(&mut steps);
         self.progress =
             Progress { epoch, done: vec![None; steps.len()], steps, version: None, judged: false };
         self.planned();
+    }
+
+    /// A robot makes way if it only moves for missions that do not name it, and for which other robots do more.
+    fn mark_giving_way(&self, steps: &mut [Vec<PlannedStep>]) {
+        let is_move = |step: &PlannedStep| self.moves.contains(&Name::new(&step.act.action));
+        let mut workers: BTreeMap<Key, BTreeSet<usize>> = BTreeMap::new();
+        for (member, own) in steps.iter().enumerate() {
+            for key in own.iter().filter(|step| !is_move(step)).flat_map(|step| &step.owners) {
+                workers.entry(*key).or_default().insert(member);
+            }
+        }
+        for (member, (own, robot)) in steps.iter_mut().zip(&self.core.team().members).enumerate() {
+            let is_bystander = |key: &Key| {
+                workers.get(key).is_some_and(|workers| !workers.contains(&member))
+                    && self.store.get(*key).is_none_or(|mission| !mission.names(&robot.name))
+            };
+            own.iter_mut().for_each(|step| step.gives_way = step.owners.iter().all(is_bystander));
+        }
     }
 
     fn follow_steps(&mut self) {
@@ -146,7 +189,7 @@ impl Standing {
             for index in before.unwrap_or(0)..done {
                 let Some(step) = self.progress.steps[agent.index()].get(index).cloned() else { break };
                 self.failures.succeeded(agent, &step.act);
-                step.owners.into_iter().for_each(|key| self.credit(key, agent));
+                self.credit(&step, agent);
             }
             for index in before.map_or(0, |before| before + 1)..=done {
                 let step = self.progress.steps[agent.index()].get(index).and_then(|step| {
@@ -158,13 +201,16 @@ impl Standing {
         }
     }
 
-    fn credit(&mut self, key: Key, agent: AgentId) {
+    /// Notes that the robot works on the step's missions.
+    fn credit(&mut self, step: &PlannedStep, agent: AgentId) {
         let (name, now) = (self.core.name_of(agent), self.core.now());
-        if self.store.get(key).is_some_and(|mission| !mission.status.robots.contains(&name)) {
-            self.store.edit(key, |mission| {
-                mission.status.robots.push(name);
-                mission.status.first_step_ms = mission.status.first_step_ms.or(Some(mission.age_ms(now)));
-            });
+        for &key in step.owners.iter().filter(|_| !step.gives_way) {
+            if self.store.get(key).is_some_and(|mission| !mission.status.robots.contains(&name)) {
+                self.store.edit(key, |mission| {
+                    mission.status.robots.push(name.clone());
+                    mission.status.first_step_ms = mission.status.first_step_ms.or(Some(mission.age_ms(now)));
+                });
+            }
         }
     }
 
@@ -173,8 +219,11 @@ impl Standing {
         self.pace.follow(&status.attempts, &status.failed, self.core.now());
         let attempts = status.attempts.clone();
         for attempt in &attempts {
-            for key in self.progress.owners(attempt.epoch, attempt.agent, attempt.step) {
-                self.credit(key, attempt.agent);
+            let Some(step) = self.progress.step(attempt.epoch, attempt.agent, attempt.step).cloned() else {
+                continue;
+            };
+            self.credit(&step, attempt.agent);
+            for key in step.owners {
                 if self.store.get(key).is_some_and(|mission| !mission.attempts.contains(&attempt.id)) {
                     self.store.edit(key, |mission| mission.attempts.extend([attempt.id.clone()]));
                 }

@@ -31,10 +31,15 @@ fn refills(action: &Action) -> impl Iterator<Item = &Name> {
     own_numbers(action, &[AssignOp::Increase, AssignOp::Assign])
 }
 
+/// The actions that move their actor.
+pub(super) fn moves(domain: &Domain) -> impl Iterator<Item = &Action> {
+    domain.actions.iter().filter(|action| !destinations(action).is_empty())
+}
+
 /// The functions that moving uses up and that can be refilled.
 pub(super) fn consumables(domain: &Domain) -> BTreeSet<Name> {
-    let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
-    let used: BTreeSet<&Name> = moves.flat_map(|action| own_numbers(action, &[AssignOp::Decrease])).collect();
+    let used: BTreeSet<&Name> =
+        moves(domain).flat_map(|action| own_numbers(action, &[AssignOp::Decrease])).collect();
     domain.actions.iter().flat_map(refills).filter(|name| used.contains(name)).cloned().collect()
 }
 

@@ -162,7 +162,7 @@ impl Standing {
     }
 
     pub(super) fn release_leavers(&mut self) {
-        let is_done = |agent: &AgentId| self.next_step(*agent).is_none() && !self.has_attempt(*agent);
+        let is_done = |agent: &AgentId| !self.has_work(*agent) && !self.has_attempt(*agent);
         let done: Vec<AgentId> = self.leaving.iter().copied().filter(is_done).collect();
         for agent in done {
             self.leaving.remove(&agent);

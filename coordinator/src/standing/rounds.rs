@@ -8,7 +8,7 @@ use lamma_protocol::{AgentId, Tick};
 use super::Standing;
 use super::api::State;
 use super::lineup::Lineup;
-use super::store::{Hold, Key, Open, idle_key};
+use super::store::{Key, Open, idle_key};
 use crate::auction::KeptStep;
 use crate::machine::service::Round;
 use crate::mission::result::OutcomeKind;
@@ -30,7 +30,7 @@ pub(super) struct Rounds {
     /// The generation of the circumstances when the round began.
     generation: u64,
     /// A robot has been out since then. It may be back by the time the verdict is read.
-    pub short_handed: bool,
+    pub lacks_robots: bool,
 }
 
 /// To whom the newcomers are offered.
@@ -140,7 +140,7 @@ impl Standing {
         let time_limit_ms = if running.len() > 1 { limit.min(SHARED_PLANNING_MS) } else { limit };
         self.rounds.began = now;
         self.rounds.generation = self.scheduling.generation;
-        self.rounds.short_handed = self.is_short_handed();
+        self.rounds.lacks_robots = self.lacks_robots();
         let kept = self.kept_steps(&lineup);
         let is_new_task = lineup != self.lineup;
         self.core.plan_round(Round {
@@ -225,8 +225,8 @@ impl Standing {
     fn no_plan(&mut self, kind: OutcomeKind, why: String) {
         let (suspects, others) = self.take_suspects();
         match Vec::from_iter(suspects.iter().copied())[..] {
-            [key] if others.is_empty() && (kind == OutcomeKind::Infeasible || self.rounds.short_handed) => {
-                self.block(key, why, self.rounds.generation);
+            [key] if others.is_empty() && (kind == OutcomeKind::Infeasible || self.rounds.lacks_robots) => {
+                self.block(key, kind, why, self.rounds.generation);
             }
             [key] if others.is_empty() => self.give_up(key, kind, why),
             [key] => self.try_later(key, others, &why),
@@ -270,12 +270,8 @@ impl Standing {
             // It has a plan by itself, so the trouble lies in the combination.
             Some((key, 1..)) if !others.is_empty() => self.try_later(key, others, why),
             Some((key, _)) => {
-                let reason = "is being planned beside the other missions, since that takes long".into();
-                self.store.set(key, State::Queued, Some(reason), self.core.now());
-                self.store.edit(key, |mission| {
-                    mission.overruns += 1;
-                    mission.hold = Some(Hold::Planning);
-                });
+                self.store.edit(key, |mission| mission.overruns += 1);
+                self.plan_aside(key);
             }
             None => suspects.into_iter().for_each(|key| self.try_later(key, BTreeSet::new(), why)),
         }

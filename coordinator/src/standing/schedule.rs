@@ -47,7 +47,7 @@ impl Standing {
             return;
         }
         self.end_rests();
-        self.rounds.short_handed |= self.is_short_handed();
+        self.rounds.lacks_robots |= self.lacks_robots();
         self.release_leavers();
         self.watch_circumstances();
         self.look_at_robots();
@@ -131,7 +131,7 @@ impl Standing {
         let running = self.running();
         if self.core.roster().available().is_empty() {
             for key in running {
-                self.block(key, self.why_no_robot(), self.scheduling.generation);
+                self.block(key, OutcomeKind::Infeasible, self.why_no_robot(), self.scheduling.generation);
             }
         } else if !running.is_empty() {
             self.plan_round();
@@ -147,12 +147,18 @@ impl Standing {
         }
     }
 
-    pub(super) fn is_short_handed(&self) -> bool {
+    /// Whether a robot is out that may return by itself.
+    fn is_short_handed(&self) -> bool {
         self.core.roster().is_short_handed() || !self.leaving.is_empty()
     }
 
+    /// Whether any robot is out. A search that gives up then ends no mission: that robot may be needed, or in the way.
+    pub(super) fn lacks_robots(&self) -> bool {
+        self.is_short_handed() || !self.core.roster().off_duty.is_empty()
+    }
+
     /// No plan was found for the mission in the circumstances of `generation`.
-    pub(super) fn block(&mut self, key: Key, why: String, generation: u64) {
+    pub(super) fn block(&mut self, key: Key, kind: OutcomeKind, why: String, generation: u64) {
         if let Some(agent) = self.store.get(key).and_then(Open::idle_robot) {
             return self.set_back(agent, why);
         }
@@ -161,7 +167,8 @@ impl Standing {
         self.store.set(key, State::Blocked, Some(why), self.core.now());
         self.store.edit(key, |mission| {
             (mission.misfits, mission.needs_check) = (1, outdated);
-            mission.status.outcome = mission.status.outcome.or(settled.then_some(OutcomeKind::Infeasible));
+            mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
+            mission.is_unproved = kind != OutcomeKind::Infeasible;
         });
     }
 

@@ -62,6 +62,9 @@ pub(super) struct Open {
     /// How often planning for it has overrun the budget.
     #[serde(default)]
     pub overruns: u32,
+    /// It was last blocked because a search gave up. The next one would hold up the others just as long.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unproved: bool,
     #[serde(skip)]
     pub hold: Option<Hold>,
     /// The plan that was made for it beside the others.
@@ -97,7 +100,7 @@ impl Open {
     /// Whether its sub-goals have to be reached in an order.
     pub fn is_ordered(&self) -> bool {
         let mut subgoals = self.understanding.iter().flat_map(|task| &task.subgoals);
-        subgoals.any(|subgoal| !subgoal.lasting || !subgoal.after.is_empty())
+        !self.is_idle_job() && subgoals.any(|subgoal| !subgoal.lasting || !subgoal.after.is_empty())
     }
 
     /// A new plan counts a step in flight as done, and reservations do not keep a requested order. So an ordered
@@ -189,6 +192,7 @@ impl Store {
             origins: None,
             pressed: false,
             overruns: 0,
+            is_unproved: false,
             hold: None,
             prepared: Vec::new(),
         };

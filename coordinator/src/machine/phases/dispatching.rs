@@ -7,7 +7,6 @@ use lamma_protocol::message::{EventKind, Order};
 
 use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};
-use crate::mission::bans::deadlines;
 use crate::mission::deadlines::late;
 use crate::mission::result::OutcomeKind;
 use crate::plan::allocation::Allocation;
@@ -50,11 +49,6 @@ impl Coordinator {
     /// Hands the plan out, or ends with it where that is all that is wanted. `end` holds when it is done; no plan
     /// from here is shorter than `bound`.
     pub(crate) fn carry_out(&mut self, plan: TeamPlan, allocation: &Allocation, end: WorldState, bound: f64) {
-        // A sentence's deadline counts from time 0, which a standing team has left behind.
-        if self.fleet.standing && !deadlines(self.bans()).is_empty() {
-            let why = "give a standing team its deadline with --deadline".to_owned();
-            return self.finish(OutcomeKind::GaveUp, Some(why));
-        }
         if self.mission.first_plan.is_none() && !self.keeps_deadlines(&plan, bound) {
             return;
         }

@@ -9,7 +9,9 @@ use std::time::Duration;
 use lamma_bus::Bus;
 use lamma_bus::driver::{Settings, Worker, drive_with_port};
 use lamma_coordinator::decompose::{Instruction, decompose, in_world};
-use lamma_coordinator::standing::internal::{IDLE_ROBOT, IdleRule, Rules, run_without_model, with_rules};
+use lamma_coordinator::standing::internal::{
+    IDLE_ROBOT, IdleRule, Rules, SPOKEN_UNIT, run_without_model, with_rules,
+};
 use lamma_coordinator::standing::{Standing, StandingDone, StandingJob, Submission};
 use lamma_coordinator::{Member, Team, Understood};
 use lamma_lm::LanguageModel;
@@ -162,7 +164,7 @@ impl Decomposer {
         let robots = team.members.iter().filter(|member| exists(member.name.as_str()));
         let Some(mut world) = self.user_world.clone() else {
             let robots: Vec<_> = robots.map(|robot| robot.name.clone()).collect();
-            return Ok(Vocabulary::new(&team.domain, &team.objects, &robots));
+            return Ok(Vocabulary::new(&team.domain, &team.objects, &robots).at_start(Some(SPOKEN_UNIT)));
         };
         let removed = world.task.objects.iter().filter(|object| !exists(object.name.as_str()));
         let removed: Vec<_> = removed.map(|object| object.name.clone()).collect();
@@ -173,6 +175,7 @@ impl Decomposer {
             actions: robot.domain.actions.iter().map(|action| action.name.clone()).collect(),
         };
         world.task.agents = robots.map(agent).collect();
-        vocabulary(&world)
+        // A deadline counts from the mission's submission.
+        Ok(vocabulary(&world)?.at_start(time_unit(&world.settings).or(Some(SPOKEN_UNIT))))
     }
 }
