@@ -138,13 +138,17 @@ impl Scenario {
         Scenario::build(MINI, &robots, &objects, &init, &subgoals, "(and (dark) (not (in apple cupboard)))")
     }
 
-    /// Two or three carriers without a goal of their own, for a standing team. Only the first opens the cupboard.
-    pub(crate) fn carriers(count: usize) -> Self {
+    /// Up to four carriers without a goal of their own, for a standing team. Only the first opens the cupboard.
+    pub(crate) fn carriers(count: usize, items: &[&str]) -> Self {
         let skills = ["Go", "Pick", "Put", "Open"];
-        let robots = &[("ann", &skills[..]), ("bo", &skills[..3]), ("cy", &skills[..3])][..count];
-        let objects = [("apple", "item"), ("pear", "item"), ("table", "place"), ("cupboard", "door-place")];
-        let own = own_facts(robots, &["table"]);
-        let mut init = vec!["(in apple table)", "(in pear table)", "(open table)", "(open floor)"];
+        let robots =
+            &[("ann", &skills[..]), ("bo", &skills[..3]), ("cy", &skills[..3]), ("di", &skills[..3])]
+                [..count];
+        let mut objects = Vec::from_iter(items.iter().map(|item| (*item, "item")));
+        objects.extend([("table", "place"), ("cupboard", "door-place")]);
+        let mut own = own_facts(robots, &["table"]);
+        own.extend(items.iter().map(|item| format!("(in {item} table)")));
+        let mut init = vec!["(open table)", "(open floor)"];
         init.extend(own.iter().map(String::as_str));
         Scenario::build(MINI, robots, &objects, &init, &[], "(dark)")
     }
@@ -223,10 +227,14 @@ impl Scenario {
     }
 
     pub(crate) fn robot(&self, index: usize) -> Robot {
+        Scenario::robot_of(index, &self.team.members[index])
+    }
+
+    pub(crate) fn robot_of(index: usize, member: &Member) -> Robot {
         Robot::new(RobotConfig {
             id: AgentId(index as u16),
             pid: 1000 + index as u32,
-            domain: Ok(self.team.members[index].domain.clone()),
+            domain: Ok(member.domain.clone()),
             expansions: 20_000,
             share: None,
         })

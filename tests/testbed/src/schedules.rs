@@ -71,34 +71,45 @@ pub fn run_all(
     done: &AtomicU64,
     stop: &AtomicBool,
 ) -> Summary {
+    let start = || (Vec::from_iter(scenarios.iter().map(|_| PlanCache::new())), Summary::default());
+    let run = |(plans, summary): &mut (Vec<PlanCache>, Summary), seed| {
+        let scenario = scenario_of(scenarios, seed);
+        summary.add(&run_seed(&scenarios[scenario], seed, &mut plans[scenario]));
+    };
+    let mut all = Summary::default();
+    in_threads(seeds, threads, done, stop, start, run).into_iter().for_each(|(_, summary)| all.join(summary));
+    all
+}
+
+/// Shares the seeds among threads, each with a state of its own, and gives these states.
+pub(crate) fn in_threads<S: Send>(
+    seeds: Range<u64>,
+    threads: usize,
+    done: &AtomicU64,
+    stop: &AtomicBool,
+    start: impl Fn() -> S + Sync,
+    run: impl Fn(&mut S, u64) + Sync,
+) -> Vec<S> {
     let next = AtomicU64::new(seeds.start);
     let work = || {
-        let mut plans: Vec<PlanCache> = scenarios.iter().map(|_| PlanCache::new()).collect();
-        let mut summary = Summary::default();
+        let mut state = start();
         loop {
             let first = next.fetch_add(SHARE, Ordering::Relaxed);
             if first >= seeds.end {
-                return summary;
+                return state;
             }
             for seed in first..(first + SHARE).min(seeds.end) {
                 if stop.load(Ordering::Relaxed) {
-                    return summary;
+                    return state;
                 }
-                let scenario = scenario_of(scenarios, seed);
-                summary.add(&run_seed(&scenarios[scenario], seed, &mut plans[scenario]));
+                run(&mut state, seed);
                 done.fetch_add(1, Ordering::Relaxed);
             }
         }
     };
-    let mut all = Summary::default();
     std::thread::scope(|scope| {
         let threads: Vec<_> = (0..threads.max(1)).map(|_| scope.spawn(work)).collect();
-        for thread in threads {
-            match thread.join() {
-                Ok(summary) => all.join(summary),
-                Err(panic) => std::panic::resume_unwind(panic),
-            }
-        }
-    });
-    all
+        let ended = threads.into_iter().map(|thread| thread.join());
+        ended.map(|state| state.unwrap_or_else(|panic| std::panic::resume_unwind(panic))).collect()
+    })
 }

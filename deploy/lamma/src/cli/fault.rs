@@ -104,6 +104,9 @@ pub struct SimArgs {
     /// Which runs: FIRST..END, or one.
     #[arg(long, value_name = "SEEDS", default_value = "0..10000")]
     pub seeds: Seeds,
+    /// Run a standing team with executors, whose items and robots change, against a true world.
+    #[arg(long)]
+    pub standing: bool,
     /// Print every event of each run.
     #[arg(long)]
     pub story: bool,

@@ -1,5 +1,6 @@
 //! `lamma fault sim`: a team under drawn faults, in one process and under virtual time.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -10,6 +11,8 @@ use lamma_team::exit;
 use lamma_team::team::supervise::Interrupts;
 use lamma_testbed::scenario::Scenario;
 use lamma_testbed::schedules::{Summary, run_all, scenario_of};
+use lamma_testbed::standing::internal::{Batch, run_batch};
+use lamma_testbed::standing::{Schedules, Totals};
 use lamma_testbed::testbed::retell;
 use serde_json::json;
 
@@ -19,33 +22,83 @@ use crate::out::say;
 /// Violations that are printed one by one.
 const LISTED: usize = 20;
 
+/// What came of the runs, in both formats.
+struct Findings {
+    /// By seed.
+    violations: BTreeMap<u64, String>,
+    figures: serde_json::Value,
+    /// What follows the number of runs in the text.
+    text: String,
+    runs: u64,
+}
+
 /// See the module.
 pub fn sim(args: &SimArgs) -> Result<u8, Failure> {
-    let scenarios = Scenario::all();
-    if args.story {
-        for seed in args.seeds.0.clone() {
-            let run = retell(&scenarios[scenario_of(&scenarios, seed)], seed);
-            run.story.iter().for_each(say);
-            say(format_args!("seed {seed}, {:#?}\n{:#?}", run.faults, run.end));
-        }
-    }
     let start = Instant::now();
     let stop = Arc::new(AtomicBool::new(false));
     let _interrupts = Interrupts::noted_in(&stop);
-    let seeds = args.seeds.0.clone();
-    let summary = watched(seeds.end - seeds.start, |done| {
-        run_all(&scenarios, seeds.clone(), threads(args.jobs), done, &stop)
-    });
+    let findings = if args.standing { standing_teams(args, &stop) } else { single_runs(args, &stop) };
     let seconds = start.elapsed().as_secs_f64();
     match args.format {
-        Format::Json => say(as_json(&summary, seconds)),
-        Format::Text => print(&summary, seconds),
+        Format::Json => say(as_json(args, &findings, seconds)),
+        Format::Text => print(args, &findings, seconds),
     }
     Ok(match () {
-        () if !summary.violations.is_empty() => exit::NOT_REACHED,
+        () if !findings.violations.is_empty() => exit::NOT_REACHED,
         () if stop.load(Ordering::Relaxed) => exit::GAVE_UP,
         () => exit::SUCCESS,
     })
+}
+
+/// The seeds whose events are printed.
+fn told<'a>(args: &'a SimArgs, stop: &'a AtomicBool) -> impl Iterator<Item = u64> + 'a {
+    args.seeds.0.clone().take_while(|_| args.story && !stop.load(Ordering::Relaxed))
+}
+
+fn single_runs(args: &SimArgs, stop: &AtomicBool) -> Findings {
+    let (scenarios, seeds) = (Scenario::all(), &args.seeds.0);
+    for seed in told(args, stop) {
+        let run = retell(&scenarios[scenario_of(&scenarios, seed)], seed);
+        run.story.iter().for_each(say);
+        say(format_args!("seed {seed}, {:#?}\n{:#?}", run.faults, run.end));
+    }
+    let Summary { runs, ends, inputs, restarts, hash, longest_us, violations } =
+        watched(seeds.end - seeds.start, |done| {
+            run_all(&scenarios, seeds.clone(), threads(args.jobs), done, stop)
+        });
+    let counts = Vec::from_iter(ends.iter().map(|(end, count)| format!("{count} {end}"))).join(", ");
+    let (longest_ms, hash) = (longest_us as f64 / 1e3, format!("{hash:016x}"));
+    let text = format!(
+        "{counts}\n{restarts} process restarts, {inputs} inputs, longest run {:.1} s of virtual time, hash {hash}",
+        longest_ms / 1e3
+    );
+    let figures =
+        json!({"ends": ends, "restarts": restarts, "inputs": inputs, "longest_ms": longest_ms, "hash": hash});
+    Findings { violations, figures, text, runs }
+}
+
+fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
+    let seeds = &args.seeds.0;
+    for seed in told(args, stop) {
+        let mut schedules = Schedules::default();
+        schedules.verbose = true;
+        let end = schedules.run(seed, None);
+        say(format_args!("seed {seed}: {end:?}"));
+    }
+    let Batch { runs, totals, violations } =
+        watched(seeds.end - seeds.start, |done| run_batch(seeds.clone(), threads(args.jobs), done, stop));
+    let Totals { missions, steps, restarts, item_changes, robot_changes, .. } = totals;
+    let text = format!(
+        "{missions} missions, {steps} steps\n{restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed"
+    );
+    let figures = json!({
+        "missions": missions,
+        "steps": steps,
+        "restarts": restarts,
+        "item_changes": item_changes,
+        "robot_changes": robot_changes,
+    });
+    Findings { violations, figures, text, runs }
 }
 
 fn threads(jobs: Option<u16>) -> usize {
@@ -53,7 +106,7 @@ fn threads(jobs: Option<u16>) -> usize {
 }
 
 /// Does the work, and shows how far it is to whoever sits at a terminal.
-fn watched(runs: u64, work: impl FnOnce(&AtomicU64) -> Summary) -> Summary {
+fn watched<T>(runs: u64, work: impl FnOnce(&AtomicU64) -> T) -> T {
     let style = ProgressStyle::with_template("{bar:40} {pos}/{len} schedules, {eta} left");
     let bar = ProgressBar::new(runs).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
     let (done, over) = (AtomicU64::new(0), AtomicBool::new(false));
@@ -72,38 +125,27 @@ fn watched(runs: u64, work: impl FnOnce(&AtomicU64) -> Summary) -> Summary {
 }
 
 /// The line that repeats a run.
-fn again(seed: u64) -> String {
-    format!("lamma fault sim --seeds {seed} --story")
+fn again(args: &SimArgs, seed: u64) -> String {
+    format!("lamma fault sim{} --seeds {seed} --story", if args.standing { " --standing" } else { "" })
 }
 
-fn as_json(summary: &Summary, seconds: f64) -> serde_json::Value {
-    let violations = summary.violations.iter();
-    let violations: Vec<_> =
-        violations.map(|(seed, what)| json!({"seed": seed, "what": what, "again": again(*seed)})).collect();
-    json!({
-        "runs": summary.runs,
-        "ends": summary.ends,
-        "violations": violations,
-        "restarts": summary.restarts,
-        "inputs": summary.inputs,
-        "longest_ms": summary.longest_us as f64 / 1e3,
-        "hash": format!("{:016x}", summary.hash),
-        "seconds": seconds,
-    })
+fn as_json(args: &SimArgs, findings: &Findings, seconds: f64) -> serde_json::Value {
+    let violations = findings.violations.iter();
+    let mut value = findings.figures.clone();
+    value["runs"] = json!(findings.runs);
+    value["violations"] = violations
+        .map(|(seed, what)| json!({"seed": seed, "what": what, "again": again(args, *seed)}))
+        .collect();
+    value["seconds"] = json!(seconds);
+    value
 }
 
-fn print(summary: &Summary, seconds: f64) {
-    let Summary { runs, restarts, inputs, longest_us, hash, .. } = summary;
-    let ends: Vec<String> = summary.ends.iter().map(|(end, count)| format!("{count} {end}")).collect();
-    say(format_args!("{runs} schedules in {seconds:.1} s: {}", ends.join(", ")));
-    say(format_args!(
-        "{restarts} process restarts, {inputs} inputs, longest run {:.1} s of virtual time, hash {hash:016x}",
-        *longest_us as f64 / 1e6
-    ));
-    for (seed, what) in summary.violations.iter().take(LISTED) {
-        say(format_args!("seed {seed}: {what}\n  again: {}", again(*seed)));
+fn print(args: &SimArgs, Findings { violations, text, runs, .. }: &Findings, seconds: f64) {
+    say(format_args!("{runs} schedules in {seconds:.1} s: {text}"));
+    for (seed, what) in violations.iter().take(LISTED) {
+        say(format_args!("seed {seed}: {what}\n  again: {}", again(args, *seed)));
     }
-    match summary.violations.len() {
+    match violations.len() {
         0 => say("no violation, and every run ended"),
         n => say(format_args!("{n} violations")),
     }

@@ -53,4 +53,22 @@ pub struct Totals {
     pub recoveries: usize,
     /// `resolve` requests.
     pub resolutions: usize,
+    /// Additions and removals of items.
+    #[doc(hidden)]
+    pub item_changes: usize,
+    /// Additions and removals of robots.
+    #[doc(hidden)]
+    pub robot_changes: usize,
+}
+
+impl Totals {
+    pub(super) fn add(&mut self, other: Totals) {
+        self.missions += other.missions;
+        self.steps += other.steps;
+        self.restarts += other.restarts;
+        self.recoveries += other.recoveries;
+        self.resolutions += other.resolutions;
+        self.item_changes += other.item_changes;
+        self.robot_changes += other.robot_changes;
+    }
 }

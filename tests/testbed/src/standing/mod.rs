@@ -1,8 +1,10 @@
 //! A standing team with executors, in a true world apart from the arbiter's belief.
 //!
-//! The seed draws the team, whether actions are durative, the missions, whether an object is removed and added again,
+//! The seed draws the team, whether actions are durative, the missions, which items and robots are added and removed,
 //! the executors' abilities and failures, and the faults of [`crate::faults`].
 
+mod batch;
+mod changes;
 mod executors;
 mod invariants;
 mod operator;
@@ -11,3 +13,9 @@ mod truth;
 
 pub use invariants::{Invariant, SeededBug, Totals, Violation};
 pub use schedule::Schedules;
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use super::batch::{Batch, run_batch};
+}

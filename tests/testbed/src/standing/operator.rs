@@ -1,12 +1,11 @@
 //! The person who submits missions, and holds the team to its answers.
 
-use lamma_coordinator::standing::{
-    Notice, Objective, Rejection, Request, Standing, State, Submission, Ticket,
-};
+use lamma_coordinator::standing::{Notice, Objective, Request, Standing, State, Submission, Ticket};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
 
+use super::changes::{Changes, ITEMS};
 use super::invariants::{Invariant, Violation};
 use crate::rng::Rng;
 
@@ -19,61 +18,33 @@ struct Wanted {
     reached: bool,
 }
 
-/// The object that may be removed and added again, and its one fact until a mission moves it.
-const PASSING: &str = "pear";
-const ITS_FACT: &str = "(in pear table)";
-const REMOVAL: Ticket = Ticket(1);
-const ADDITION: Ticket = Ticket(2);
-
-/// What is still to happen to [`PASSING`] before missions may name it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Change {
-    Remove,
-    Add,
-}
-
 pub(super) struct Operator {
     wanted: Vec<Wanted>,
-    change: Option<Change>,
+    pub changes: Changes,
 }
 
 impl Operator {
     /// Missions may coincide or contradict each other.
-    pub fn draw(rng: &mut Rng) -> Operator {
-        let missions = (0..rng.range(1, 4)).map(|number| {
-            let mut either = |names: [&'static str; 2]| names[usize::from(rng.chance(0.5))];
-            let goal = GroundAtom::new("in", [either(["apple", "pear"]), either(["cupboard", "floor"])]);
+    pub fn draw(rng: &mut Rng, is_declared: impl Fn(&str) -> bool) -> Operator {
+        let (mut wanted, mut items) = (Vec::new(), Vec::new());
+        for number in 0..rng.range(1, 4) {
+            let item = ITEMS[rng.range(0, ITEMS.len() as u64) as usize];
+            let goal = GroundAtom::new("in", [item, if rng.chance(0.5) { "cupboard" } else { "floor" }]);
             let mut submission = Submission::new(format!("m{number}"), Objective::Goal(goal.to_string()));
             submission.priority = rng.range(0, 2) as i32;
-            Wanted {
-                submission,
-                goal,
-                due: Tick(number * rng.range(0, 400_000)),
-                accepted: false,
-                reached: false,
-            }
-        });
-        let wanted = missions.collect();
-        Operator { wanted, change: rng.chance(0.5).then_some(Change::Remove) }
+            let due = Tick(number * rng.range(0, 400_000));
+            wanted.push(Wanted { submission, goal, due, accepted: false, reached: false });
+            items.push(item);
+        }
+        Operator { wanted, changes: Changes::draw(rng, is_declared, &items) }
     }
 
     /// A request is repeated until it is answered, and never after that.
-    pub fn requests(&self, now: Tick) -> Vec<(Ticket, Request)> {
-        let may_name = |wanted: &&Wanted| self.unsettled().is_none_or(|name| wanted.goal.args[0] != name);
+    pub fn requests(&self, now: Tick, truth: &WorldState) -> Vec<(Ticket, Request)> {
+        let may_name = |wanted: &&Wanted| !self.changes.is_unsettled(wanted.goal.args[0].as_str(), now);
         let due = self.wanted.iter().filter(|wanted| wanted.due <= now && !wanted.accepted).filter(may_name);
-        let change = self.change.map(|change| match change {
-            Change::Remove => (REMOVAL, Request::Remove { name: PASSING.into() }),
-            Change::Add => {
-                let (name, object_type) = (PASSING.into(), "item".into());
-                (ADDITION, Request::Add { name, object_type, facts: vec![ITS_FACT.into()] })
-            }
-        });
-        due.map(|wanted| (Ticket(0), Request::Submit(wanted.submission.clone()))).chain(change).collect()
-    }
-
-    /// The object of which the team may know nothing just now.
-    pub fn unsettled(&self) -> Option<&'static str> {
-        self.change.map(|_| PASSING)
+        let submissions = due.map(|wanted| (Ticket(0), Request::Submit(wanted.submission.clone())));
+        submissions.chain(self.changes.request(now, truth)).collect()
     }
 
     pub fn watch(&mut self, truth: &WorldState) {
@@ -81,12 +52,8 @@ impl Operator {
     }
 
     pub fn hear(&mut self, notice: Notice) -> Result<(), Violation> {
-        match (&notice, self.change) {
-            (Notice::Answer(_, Err(Rejection::Limit(_))), _) => {}
-            // A repeated removal finds nothing to remove.
-            (Notice::Answer(REMOVAL, _), Some(Change::Remove)) => self.change = Some(Change::Add),
-            (Notice::Answer(ADDITION, Ok(_)), Some(Change::Add)) => self.change = None,
-            _ => {}
+        if let Notice::Answer(ticket, answer) = &notice {
+            self.changes.hear(*ticket, answer);
         }
         let missions = match notice {
             Notice::Answer(_, Ok(answer)) => answer.missions,
@@ -108,7 +75,7 @@ impl Operator {
 
     /// Whether all missions are done. An accepted one that the team does not know is a violation.
     pub fn is_served(&self, team: &Standing) -> Result<bool, Violation> {
-        self.wanted.iter().try_fold(self.change.is_none(), |served, Wanted { submission, accepted, .. }| {
+        self.wanted.iter().try_fold(self.changes.are_done(), |served, Wanted { submission, accepted, .. }| {
             match team.missions().find(|mission| mission.submission.id == submission.id) {
                 None if *accepted => Err((Invariant::MissionKept, format!("{} is gone", submission.id))),
                 known => Ok(served && known.is_some_and(|mission| mission.state == State::Done)),

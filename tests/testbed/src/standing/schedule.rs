@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::Understood;
-use lamma_coordinator::standing::{Request, Standing, StandingDone, StandingJob, Ticket};
+use lamma_coordinator::standing::{Request, Standing, StandingDone, StandingJob, Ticket, internal};
+use lamma_coordinator::{Member, Understood};
 use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
 use lamma_protocol::message::Command;
 use lamma_protocol::status::Session;
@@ -17,6 +17,7 @@ use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_simulator::internal::{Site, with_site};
 use lamma_simulator::{Arbiter, WorldOptions};
 
+use super::changes::ITEMS;
 use super::executors::{Executors, Outcome};
 use super::invariants::{Invariant, SeededBug, Totals, Violation};
 use super::operator::Operator;
@@ -30,12 +31,16 @@ use crate::scenario::Scenario;
 const DURATIVE: &str = include_str!("../../domains/mini-durative.pddl");
 /// How often the operator looks at the team, in microseconds.
 const VISIT_US: u64 = 150_000;
+/// The robots of the true world, of which the team starts with two or three.
+const ROBOTS: u16 = 4;
 /// When every mission must be done.
 const DEADLINE: Tick = Tick(120_000_000);
 
 /// Runs schedules, and remembers plans between them.
 pub struct Schedules {
     worlds: [(Scenario, PlanCache); 2],
+    /// With all robots and items.
+    whole: Scenario,
     /// Without and with durative actions.
     timings: [Timing; 2],
     /// What they have exercised so far.
@@ -46,11 +51,12 @@ pub struct Schedules {
 
 impl Default for Schedules {
     fn default() -> Self {
-        let worlds = [2, 3].map(|robots| (Scenario::carriers(robots), PlanCache::new()));
+        let worlds = [2, 3].map(|robots| (Scenario::carriers(robots, &ITEMS[..2]), PlanCache::new()));
         let domain =
             parse_timed_domain(&Source::new("the durative domain", DURATIVE)).expect("the domain parses");
         let timings = [Timing::default(), Timing::new(domain.value.durative, Vec::new())];
-        Schedules { worlds, timings, totals: Totals::default(), verbose: false }
+        let whole = Scenario::carriers(ROBOTS.into(), &ITEMS);
+        Schedules { worlds, whole, timings, totals: Totals::default(), verbose: false }
     }
 }
 
@@ -58,9 +64,9 @@ impl Schedules {
     /// Runs the schedule of a seed.
     pub fn run(&mut self, seed: u64, bug: Option<SeededBug>) -> Result<(), Violation> {
         let (scenario, plans) = &mut self.worlds[(seed % 2) as usize];
-        let (mut rng, robots) = (Rng::new(seed), scenario.team.members.len());
+        let (mut rng, whole, team) = (Rng::new(seed), &self.whole, scenario.team.clone());
         let truth =
-            Truth { interpreter: scenario.interpreter(), state: scenario.start(), running: BTreeMap::new() };
+            Truth { interpreter: whole.interpreter(), state: whole.start(), running: BTreeMap::new() };
         let mut run = Run {
             scenario,
             timing: &self.timings[(seed / 2 % 2) as usize],
@@ -68,15 +74,16 @@ impl Schedules {
             totals: &mut self.totals,
             verbose: self.verbose,
             bug,
-            faults: FaultPlan::draw(&mut rng, robots),
-            operator: Operator::draw(&mut rng),
+            faults: FaultPlan::draw(&mut rng, ROBOTS.into()),
+            operator: Operator::draw(&mut rng, |name| team.objects.iter().any(|object| object.name == name)),
             has_ledger: rng.chance(0.7),
             rng,
             executors: Executors { truth, starts: BTreeSet::new(), outcomes: BTreeMap::new() },
             now: Tick(0),
             agenda: BTreeMap::new(),
             scheduled: 0,
-            hosts: Topic::nodes(robots as u16).into_iter().map(|node| (node, Host::default())).collect(),
+            hosts: BTreeMap::new(),
+            roster: (0..).map(AgentId).zip(team.members.iter().cloned()).collect(),
             arbiter: None,
             team: None,
             robots: BTreeMap::new(),
@@ -84,6 +91,9 @@ impl Schedules {
         };
         let end = run.until_served();
         run.totals.missions += run.operator.accepted();
+        let (items, robots) = run.operator.changes.counts();
+        run.totals.item_changes += items;
+        run.totals.robot_changes += robots;
         run.totals.steps += run.executors.starts.len();
         end
     }
@@ -131,6 +141,8 @@ struct Run<'a> {
     agenda: BTreeMap<(Tick, u64), Event>,
     scheduled: u64,
     hosts: BTreeMap<Node, Host>,
+    /// The robots that the supervisor keeps a process for.
+    roster: BTreeMap<AgentId, Member>,
     arbiter: Option<Arbiter>,
     team: Option<Standing>,
     robots: BTreeMap<AgentId, LinkedRobot>,
@@ -163,7 +175,10 @@ impl Run<'_> {
     }
 
     fn nodes(&self) -> Vec<Node> {
-        self.hosts.keys().copied().filter(|node| *node != Node::Supervisor).collect()
+        [Node::Coordinator, Node::Simulator]
+            .into_iter()
+            .chain(self.roster.keys().copied().map(Node::Robot))
+            .collect()
     }
 
     fn host(&mut self, node: Node) -> &mut Host {
@@ -184,17 +199,20 @@ impl Run<'_> {
 
     fn start(&mut self, node: Node) -> Result<(), String> {
         let host = self.hosts.entry(node).or_default();
-        self.totals.restarts += usize::from(host.revision.incarnation > 0);
         host.revision = Revision { incarnation: host.revision.incarnation + 1, number: 0 };
         host.timer = Some(self.now);
         let records = host.journal.iter().map(String::as_str);
         match node {
             Node::Robot(agent) => {
+                let Some(member) = self.roster.get(&agent) else { return Ok(()) };
                 let session =
                     if self.bug == Some(SeededBug::SessionReused) { 0 } else { host.revision.incarnation };
                 self.robots.insert(
                     agent,
-                    LinkedRobot::new(self.scenario.robot(agent.index()), Some(Session(session.into()))),
+                    LinkedRobot::new(
+                        Scenario::robot_of(agent.index(), member),
+                        Some(Session(session.into())),
+                    ),
                 );
                 self.reported_dead.iter_mut().for_each(|dead| dead.retain(|other| *other != agent));
                 self.connect(agent);
@@ -203,8 +221,11 @@ impl Run<'_> {
                 let real = (0..self.scenario.team.members.len() as u16).map(AgentId);
                 let options = WorldOptions::default()
                     .with_executors(real.filter(|_| self.bug != Some(SeededBug::DeadProcessLetsGo)));
-                let site =
-                    Site { agent_types: vec![Name::new("robot")], robot_slots: 0, executor_for_all: true };
+                let site = Site {
+                    agent_types: vec![Name::new("robot")],
+                    robot_slots: ROBOTS,
+                    executor_for_all: true,
+                };
                 let options = with_site(options.with_timing(self.timing.clone()), site);
                 let arbiter = Arbiter::with_options(self.scenario.world(None), options);
                 self.arbiter = Some(arbiter.and_then(|new| new.replay(records)).map_err(|e| e.to_string())?);
@@ -226,6 +247,7 @@ impl Run<'_> {
         if let (Node::Robot(agent), Back::Never | Back::Unexpected(_)) = (node, back) {
             self.reported_dead.get_or_insert_default().insert(agent);
         }
+        self.totals.restarts += 1;
         // Every robot returns in the end: it may hold what a mission needs.
         let away = if let Back::After(us) | Back::Unexpected(us) = back { us } else { 2_000_000 };
         self.after(away, Event::Start(node));
@@ -255,8 +277,10 @@ impl Run<'_> {
             other => feed(&mut robot, self.now, other),
         }
         let Some(jobs) = self.drain(Node::Robot(agent), &mut robot) else { return Ok(()) };
+        // Robots with as many skills have the same ones.
+        let kind = self.roster.get(&agent).map_or(0, |member| member.domain.actions.len());
         for (id, job) in jobs {
-            let done = LinkedDone::Planned(self.plans.package(agent.index(), &job));
+            let done = LinkedDone::Planned(self.plans.package(kind, &job));
             self.input(1_000, Node::Robot(agent), Stimulus::Robot(id, done));
         }
         while let Some(command) = robot.poll_command() {
@@ -391,8 +415,26 @@ impl Run<'_> {
         Ok(())
     }
 
+    /// Starts and ends the processes of robots that were added and removed.
+    fn follow_roster(&mut self) {
+        let Some(standing) = &self.team else { return };
+        let Some(team) = internal::team(standing) else { return };
+        let present =
+            internal::robots(standing).into_iter().map(|agent| (agent, team.members[agent.index()].clone()));
+        let before = std::mem::replace(&mut self.roster, present.collect());
+        for agent in (0..ROBOTS).map(AgentId) {
+            let [old, new] = [&before, &self.roster]
+                .map(|roster| roster.get(&agent).map(|it| (&it.name, &it.domain.actions)));
+            if old != new {
+                self.robots.remove(&agent);
+                self.after(20_000, Event::Start(Node::Robot(agent)));
+            }
+        }
+    }
+
     /// The operator submits what is due and resolves the doubts that no ledger can. True when all is done.
     fn visit(&mut self) -> Result<bool, Violation> {
+        self.follow_roster();
         if let Some(dead) = &self.reported_dead {
             let command = Command { lost: dead.iter().copied().collect(), stop: false };
             self.publish(Topic::Command, Message::Command(command));
@@ -400,10 +442,12 @@ impl Run<'_> {
         let (Some(arbiter), Some(team)) = (&self.arbiter, &self.team) else { return Ok(false) };
         let settled = arbiter.attempts().next().is_none() && self.executors.truth.running.is_empty();
         if settled {
-            self.executors.truth.compare(arbiter.state(), self.operator.unsettled())?;
+            self.executors
+                .truth
+                .compare(arbiter.state(), |name| self.operator.changes.is_unsettled(name, self.now))?;
         }
         let served = self.operator.is_served(team)?;
-        let mut requests = self.operator.requests(self.now);
+        let mut requests = self.operator.requests(self.now, &self.executors.truth.state);
         for attempt in arbiter.attempts().filter(|attempt| attempt.doubt.is_some()) {
             let outcome =
                 self.executors.look_up(&attempt.id).filter(|outcome| outcome.forgotten || !self.has_ledger);

@@ -45,8 +45,8 @@ impl Truth<'_> {
         Ok(change.added.iter().map(GroundAtom::to_string).chain(deleted).collect())
     }
 
-    pub fn compare(&self, belief: &WorldState, except: Option<&str>) -> Result<(), Violation> {
-        let counts = |fact: &&GroundAtom| fact.args.iter().all(|arg| Some(arg.as_str()) != except);
+    pub fn compare(&self, belief: &WorldState, is_exempt: impl Fn(&str) -> bool) -> Result<(), Violation> {
+        let counts = |fact: &&GroundAtom| fact.args.iter().all(|arg| !is_exempt(arg.as_str()));
         match belief.facts.symmetric_difference(&self.state.facts).find(counts) {
             Some(fact) => Err(false_belief(format!("the arbiter is wrong about {fact}"))),
             None => Ok(()),
