@@ -1,21 +1,24 @@
-"""A standing team on a site that sees new boxes for ever, with robots that come and go, and kills. Prints JSON lines."""
+"""A standing team among exclusive cells that sees new items for ever, with robots that come and go, and kills.
+
+Prints JSON lines. The executor keeps the true state, and its steps take no time.
+"""
 
 import argparse
-import contextlib
 import os
 import random
 import tempfile
-import threading
 import time
 from collections import Counter, deque
-from pathlib import Path
 
 from benchmark import memory_kib, report
+from floor import Floor, Layout
 from lamma import LammaError, Mission, Team
-from support import HANG, eventually, kill_at_random
-from yard import Yard, box_facts, cart_facts
+from support import HANG, eventually, kill_at_random, serve
 
-IDLE = '[idle]\nwhen = "(< (charge ?r) 16)"\ngoal = "(>= (charge ?r) 30)"'
+LAYOUT = Layout(width=8, height=6, chargers=("c1-1", "c1-4", "c6-1", "c6-4"), full=60)
+IDLE = '[idle]\nwhen = "(< (energy ?r) 20)"\ngoal = "(>= (energy ?r) 60)"'
+# How far an item is taken at most.
+REACH = 3
 
 
 def remove(team: Team, name: str) -> bool:
@@ -23,62 +26,84 @@ def remove(team: Team, name: str) -> bool:
     try:
         team.remove(name)
     except LammaError as error:
-        return error.code == "not_found"
+        # The second is the answer to a request that was repeated after a kill.
+        return error.code == "not_found" or "is no object" in str(error)
     return True
 
 
-def replace_spare(team: Team, yard: Yard) -> None:
-    """Take the spare robot out once it has done its steps, and add it again at the charger."""
-    with contextlib.suppress(LammaError):
-        team.leave("spare")
-    eventually(lambda: remove(team, "spare"))
-    yard.carts["spare"] = "p0"
-    team.add("spare", "cart", *cart_facts("spare", "p0"))
+class Soak:
+    def __init__(self, team: Team, floor: Floor) -> None:
+        self.team, self.floor, self.rng = team, floor, random.Random(0)
+        self.pending: deque[tuple[Mission, str, str]] = deque()
+        self.submitted = self.replaced = 0
 
+    def submit(self) -> None:
+        item, origin = f"item{self.submitted}", self.rng.choice(self.floor.cells)
+        target = self.rng.choice([cell for cell in self.floor.cells if 0 < self.floor.distance[origin, cell] <= REACH])
+        self.floor.items[item] = origin
+        self.team.add(item, "item", f"(lies {item} {origin})")
+        self.pending.append((self.team.submit(goal=f"(lies {item} {target})"), item, target))
+        self.submitted += 1
 
-def soak(team: Team, yard: Yard, count: int, kills: int) -> None:
-    rng, start, peak = random.Random(0), time.monotonic(), 0
-    doomed, killed = set(rng.sample(range(count), kills)), Counter[str]()
-    pending: deque[tuple[Mission, str, str]] = deque()
-    width = len(yard.carts)
-    for index in range(count):
-        while len(pending) < min(width, count - index):
-            box, (origin, target) = f"box{index + len(pending)}", rng.sample(yard.places, 2)
-            yard.boxes[box] = origin
-            team.add(box, "box", *box_facts(box, origin))
-            pending.append((team.submit(goal=f"(stored {target} {box})"), box, target))
-        if index in doomed:
-            killed[kill_at_random(team, rng)] += 1
-        mission, box, target = pending.popleft()
-        eventually(lambda waited=mission: waited.wait(HANG).state != "blocked")  # type: ignore[misc]
-        assert (team.mission(mission.id).state, yard.boxes.pop(box)) == ("done", target), team.mission(mission.id)
-        eventually(lambda gone=box: remove(team, gone))  # type: ignore[misc]
-        peak = max(peak, sum(file.stat().st_size for file in team.run_dir.glob("journal/*.jsonl")))
-        if (ended := index + 1) % max(1, count // 10) == 0:
-            rate = round(ended / (time.monotonic() - start), 1)
-            report(missions=ended, per_second=rate, memory_kib=memory_kib(team), journal_peak_kib=peak >> 10)
-            peak = 0
-            yard.steps.clear()
-            replace_spare(team, yard)
-    stranded = [robot.name for robot in team.status().robots if robot.state == "stranded"]
-    report(killed=killed, stranded=stranded, illegal=yard.illegal)
-    assert not stranded and not yard.illegal
+    def finish_oldest(self) -> None:
+        mission, item, target = self.pending.popleft()
+        ended = eventually(lambda: (now := mission.wait(HANG)).state != "blocked" and now)
+        assert isinstance(ended, Mission) and (ended.state, self.floor.items.pop(item)) == ("done", target), ended
+        eventually(lambda: remove(self.team, item))
+
+    def replace_robot(self) -> None:
+        """Take a robot out once it has done its work, and add one with a new name at the depot."""
+        robots = self.floor.robots
+        old = next((robot for robot, cell in robots.items() if cell == "depot"), self.rng.choice(list(robots)))
+        self.team.leave(old)
+        eventually(lambda: remove(self.team, old))
+        self.replaced += 1
+        new = f"new{self.replaced}"
+        with self.floor.lock:
+            cell = robots.pop(old)
+            facts = self.floor.put_robot(new, "depot")
+        self.team.observe(f"(not (occupied {cell}))")
+        self.team.add(new, "bot", *facts)
+
+    def run(self, count: int, kills: int, replacements: int) -> None:
+        doomed, killed = set(self.rng.sample(range(count), kills)), Counter[str]()
+        replacing = {count * (2 * number + 1) // (2 * replacements) for number in range(replacements)}
+        start, peak, sizes = time.monotonic(), 0, []
+        for index in range(count):
+            while len(self.pending) < min(len(self.floor.robots), count - index):
+                self.submit()
+            if index in doomed:
+                killed[kill_at_random(self.team, self.rng)] += 1
+            if index in replacing:
+                self.replace_robot()
+            self.finish_oldest()
+            peak = max(peak, sum(file.stat().st_size for file in self.team.run_dir.glob("journal/*.jsonl")))
+            if (ended := index + 1) % max(1, count // 10) == 0:
+                sizes.append((memory_kib(self.team), peak >> 10))
+                seconds, peak = round(time.monotonic() - start), 0
+                report(missions=ended, seconds=seconds, memory_kib=sizes[-1][0], journal_peak_kib=sizes[-1][1])
+        memory, journals = (round(last / first, 2) for first, last in zip(sizes[0], sizes[-1], strict=True))
+        shown = {robot.name for robot in self.team.status().robots if robot.state == "stranded"}
+        stranded, illegal = sorted(shown | self.floor.stranded), self.floor.illegal
+        report(steps=self.floor.steps, killed=killed, replaced=self.replaced, stranded=stranded, illegal=illegal)
+        report(memory_growth=memory, journal_growth=journals)
+        assert not stranded and not illegal
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    for name, default in {"robots": 20, "missions": 20_000, "kills": 100}.items():
+    for name, default in {"robots": 20, "missions": 20_000, "kills": 100, "replacements": 20}.items():
         parser.add_argument(f"--{name}", type=int, default=default)
+    parser.add_argument("--run-dir", type=os.path.abspath, help="keep the team's folder here")
     args = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
-        yard = Yard({f"r{number}": f"p{number % 8}" for number in range(args.robots)}, {}, places=8)
-        yard.write(settings=IDLE)
-        socket = Path("executor.sock").absolute()
-        threading.Thread(target=yard.executor.serve, args=(socket,), daemon=True).start()
-        eventually(socket.exists)
-        with Team.up("world", executor=f"unix:{socket}") as team:
-            soak(team, yard, args.missions, args.kills)
+        floor, rng = Floor(LAYOUT), random.Random(0)
+        for number, cell in enumerate(rng.sample(floor.cells, args.robots)):
+            floor.put_robot(f"r{number}", cell, rng.randint(20, LAYOUT.full))
+        floor.write(settings=IDLE)
+        with Team.up("world", run_dir=args.run_dir, executor=serve(floor.executor)) as team:
+            Soak(team, floor).run(args.missions, args.kills, args.replacements)
 
 
 if __name__ == "__main__":

@@ -29,6 +29,14 @@ def eventually(condition: Callable[[], T | None]) -> T:
     return value
 
 
+def serve(executor: Executor) -> str:
+    """Serve from this process, and return the address."""
+    path = Path("executor.sock").absolute()
+    threading.Thread(target=executor.serve, args=(path,), daemon=True).start()
+    eventually(path.exists)
+    return f"unix:{path}"
+
+
 def processes(team: Team) -> dict[int, str]:
     """The role of each process that was started with this team's folder."""
     found = {}
@@ -88,7 +96,4 @@ class InFolder(unittest.TestCase):
 
     def serve(self, executor: Executor) -> str:
         """Serve from this process, and return the option that attaches it."""
-        path = Path("executor.sock").absolute()
-        threading.Thread(target=executor.serve, args=(path,), daemon=True).start()
-        eventually(path.exists)
-        return f"--executor=unix:{path}"
+        return f"--executor={serve(executor)}"
