@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use lamma_protocol::Topic;
 
 use super::Parcel;
+use super::parcel::{MAX_PARCEL_BYTES, OVERHEAD_BYTES};
 use crate::content::Content;
 
 /// How soon a parcel that is not acknowledged is followed by another, and how seldom in the end.
@@ -96,17 +97,28 @@ impl Link {
             return None;
         }
         self.owes_ack = false;
-        let mut levels = Vec::new();
+        let (mut levels, mut upto) = (Vec::new(), self.acked);
         if news && !waiting {
-            let new = self.levels.iter().filter(|(_, (version, _))| *version > self.acked);
-            levels.extend(new.map(|(topic, (_, content))| (*topic, content.clone())));
+            let mut new =
+                Vec::from_iter(self.levels.iter().filter(|(_, (version, _))| *version > self.acked));
+            // The oldest first: what does not fit follows in the next parcel.
+            new.sort_by_key(|(_, (version, _))| *version);
+            let mut bytes = OVERHEAD_BYTES;
+            for (topic, (version, content)) in new {
+                bytes += OVERHEAD_BYTES + size(content);
+                if bytes > MAX_PARCEL_BYTES {
+                    break;
+                }
+                levels.push((*topic, content.clone()));
+                upto = *version;
+            }
             self.again = Some(now + self.pause);
             self.pause = (self.pause * 2).min(LAST_REPEAT);
         }
         Some(Parcel {
             session: self.session,
             base: self.acked,
-            upto: if levels.is_empty() { self.acked } else { self.version },
+            upto,
             heard_session: self.peer,
             heard: self.seen,
             levels,
@@ -121,6 +133,13 @@ impl Link {
     /// When to poll again if nothing happens before.
     pub fn due(&self) -> Option<Instant> {
         self.again.filter(|_| self.has_news())
+    }
+}
+
+fn size(content: &Content) -> usize {
+    match content {
+        Content::Bytes(bytes) => bytes.len(),
+        Content::Words(words) => size_of_val(words.as_slice()),
     }
 }
 
@@ -202,6 +221,21 @@ mod tests {
             prop_assert!(quiet > 20, "the link does not come to rest");
             prop_assert_eq!(&hosts[0].heard, &hosts[1].said);
             prop_assert_eq!(&hosts[1].heard, &hosts[0].said);
+        }
+    }
+
+    #[test]
+    fn the_largest_messages_cross_one_after_another() {
+        let (mut near, mut far, now) = (Link::new(1), Link::new(2), Instant::now());
+        let topics = [Topic::Outcome, Topic::Grant];
+        for topic in topics {
+            far.put(topic, Content::Bytes(vec![0; lamma_protocol::codec::MAX_MESSAGE_BYTES]));
+        }
+        for topic in topics {
+            let parcel =
+                Parcel::from_bytes(&far.poll(now).expect("news").to_bytes()).expect("within the limit");
+            assert_eq!(Vec::from_iter(near.receive(parcel).into_iter().map(|(topic, _)| topic)), [topic]);
+            far.receive(near.poll(now).expect("an acknowledgement"));
         }
     }
 

@@ -14,8 +14,11 @@ use crate::content::Content;
 
 const HEAD: [u8; 8] = *b"LAMMPRC\x01";
 
-/// The largest parcel, in bytes.
-pub const MAX_PARCEL_BYTES: usize = codec::MAX_MESSAGE_BYTES;
+/// What the layout adds to the content of a level, and to the levels of a parcel, at most.
+pub(super) const OVERHEAD_BYTES: usize = 64;
+
+/// The largest parcel, in bytes: it has room for the largest message.
+pub const MAX_PARCEL_BYTES: usize = codec::MAX_MESSAGE_BYTES + 2 * OVERHEAD_BYTES;
 
 /// See [`Link`](super::Link) for what the numbers mean.
 #[derive(Clone, Debug, PartialEq, Eq)]

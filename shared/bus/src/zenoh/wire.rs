@@ -10,7 +10,7 @@ use zenoh::sample::Sample;
 use zenoh::{Session, Wait};
 
 use super::keys::Keys;
-use super::{Join, OpenError, Router, RunId, config};
+use super::{Join, OpenError, Router, RunId, config, validity};
 use crate::bridge::Bridge;
 
 /// The session of one host.
@@ -34,6 +34,7 @@ impl Wire {
     /// The session of another host.
     pub fn join(join: &Join, host: &str, bridge: &Arc<Bridge>) -> Result<Wire, OpenError> {
         let refused = |e: zenoh::Error| OpenError::Bridge { host: host.into(), reason: e.to_string() };
+        join.identity.iter().try_for_each(validity::check)?;
         let session = zenoh::open(config::client(join, config::Room::Awaited)?).wait().map_err(refused)?;
         Wire::new(session, &join.run, host, bridge)
     }
