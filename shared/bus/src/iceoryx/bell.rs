@@ -350,7 +350,7 @@ mod tests {
     #[test]
     fn slots_do_not_overlap() {
         for (agents, per_seat) in [(0, 1), (1, 1), (64, 1), (1000, 1), (10_000, 2500)] {
-            let layout = Layout { agents, per_seat };
+            let layout = Layout::fixed(agents, per_seat);
             let (plan, mut end) = (Plan::new(layout), 0);
             for party in layout.parties() {
                 let (start, bits) = plan.slot(party);

@@ -24,11 +24,13 @@ pub struct Endpoint {
     layout: Layout,
     writers: BTreeMap<Line, Writer>,
     readers: Vec<Reader>,
+    /// The seats whose services it has opened, as far as it needs them.
+    seats: u16,
     bells: Arc<Bells>,
     bell: Bell,
     inbox: Inbox,
     // Last, so that it goes last: ports tell the node of their end.
-    _handle: Handle,
+    handle: Handle,
 }
 
 impl Endpoint {
@@ -44,16 +46,43 @@ impl Endpoint {
         let handle = Handle::new(scope, party)?;
         let bells = Arc::new(Bells::open(scope).map_err(|e| handle.error("the notifiers", e))?);
         let bell = Bell::new(Arc::clone(&bells), layout, party);
-        let readers = layout.read_by(party).into_iter().map(|l| Reader::open(&handle, layout, l));
-        let readers = readers.collect::<Result<_, _>>()?;
-        let writers = layout.published_by(party).into_iter();
+        let is_hub = matches!(party, Party::Coordinator | Party::Simulator);
+        let seats = if is_hub { layout.at_start().seats() } else { layout.seats() };
+        let is_there = |line: &Line| !is_hub || layout.starts_with(*line);
+        let readers = layout.read_by(party).into_iter().filter(is_there);
+        let readers = readers.map(|l| Reader::open(&handle, layout, l)).collect::<Result<_, _>>()?;
+        let writers = layout.published_by(party).into_iter().filter(is_there);
         let writers = writers.map(|l| Ok((l, Writer::open(&handle, layout, l)?)));
         let writers = writers.collect::<Result<_, OpenError>>()?;
         let inbox = Inbox::default();
-        let endpoint =
-            Endpoint { node, party, layout, writers, readers, bells, bell, inbox, _handle: handle };
+        let mut endpoint =
+            Endpoint { node, party, layout, writers, readers, seats, bells, bell, inbox, handle };
+        endpoint.open_spare_seats();
         layout.peers(party).into_iter().for_each(|peer| endpoint.tell_joined(peer));
         Ok(endpoint)
+    }
+
+    /// Opens the services of the spare seats that the owner of the run has admitted since the last call.
+    fn open_spare_seats(&mut self) {
+        while self.seats < self.layout.seats()
+            && self.handle.line::<u8>(Line::Orders(self.seats), false).is_ok()
+        {
+            if let Err(error) = self.open_seat(self.seats) {
+                return tracing::warn!("an added robot cannot be reached: {error}");
+            }
+            self.seats += 1;
+        }
+    }
+
+    fn open_seat(&mut self, seat: u16) -> Result<(), OpenError> {
+        for line in Line::new_with(seat) {
+            if self.layout.publishes(self.party, line) {
+                self.writers.insert(line, Writer::open(&self.handle, self.layout, line)?);
+            } else if self.layout.news(self.party, line) == Some(self.readers.len()) {
+                self.readers.push(Reader::open(&self.handle, self.layout, line)?);
+            }
+        }
+        Ok(())
     }
 
     /// Tells `peer` that this endpoint wants to hear all that `peer` said last.
@@ -65,11 +94,17 @@ impl Endpoint {
 
     fn send(&mut self, topic: Topic, content: Content<'_>, ring: Ring<'_>) -> Result<(), PublishError> {
         // The callers have checked that the topic is one of this endpoint's own.
-        let Some(writer) = self.writers.get_mut(&self.layout.line(topic)) else {
-            return Err(PublishError::NoSuchTopic { topic, agents: self.layout.agents });
+        let line = self.layout.line(topic);
+        if !self.writers.contains_key(&line) {
+            self.open_spare_seats();
+        }
+        let Some(writer) = self.writers.get_mut(&line) else {
+            return Err(PublishError::Transport { topic, reason: "the robot has no process yet".into() });
         };
         self.inbox.stats.published += 1;
-        for &(party, event) in writer.send(topic, content)? {
+        let is_open =
+            |(party, _): &&(Party, usize)| !matches!(party, Party::Seat(seat) if *seat >= self.seats);
+        for &(party, event) in writer.send(topic, content)?.iter().take_while(is_open) {
             match ring {
                 Ring::Loudly => self.bells.ring(party, event),
                 Ring::Quietly => self.bells.ring_quietly(party, event),
@@ -87,11 +122,11 @@ impl Endpoint {
 
     /// Takes the rings so far: news, and peers that have joined.
     fn hear(&mut self) {
-        let (readers, party) = (&mut self.readers, self.party);
+        let (readers, party, lines) = (&mut self.readers, self.party, self.layout.lines_read_by(self.party));
         let mut joined = Vec::new();
         self.bell.hear(|event| match readers.get_mut(event) {
             Some(reader) => reader.news = true,
-            None => joined.extend(peer_of(party, event - readers.len())),
+            None => joined.extend(event.checked_sub(lines).and_then(|place| peer_of(party, place))),
         });
         if !joined.is_empty() {
             self.welcome(&joined);
@@ -100,6 +135,9 @@ impl Endpoint {
 
     /// Peers have joined, perhaps again: let them have what was said, and look for what they say.
     fn welcome(&mut self, joined: &[Party]) {
+        if joined.iter().any(|party| matches!(party, Party::Seat(seat) if *seat >= self.seats)) {
+            self.open_spare_seats();
+        }
         for reader in &mut self.readers {
             reader.news |= joined.iter().any(|p| self.layout.publishes(*p, reader.line));
         }

@@ -4,6 +4,8 @@
 //! Topics are many, services few. What goes *to* robots has one service per seat; what comes *from* them
 //! shares a service with [`SHARD`] seats, so that nothing has many publishers and many subscribers at once
 //! (iceoryx2 makes a segment of memory for each pair).
+//!
+//! A team that may grow has *spare* seats of one robot each. Their services are created when they are first needed.
 
 use std::fmt;
 use std::ops::Range;
@@ -75,6 +77,21 @@ impl fmt::Display for Line {
 }
 
 impl Line {
+    /// The first seat that needs the service, unless every run does.
+    pub(super) fn first_seat(self) -> Option<u16> {
+        match self {
+            Line::Command | Line::Outcome | Line::Grant | Line::Vocabulary | Line::Frame => None,
+            Line::Orders(seat) => Some(seat),
+            Line::Reports(shard) | Line::Requests(shard) => Some(shard * SHARD),
+        }
+    }
+
+    /// The services of which `seat` is the first seat. Its own comes last, and shows that the others exist.
+    pub(super) fn new_with(seat: u16) -> impl Iterator<Item = Line> {
+        let lines = [Line::Reports(seat / SHARD), Line::Requests(seat / SHARD), Line::Orders(seat)];
+        lines.into_iter().filter(move |line| line.first_seat() == Some(seat))
+    }
+
     /// A topic that the service carries, to speak of it.
     pub(super) fn any_topic(self) -> Topic {
         match self {
@@ -96,11 +113,35 @@ pub(super) struct Layout {
     pub(super) agents: u16,
     /// Robots that share an endpoint; at least 1.
     pub(super) per_seat: u16,
+    /// So many of the last `agents` have spare seats.
+    pub(super) spare: u16,
 }
 
 impl Layout {
+    /// Of a team that cannot grow.
+    pub(super) fn fixed(agents: u16, per_seat: u16) -> Layout {
+        Layout { agents, per_seat, spare: 0 }
+    }
+
+    /// The layout without its spare seats.
+    pub(super) fn at_start(self) -> Layout {
+        Layout::fixed(self.agents - self.spare, self.per_seat)
+    }
+
+    /// Whether the service is created with the run.
+    pub(super) fn starts_with(self, line: Line) -> bool {
+        line.first_seat().is_none_or(|seat| seat < self.at_start().seats())
+    }
+
     pub(super) fn seats(self) -> u16 {
-        self.agents.div_ceil(self.per_seat)
+        (self.agents - self.spare).div_ceil(self.per_seat) + self.spare
+    }
+
+    pub(super) fn seat_of(self, AgentId(agent): AgentId) -> u16 {
+        match agent.checked_sub(self.agents - self.spare) {
+            Some(spare) => self.at_start().seats() + spare,
+            None => agent / self.per_seat,
+        }
     }
 
     pub(super) fn shards(self) -> u16 {
@@ -109,8 +150,12 @@ impl Layout {
 
     /// The robots of a seat.
     pub(super) fn agents_of(self, seat: u16) -> Range<u16> {
-        let first = seat.saturating_mul(self.per_seat).min(self.agents);
-        first..first.saturating_add(self.per_seat).min(self.agents)
+        let start = self.at_start();
+        let (first, count, end) = match seat.checked_sub(start.seats()) {
+            Some(spare) => (start.agents.saturating_add(spare), 1, self.agents),
+            None => (seat * self.per_seat, self.per_seat, start.agents),
+        };
+        first.min(end)..first.saturating_add(count).min(end)
     }
 
     /// Whose endpoint speaks for `node`; None if the team has no such member.
@@ -119,13 +164,13 @@ impl Layout {
             Node::Supervisor => Some(Party::Supervisor),
             Node::Coordinator => Some(Party::Coordinator),
             Node::Simulator => Some(Party::Simulator),
-            Node::Robot(AgentId(a)) => (a < self.agents).then_some(Party::Seat(a / self.per_seat)),
+            Node::Robot(agent) => (agent.0 < self.agents).then(|| Party::Seat(self.seat_of(agent))),
         }
     }
 
     /// The service that carries a topic. The topic must be one of the team's.
     pub(super) fn line(self, topic: Topic) -> Line {
-        let seat = |a: AgentId| a.0 / self.per_seat;
+        let seat = |agent| self.seat_of(agent);
         match topic {
             Topic::Command => Line::Command,
             Topic::Outcome => Line::Outcome,
@@ -257,7 +302,7 @@ impl Layout {
     }
 
     /// How many services `owner` reads.
-    fn lines_read_by(self, owner: Party) -> usize {
+    pub(super) fn lines_read_by(self, owner: Party) -> usize {
         match owner {
             Party::Supervisor => 1,
             Party::Coordinator => 3 + usize::from(self.shards()),
@@ -291,8 +336,13 @@ mod tests {
     /// The closed forms say what [`Topic`] says, for teams around the edges of seats and shards.
     #[test]
     fn the_layout_agrees_with_the_topics() {
-        for (agents, per_seat) in [(0, 1), (1, 1), (3, 1), (64, 1), (65, 1), (7, 3), (130, 2)] {
-            let layout = Layout { agents, per_seat };
+        let fixed = [(0, 1), (1, 1), (3, 1), (64, 1), (65, 1), (7, 3), (130, 2)];
+        let growing =
+            [Layout { agents: 70, per_seat: 1, spare: 68 }, Layout { agents: 77, per_seat: 3, spare: 70 }];
+        for layout in
+            fixed.map(|(agents, per_seat)| Layout::fixed(agents, per_seat)).into_iter().chain(growing)
+        {
+            let agents = layout.agents;
             for topic in Topic::all(agents) {
                 let line = layout.line(topic);
                 let publisher = layout.party(topic.publisher()).expect("a member");
@@ -334,7 +384,7 @@ mod tests {
 
     #[test]
     fn the_service_that_fans_in_is_bounded_whatever_the_team() {
-        let layout = Layout { agents: 10_000, per_seat: 1 };
+        let layout = Layout::fixed(10_000, 1);
         assert!(layout.lines().all(|l| layout.publishers(l) <= usize::from(SHARD)));
     }
 }

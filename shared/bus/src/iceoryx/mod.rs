@@ -38,6 +38,8 @@ pub use services::team_by_open_files;
 pub use space::{FULL, Mib, Space, is_full};
 #[cfg(feature = "zenoh")]
 pub(crate) use sweep::Claim;
+#[doc(hidden)]
+pub use sweep::sweep_if_stale;
 pub use sweep::{SweepError, left_over, stale, sweep, sweep_stale};
 
 /// Why the shared memory of a run, or an endpoint on it, could not be opened.

@@ -2,7 +2,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use lamma_protocol::Node as Member;
+use lamma_protocol::{AgentId, Node as Member};
 
 use super::bell::Bells;
 use super::endpoint::Endpoint;
@@ -25,7 +25,9 @@ pub struct Run {
 struct Services {
     handle: Handle,
     _words: LineService<u64>,
-    _bytes: Vec<LineService<u8>>,
+    bytes: Vec<LineService<u8>>,
+    /// The seats whose services exist.
+    seats: u16,
 }
 
 impl Run {
@@ -37,7 +39,14 @@ impl Run {
     /// As [`Run::create`], for robots of which `per_seat` share a process and its endpoint; see
     /// [`Scope::seats`].
     pub fn create_seated(agents: u16, per_seat: u16) -> Result<Run, OpenError> {
-        let layout = Layout { agents, per_seat: per_seat.max(1) };
+        Run::create_growing(agents, per_seat, 0)
+    }
+
+    /// As [`Run::create_seated`], with room for `spare` more robots, a process each; see [`Run::admit`].
+    #[doc(hidden)]
+    pub fn create_growing(agents: u16, per_seat: u16, spare: u16) -> Result<Run, OpenError> {
+        let all = agents.saturating_add(spare);
+        let layout = Layout { agents: all, per_seat: per_seat.max(1), spare: all - agents };
         check_open_files(Member::Supervisor, layout)?;
         space::check(layout)?;
         let claim = Claim::new(layout)?;
@@ -48,6 +57,23 @@ impl Run {
                 Err(error)
             }
         }
+    }
+
+    /// Creates the services of the spare seats up to this robot's. Call it before the robot's process starts.
+    #[doc(hidden)]
+    pub fn admit(&mut self, agent: AgentId) -> Result<(), OpenError> {
+        let layout = self.claim.scope.layout();
+        if agent.0 >= layout.agents {
+            return Err(OpenError::NoSuchNode { node: Member::Robot(agent), agents: layout.agents });
+        }
+        let Some(services) = &mut self.services else { return Ok(()) };
+        while services.seats <= layout.seat_of(agent) {
+            let lines = Line::new_with(services.seats).map(|line| services.handle.line(line, true));
+            let lines: Vec<LineService<u8>> = lines.collect::<Result<_, _>>()?;
+            services.bytes.extend(lines);
+            services.seats += 1;
+        }
+        Ok(())
     }
 
     /// What the other processes need to join: pass it on as text.
@@ -63,7 +89,7 @@ impl Run {
     /// Frees what dead processes of the run hold, so that their successors find room and nobody waits for
     /// what they left half made. Call it after every death, before the process is started again.
     pub fn bury_the_dead(&self) {
-        let Some(services) = &self.services else { return };
+        let Some(services) = self.services.as_ref().filter(|_| !self.scope().is_removed()) else { return };
         // The transport cleans only once at a time in a process, and skips the dead otherwise.
         static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
         let _guard = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
@@ -90,11 +116,11 @@ impl Services {
     fn create(scope: &Scope) -> Result<Services, OpenError> {
         let handle = Handle::new(scope, Party::Supervisor)?;
         let layout = scope.layout();
-        let bytes = layout.lines().filter(|l| *l != Line::Frame).map(|l| handle.line(l, true));
+        let bytes = layout.at_start().lines().filter(|l| *l != Line::Frame).map(|l| handle.line(l, true));
         let bytes = bytes.collect::<Result<_, _>>()?;
         let words = handle.line(Line::Frame, true)?;
         Bells::create(scope).map_err(|e| handle.error("the notifiers", e))?;
-        Ok(Services { handle, _words: words, _bytes: bytes })
+        Ok(Services { handle, _words: words, bytes, seats: layout.at_start().seats() })
     }
 }
 

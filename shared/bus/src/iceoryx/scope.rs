@@ -24,19 +24,18 @@ const TAG: usize = 12;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scope {
     tag: String,
-    agents: u16,
-    per_seat: u16,
+    layout: Layout,
     root: PathBuf,
 }
 
 impl Scope {
     pub(super) fn new(tag: String, layout: Layout, root: PathBuf) -> Scope {
-        Scope { tag, agents: layout.agents, per_seat: layout.per_seat, root }
+        Scope { tag, layout, root }
     }
 
     /// The shape of the run.
     pub(super) fn layout(&self) -> Layout {
-        Layout { agents: self.agents, per_seat: self.per_seat }
+        self.layout
     }
 
     /// The robots that one process hosts, for each such process: one each, unless the run was created with
@@ -47,7 +46,7 @@ impl Scope {
 
     /// The robots that are hosted where this one is.
     pub fn seat_mates(&self, agent: AgentId) -> Range<u16> {
-        self.layout().agents_of(agent.0 / self.per_seat)
+        self.layout.agents_of(self.layout.seat_of(agent))
     }
 
     /// Twelve hexadecimal digits that no other run on this host has.
@@ -57,7 +56,13 @@ impl Scope {
 
     /// The size of the team.
     pub fn agents(&self) -> u16 {
-        self.agents
+        self.layout.agents
+    }
+
+    /// Whether somebody has removed the run's files, as systemd does at a logout. Its processes go on, but none can join.
+    #[doc(hidden)]
+    pub fn is_removed(&self) -> bool {
+        !Scope::owner_file(&self.tag).exists() || !self.root.exists()
     }
 
     /// The folder of everything that is not shared memory itself.
@@ -118,7 +123,9 @@ pub(super) fn is_tag(text: &str) -> bool {
 
 impl fmt::Display for Scope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}:{}:{}", self.tag, self.agents, self.per_seat, self.root.display())
+        let Layout { agents, per_seat, spare } = self.layout;
+        let agents = if spare == 0 { agents.to_string() } else { format!("{}+{spare}", agents - spare) };
+        write!(f, "{}:{agents}:{per_seat}:{}", self.tag, self.root.display())
     }
 }
 
@@ -137,11 +144,14 @@ impl FromStr for Scope {
         let mut part = || parts.next().filter(|p| !p.is_empty()).ok_or_else(|| ScopeParseError(text.into()));
         let (tag, agents, per_seat, root) = (part()?, part()?, part()?, part()?);
         let number = |part: &str| part.parse::<u16>().map_err(|_| ScopeParseError(text.into()));
-        let (agents, per_seat) = (number(agents)?, number(per_seat)?);
-        if !is_tag(tag) || per_seat == 0 {
-            return Err(ScopeParseError(text.into()));
+        let (agents, spare) = agents.split_once('+').unwrap_or((agents, "0"));
+        let (spare, per_seat) = (number(spare)?, number(per_seat)?);
+        match number(agents)?.checked_add(spare) {
+            Some(agents) if is_tag(tag) && per_seat > 0 => {
+                Ok(Scope::new(tag.into(), Layout { agents, per_seat, spare }, root.into()))
+            }
+            _ => Err(ScopeParseError(text.into())),
         }
-        Ok(Scope { tag: tag.into(), agents, per_seat, root: root.into() })
     }
 }
 
@@ -151,7 +161,7 @@ mod tests {
 
     #[test]
     fn a_scope_survives_the_command_line() {
-        let layout = Layout { agents: 7, per_seat: 3 };
+        let layout = Layout { agents: 7, per_seat: 3, spare: 2 };
         let scope = Scope::new("0123456789ab".into(), layout, "/dev/shm/a:b".into());
         assert_eq!(scope.to_string().parse(), Ok(scope));
         for bad in [

@@ -102,6 +102,7 @@ pub fn team_by_open_files(limit: u64) -> u16 {
 
 /// Refuses to begin where descriptors would run out later.
 pub(super) fn check_open_files(node: Member, layout: Layout) -> Result<(), OpenError> {
+    let layout = layout.at_start();
     let needed = match node {
         Member::Robot(_) => 128,
         Member::Supervisor | Member::Coordinator | Member::Simulator => {

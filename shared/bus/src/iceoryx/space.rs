@@ -55,6 +55,7 @@ pub fn is_full() -> bool {
 
 /// Refuses to begin where memory would run out later.
 pub(super) fn check(layout: Layout) -> Result<(), OpenError> {
+    let layout = layout.at_start();
     let needed = needed(layout);
     match Space::now() {
         Ok(space) if space.free < needed => {
@@ -83,12 +84,9 @@ mod tests {
     fn the_largest_team_that_fits_does_fit() {
         for free in [0, 1 << 20, 16 << 20, 64 << 20, 1 << 40] {
             let agents = Space { total: free, free }.largest_team();
-            assert!(agents == 0 || needed(Layout { agents, per_seat: 1 }) <= free, "{agents} in {free}");
+            assert!(agents == 0 || needed(Layout::fixed(agents, 1)) <= free, "{agents} in {free}");
             let more = agents.saturating_add(1);
-            assert!(
-                agents == u16::MAX || needed(Layout { agents: more, per_seat: 1 }) > free,
-                "{more} in {free}"
-            );
+            assert!(agents == u16::MAX || needed(Layout::fixed(more, 1)) > free, "{more} in {free}");
         }
     }
 }

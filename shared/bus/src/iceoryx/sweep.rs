@@ -17,7 +17,7 @@ use thiserror::Error;
 
 use super::OpenError;
 use super::layout::Layout;
-use super::scope::{SHARED_MEMORY, Scope};
+use super::scope::{SHARED_MEMORY, Scope, is_tag};
 
 /// The longest path of a folder in which the transport's sockets still have room (a socket's path has 108
 /// bytes in Linux).
@@ -52,7 +52,7 @@ impl Claim {
     /// Makes a folder for something else than shared memory, found and swept the same way.
     #[cfg(feature = "zenoh")]
     pub(crate) fn bare() -> Result<Claim, OpenError> {
-        Claim::new(Layout { agents: 0, per_seat: 1 })
+        Claim::new(Layout::fixed(0, 1))
     }
 
     /// Makes a new scope for a run of this shape, with its folder.
@@ -190,12 +190,18 @@ pub fn sweep_stale() -> Result<Vec<String>, SweepError> {
     let tags: BTreeSet<String> = shared_memory().into_iter().map(|(tag, _)| tag).collect();
     let mut swept = Vec::new();
     for tag in tags {
-        if let Some(remains) = Remains::of(&tag) {
-            sweep_tag(&tag, &remains.roots)?;
+        if sweep_if_stale(&tag)? {
             swept.push(tag);
         }
     }
     Ok(swept)
+}
+
+/// Removes the run with this tag if its owner has died, and says whether it has.
+#[doc(hidden)]
+pub fn sweep_if_stale(tag: &str) -> Result<bool, SweepError> {
+    let Some(remains) = is_tag(tag).then(|| Remains::of(tag)).flatten() else { return Ok(false) };
+    sweep_tag(tag, &remains.roots).map(|()| true)
 }
 
 /// The runs whose owner has died, with the memory that each still holds, in bytes.
