@@ -23,7 +23,7 @@ impl RawLine {
         serde_json::from_slice(text).ok().map(|line| RawLine { text: text.to_vec(), ..line })
     }
 
-    /// By time, except that what the run is about comes first: a process may give its first lines the time 0.
+    /// By time, except that what the run is about comes first: in logs up to 15a6256 other lines have the time 0.
     fn order(&self) -> (bool, u64) {
         (!["begin", "task", "room", "map"].contains(&self.kind.as_str()), self.t)
     }

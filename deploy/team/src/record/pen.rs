@@ -119,19 +119,19 @@ impl Pen {
     /// What a driver hands the entries of its machines to. `start` is when the driver's tick 0 was, and `team` the
     /// names of the robots.
     pub fn sink(self, start: Instant, team: Vec<String>) -> Sink<'static> {
-        let tick_0 =
-            self.now().saturating_sub(u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX));
+        // A standing team's journals are older than its record, so tick 0 may lie before time 0.
+        let (time, tick) = (self.now(), u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX));
         let mut text = Vec::new();
         Box::new(move |entries: &[(Tick, Node, Box<Entry>)]| {
             text.clear();
-            for (tick, node, entry) in entries {
+            for (at, node, entry) in entries {
                 let by = match node {
                     Node::Supervisor => "launcher",
                     Node::Coordinator => "coordinator",
                     Node::Simulator => "simulator",
                     Node::Robot(agent) => team.get(agent.index()).map_or("robot", String::as_str),
                 };
-                self.line(&mut text, tick_0 + tick.0, by, entry);
+                self.line(&mut text, (time + at.0).saturating_sub(tick), by, entry);
             }
             self.append(&text);
         })

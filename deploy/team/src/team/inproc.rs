@@ -111,14 +111,16 @@ impl Host for InprocHost {
         let ended: Vec<(Node, JoinHandle<_>)> = ended;
         ended
             .into_iter()
-            .map(|(node, thread)| {
+            .filter_map(|(node, thread)| {
                 let name = thread.thread().name().unwrap_or_default().to_string();
                 let how = match thread.join() {
+                    // A robot finishes only when it is told to leave: the run is over.
+                    Ok(Ok(End::Finished)) if matches!(node, Node::Robot(_)) => return None,
                     Ok(Ok(end)) => format!("{end:?}"),
                     Ok(Err(error)) => error.to_string(),
                     Err(_) => "panicked".into(),
                 };
-                Death { node, name, how }
+                Some(Death { node, name, how })
             })
             .collect()
     }

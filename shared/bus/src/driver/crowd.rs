@@ -85,6 +85,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
 
     /// Takes what the machines want before they have heard anything.
     pub(super) fn begin(&mut self) {
+        self.fed = self.now();
         (0..self.seats.len()).for_each(|machine| self.drain(machine));
     }
 
