@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
 use lamma_protocol::internal::Payload;
 use lamma_protocol::message::{
@@ -47,6 +48,8 @@ enum Phase {
 #[derive(Debug)]
 pub struct Robot {
     config: RobotConfig,
+    /// Its name, where its place in the roster may pass to another robot.
+    name: Option<Name>,
     epoch: Epoch,
     phase: Phase,
     /// The packages that it is planning, in any phase.
@@ -69,6 +72,7 @@ impl Robot {
     pub fn new(config: RobotConfig) -> Self {
         Robot {
             config,
+            name: None,
             epoch: Epoch(0),
             phase: Phase::Idle,
             jobs: BTreeMap::new(),
@@ -81,6 +85,14 @@ impl Robot {
             repeat: Repeat::default(),
             outputs: VecDeque::new(),
         }
+    }
+
+    /// Makes it ignore steps of other robots. Its process may outlive its removal by a moment, and its executor must not
+    /// get the steps of the robot that has taken its place.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn only_as(self, name: &str) -> Self {
+        Robot { name: Some(Name::new(name)), ..self }
     }
 
     pub(crate) fn id(&self) -> AgentId {
@@ -182,6 +194,11 @@ impl Robot {
 
     /// Begins to carry out the steps, or appends those that are new; true if it does either.
     fn execute(&mut self, steps: Vec<Step>) -> bool {
+        let is_own =
+            |name: &Name, step: &Step| step.act.args.first().is_some_and(|actor| *name == actor.as_str());
+        if self.name.as_ref().is_some_and(|name| !steps.iter().all(|step| is_own(name, step))) {
+            return false;
+        }
         self.cancel_jobs();
         // Who hands out steps has heard the plans: they need not be said again and again.
         self.plans.clear();

@@ -57,7 +57,8 @@ pub struct WorldOptions {
 pub struct Site {
     /// The types whose objects are robots.
     pub agent_types: Vec<Name>,
-    /// How many robots the bus has room for.
+    /// How many robots the bus has room for. Added robots take turns in the slots that the [`WorldConfig`] does not
+    /// have, or has with an empty name.
     pub robot_slots: u16,
     /// An added robot gets an executor.
     pub executor_for_all: bool,

@@ -41,6 +41,6 @@ pub use events::{Event, Happening};
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::arbiter::edits::{EditError, Edited, apply_edits};
+    pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
     pub use crate::config::{Site, with_site, with_time_unit};
 }

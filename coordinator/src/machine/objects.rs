@@ -22,11 +22,22 @@ impl Coordinator {
         team.numbers.retain(|(Init::Fact(atom) | Init::Value(atom, _))| {
             !atom.args.iter().any(|a| removed.contains(a))
         });
+        let without_actions = domain_with(&team, &[]);
+        let vacant = |slot: usize| Member {
+            name: Name::new(format!("lamma-vacant-{slot}")),
+            domain: without_actions.clone(),
+        };
+        let slots = changes.robots.iter().map(|robot| robot.agent.index() + 1).max().unwrap_or(0);
+        team.members.extend((team.members.len()..slots).map(vacant));
+        // Added robots take turns in their slots, and a name may come back in another.
+        let own: BTreeSet<&Name> =
+            declared.objects.iter().chain(&declared.domain.constants).map(|object| &object.name).collect();
+        for (slot, member) in
+            team.members.iter_mut().enumerate().filter(|(_, member)| !own.contains(&member.name))
+        {
+            *member = vacant(slot);
+        }
         for robot in &changes.robots {
-            while team.members.len() <= robot.agent.index() {
-                let name = Name::new(format!("lamma-vacant-{}", team.members.len()));
-                team.members.push(Member { name, domain: domain_with(&team, &[]) });
-            }
             let member = Member { name: Name::new(&robot.name), domain: domain_with(&team, &robot.skills) };
             team.members[robot.agent.index()] = member;
         }

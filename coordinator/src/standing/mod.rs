@@ -115,7 +115,7 @@ pub struct Standing {
     looked: (Tick, Option<u64>),
     /// The generation of the objects that the missions were last checked against.
     generation: Option<u64>,
-    /// Requests that wait for the first one.
+    /// Requests that wait for the first one, or for the removal of a robot.
     deferred: Vec<(Ticket, Request)>,
     journalled: Journalled,
     /// Robots that go off duty when their steps are done.
@@ -208,9 +208,10 @@ impl Machine for Standing {
             Input::Done(_, StandingDone::Request(ticket, request)) => self.request(ticket, request),
         }
         self.follow_objects();
+        self.answer_interventions();
+        self.take_up_deferred();
         self.follow();
         self.schedule();
-        self.answer_interventions();
         self.go_down();
         self.start_jobs();
         self.persist();

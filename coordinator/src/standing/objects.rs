@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::InterpretError;
+use lamma_protocol::AgentId;
 use lamma_protocol::internal::OperatorInput;
 
 use super::Standing;
-use super::api::{Rejection, State};
-use super::store::{Key, Open};
+use super::api::{Rejection, Request, State};
+use super::store::{Key, Open, idle_key};
+use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
 
 impl Standing {
@@ -48,6 +50,11 @@ impl Standing {
         if std::mem::replace(&mut self.generation, generation) == generation {
             return;
         }
+        for agent in (0..self.core.team().members.len() as u16).map(AgentId) {
+            if self.core.roster().is_vacant(agent) {
+                self.forget_robot(agent);
+            }
+        }
         for key in self.store.keys(|mission| !mission.is(State::Cancelling)) {
             self.note_subjects(key);
         }
@@ -55,8 +62,32 @@ impl Standing {
         if *off_duty != self.journalled.off_duty {
             self.duty_changed();
         }
-        for (ticket, request) in std::mem::take(&mut self.deferred) {
-            self.request(ticket, request);
+    }
+
+    /// The next robot in this slot inherits nothing.
+    fn forget_robot(&mut self, agent: AgentId) {
+        if self.leaving.remove(&agent) {
+            self.duty_changed();
+        }
+        self.failures.pardon(agent);
+        self.setbacks.remove(&agent);
+        self.ranges.forget(agent);
+        if self.store.is(idle_key(agent), State::Running) {
+            self.core.interrupt();
+        }
+        self.store.end(idle_key(agent), State::Cancelled, OutcomeKind::GaveUp, None, self.core.now());
+    }
+
+    /// Whether a request has to wait until the arbiter has said which objects exist. A slot is seen vacant before it is
+    /// filled again.
+    pub(super) fn must_defer(&self, request: &Request) -> bool {
+        let is_robot = |name: Name| self.core.team().member(&name).is_some();
+        match request {
+            Request::Add { .. } => self.generation.is_none() || self.pending_removals().any(is_robot),
+            Request::Submit(_) | Request::Remove { .. } | Request::Leave { .. } | Request::Join { .. } => {
+                self.generation.is_none()
+            }
+            _ => false,
         }
     }
 

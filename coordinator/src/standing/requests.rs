@@ -20,9 +20,7 @@ const DRAIN_MS: u64 = 10_000;
 
 impl Standing {
     pub(super) fn request(&mut self, ticket: Ticket, request: Request) {
-        // Until the arbiter has been heard, it is not known which objects exist.
-        let names_objects = matches!(request, Request::Submit(_) | Request::Remove { .. });
-        if names_objects && self.generation.is_none() {
+        if self.must_defer(&request) {
             return self.deferred.push((ticket, request));
         }
         let answer = match request {
@@ -64,6 +62,12 @@ impl Standing {
             }
         };
         self.notices.push_back(Notice::Answer(ticket, answer));
+    }
+
+    pub(super) fn take_up_deferred(&mut self) {
+        for (ticket, request) in std::mem::take(&mut self.deferred) {
+            self.request(ticket, request);
+        }
     }
 
     fn mission(&self, id: &str) -> Result<Answer, Rejection> {

@@ -31,11 +31,21 @@ pub(super) struct Ranges {
     pub stranded: BTreeMap<AgentId, String>,
 }
 
+impl Ranges {
+    pub fn forget(&mut self, agent: AgentId) {
+        self.situations.remove(&agent);
+        self.unchecked.remove(&agent);
+        self.stranded.remove(&agent);
+    }
+}
+
 impl Standing {
     /// The robots that exist.
     pub(super) fn agents(&self) -> Vec<AgentId> {
-        let places = (0..self.core.team().members.len() as u16).map(AgentId);
-        places.filter(|agent| !self.core.roster().is_vacant(*agent)).collect()
+        let slots = (0..).map(AgentId).zip(&self.core.team().members);
+        // Before the first fact table, vacant slots are those without a name.
+        let named = slots.filter(|(_, member)| !member.name.as_str().is_empty());
+        named.map(|(agent, _)| agent).filter(|agent| !self.core.roster().is_vacant(*agent)).collect()
     }
 
     pub(super) fn has_attempt(&self, agent: AgentId) -> bool {
@@ -72,10 +82,7 @@ impl Standing {
 
     fn note_situation(&mut self, agent: AgentId, state: &WorldState) {
         if self.has_attempt(agent) || self.next_step(agent).is_some() {
-            self.ranges.situations.remove(&agent);
-            self.ranges.unchecked.remove(&agent);
-            self.ranges.stranded.remove(&agent);
-            return;
+            return self.ranges.forget(agent);
         }
         let name = &self.core.team().members[agent.index()].name;
         let situation = Situation {

@@ -135,6 +135,7 @@ impl Command {
     pub fn uses_tls(&self) -> bool {
         match self {
             Command::Router(args) => args.identity.is_some(),
+            Command::Bridge(args) => args.identity.is_some(),
             Command::Robot(child) | Command::Simulator(child) => child.network.identity.is_some(),
             Command::Coordinator(args) => args.child.network.identity.is_some(),
             _ => false,

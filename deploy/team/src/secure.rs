@@ -3,6 +3,9 @@
 //! The certificate's common name is the node's name (`robot-0`); the router knows a session by it (mutual TLS) and
 //! lets it publish the node's own topics, subscribe to what the node reads, and nothing else.
 
+#[doc(hidden)]
+pub mod hosts;
+
 use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};

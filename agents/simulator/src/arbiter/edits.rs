@@ -66,6 +66,8 @@ fn atoms(state: &WorldState) -> impl Iterator<Item = &GroundAtom> {
 /// What a team goes on from in its edited world.
 #[derive(Debug)]
 pub struct Edited {
+    /// The snapshot of the state before the edits. Unlike a journal, it holds whichever slots later robots would get.
+    pub before: String,
     /// The snapshot that replaces the arbiter's journal.
     pub record: String,
     /// The robots that the files still do not declare, with their skills now.
@@ -142,7 +144,12 @@ pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -
     }
     let added_robots = changes.robots.clone();
     let record = after.continue_from(before, &state, changes).map_err(EditError::of)?;
-    Ok(Edited { record, added_robots })
+    Ok(Edited { before: before.snapshot().map_err(EditError::of)?, record, added_robots })
+}
+
+/// The name in each slot that the team has used; empty where an added robot has been removed.
+pub fn slots(arbiter: &Arbiter) -> Vec<Name> {
+    arbiter.agents.iter().map(|robot| robot.name.clone()).collect()
 }
 
 /// The additions and removals that still differ from the edited files.

@@ -223,6 +223,10 @@ impl Arbiter {
         whole.values = bits_of(state);
         whole.objects = objects;
         self.become_whole(whole)?;
+        self.snapshot()
+    }
+
+    pub(super) fn snapshot(&self) -> Result<String, String> {
         serde_json::to_string(&Entry::Whole(Box::new(self.whole()))).map_err(|e| e.to_string())
     }
 
@@ -230,6 +234,8 @@ impl Arbiter {
         if let Some(declared) = &self.declared {
             let interpreters = declared.interpreters(&whole.objects).map_err(|e| e.to_string())?;
             whole.objects.removed.iter().for_each(|name| self.numbers.forget(&Name::new(name)));
+            let slots = whole.progress.len().min(declared.site.robot_slots.into());
+            self.grow_roster(slots);
             self.adopt(whole.objects, interpreters);
         }
         let agents = self.agents.len();

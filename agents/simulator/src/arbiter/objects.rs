@@ -21,8 +21,6 @@ use crate::record;
 use crate::vocabulary::FactTable;
 
 const MAX_NAME_BYTES: usize = 128;
-/// A robot's name is also that of its process and its log.
-const PROCESSES: [&str; 4] = ["launcher", "coordinator", "simulator", "bridge"];
 /// The fact table is one message, and needs room for the facts that steps add.
 const MAX_TABLE_BYTES: usize = MAX_MESSAGE_BYTES / 2;
 
@@ -47,9 +45,9 @@ pub(super) enum ObjectError {
     )]
     FirstOfType(String),
     #[error(
-        "the team has no room for another robot's process: declare it in the world's files while the team is down"
+        "{0} added robots are the limit of this team: remove one, or declare some in the world's files while it is down"
     )]
-    NoSlot,
+    NoSlot(usize),
     #[error("the world has {} MiB of facts, which is the limit: remove objects first", MAX_TABLE_BYTES >> 20)]
     Full,
     #[error(transparent)]
@@ -64,6 +62,8 @@ pub(super) struct Declared {
     pub domain: Domain,
     pub timing: Timing,
     pub objects: Vec<TypedName>,
+    /// The robot that each slot is kept for, even while it is removed.
+    owners: BTreeMap<AgentId, Name>,
     /// For each type, the skills that most of its robots have.
     skills: BTreeMap<Name, BTreeSet<Name>>,
 }
@@ -84,8 +84,10 @@ impl Declared {
         }
         let mut counts = Vec::from_iter(counts);
         counts.sort_by_key(|(_, count)| *count);
+        let slots = (0..).map(AgentId).zip(config.agents.iter().map(|robot| robot.name.clone()));
         Declared {
             site,
+            owners: slots.filter(|(_, name)| !name.as_str().is_empty()).collect(),
             domain: config.domain.clone(),
             timing: timing.clone(),
             objects: config.objects.clone(),
@@ -139,6 +141,17 @@ impl Declared {
     }
 }
 
+/// A robot's name is also that of its process and its log.
+fn is_name_of_process(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    ["launcher", "coordinator", "simulator", "bridge"].contains(&name.as_str())
+        || name.strip_prefix("worker").is_some_and(|number| number.parse::<u16>().is_ok())
+}
+
+fn vacant() -> AgentSpec {
+    AgentSpec { name: Name::new(""), skills: BTreeSet::new() }
+}
+
 fn type_of(object: &TypedName) -> Name {
     object.types.first().cloned().unwrap_or_else(|| Name::new("object"))
 }
@@ -176,18 +189,19 @@ impl Arbiter {
     }
 
     fn new_robot(&self, declared: &Declared, object: &Object) -> Result<AddedRobot, ObjectError> {
-        if PROCESSES.iter().any(|process| process.eq_ignore_ascii_case(&object.name)) {
+        let skills = declared.skills_of(object)?;
+        if let Some((agent, name)) = declared.owners.iter().find(|(_, name)| **name == object.name.as_str()) {
+            return Ok(AddedRobot { agent: *agent, name: name.to_string(), skills });
+        }
+        if is_name_of_process(&object.name) {
             return Err(ObjectError::Reserved(object.name.clone()));
         }
-        let agent = match self.ids.get(&Name::new(&object.name)) {
-            Some(agent) => *agent,
-            None if self.agents.len() < usize::from(declared.site.robot_slots) => {
-                AgentId(self.agents.len() as u16)
-            }
-            None => return Err(ObjectError::NoSlot),
-        };
-        let name = self.agents.get(agent.index()).map_or(object.name.clone(), |known| known.name.to_string());
-        Ok(AddedRobot { agent, name, skills: declared.skills_of(object)? })
+        let shared =
+            (0..declared.site.robot_slots).map(AgentId).filter(|slot| !declared.owners.contains_key(slot));
+        let is_free =
+            |slot: &AgentId| self.agents.get(slot.index()).is_none_or(|robot| robot.name.as_str().is_empty());
+        let agent = shared.clone().find(is_free).ok_or_else(|| ObjectError::NoSlot(shared.count()))?;
+        Ok(AddedRobot { agent, name: object.name.clone(), skills })
     }
 
     pub(super) fn remove_object(&mut self, text: &str) -> Result<(), ObjectError> {
@@ -228,9 +242,14 @@ impl Arbiter {
 
     /// Takes over other objects, with their interpreters and a place in the roster for each robot.
     pub(super) fn adopt(&mut self, changes: ObjectChanges, interpreters: Interpreters) {
+        for robot in std::mem::take(&mut self.objects.robots) {
+            if self.declared.as_ref().is_some_and(|declared| !declared.owners.contains_key(&robot.agent)) {
+                self.ids.remove(&Name::new(&robot.name));
+                self.agents[robot.agent.index()] = vacant();
+            }
+        }
         for robot in &changes.robots {
-            let agents = self.agents.len().max(robot.agent.index() + 1);
-            self.agents.resize(agents, AgentSpec { name: Name::new(""), skills: BTreeSet::new() });
+            self.grow_roster(robot.agent.index() + 1);
             let name = Name::new(&robot.name);
             self.ids.insert(name.clone(), robot.agent);
             self.agents[robot.agent.index()] =
@@ -243,6 +262,10 @@ impl Arbiter {
         self.interpreter = interpreters.flat;
         self.timed = interpreters.timed;
         self.objects = changes;
+    }
+
+    pub(super) fn grow_roster(&mut self, slots: usize) {
+        self.agents.resize_with(self.agents.len().max(slots), vacant);
     }
 
     /// Gives every table with a row for each robot the size of the roster.

@@ -32,6 +32,9 @@ pub struct ChildArgs {
     /// Which start of the process it is, where a launcher counts; the clock tells otherwise.
     #[arg(long, hide = true)]
     pub incarnation: Option<u32>,
+    /// The name of a robot that was added to a standing team.
+    #[arg(long, hide = true)]
+    pub name: Option<String>,
     /// The robot's index in the team, from 0.
     #[arg(long, default_value_t = 0)]
     pub agent: u16,
@@ -99,7 +102,7 @@ pub struct PrepareArgs {
 // The arguments of `lamma host`.
 #[derive(Debug, Args)]
 pub struct HostArgs {
-    /// This host's name: `hub`, or a name given to `lamma prepare --away`.
+    /// This host's name: `hub`, or a name given to `--away` of `lamma prepare` or `lamma up`.
     pub name: String,
     /// Run folder.
     #[arg(long)]
@@ -110,6 +113,9 @@ pub struct HostArgs {
     /// On other hosts: the hub's endpoint, such as tcp/HUB:7447.
     #[arg(long, value_name = "ENDPOINT", conflicts_with = "listen")]
     pub connect: Option<String>,
+    /// Folder of TLS certificates and keys from `lamma new --secure`, for a tls/ endpoint.
+    #[arg(long, value_name = "DIR")]
+    pub identity: Option<PathBuf>,
     /// Output format of the result, on the hub.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
@@ -133,9 +139,15 @@ pub struct BridgeArgs {
     /// Endpoint to connect to.
     #[arg(long)]
     pub connect: Option<String>,
+    /// Folder of TLS certificates and keys.
+    #[arg(long)]
+    pub identity: Option<PathBuf>,
     /// Started by a launcher.
     #[arg(long, hide = true)]
     pub launched: bool,
+    /// Which start of the process it is.
+    #[arg(long, hide = true)]
+    pub incarnation: Option<u32>,
 }
 
 // The arguments of `lamma new`.

@@ -24,6 +24,10 @@ pub struct UpArgs {
     #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "ENDPOINT")]
     pub listen: Option<String>,
+    /// Folder of TLS certificates and keys from `lamma new --secure`, for a tls/ endpoint.
+    #[cfg(feature = "zenoh")]
+    #[arg(long, value_name = "DIR", requires = "listen")]
+    pub identity: Option<std::path::PathBuf>,
     /// Resume from what is left of damaged or shortened journals, with every robot off duty.
     #[arg(long)]
     pub repair: bool,

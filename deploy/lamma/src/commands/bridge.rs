@@ -11,11 +11,12 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
     use lamma_bus::bridge::{Away, Bridge};
     use lamma_bus::driver::Stop;
     use lamma_bus::iceoryx::Endpoint;
-    use lamma_bus::zenoh::{Join, Router, RunId, Wire};
+    use lamma_bus::zenoh::{Join, RunId, Wire};
     use lamma_protocol::{AgentId, Node};
 
     use lamma_team::run::spec::{HUB, RunSpec};
-    use lamma_team::team::join::Place;
+    use lamma_team::secure::hosts;
+    use lamma_team::standing::TeamDir;
 
     lamma_bus::process::exit_when_stdin_closes().map_err(Failure::fault)?;
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
@@ -33,15 +34,16 @@ pub fn bridge(args: &BridgeArgs) -> Result<u8, Failure> {
     let _router;
     let wire = match (&args.listen, &args.connect) {
         (Some(listen), _) => {
-            let router =
-                Router::open(std::slice::from_ref(listen), &[], None, None).map_err(Failure::bad_input)?;
+            let router = hosts::router(&spec, &args.run_dir, listen, args.identity.as_deref())?;
             let wire = Wire::of_router(&router, &run, &args.host, &bridge).map_err(Failure::fault)?;
             _router = router;
             wire
         }
         (None, Some(connect)) => {
-            let (agents, patience) = (Place::of(&spec).agents, Duration::from_secs(60));
-            let join = Join { run, agents, connect: connect.clone(), identity: None, patience };
+            let identity = hosts::identity(&spec, &args.host, connect, args.identity.as_deref())?;
+            // A standing team's host tries again without end, and should say soon why it has to.
+            let patience = Duration::from_secs(if TeamDir::at(&args.run_dir).is_some() { 5 } else { 60 });
+            let join = Join { run, agents: spec.team_size(), connect: connect.clone(), identity, patience };
             Wire::join(&join, &args.host, &bridge).map_err(Failure::fault)?
         }
         (None, None) => return Err(Failure::bad_input("a bridge needs --listen or --connect")),

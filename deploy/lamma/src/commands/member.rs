@@ -24,11 +24,14 @@ use crate::cli::{ChildArgs, CoordinatorArgs};
 
 /// A robot, or all that share its process, until the run is over.
 pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
-    let spec = RunSpec::read(&args.run_dir)?;
+    let spec = RunSpec::read(&args.run_dir)?.with_robots(args.name.clone().map(|name| (args.agent, name)));
     let first = AgentId(args.agent);
     let (mut robots, names) = (Vec::new(), spec.source.names());
     for agent in seat(&args.member()).map(AgentId) {
-        let robot = robot_parts(&spec, &args.run_dir, agent)?.machine;
+        let mut robot = robot_parts(&spec, &args.run_dir, agent)?.machine;
+        if let Some(name) = &args.name {
+            robot = robot.only_as(name);
+        }
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;

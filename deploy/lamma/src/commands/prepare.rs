@@ -59,7 +59,7 @@ pub(super) fn away(given: &[String], spec: &RunSpec) -> Result<BTreeMap<String, 
             return Err(fail(format!("{host:?} cannot be the name of a remote host")));
         }
         for robot in robots.split('+') {
-            let agent = spec.source.names().into_iter().position(|name| name == robot);
+            let agent = spec.source.names().into_iter().position(|name| name == robot && !name.is_empty());
             let agent = agent.ok_or_else(|| fail(format!("no {robot:?} in the team")))? as u16;
             if away.values().flatten().any(|a| *a == agent) {
                 return Err(fail(format!("{robot} is already assigned to another host")));

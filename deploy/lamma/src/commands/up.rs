@@ -53,7 +53,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
             eprintln!("note: {note}");
         }
         #[cfg(feature = "zenoh")]
-        super::host::open_hub(&team, args.listen.as_deref())?;
+        super::host::open_hub(&team, &args)?;
     }
     if args.foreground {
         eprintln!("starting the team in {}; Ctrl-C or `lamma down` ends it", team.path().display());

@@ -86,6 +86,21 @@ fn objects_robots_and_files_change() {
 }
 
 #[test]
+fn robots_come_and_go_for_ever() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_hosts.ComingAndGoing"]);
+}
+
+#[test]
+fn a_team_outlives_its_shared_memory() {
+    python(ISOLATED, "sqlite3", &["unittest", "-b", "test_hosts.SharedMemory"]);
+}
+
+#[test]
+fn three_hosts_with_tls_survive_a_cut_link_and_restarts() {
+    python(ISOLATED, "sqlite3", &["unittest", "-b", "test_hosts.ThreeHosts"]);
+}
+
+#[test]
 fn nothing_stops_the_whole_fleet_and_failures_pass() {
     python(
         &[],

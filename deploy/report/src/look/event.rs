@@ -65,6 +65,9 @@ impl Event {
                     values.iter().map(|(name, value)| format!("{name} = {value}")).collect();
                 (Level::Debug, format!("at {time}: {}", values.join(", ")))
             }
+            _ if self.json["kind"] == "removed" => {
+                (Level::Info, format!("{} is removed", self.json["name"].as_str()?))
+            }
             _ => return words::sentence(&self.line),
         };
         Some((level, plain(&text)))

@@ -125,6 +125,9 @@ impl Team {
             self.elapsed_ms = self.elapsed_ms.max(line.t as f64 / 1e3);
             self.hear(line);
             self.track_doubt(json);
+            if json["kind"] == "removed" {
+                self.members.retain(|member| json["name"] != member.name);
+            }
         }
         let plan = std::mem::take(&mut self.plan);
         let done: BTreeMap<String, u32> = self.members.iter().map(|m| (m.name.clone(), m.step)).collect();
@@ -211,7 +214,7 @@ impl Team {
                 }
             }
             Entry::Lost { robot, .. } => self.member(robot).state = State::Lost,
-            Entry::Died { name, .. } => self.member(name).state = State::Lost,
+            Entry::Died { name, .. } if name != "bridge" => self.member(name).state = State::Lost,
             Entry::End { outcome, .. } => self.outcome = Some(outcome.clone()),
             _ => {}
         }

@@ -103,7 +103,7 @@ impl Run {
                     self.facts.drop_goals(now);
                 }
             }
-            // Processes end after the outcome.
+            // Logs up to 15a6256 have the ends of threads after the outcome.
             "died" if self.notes.has("outcome") && !self.missions.exist() => return None,
             "lost" | "died" | "refused" | "in_doubt" | "injected" | "replanned" => {
                 self.failure(&line.kind, line.parse()?);
@@ -301,10 +301,6 @@ impl Run {
         let robot =
             line["robot"].as_str().or(line["name"].as_str()).and_then(|name| self.robot_names.find(name));
         let at = robot.map_or(self.steps.now(), |robot| self.time_of(robot));
-        // Removing a robot ends its process.
-        if robot.is_some_and(|robot| self.robots[robot].removed.is_some()) && kind == "died" {
-            return;
-        }
         line["at"] = at.into();
         match (kind, robot.map(|robot| &mut self.robots[robot])) {
             ("lost" | "died", Some(robot)) => {

@@ -82,6 +82,11 @@ impl Chronicle {
         }
     }
 
+    /// A robot is no longer part of a standing team.
+    pub(crate) fn removed(&self, name: &str) {
+        self.write(&Entry::extension(&serde_json::json!({"kind": "removed", "name": name})));
+    }
+
     /// The run is over.
     pub fn end(&self, result: &RunResult) {
         let outcome = result.outcome.name().to_string();

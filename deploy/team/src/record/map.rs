@@ -63,9 +63,11 @@ fn of_task(task: &TeamTask, timing: &Timing, positions: &BTreeMap<String, [f64; 
             }
         }
     }
+    // The slots of a standing team's added robots have no names.
     let robots = task
         .agents
         .iter()
+        .filter(|agent| !agent.name.as_str().is_empty())
         .map(|agent| Robot { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
     let layout = layout(&task.domain, timing, &task.objects, &state, robots.collect());
     let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();

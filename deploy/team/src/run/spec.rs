@@ -214,7 +214,25 @@ impl RunSpec {
 
     /// How many robots share a process.
     pub fn per_seat(&self) -> u16 {
-        self.workers.map_or(1, |workers| self.team_size().div_ceil(workers.max(1)).max(1))
+        self.workers.map_or(1, |workers| self.first_slots().div_ceil(workers.max(1)).max(1))
+    }
+
+    /// The slots before the first that a standing team's added robots take turns in. Those have no name here.
+    pub(crate) fn first_slots(&self) -> u16 {
+        self.agents().find(|(_, name)| name.is_empty()).map_or(self.team_size(), |(agent, _)| agent.0)
+    }
+
+    /// The spec with the names of added robots in their slots.
+    #[doc(hidden)]
+    pub fn with_robots(&self, robots: impl IntoIterator<Item = (u16, String)>) -> RunSpec {
+        let mut spec = self.clone();
+        if let WorldSource::Pddl(files) = &mut spec.source {
+            for (slot, name) in robots {
+                files.agents.resize(files.agents.len().max(usize::from(slot) + 1), String::new());
+                files.agents[usize::from(slot)] = name;
+            }
+        }
+        spec
     }
 
     /// The instruction, if the task is one.

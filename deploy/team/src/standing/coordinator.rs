@@ -30,6 +30,7 @@ use crate::run::user_world::vocabulary;
 use crate::run::world::World;
 use crate::team::journals::Kept;
 use crate::team::machines::{Parts, coordinator_parts, language_model};
+use crate::team::roster;
 
 /// One each for the auction, a short job and a long plan, and one for a search that is slow to notice its cancellation.
 const WORKERS: usize = 4;
@@ -42,6 +43,7 @@ pub fn coordinate(
     bus: &mut dyn Bus,
     settings: Settings<'_, StandingDone>,
 ) -> Result<(), Failure> {
+    let spec = &spec.with_robots(roster::read(team.path()).unwrap_or_default());
     let world = Arc::new(spec.world()?);
     let Parts { machine, mut workers } = coordinator_parts(spec, team.path(), None, || Ok(world.clone()))?;
     let planner = workers.pop().ok_or_else(|| Failure::fault("the coordinator has no worker"))?;

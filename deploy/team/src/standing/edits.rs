@@ -1,13 +1,18 @@
 //! Edits of the world's files between `down` and `up`: applied to the team's state, or refused with their line.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
+use lamma_bus::iceoryx::{Space, team_by_open_files};
+use lamma_bus::process::raise_open_files_limit;
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
+use lamma_protocol::internal::AddedRobot;
 use lamma_simulator::Arbiter;
-use lamma_simulator::internal::{EditError, apply_edits};
+use lamma_simulator::internal::{EditError, apply_edits, slots};
 
 use super::folder::{replace_file, write_spec};
+use super::robots::write_roster;
 use crate::error::Failure;
 use crate::run::spec::stored_world::{self, Contents, origin};
 use crate::run::spec::{RunSpec, domain_file};
@@ -15,13 +20,18 @@ use crate::run::world::{PddlFiles, World, WorldSource};
 use crate::team::journals::Kept;
 use crate::team::machines::task_world;
 use crate::team::options::{with_wall_clock, world_options};
+use crate::team::roster::{self, Roster};
 
-/// How many robots can be added between one `up` and the next.
-const SPARE_SLOTS: u16 = 8;
+/// How many added robots a team may have at once.
+const MAX_ADDED_ROBOTS: u16 = 1_000;
 
-/// The robots that the bus of this team has room for. Those that share processes, or other hosts, leave no room.
+/// The robots that the bus of this team has room for: fewer where the host lacks shared memory or open files.
 fn robot_slots(spec: &RunSpec) -> Option<u16> {
-    (spec.workers.is_none() && spec.away.is_empty()).then(|| spec.team_size().saturating_add(SPARE_SLOTS))
+    let declared = u16::try_from(roster::declared(spec).len()).unwrap_or(u16::MAX);
+    let by_files = raise_open_files_limit().map_or(u16::MAX, team_by_open_files);
+    let by_memory = Space::now().map_or(u16::MAX, Space::largest_team);
+    let room = by_files.min(by_memory).saturating_sub(declared.div_ceil(spec.per_seat()));
+    Some(declared.saturating_add(room.min(MAX_ADDED_ROBOTS)).max(spec.team_size()))
 }
 
 /// Brings the team's copy of its world up to date, and its state with it. `spec` names the user's files. With
@@ -69,42 +79,63 @@ pub(super) fn adopt_world(
     }
 
     let staged = stored_world::stage(folder, &contents).map_err(unwritable)?;
-    let task = team_task(&reading_from(&spec, &staged))?;
-    if let WorldSource::Pddl(files) = &mut spec.source {
-        files.agents = task.agents.iter().map(|agent| agent.name.to_string()).collect();
-    }
-    spec.options.robot_slots = robot_slots(&spec);
-    let mut robots = task.agents.clone();
     let mut kept = Kept::open(&spec, folder, "simulator")?;
-    let mut snapshot = None;
+    let mut old = None;
     if has_run || !kept.records.is_empty() {
         // Earlier versions, which kept no copy, knew no wall clock either.
-        let old = arbiter(&before, stored.is_some())?;
-        let initial = old.state().clone();
-        let old = old.replay(kept.lines()).map_err(|error| {
+        let new = arbiter(&before, stored.is_some())?;
+        let initial = new.state().clone();
+        let replayed = new.replay(kept.lines()).map_err(|error| {
             Failure::bad_input(format!(
                 "{error}; restore {place} as it was when the team last ran, and resume it once"
             ))
         })?;
+        spec = spec.with_robots(used_slots(&replayed, &reading_from(&spec, &staged))?);
+        old = Some((replayed, initial));
+    }
+    let task = team_task(&reading_from(&spec, &staged))?;
+    spec = spec.with_robots((0..).zip(task.agents.iter().map(|agent| agent.name.to_string())));
+    spec.options.robot_slots = robot_slots(&spec);
+    let mut robots: BTreeMap<u16, TeamAgent> = (0..).zip(task.agents.clone()).collect();
+    let mut snapshot = None;
+    if let Some((old, initial)) = old {
         let edited = apply_edits(&old, &initial, arbiter(&reading_from(&spec, &staged), true)?);
         let edited = edited.map_err(|error| refusal(&error, &files, &contents, folder))?;
-        robots.extend(edited.added_robots.iter().map(|robot| TeamAgent {
-            name: Name::new(&robot.name),
-            actions: robot.skills.iter().map(Name::new).collect(),
-        }));
+        for AddedRobot { agent, name, skills } in &edited.added_robots {
+            robots.insert(
+                agent.0,
+                TeamAgent { name: Name::new(name), actions: skills.iter().map(Name::new).collect() },
+            );
+        }
+        kept.journal.append([edited.before]).map_err(Failure::fault)?;
         snapshot = Some(edited.record);
     }
+    robots.retain(|_, robot| !robot.name.as_str().is_empty());
     // In this order, a crash at any point leaves a team from which the same edits lead to the same state.
     write_spec(folder, &spec)?;
     kept.journal.append(snapshot).map_err(Failure::fault)?;
-    for robot in &robots {
+    for robot in robots.values() {
         replace_file(
             &domain_file(folder, robot.name.as_str()),
             task.domain_of(robot).to_string().as_bytes(),
         )?;
     }
+    // The coordinator takes out those that are removed.
+    write_roster(folder, &robots.iter().map(|(slot, robot)| (*slot, robot.name.to_string())).collect())?;
     stored_world::commit(folder).map_err(unwritable)?;
     Ok(note)
+}
+
+/// The slots that added robots have used, which newly declared robots must not get. One keeps a name only if the edited
+/// files declare its robot.
+fn used_slots(old: &Arbiter, edited: &RunSpec) -> Result<Roster, Failure> {
+    let (owned, task) = (roster::declared(edited), team_task(edited)?);
+    let name_in_files = |name: &Name| {
+        let declared = task.agents.iter().find(|agent| agent.name == *name);
+        declared.map(|agent| agent.name.to_string()).unwrap_or_default()
+    };
+    let used = (0..).zip(slots(old)).filter(|(slot, _)| !owned.contains_key(slot));
+    Ok(used.map(|(slot, name)| (slot, name_in_files(&name))).collect())
 }
 
 fn reading_from(spec: &RunSpec, copy: &Path) -> RunSpec {

@@ -33,6 +33,17 @@ pub(super) struct Manifest {
     bus: String,
     /// Where the team was first started, and so where its executors run.
     pub directory: PathBuf,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hub: Option<Hub>,
+}
+
+/// How the other hosts of a team reach it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Hub {
+    /// The endpoint of its bridge.
+    pub listen: String,
+    /// The folder of its certificates, with TLS.
+    pub identity: Option<PathBuf>,
 }
 
 impl Manifest {
@@ -55,8 +66,12 @@ impl TeamDir {
         spec.back_ms.get_or_insert(RESTART_MS);
         spec.write(folder, &spec.world()?)?;
         let write = || {
-            let manifest =
-                Manifest { version: 1, bus: bus.name().into(), directory: std::env::current_dir()? };
+            let manifest = Manifest {
+                version: 1,
+                bus: bus.name().into(),
+                directory: std::env::current_dir()?,
+                hub: None,
+            };
             fs::create_dir_all(folder.join("journal"))?;
             fs::write(folder.join(STANDING), serde_json::to_vec(&manifest)?)?;
             let robots = fs::read_dir(folder.join("robots"))?.flatten().map(|entry| entry.path());

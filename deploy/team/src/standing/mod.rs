@@ -14,6 +14,7 @@ mod client;
 mod coordinator;
 mod edits;
 mod folder;
+mod hub;
 mod moved;
 mod port;
 mod resume;
@@ -35,6 +36,8 @@ pub use wire::fresh_id;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use super::folder::Hub;
+    pub use super::hub::{hub, keep_hosts, transport};
     pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
     pub use crate::team::options::clock_note;
 }

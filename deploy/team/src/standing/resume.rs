@@ -16,7 +16,6 @@ use crate::run::world::{PddlFiles, WorldSource};
 use crate::team::integrity::{Integrity, JournalFile};
 use crate::team::journals::Kept;
 use crate::team::options::clock_note;
-use crate::team::roster;
 
 /// How a team is resumed.
 #[derive(Clone, Copy, Debug, Default)]
@@ -57,6 +56,9 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
     }
     if let Some(moved) = Move::of(&written, &canonical(folder), &manifest.directory) {
         manifest.directory = moved.path(&manifest.directory);
+        if let Some(identity) = manifest.hub.as_mut().and_then(|hub| hub.identity.as_mut()) {
+            *identity = moved.path(identity);
+        }
         team.write_manifest(&manifest)?;
     }
     if json!(spec) != json!(written) {
@@ -66,8 +68,6 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
         notes.extend(repair(folder, &spec, &losses)?);
     }
     notes.extend(adopt_world(folder, spec, !losses.is_empty())?);
-    // The coordinator writes it anew. There is none, as a rule, for a team that has not run.
-    let _ = std::fs::remove_file(roster::path(folder));
     notes.extend(clock_note(&*RunSpec::read(folder)?).map(String::from));
     Ok(notes)
 }

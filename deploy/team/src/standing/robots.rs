@@ -18,24 +18,32 @@ pub(super) fn roster_of(team: &Team, robots: &[AgentId]) -> Roster {
 /// The roster comes last, so that no process starts before its files are there.
 pub(super) fn publish(folder: &Path, team: &Team, present: &Roster) -> Result<(), Failure> {
     let mut spec = RunSpec::read_as_written(folder)?;
+    let declared = roster::declared(&spec);
     let WorldSource::Pddl(files) = &mut spec.source else { return Ok(()) };
-    // Without a roster, the supervisor has started every robot of the spec.
-    let known = roster::read(folder).unwrap_or_else(|| (0..).zip(files.agents.iter().cloned()).collect());
+    let known = roster::read(folder).unwrap_or_else(|| declared.clone());
     if known == *present {
         return Ok(());
     }
-    for (&place, name) in present.iter().filter(|(place, _)| !known.contains_key(place)) {
-        let domain = &team.members[usize::from(place)].domain;
+    for (&slot, name) in present.iter().filter(|(slot, name)| known.get(slot) != Some(name)) {
+        let domain = &team.members[usize::from(slot)].domain;
         replace_file(&domain_file(folder, name), domain.to_string().as_bytes())?;
     }
-    files.agents = team.members.iter().map(|member| member.name.to_string()).collect();
-    let roster = serde_json::to_vec(present).map_err(Failure::fault)?;
-    if roster::read(folder).is_none() {
-        // A crash between the spec and the roster must not hide that the new robots have no process.
-        replace_file(&roster::path(folder), &serde_json::to_vec(&known).map_err(Failure::fault)?)?;
+    // A coordinator that restarts needs every slot of its plan.
+    if files.agents.len() < team.members.len() {
+        files.agents.resize(team.members.len(), String::new());
+        write_spec(folder, &spec)?;
     }
-    write_spec(folder, &spec)?;
-    replace_file(&roster::path(folder), &roster)
+    write_roster(folder, present)?;
+    let is_needed = |name: &String| present.values().chain(declared.values()).any(|other| other == name);
+    for name in known.values().filter(|name| !is_needed(name)) {
+        // One that stays only takes space.
+        let _ = std::fs::remove_file(domain_file(folder, name));
+    }
+    Ok(())
+}
+
+pub(super) fn write_roster(folder: &Path, robots: &Roster) -> Result<(), Failure> {
+    replace_file(&roster::path(folder), &serde_json::to_vec(robots).map_err(Failure::fault)?)
 }
 
 /// Makes a robot on this host try at once to start an executor that has failed to.

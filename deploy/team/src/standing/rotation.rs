@@ -60,6 +60,7 @@ fn opening(record: File) -> io::Result<String> {
             | "phase" => {
                 lasting.insert((line.kind, line.name), (number, text));
             }
+            "removed" => drop(lasting.remove(&("started".into(), line.name))),
             "world" => facts = line.facts,
             _ => {
                 for fact in &line.deleted {
@@ -91,6 +92,8 @@ mod tests {
             json!({"kind": "mission", "id": "open", "state": "queued"}),
             json!({"kind": "applied", "added": ["(new)"], "deleted": ["(old)"]}),
             json!({"kind": "mission", "id": "over", "state": "done"}),
+            json!({"kind": "started", "name": "r9"}),
+            json!({"kind": "removed", "name": "r9"}),
         ] {
             pen.write("test", &Entry::extension(&line));
         }

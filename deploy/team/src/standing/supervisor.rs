@@ -38,7 +38,15 @@ pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
     let (spec, bus) = (RunSpec::read(folder)?, manifest.transport());
     team.register(&spec.id);
     let chronicle = Chronicle::begin(&spec, &spec.world()?, bus.name(), folder);
-    let host = Box::new(ProcessHost::start(&spec, bus, folder)?);
+    let host = Box::new(match &manifest.hub {
+        #[cfg(feature = "zenoh")]
+        Some(hub) => {
+            let arguments = crate::secure::hosts::arguments("--listen", &hub.listen, hub.identity.as_deref());
+            ProcessHost::start_hub(&spec, folder, arguments)?
+        }
+        _ if spec.away.is_empty() => ProcessHost::start(&spec, bus, folder)?,
+        _ => return Err(Failure::bad_input("this team has robots on other hosts: give --listen ENDPOINT")),
+    });
     std::thread::scope(|scope| {
         let (_running, ended) = channel::<()>();
         scope.spawn(move || {

@@ -1,6 +1,7 @@
 //! Which processes of a run are started again when they end, and when.
 
 use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::time::{Duration, Instant};
 
 use crate::team::supervise::{Ending, Spec};
@@ -20,6 +21,8 @@ pub struct Comebacks {
     processes: BTreeMap<String, Comeback>,
     /// The team stays up, so restarts are not counted against a limit.
     pub standing: bool,
+    /// The last incarnation of any process: what a later one says counts more, also in another robot's former slot.
+    incarnation: u32,
 }
 
 /// One process.
@@ -27,7 +30,8 @@ pub struct Comebacks {
 struct Comeback {
     spec: Spec,
     pid: u32,
-    /// How often it was started again. Also its incarnation: what it says then counts more than what it said before.
+    alive: bool,
+    /// How often it was started again.
     restarts: u32,
     /// Starts in a row after which it did not live long.
     failed: u32,
@@ -54,8 +58,37 @@ impl Comebacks {
     pub fn started(&mut self, spec: Spec, pid: u32, after: Option<Duration>) {
         let name = spec.name.clone();
         let started = Instant::now();
-        self.processes
-            .insert(name, Comeback { spec, pid, restarts: 0, failed: 0, started, after, due: None });
+        self.processes.insert(
+            name,
+            Comeback { spec, pid, alive: true, restarts: 0, failed: 0, started, after, due: None },
+        );
+    }
+
+    /// The spec for a start that follows all earlier ones.
+    pub(crate) fn incarnate(&mut self, spec: Spec) -> Spec {
+        incarnate(spec, &mut self.incarnation)
+    }
+
+    /// The process is not started again.
+    pub(crate) fn forget(&mut self, name: &str) {
+        self.processes.remove(name);
+    }
+
+    pub(crate) fn is_any_due(&self) -> bool {
+        self.processes.values().any(|process| process.due.is_some_and(|at| at <= Instant::now()))
+    }
+
+    /// All processes were killed, and are due now. They meet with the arguments `to` instead of `from`.
+    pub(crate) fn relocate(&mut self, from: &[OsString], to: &[OsString]) {
+        for process in self.processes.values_mut() {
+            let args = &mut process.spec.args;
+            if let Some(at) = args.windows(from.len()).position(|window| window == from) {
+                args.splice(at..at + from.len(), to.iter().cloned());
+            }
+            if std::mem::take(&mut process.alive) {
+                process.due = Some(Instant::now());
+            }
+        }
     }
 
     /// A process was started again.
@@ -87,6 +120,7 @@ impl Comebacks {
     /// A process has ended; true if it will be started again.
     pub fn ended(&mut self, name: &str, how: Ending) -> bool {
         let Some(process) = self.processes.get_mut(name) else { return false };
+        process.alive = false;
         match how {
             Ending::Exited(_) if process.started.elapsed() < HEALTHY => process.failed += 1,
             Ending::Exited(_) | Ending::Killed(_) => process.failed = 0,
@@ -101,14 +135,19 @@ impl Comebacks {
         let now = Instant::now();
         let due = self.processes.values_mut().filter(|process| process.due.is_some_and(|at| at <= now));
         due.map(|process| {
-            (process.due, process.started) = (None, now);
+            (process.due, process.started, process.alive) = (None, now, true);
             process.restarts += 1;
-            let mut spec = process.spec.clone();
-            spec.args.extend(["--incarnation".into(), process.restarts.to_string().into()]);
+            let spec = incarnate(process.spec.clone(), &mut self.incarnation);
             Due { spec, restarts: process.restarts, pid: process.pid }
         })
         .collect()
     }
+}
+
+fn incarnate(mut spec: Spec, last: &mut u32) -> Spec {
+    *last += 1;
+    spec.args.extend(["--incarnation".into(), last.to_string().into()]);
+    spec
 }
 
 #[cfg(test)]

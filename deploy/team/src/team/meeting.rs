@@ -6,10 +6,11 @@ use lamma_bus::Bus;
 use lamma_bus::iceoryx::{Run, Scope};
 #[cfg(feature = "zenoh")]
 use lamma_bus::zenoh::{Endpoint, Join, Router, RunId};
-use lamma_protocol::Node;
+use lamma_protocol::{AgentId, Node};
 
 use crate::Transport;
 use crate::error::Failure;
+use crate::run::spec::RunSpec;
 use crate::team::join::Place;
 
 /// See the module. Dropping it removes what it made.
@@ -43,6 +44,25 @@ impl Meeting {
             Transport::Iceoryx2 | Transport::Inproc => {
                 Run::create_seated(agents, per_seat).map(Meeting::Memory).map_err(Failure::fault)
             }
+        }
+    }
+
+    /// Makes the place of a run, with room for the robots that a standing team may get.
+    pub(crate) fn of(spec: &RunSpec, bus: Transport) -> Result<Meeting, Failure> {
+        let (place, first) = (Place::of(spec), spec.first_slots());
+        if bus == Transport::Zenoh {
+            return Meeting::create(bus, place, 1);
+        }
+        let run = Run::create_growing(first, spec.per_seat(), place.agents - first);
+        run.map(Meeting::Memory).map_err(Failure::fault)
+    }
+
+    /// Prepares for the processes of the robots up to this one.
+    pub(crate) fn admit(&mut self, agent: AgentId) -> Result<(), Failure> {
+        match self {
+            Meeting::Memory(run) => run.admit(agent).map_err(Failure::fault),
+            #[cfg(feature = "zenoh")]
+            Meeting::Router(..) => Ok(()),
         }
     }
 

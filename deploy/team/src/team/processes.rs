@@ -1,5 +1,6 @@
 //! A run as processes: one for the simulator, one for the coordinator, one for each robot.
 
+mod renewal;
 mod roster_changes;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,15 +23,20 @@ use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
 use crate::team::comeback::Comebacks;
 use crate::team::host::{Death, Host};
-use crate::team::join::Place;
 use crate::team::journals::is_standing;
 use crate::team::meeting::Meeting;
 use crate::team::standstill::{PATIENCE, Standstill};
 use crate::team::supervise::{Ending, Event, Grace, Spec, Supervisor};
+use roster_changes::Followed;
 
-/// The file in which a standing team with robots on other hosts keeps the endpoint of its bridge.
+const BRIDGE: &str = "bridge";
+/// How long after its end the bridge is started again, and how long in a standing team once it keeps failing.
+#[cfg(feature = "zenoh")]
+const BRIDGE_BACK: Duration = Duration::from_millis(200);
+const BRIDGE_BACK_AT_LAST: Duration = Duration::from_secs(5);
+
 #[doc(hidden)]
-pub const LISTEN_FILE: &str = "listen.txt";
+pub use renewal::{REMOVED, replace_last_memory};
 
 /// The processes of a run and the place they meet in.
 pub struct ProcessHost {
@@ -51,25 +57,21 @@ pub struct ProcessHost {
     dead: BTreeSet<Node>,
     returned: Vec<Node>,
     interrupted: bool,
-    /// A process has found no shared memory where it had to write.
-    starved: bool,
+    /// Why the run cannot go on.
+    failure: Option<Failure>,
     chronicle: Chronicle,
-    executable: Option<PathBuf>,
+    spec: Arc<RunSpec>,
+    transport: Transport,
+    folder: PathBuf,
     /// In a standing team.
-    roster: Option<roster_changes::Followed>,
+    roster: Option<Followed>,
 }
 
 impl ProcessHost {
     /// Creates the place, then starts the processes.
     pub fn start(spec: &Arc<RunSpec>, bus: Transport, folder: &Path) -> Result<Self, Failure> {
-        #[cfg(feature = "zenoh")]
-        if !spec.away.is_empty() && is_standing(folder) {
-            let file = folder.join(LISTEN_FILE);
-            let listen = std::fs::read_to_string(&file).map_err(|e| Failure::io("read", &file, &e))?;
-            return ProcessHost::start_hub(spec, folder, vec!["--listen".into(), listen.into()]);
-        }
         let mut host = ProcessHost::with_authorities(spec, bus, folder)?;
-        host.seat(spec, folder)?;
+        host.seat(&BTreeSet::new())?;
         Ok(host)
     }
 
@@ -80,19 +82,17 @@ impl ProcessHost {
         let mut host = ProcessHost::with_authorities(spec, Transport::Iceoryx2, folder)?;
         let join =
             [host.meeting.arguments(), vec!["--host".into(), crate::run::spec::HUB.into()], listen].concat();
-        let bridge = member("bridge", "bridge", folder, join, None);
-        let pid = host.supervisor.spawn(bridge).map_err(Failure::fault)?;
-        host.records.push(ProcessRecord { role: "bridge", name: "bridge".into(), pid, restarts: 0 });
-        for (agent, name) in spec.agents().filter(|(a, _)| !spec.away.values().flatten().any(|n| *n == a.0)) {
-            let pid = host.spawn("robot", name, vec![Node::Robot(agent)], folder)?;
-            host.records.push(ProcessRecord { role: "robot", name: name.into(), pid, restarts: 0 });
-        }
+        let bridge = member(BRIDGE, BRIDGE, folder, join, None);
+        let pid = host.supervisor.spawn(bridge.clone()).map_err(Failure::fault)?;
+        host.comebacks.started(bridge, pid, Some(BRIDGE_BACK));
+        host.records.push(ProcessRecord { role: BRIDGE, name: BRIDGE.into(), pid, restarts: 0 });
+        host.seat(&spec.away.values().flatten().copied().collect())?;
         Ok(host)
     }
 
-    fn with_authorities(spec: &Arc<RunSpec>, bus: Transport, folder: &Path) -> Result<Self, Failure> {
+    fn with_authorities(spec: &Arc<RunSpec>, transport: Transport, folder: &Path) -> Result<Self, Failure> {
         lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
-        let meeting = Meeting::create(bus, Place::of(spec), spec.per_seat())?;
+        let meeting = renewal::meeting(spec, transport, folder, spec.team_size())?;
         let bus = meeting.open(Node::Supervisor)?;
         let (supervisor, events) = Supervisor::start(Some(bus.waker())).map_err(Failure::fault)?;
         let mut host = ProcessHost {
@@ -109,58 +109,59 @@ impl ProcessHost {
             dead: BTreeSet::new(),
             returned: Vec::new(),
             interrupted: false,
-            starved: false,
+            failure: None,
             chronicle: Chronicle::of(spec, folder),
-            executable: spec.executable.clone(),
-            roster: is_standing(folder).then(|| roster_changes::Followed::new(spec, folder)),
+            spec: spec.clone(),
+            transport,
+            folder: folder.into(),
+            roster: is_standing(folder).then(|| Followed::new(spec, folder)),
         };
         host.comebacks.standing = is_standing(folder);
-        host.spawn("simulator", "simulator", vec![Node::Simulator], folder)?;
-        host.spawn("coordinator", "coordinator", vec![Node::Coordinator], folder)?;
+        for (role, node) in [("simulator", Node::Simulator), ("coordinator", Node::Coordinator)] {
+            let process = host.process(role, role, None);
+            let pid = host.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
+            // They go on from their journals.
+            host.comebacks.started(process, pid, Some(Duration::ZERO));
+            host.records.push(ProcessRecord { role, name: role.into(), pid, restarts: 0 });
+            host.nodes.insert(role.into(), vec![node]);
+        }
         Ok(host)
     }
 
-    /// One process for each seat of robots.
-    fn seat(&mut self, spec: &RunSpec, folder: &Path) -> Result<(), Failure> {
-        let team: Vec<(AgentId, &str)> = spec.agents().collect();
+    /// One process for each seat of robots that is not away. Those that a standing team has got later follow its roster.
+    fn seat(&mut self, away: &BTreeSet<u16>) -> Result<(), Failure> {
+        let spec = self.spec.clone();
+        let team: Vec<(AgentId, &str)> = spec.agents().take(spec.first_slots().into()).collect();
+        let is_removed = |roster: &Option<Followed>, agent| roster.as_ref().is_some_and(|r| !r.wants(agent));
         for (worker, seat) in team.chunks(usize::from(spec.per_seat())).enumerate() {
-            let robots = seat.iter().map(|&(agent, _)| Node::Robot(agent)).collect();
-            let pid = match seat {
-                [(_, one)] => self.spawn("robot", one, robots, folder)?,
-                _ => self.spawn("robot", &format!("worker{worker}"), robots, folder)?,
+            let name = match seat {
+                [(agent, _)] if away.contains(&agent.0) || is_removed(&self.roster, *agent) => continue,
+                [(_, one)] => (*one).to_owned(),
+                _ => format!("worker{worker}"),
             };
-            let record = |name: &str| ProcessRecord { role: "robot", name: name.into(), pid, restarts: 0 };
-            self.records.extend(seat.iter().map(|(_, name)| record(name)));
+            let process = self.process("robot", &name, Some(seat[0].0));
+            let pid = self.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
+            self.seated(process, pid, seat);
         }
         Ok(())
     }
 
-    fn spawn(
-        &mut self,
-        role: &'static str,
-        name: &str,
-        nodes: Vec<Node>,
-        folder: &Path,
-    ) -> Result<u32, Failure> {
-        let agent = nodes.first().and_then(|n| if let Node::Robot(agent) = n { Some(*agent) } else { None });
-        let spec = Spec {
+    /// Notes that the process of these robots has started.
+    fn seated(&mut self, process: Spec, pid: u32, robots: &[(AgentId, &str)]) {
+        self.nodes
+            .insert(process.name.clone(), robots.iter().map(|&(agent, _)| Node::Robot(agent)).collect());
+        self.comebacks.started(process, pid, self.robots_back);
+        let record = |name: &str| ProcessRecord { role: "robot", name: name.into(), pid, restarts: 0 };
+        self.records.extend(robots.iter().map(|(_, name)| record(name)));
+    }
+
+    fn process(&self, role: &str, name: &str, agent: Option<AgentId>) -> Spec {
+        Spec {
             env: self.meeting.environment(),
             ties_itself: true,
-            program: self.executable.clone(),
-            ..member(role, name, folder, self.meeting.arguments(), agent)
-        };
-        let pid = self.supervisor.spawn(spec.clone()).map_err(Failure::fault)?;
-        let back = match nodes.first() {
-            Some(Node::Robot(_)) => self.robots_back,
-            // They go on from their journals.
-            _ => Some(Duration::ZERO),
-        };
-        self.comebacks.started(spec, pid, back);
-        if !matches!(nodes.first(), Some(Node::Robot(_))) {
-            self.records.push(ProcessRecord { role, name: name.into(), pid, restarts: 0 });
+            program: self.spec.executable.clone(),
+            ..member(role, name, &self.folder, self.meeting.arguments(), agent)
         }
-        self.nodes.insert(name.into(), nodes);
-        Ok(pid)
     }
 
     fn is_of_robots(&self, process: &str) -> bool {
@@ -168,35 +169,46 @@ impl ProcessHost {
     }
 
     fn listen(&mut self) {
-        for event in self.events.try_iter() {
+        while let Ok(event) = self.events.try_recv() {
             match event {
+                Event::Interrupted { .. } => self.interrupted = true,
+                // All are told to end then.
+                Event::Ended { .. } if self.interrupted => {}
+                Event::Ended { name, pid, .. } if self.comebacks.pid(&name) != Some(pid) => {
+                    self.retired(&name)
+                }
                 // A robot ends in good order only when it was told to leave: the run is over, whether or not that is
                 // known here yet.
                 Event::Ended { name, how: Ending::Exited(0), .. } if self.is_of_robots(&name) => {}
-                Event::Ended { how, .. } if how.is_memory_fault() => self.starved = true,
-                Event::Ended { name, how, .. } => {
-                    self.meeting.bury_the_dead();
-                    // The others of a standing team do not wait for a robot's restart.
-                    let replaced = self.comebacks.standing && self.is_of_robots(&name);
-                    if self.comebacks.ended(&name, how) && !replaced {
-                        self.chronicle.died(&name, &how.to_string());
-                        tracing::warn!("the {name} {how}: restarting it");
-                        continue;
-                    }
-                    match self.nodes.get(&name) {
-                        Some(nodes) => {
-                            tell_deaths(&mut self.deaths, &mut self.dead, &name, nodes, &how.to_string())
-                        }
-                        // Those behind it are late then, and are given up by the coordinator in time.
-                        None => tracing::error!("the {name} {how}; see its log in the run's folder"),
-                    }
+                Event::Ended { how, .. } if how.is_memory_fault() => {
+                    self.failure = Some(Failure::fault(lamma_bus::iceoryx::FULL));
                 }
-                Event::Interrupted { .. } => self.interrupted = true,
+                Event::Ended { name, how, .. } => self.ended(&name, how),
             }
         }
-        self.follow_roster();
-        self.start_again();
-        self.replace_the_stopped();
+        if !self.interrupted {
+            self.follow_roster();
+            self.start_again();
+            self.replace_the_stopped();
+        }
+    }
+
+    fn ended(&mut self, name: &str, how: Ending) {
+        self.meeting.bury_the_dead();
+        // The others of a standing team do not wait for a robot's restart.
+        let replaced = self.comebacks.standing && self.is_of_robots(name);
+        if self.comebacks.ended(name, how) && !replaced {
+            self.chronicle.died(name, &how.to_string());
+            return tracing::warn!("the {name} {how}: restarting it");
+        }
+        match self.nodes.get(name) {
+            Some(nodes) => tell_deaths(&mut self.deaths, &mut self.dead, name, nodes, &how.to_string()),
+            // Those behind the bridge are late then, and are given up by the coordinator in time.
+            None => {
+                tracing::error!("the {name} {how}; see its log in the run's folder");
+                self.comebacks.set(name, self.comebacks.standing.then_some(BRIDGE_BACK_AT_LAST), false);
+            }
+        }
     }
 
     /// Who was stopped and does not go on is given up; one that is to come back is killed for that, since there can be
@@ -217,6 +229,10 @@ impl ProcessHost {
 
     /// Starts again who is due.
     fn start_again(&mut self) {
+        if !self.comebacks.is_any_due() {
+            return;
+        }
+        self.renew_if_removed();
         for due in self.comebacks.due() {
             let name = due.spec.name.clone();
             match self.supervisor.spawn(due.spec) {
@@ -314,7 +330,7 @@ impl Host for ProcessHost {
     }
 
     fn failure(&mut self) -> Option<Failure> {
-        self.starved.then(|| Failure::fault(lamma_bus::iceoryx::FULL))
+        self.failure.take()
     }
 
     fn interrupted(&mut self) -> bool {
@@ -329,7 +345,7 @@ impl Host for ProcessHost {
     fn end(self: Box<Self>) -> Result<(), Failure> {
         let ProcessHost { supervisor, bus, meeting, records, .. } = *self;
         let mut patience = Grace::default();
-        if records.iter().any(|record| record.role == "bridge") {
+        if records.iter().any(|record| record.role == BRIDGE) {
             // It ends when the other hosts have the last word. Without that their robots would wait for ever.
             patience.ask = LAST_WORD;
         }

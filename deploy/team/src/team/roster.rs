@@ -3,14 +3,22 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// The names of the robots that exist, by their places.
+use crate::run::spec::RunSpec;
+
+/// The names of the robots that exist, by their slots.
 pub(crate) type Roster = BTreeMap<u16, String>;
 
 pub(crate) fn path(folder: &Path) -> PathBuf {
     folder.join("roster.json")
 }
 
-/// `None` until the coordinator has written it.
+/// `None` until a robot has been added or removed.
 pub(crate) fn read(folder: &Path) -> Option<Roster> {
     serde_json::from_slice(&std::fs::read(path(folder)).ok()?).ok()
+}
+
+/// The robots that have slots of their own.
+pub(crate) fn declared(spec: &RunSpec) -> Roster {
+    let named = spec.agents().filter(|(_, name)| !name.is_empty());
+    named.map(|(agent, name)| (agent.0, name.to_owned())).collect()
 }

@@ -1,66 +1,139 @@
 //! Starts and ends the processes of robots that are added to a standing team and removed from it.
 
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use lamma_protocol::{AgentId, Node};
 use rustix::process::Signal;
 
 use super::ProcessHost;
-use crate::record::ProcessRecord;
+use crate::error::Failure;
+use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
 use crate::team::roster::{self, Roster};
 
-const INTERVAL: Duration = Duration::from_millis(200);
+const INTERVAL: Duration = Duration::from_millis(100);
+/// The pause after a process could not be started.
+const RETRY: Duration = Duration::from_secs(5);
 
 pub(super) struct Followed {
-    folder: PathBuf,
-    /// The robots whose processes are meant to run.
-    robots: Roster,
-    /// Places up to this one had their processes from the start, here or on another host.
-    first_new: u16,
-    read_at: Instant,
+    /// The robots that exist, as last read.
+    wanted: Roster,
+    /// The robots that have been seen to.
+    present: Roster,
+    /// Slots whose process is shared or on another host. It stays while their robots are removed.
+    kept: BTreeSet<u16>,
+    /// Killed processes that have not ended yet, with their slots.
+    retiring: BTreeMap<String, u16>,
+    next_look: Instant,
 }
 
 impl Followed {
     pub fn new(spec: &RunSpec, folder: &Path) -> Self {
-        let robots = spec.agents().map(|(agent, name)| (agent.0, name.to_owned())).collect();
-        Followed { folder: folder.into(), robots, first_new: spec.team_size(), read_at: Instant::now() }
+        let mut kept: BTreeSet<u16> = spec.away.values().flatten().copied().collect();
+        let first = Vec::from_iter(0..spec.first_slots());
+        kept.extend(first.chunks(spec.per_seat().into()).filter(|seat| seat.len() > 1).flatten());
+        let mut present = roster::declared(spec);
+        let wanted = roster::read(folder).unwrap_or_else(|| present.clone());
+        present.retain(|slot, _| *slot < spec.first_slots());
+        Followed { wanted, present, kept, retiring: BTreeMap::new(), next_look: Instant::now() }
     }
+
+    pub fn wants(&self, agent: AgentId) -> bool {
+        self.wanted.contains_key(&agent.0)
+    }
+
+    /// A slot, like a name, has one process at a time.
+    fn arrivals(&self) -> Roster {
+        let mut new = difference(&self.wanted, &self.present);
+        new.retain(|slot, name| {
+            self.retiring.iter().all(|(other, its_slot)| other != name && its_slot != slot)
+        });
+        new
+    }
+}
+
+fn difference(robots: &Roster, others: &Roster) -> Roster {
+    let own = robots.iter().filter(|(slot, name)| others.get(slot) != Some(name));
+    own.map(|(slot, name)| (*slot, name.clone())).collect()
 }
 
 impl ProcessHost {
     pub(super) fn follow_roster(&mut self) {
-        let Some(followed) = self.roster.as_mut().filter(|followed| followed.read_at.elapsed() >= INTERVAL)
+        let Some(followed) = self.roster.as_mut().filter(|followed| followed.next_look <= Instant::now())
         else {
             return;
         };
-        followed.read_at = Instant::now();
-        let Some(wanted) = roster::read(&followed.folder).filter(|wanted| *wanted != followed.robots) else {
+        followed.next_look = Instant::now() + INTERVAL;
+        if let Some(wanted) = roster::read(&self.folder) {
+            followed.wanted = wanted;
+        }
+        for (slot, name) in difference(&followed.present, &followed.wanted) {
+            self.dismiss(slot, &name);
+        }
+        for (slot, name) in self.roster.iter().flat_map(Followed::arrivals).collect::<Vec<_>>() {
+            let started = self.welcome(slot, &name);
+            let Some(followed) = &mut self.roster else { return };
+            if let Err(failure) = started {
+                followed.next_look = Instant::now() + RETRY;
+                return tracing::error!("{name} has no process yet: {failure}");
+            }
+            followed.present.insert(slot, name);
+        }
+    }
+
+    fn dismiss(&mut self, slot: u16, name: &str) {
+        let Some(followed) = &mut self.roster else { return };
+        followed.present.remove(&slot);
+        self.chronicle.removed(name);
+        if followed.kept.contains(&slot) {
             return;
-        };
-        let before = std::mem::replace(&mut followed.robots, wanted.clone());
-        let (folder, first_new) = (followed.folder.clone(), followed.first_new);
-        // A process of several robots has a name of its own, and stays.
-        for (_, name) in before.iter().filter(|(place, _)| !wanted.contains_key(place)) {
-            self.comebacks.set(name, None, true);
-            // If it has ended already, that is what was wanted.
-            let _ = self.supervisor.signal(name, Signal::KILL);
         }
-        for (&place, name) in wanted.iter().filter(|(place, _)| !before.contains_key(place)) {
-            let node = Node::Robot(AgentId(place));
-            if place < first_new || self.nodes.contains_key(name) {
-                self.comebacks.set(name, self.robots_back, !self.dead.contains(&node));
-                continue;
-            }
-            match self.spawn("robot", name, vec![node], &folder) {
-                Ok(pid) => {
-                    let record = ProcessRecord { role: "robot", name: name.clone(), pid, restarts: 0 };
-                    self.chronicle.started(std::slice::from_ref(&record));
-                    self.records.push(record);
-                }
-                Err(failure) => tracing::error!("{name} has no process until the team is resumed: {failure}"),
-            }
+        self.comebacks.forget(name);
+        self.nodes.remove(name);
+        self.records.retain(|record| record.name != name);
+        self.returned.extend(self.dead.take(&Node::Robot(AgentId(slot))));
+        followed.retiring.insert(name.into(), slot);
+        if self.supervisor.signal(name, Signal::KILL).is_err() {
+            self.retired(name);
         }
+    }
+
+    /// A process has ended that is not started again. If it was a removed robot's, its files go too.
+    pub(super) fn retired(&mut self, name: &str) {
+        self.meeting.bury_the_dead();
+        if self.roster.as_mut().and_then(|followed| followed.retiring.remove(name)).is_none() {
+            return;
+        }
+        // A robot is removed only without an open step, so its ledger settles nothing any more.
+        let ledgers = fs::read_dir(self.folder.join("ledgers")).into_iter().flatten().flatten();
+        let own = [format!("{name}.jsonl"), format!("{name}.retry")];
+        let is_own =
+            |file: &fs::DirEntry| own.iter().any(|own| file.file_name().to_string_lossy().starts_with(own));
+        let log =
+            Some(log_file(&self.folder, name)).filter(|log| log.metadata().is_ok_and(|log| log.len() == 0));
+        for file in ledgers.filter(is_own).map(|file| file.path()).chain(log) {
+            // One that stays only takes space.
+            let _ = fs::remove_file(file);
+        }
+    }
+
+    fn welcome(&mut self, slot: u16, name: &str) -> Result<(), Failure> {
+        if !self.roster.as_ref().is_some_and(|followed| followed.kept.contains(&slot)) {
+            self.renew_if_removed();
+            self.meeting.admit(AgentId(slot))?;
+            let mut process = self.process("robot", name, Some(AgentId(slot)));
+            // Before `--agent`, with which a robot's command line ends.
+            let at = process.args.len() - 2;
+            process.args.insert(at, format!("--name={name}").into());
+            let pid =
+                self.supervisor.spawn(self.comebacks.incarnate(process.clone())).map_err(Failure::fault)?;
+            self.seated(process, pid, &[(AgentId(slot), name)]);
+        }
+        self.chronicle
+            .started(&Vec::from_iter(self.records.iter().filter(|record| record.name == name).cloned()));
+        Ok(())
     }
 }
