@@ -27,10 +27,10 @@ mod timeline;
 pub use effort::Effort;
 pub use events::Kind;
 pub use problem::*;
+pub use random::Random;
 pub use schedule::{Activity, ActivityId, Schedule};
 
 use model::Model;
-use random::Random;
 
 /// The best schedule that is found, with the jobs that fit nowhere left out. `None` if a robot cannot reach its end or
 /// keep its initial route, or if every order on the resources that was tried ends in a deadlock.

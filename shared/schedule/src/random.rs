@@ -1,13 +1,20 @@
-//! Seeded random numbers.
+//! Seeded random choices, so that a problem always gets the same schedule and the same routes.
 
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
-pub(crate) struct Random(SplitMix64);
+/// A generator.
+pub struct Random(SplitMix64);
 
 impl Random {
+    /// The one of this seed.
     pub fn new(seed: u64) -> Self {
         Random(SplitMix64::seed_from_u64(seed))
+    }
+
+    /// Any value.
+    pub fn bits(&mut self) -> u32 {
+        self.0.next_u32()
     }
 
     /// From 0 to `count - 1`; 0 if `count` is.
@@ -20,15 +27,21 @@ impl Random {
         ((self.0.next_u64() >> 11) as f64 + 0.5) / (1u64 << 53) as f64
     }
 
-    pub fn chance(&mut self, probability: f64) -> bool {
+    /// True once in so many times.
+    pub fn one_in(&mut self, count: usize) -> bool {
+        self.below(count) == 0
+    }
+
+    pub(crate) fn chance(&mut self, probability: f64) -> bool {
         self.unit() < probability
     }
 
     /// `items` must not be empty.
-    pub fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+    pub(crate) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.below(items.len())]
     }
 
+    /// Puts the items in any order.
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for at in (1..items.len()).rev() {
             items.swap(at, self.below(at + 1));
@@ -36,7 +49,7 @@ impl Random {
     }
 
     /// How much worse a solution may be and yet be accepted (the Metropolis criterion).
-    pub fn tolerance(&mut self, temperature: f64) -> f64 {
+    pub(crate) fn tolerance(&mut self, temperature: f64) -> f64 {
         -temperature * self.unit().ln()
     }
 }

@@ -1,9 +1,10 @@
 //! Repeats the planners with other priorities, until there are routes and then for shorter ones.
 
+use lamma_schedule::Random;
+
 use crate::action::{self, Route};
 use crate::model::Model;
 use crate::problem::{Objective, StopId, Time};
-use crate::random::Random;
 use crate::work::Work;
 use crate::{lacam, prioritised, retime};
 
@@ -60,7 +61,7 @@ pub(crate) fn best<'m>(
     work: &Work,
     random: &mut Random,
 ) -> Vec<Route<'m>> {
-    if model.objective != Objective::Makespan {
+    if model.objective == Objective::Cost {
         return routes;
     }
     work.allow(effort);
@@ -82,5 +83,5 @@ pub(crate) fn best<'m>(
 
 /// Up to a quarter of the least makespan, or a few ticks.
 fn noise(model: &Model, random: &mut Random) -> Time {
-    ((model.timing.lower_bound / 4 + 4) as f64 * random.fraction()) as Time
+    ((model.timing.lower_bound / 4 + 4) as f64 * random.unit()) as Time
 }

@@ -1,10 +1,11 @@
 //! Large neighbourhood search: replans a few robots at a time, and keeps the result unless it is worse (Li et al.,
 //! IJCAI 2021).
 
+use lamma_schedule::Random;
+
 use crate::action::{self, Action, FOREVER, Route};
 use crate::model::Model;
 use crate::problem::{Objective, Time};
-use crate::random::Random;
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::{Criterion, Goal, Query, Search, Window};
 use crate::work::Work;
@@ -26,6 +27,7 @@ pub(crate) fn improve<'m>(
 ) -> Vec<Route<'m>> {
     let (first, second) = match model.objective {
         Objective::Makespan => (Criterion::Time, Criterion::Cost),
+        Objective::Arrivals => (Criterion::Time, Criterion::Time),
         Objective::Cost => (Criterion::Cost, Criterion::Time),
     };
     let mut improver = Improver::new(model, routes, work, random);
@@ -33,6 +35,7 @@ pub(crate) fn improve<'m>(
         work.allow(effort);
         improver.run(criterion, random);
         improver.compact();
+        improver.counts_all = model.objective == Objective::Arrivals;
     }
     improver.routes
 }
@@ -45,6 +48,8 @@ struct Improver<'m, 'w> {
     /// By robot and stop. A robot that awaits replanning keeps its old ones.
     stop_starts: Vec<Vec<Time>>,
     reserved: Reservations<'w>,
+    /// For time, an early robot's finish counts as much as a late one's.
+    counts_all: bool,
 }
 
 impl<'m, 'w> Improver<'m, 'w> {
@@ -56,6 +61,7 @@ impl<'m, 'w> Improver<'m, 'w> {
             routes: vec![Vec::new(); routes.len()],
             stop_starts: vec![Vec::new(); routes.len()],
             reserved: Reservations::new(model, work),
+            counts_all: false,
         };
         routes.into_iter().enumerate().for_each(|(robot, route)| improver.put(robot, route));
         improver
@@ -90,12 +96,13 @@ impl<'m, 'w> Improver<'m, 'w> {
     /// A robot to improve, more likely one with much to gain. `None` at the lower bound.
     fn choose(&self, criterion: Criterion, random: &mut Random) -> Option<usize> {
         let makespan = action::makespan(&self.routes);
-        if criterion == Criterion::Time && makespan <= self.model.timing.lower_bound {
+        if criterion == Criterion::Time && !self.counts_all && makespan <= self.model.timing.lower_bound {
             return None;
         }
         let weight = |robot: usize| {
             let penalty = self.penalty(robot, criterion, makespan);
             match criterion {
+                Criterion::Time if self.counts_all => penalty,
                 Criterion::Time => penalty * penalty,
                 Criterion::Cost => penalty - self.model.least_cost(robot) * (1.0 + TOLERANCE),
             }
@@ -106,7 +113,7 @@ impl<'m, 'w> Improver<'m, 'w> {
         let mut chosen = None;
         for (robot, weight) in weights.filter(|&(_, weight)| weight > 0.0) {
             total += weight;
-            if random.fraction() * total <= weight {
+            if random.unit() * total <= weight {
                 chosen = Some(robot);
             }
         }
@@ -118,6 +125,9 @@ impl<'m, 'w> Improver<'m, 'w> {
     fn penalty(&self, robot: usize, criterion: Criterion, makespan: Time) -> f64 {
         if criterion == Criterion::Cost {
             return action::cost(&self.routes[robot]);
+        }
+        if self.counts_all {
+            return action::finish(&self.routes[robot]) as f64;
         }
         let steep = |time: Time| (0..3).fold(time as f64 / makespan as f64, |power, _| power * power);
         let awaited = |&(stop, _): &(usize, &Time)| !self.model.legs[robot][stop].successors.is_empty();

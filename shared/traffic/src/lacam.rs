@@ -6,10 +6,11 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use lamma_schedule::Random;
+
 use crate::action::{Link, Route, State};
 use crate::model::Model;
 use crate::pibt::Round;
-use crate::random::Random;
 use crate::retime;
 use crate::work::Work;
 
@@ -31,7 +32,7 @@ pub(crate) fn plan<'m>(model: &'m Model, work: &Work, random: &mut Random) -> Op
     let robots = model.robots.len();
     let states: Vec<State> = (0..robots).map(|robot| model.start(robot)).collect();
     let mut explored = BTreeMap::from([(key(&states), 0)]);
-    let priorities = (0..robots).map(|_| random.fraction()).collect();
+    let priorities = (0..robots).map(|_| random.unit()).collect();
     let mut nodes = vec![Node { states, parent: None, steps: Vec::new(), priorities, tried: 0 }];
     let mut stack = vec![0];
     let mut round = Round::new(model);

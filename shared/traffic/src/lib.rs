@@ -30,7 +30,6 @@ mod neighbourhood;
 mod pibt;
 mod prioritised;
 mod problem;
-mod random;
 mod reservations;
 mod retime;
 mod search;
@@ -42,8 +41,8 @@ pub use problem::{
     Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
 };
 
+use lamma_schedule::Random;
 use model::Model;
-use random::Random;
 use work::Work;
 
 /// Routes every robot through its stops to its end.
@@ -57,7 +56,7 @@ pub fn route(
 ) -> Result<Routes, NoRoutes> {
     let work = Work::new(cancelled);
     let routes = Model::new(problem, &work).and_then(|model| {
-        let mut random = Random::default();
+        let mut random = Random::new(0);
         let first = attempts::first(&model, &work, &mut random).ok_or(NoRoutes::GaveUp)?;
         let spent = work.spent();
         let best = attempts::best(&model, first, effort / 3, &work, &mut random);

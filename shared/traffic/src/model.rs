@@ -116,7 +116,7 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
                     vacates: edge.vacates,
                     lane: edge.lane.map(|lane| *lanes.entry(lane).or_insert(unused)),
                     cost: match problem.objective {
-                        Objective::Makespan => edge.duration as f64,
+                        Objective::Makespan | Objective::Arrivals => edge.duration as f64,
                         Objective::Cost => edge.cost.max(0.0),
                     },
                     energy: edge.energy.max(0.0),

@@ -1,8 +1,9 @@
 //! Chooses the robots to replan together: one robot, and those in the way of a better route for it.
 
+use lamma_schedule::Random;
+
 use crate::action::{Action, FOREVER, State};
 use crate::model::Model;
-use crate::random::Random;
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::Criterion;
 

@@ -3,10 +3,11 @@
 //!
 //! Durations are ignored. A robot steps only after the one it pushes has, so the steps are valid one after the other.
 
+use lamma_schedule::Random;
+
 use crate::action::{Action, Link, State};
 use crate::model::Model;
 use crate::problem::Time;
-use crate::random::Random;
 
 /// Bounds the recursion.
 const LONGEST_PUSH: usize = 200;

@@ -4,10 +4,11 @@
 //! A new leg yields to committed routes only; the robots whose escapes it crosses get new ones. A robot that finds no
 //! escape gets out of the way first. So no robot is ever trapped, and idle robots make way.
 
+use lamma_schedule::Random;
+
 use crate::action::{self, FOREVER, Route, State};
 use crate::model::Model;
 use crate::problem::{StopId, Time};
-use crate::random::Random;
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::{Criterion, Goal, Query, Search, Window};
 use crate::work::Work;

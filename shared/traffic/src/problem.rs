@@ -27,6 +27,8 @@ pub struct Problem {
 pub enum Objective {
     /// The makespan, then the time spent driving.
     Makespan,
+    /// The makespan, then the sum of the times at which robots finish: they rather drive round a slow robot than wait.
+    Arrivals,
     /// The sum of the edges' costs, then the makespan.
     Cost,
 }

@@ -6,10 +6,11 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
+use lamma_schedule::Random;
+
 use crate::action::{Action, FOREVER, Link, Route, State};
 use crate::model::Model;
 use crate::problem::{Time, UNLIMITED};
-use crate::random::Random;
 use crate::reservations::Reservations;
 use crate::work::Work;
 

@@ -22,7 +22,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-bidding", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
     ("lamma-structure", &["lamma-pddl", "lamma-planner", "lamma-bidding"]),
     ("lamma-schedule", &[]),
-    ("lamma-traffic", &[]),
+    ("lamma-traffic", &["lamma-schedule"]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),
     ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
     (

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use lamma_schedule::Random;
+
 use super::builders::{edge, robot, solve, stop, undirected};
 use super::checker::check;
-use crate::random::Random;
 use crate::{Edge, Objective, Place, Problem, Robot, Stop, StopId, Time, UNLIMITED};
 
 /// A random walk of all robots, one step at a time, written down as a problem. So it has a solution.
@@ -101,7 +102,7 @@ fn effort_never_makes_routes_worse() {
         let [first, improved] = [0, 50_000].map(|effort| {
             let routes = solve(&problem, effort).unwrap();
             match problem.objective {
-                Objective::Makespan => routes.makespan as f64,
+                Objective::Makespan | Objective::Arrivals => routes.makespan as f64,
                 Objective::Cost => check(&problem, &routes),
             }
         });
