@@ -9,9 +9,11 @@ mod injection;
 mod journal;
 mod objects;
 mod outside;
+mod paces;
 mod requests;
 mod schedule;
 mod steps;
+mod waits;
 mod wall_clock;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -42,6 +44,7 @@ use crate::open_step::OpenStep;
 use crate::record;
 use crate::vocabulary::FactTable;
 use objects::Declared;
+use paces::Paces;
 use requests::Held;
 
 /// How often the arbiter looks whether something is to be said again, in milliseconds.
@@ -62,6 +65,14 @@ struct StepState {
     halted: bool,
     /// How many timed literals have happened.
     literals: usize,
+    /// Later ones that have happened too, since a step needed them.
+    #[serde(default)]
+    literals_ahead: BTreeSet<usize>,
+    /// The steps of a plan that does not keep to the clock, once its last one has begun.
+    #[serde(default)]
+    planned: Option<usize>,
+    #[serde(default)]
+    carried_over: Vec<AgentId>,
     /// The epoch that opens when no step is running.
     draining: Option<Grant>,
     failed: Vec<(Attempt, String)>,
@@ -117,6 +128,9 @@ pub struct Arbiter {
     requested: u64,
     applied: u64,
     clock: LogicalClock,
+    paces: Paces,
+    /// Flexible plans keep to the clock although there are executors.
+    keeps_clock: bool,
     step_ms: u64,
     held: BTreeMap<AgentId, Held>,
     /// When the last input came.
@@ -181,6 +195,8 @@ impl Arbiter {
             requested: 0,
             applied: 0,
             clock: LogicalClock::new(agents),
+            paces: Paces::default(),
+            keeps_clock: false,
             step_ms: config.step_ms,
             held: BTreeMap::new(),
             now: Tick(0),
@@ -349,6 +365,9 @@ impl Arbiter {
         status.generation = self.objects.generation;
         status.time_unit_us = self.time_unit_us;
         status.next_literal = self.next_wall_literal().map(Time::units);
+        status.paces.clone_from(&self.paces.changes);
+        status.paused_at = self.paces.paused_at;
+        status.carried_over.clone_from(&self.steps.carried_over);
         status
     }
 }

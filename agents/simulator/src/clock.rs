@@ -4,8 +4,6 @@
 //! counts is the one of the applied steps under their own order: a step starts when its agent's previous
 //! step and all steps behind its gates have ended. A new epoch starts when everything before it has ended.
 
-use std::collections::BTreeMap;
-
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Gate;
 use serde::{Deserialize, Serialize};
@@ -16,8 +14,6 @@ pub(crate) struct LogicalClock {
     base: f64,
     ends: Vec<Vec<f64>>,
     last: f64,
-    /// Injected factors on the durations of agents' steps.
-    slowdowns: BTreeMap<AgentId, f64>,
 }
 
 /// A clock as it is kept: times to the last bit, and of each agent how many of its first steps are without one.
@@ -30,16 +26,7 @@ pub(crate) struct ClockMemory {
 
 impl LogicalClock {
     pub fn new(agents: usize) -> Self {
-        LogicalClock { base: 0.0, ends: vec![Vec::new(); agents], last: 0.0, slowdowns: BTreeMap::new() }
-    }
-
-    pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
-        self.slowdowns.insert(agent, factor);
-    }
-
-    /// How long a step of `agent` really takes.
-    pub fn actual_duration(&self, agent: AgentId, planned: f64) -> f64 {
-        planned * self.slowdowns.get(&agent).unwrap_or(&1.0)
+        LogicalClock { base: 0.0, ends: vec![Vec::new(); agents], last: 0.0 }
     }
 
     /// When the next step of `agent` starts. Its gates are open, so the steps behind them have end times.

@@ -67,7 +67,7 @@ impl Market<'_> {
         let Scheduled { mut plan, end, origin, .. } = scheduled;
         plan.ends = ends;
         let left_out = self.books.iter().filter_map(|book| book.left_out.clone()).collect();
-        Planned { plan, end, allocation, awards: told, origin, left_out }
+        Planned { plan, end, allocation, awards: told, origin, left_out, has_traffic: self.has_traffic }
     }
 
     /// The reason, where comparing the bids does not give it.

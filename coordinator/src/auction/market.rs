@@ -71,6 +71,8 @@ pub(super) struct Market<'a> {
     pub is_scheduled: bool,
     /// How many steps it has made.
     pub scheduled_steps: usize,
+    /// Whether it has found that robots can be in each other's way.
+    pub has_traffic: bool,
     /// For each member a number, equal for those with the same actions.
     pub kinds: Vec<usize>,
 }
@@ -104,6 +106,7 @@ impl<'a> Market<'a> {
             joint: false,
             is_scheduled: false,
             scheduled_steps: 0,
+            has_traffic: false,
             kinds: kinds(model),
             request,
             model,

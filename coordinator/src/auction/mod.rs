@@ -7,6 +7,7 @@ mod award;
 mod bundle;
 mod classes;
 mod coalition;
+mod delays;
 mod distances;
 mod eliminate;
 mod exchange;
@@ -62,7 +63,7 @@ impl<'a> Auction<'a> {
     ) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();
-        let course: Course<'a> = Box::pin(async move { pipeline::plan(&request, &inner, &cancel).await });
+        let course: Course<'a> = Box::pin(async move { delays::plan(request, &inner, &cancel).await });
         Auction { exchange, course: Mutex::new(course) }
     }
 

@@ -81,7 +81,7 @@ pub(super) async fn plan(
         return Err(NoAllocation::GaveUp(why));
     }
     exchange.enter(Stage::Combining).await;
-    let improved = scheduled.bound > 0.0 || request.scope == Scope::KeptOnly;
+    let improved = scheduled.bound > 0.0 || request.scope == Scope::KeptOnly || !request.delays.is_empty();
     Ok(market.explain(if improved { scheduled } else { market.improve(scheduled, countdown) }))
 }
 
@@ -101,7 +101,7 @@ impl<'a> Attempts<'a> {
         let first = self.attempt(true, Reached::MayBeUndone, method).await?;
         let has_scheduled = self.has_scheduled;
         match first {
-            Some(done) if has_scheduled && small && request.ma_pddl => {
+            Some(done) if has_scheduled && small && request.ma_pddl && request.delays.is_empty() => {
                 let other = self.attempt(true, Reached::MayBeUndone, Method::Sequential).await.ok().flatten();
                 return Ok(other.filter(|other| other.1.is_better(&done.1, self.model)).unwrap_or(done));
             }

@@ -108,6 +108,7 @@ impl Market<'_> {
         self.joint |= !is_confirmed;
         self.is_scheduled = true;
         self.scheduled_steps += trial.steps.len();
+        self.has_traffic = analysis.map.has_traffic();
         self.draft.append(trial);
         true
     }

@@ -2,9 +2,10 @@
 
 pub(crate) mod patience;
 pub(crate) mod roster;
+mod tempo;
 pub(crate) mod world_view;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_pddl::multi_agent::Part;
@@ -15,6 +16,7 @@ use lamma_protocol::{AgentId, Epoch, Revision, Tick};
 use crate::fleet::world_view::WorldView;
 use crate::team::Team;
 use roster::Roster;
+use tempo::Tempo;
 
 /// The coordinator's state that belongs to no mission.
 #[derive(Debug)]
@@ -31,6 +33,11 @@ pub(crate) struct Fleet {
     pub epoch: Epoch,
     /// The members that this request named as lost.
     pub granted_lost: Vec<AgentId>,
+    /// It opens without waiting for running steps, as all do in a standing team.
+    pub carries_over: bool,
+    /// The robots whose running step is in a run's history already, each with the epoch of that step.
+    pub carried_over: BTreeSet<(AgentId, Epoch)>,
+    pub tempo: Tempo,
     /// The robots' parts of a factored task.
     pub shares: BTreeMap<AgentId, Share>,
     /// The same, parsed, by member.
@@ -57,6 +64,9 @@ impl Fleet {
             declared: None,
             epoch: Epoch(0),
             granted_lost: Vec::new(),
+            carries_over: false,
+            carried_over: BTreeSet::new(),
+            tempo: Tempo::default(),
             shares: BTreeMap::new(),
             knowledge: Arc::default(),
             lacking: BTreeMap::new(),

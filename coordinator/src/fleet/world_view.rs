@@ -5,8 +5,10 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Decimal, GroundAtom, Init};
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::WorldState;
-use lamma_protocol::internal::ObjectChanges;
+use lamma_protocol::internal::{Awaited, ObjectChanges};
 use lamma_protocol::message::Step;
+use lamma_protocol::status::Attempt;
+use lamma_protocol::timing::Slot;
 use lamma_protocol::{AgentId, Epoch, Frame, Status, StepIndex};
 
 use crate::team::Team;
@@ -114,10 +116,21 @@ impl WorldView {
 
     /// Whether a robot's next step waits for nothing but the robot's request.
     pub fn is_ready(&self, step: &Step) -> bool {
-        self.frame().is_some_and(|frame| step.gates.iter().all(|gate| frame.open(*gate)))
-            && step.act.slot().is_none_or(|slot| {
-                slot.rank == self.status.next_rank || slot.flexible && self.status.has_executors
-            })
+        let Some(frame) = self.frame() else { return false };
+        let has_happened = |awaited: &Awaited| match *awaited {
+            Awaited::End(gate) => frame.open(gate),
+            Awaited::Begin(gate) => {
+                let is_it =
+                    |a: &Attempt| (a.epoch, a.agent, a.step.next()) == (frame.epoch(), gate.agent, gate.done);
+                frame.open(gate) || self.status.attempts.iter().any(is_it)
+            }
+            Awaited::Literal(_) => true,
+        };
+        let is_due = |slot: Slot| match slot.flexible && self.status.has_executors {
+            true => step.act.waits().begin.iter().all(has_happened),
+            false => slot.rank == self.status.next_rank,
+        };
+        step.gates.iter().all(|gate| frame.open(*gate)) && step.act.slot().is_none_or(is_due)
     }
 
     /// The open epoch.

@@ -7,6 +7,7 @@
 mod absence;
 mod attempts;
 mod deadline;
+mod delays;
 mod drive;
 mod loss;
 mod memory;
@@ -317,6 +318,8 @@ impl Coordinator {
             Input::Frame(frame) => {
                 if self.fleet.view.see(&frame) {
                     self.fleet.seen_at = now;
+                    self.fleet.tempo.follow(self.fleet.view.status(), now);
+                    self.forget_failed_steps();
                 }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }

@@ -131,7 +131,7 @@ impl Coordinator {
         let grant = Grant { epoch: self.fleet.epoch, lost: self.fleet.granted_lost.clone() };
         let control = Payload::Control {
             grant,
-            carry_over: self.fleet.standing,
+            carry_over: self.fleet.standing || self.fleet.carries_over,
             inputs: self.fleet.interventions.clone(),
         };
         self.outbox.outputs.push_back(control.publish());

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::WorldState;
-use lamma_protocol::Tick;
 use lamma_protocol::message::Act;
+use lamma_protocol::{Epoch, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::stopwatch::Stopwatch;
@@ -14,6 +14,15 @@ use crate::plan::team_plan::TeamPlan;
 use crate::baselines::written::Written;
 use crate::mission::result::{ActionResult, Details, FaultResult};
 use crate::mission::understand::Understanding;
+
+/// The delays that plans allow for.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Allowance {
+    /// Robots can be in each other's way. Otherwise no plan allows for any.
+    pub has_traffic: bool,
+    /// The slow members of the last plan, each with its pace.
+    pub paces: Vec<(usize, f64)>,
+}
 
 /// Goal, budget and progress of what the team works on. The fields are keys of the journal: a new one needs
 /// `#[serde(default)]`.
@@ -30,6 +39,11 @@ pub(crate) struct MissionState {
     /// The logical time at which this epoch's plan starts.
     #[serde(default)]
     pub plan_start: f64,
+    /// The epoch of the last plan.
+    #[serde(default)]
+    pub plan_epoch: Epoch,
+    #[serde(default)]
+    pub allowance: Allowance,
     pub faults: Vec<FaultResult>,
     pub recoveries: Vec<FaultResult>,
     pub stopwatch: Stopwatch,
@@ -89,6 +103,8 @@ impl MissionState {
             written: None,
             replans: 0,
             plan_start: 0.0,
+            plan_epoch: Epoch(0),
+            allowance: Allowance::default(),
             failures: BTreeMap::new(),
             forbidden: BTreeSet::new(),
             refined: 0,

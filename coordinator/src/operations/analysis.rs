@@ -6,11 +6,11 @@ use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
-use lamma_structure::{Map, Place, Robot, Windows, World, anonymous, requirements, symbols};
+use lamma_structure::{Map, Place, Robot, TICKS, Time, Windows, World, anonymous, requirements, symbols};
 
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
-use crate::plan::request::Request;
+use crate::plan::request::{Delay, Request};
 
 /// The structure of a world in one state. Robots are numbered by their position among the available members.
 pub(crate) struct Analysis<'a> {
@@ -20,6 +20,8 @@ pub(crate) struct Analysis<'a> {
     pub windows: Windows,
     /// For each robot.
     pub members: &'a [usize],
+    /// By member.
+    pub delays: &'a BTreeMap<usize, Delay>,
     robots: BTreeMap<Name, usize>,
     /// The objects that name places.
     pub places: BTreeSet<Name>,
@@ -52,6 +54,7 @@ impl<'a> Analysis<'a> {
             name: model.name(member).clone(),
             skills: team.members[member].domain.actions.iter().map(|action| action.name.clone()).collect(),
         };
+        let pace = |(&member, delay): (&usize, &Delay)| (model.name(member).clone(), delay.pace);
         let world = World {
             domain: &team.domain,
             timing: &model.timing,
@@ -60,6 +63,7 @@ impl<'a> Analysis<'a> {
             statics: model.statics(),
             state,
             robots: members.iter().map(robot).collect(),
+            paces: request.delays.iter().filter(|(_, delay)| delay.pace > 1.0).map(pace).collect(),
         };
         let windows = Windows::new(&model.timing, &request.state, request.now);
         let map = Map::new(&world, &windows, &model.objective)?;
@@ -77,6 +81,7 @@ impl<'a> Analysis<'a> {
             map,
             windows,
             members,
+            delays: &request.delays,
         };
         analysis.find_relevant(lots);
         analysis.find_owners(lots);
@@ -130,6 +135,12 @@ impl<'a> Analysis<'a> {
 
     pub fn robot(&self, name: &Name) -> Option<usize> {
         self.robots.get(name).copied()
+    }
+
+    /// A robot's step that still runs, and the ticks for which it is expected to.
+    pub fn overdue(&self, robot: usize) -> Option<(&GroundAct, Time)> {
+        let overdue = self.delays.get(&self.members[robot])?.overdue.as_ref()?;
+        Some((&overdue.act, ((overdue.left * TICKS) as Time).max(1)))
     }
 
     /// Whether an object is neither a place nor a member of the team.

@@ -349,7 +349,9 @@ impl<'a> Translator<'a> {
             network: map.graph_of[robot],
             start: self.site(map.starts[robot].filter(|_| map.is_mobile(robot))),
             end: self.site(frame.ends[robot]),
-            ready: frame.ready[robot].max(shift.from),
+            ready: frame.ready[robot]
+                .max(shift.from)
+                .max(analysis.overdue(robot).map_or(0, |(_, left)| left)),
             horizon: shift.until.min(NEVER),
             load: self.load(|counter| match counter {
                 Counter::Number(function) => {

@@ -95,17 +95,29 @@ pub(super) fn in_traffic<'s>(
             charge: (spec.charge - reserve(map.starts[robot])).max(0.0) + rounding,
         }
     };
-    let is_makespan = analysis.model.objective.is_makespan();
-    let problem = traffic::Problem {
+    let objective = match analysis.model.objective.is_makespan() {
+        true if analysis.delays.is_empty() => traffic::Objective::Makespan,
+        true => traffic::Objective::Arrivals,
+        false => traffic::Objective::Cost,
+    };
+    let mut problem = traffic::Problem {
         capacity,
         graphs,
         robots: robots.iter().enumerate().map(robot).collect(),
-        objective: if is_makespan { traffic::Objective::Makespan } else { traffic::Objective::Cost },
+        objective,
     };
+    for robot in 0..robots.len() {
+        let Some((act, left)) = analysis.overdue(robot) else { continue };
+        let is_it = |edge: &&Edge| analysis.by(&edge.act, robot) == *act;
+        if let Some(edge) = map.graph(robot).edges.iter().find(is_it) {
+            block(&mut problem, cell(Some(edge.from)), edge.lane, left);
+        }
+    }
     let routes = traffic::route(&problem, effort, cancelled).ok()?;
     let steps = routes
         .steps
         .iter()
+        .take(robots.len())
         .enumerate()
         .flat_map(|(robot, steps)| steps.iter().map(move |step| (robot, step)));
     let starts = steps.map(|(robot, step)| match *step {
@@ -117,4 +129,33 @@ pub(super) fn in_traffic<'s>(
         }
     });
     Some(starts.collect())
+}
+
+/// Keeps the origin and the lane of a move that still runs taken for a while, by a stand-in that drives off the map.
+fn block(problem: &mut traffic::Problem, origin: traffic::Place, lane: Option<u32>, duration: traffic::Time) {
+    let places = problem.capacity.len();
+    let to = (places - 1) as traffic::Place;
+    // A move that frees its origin at once may have let another robot in.
+    let starters = problem.robots.iter().filter(|robot| robot.start == origin).count();
+    if starters >= problem.capacity[origin as usize] as usize {
+        return;
+    }
+    let mut edges = vec![Vec::new(); places];
+    edges[origin as usize].push(traffic::Edge {
+        to,
+        duration,
+        vacates: duration,
+        lane,
+        cost: 0.0,
+        energy: 0.0,
+    });
+    problem.robots.push(traffic::Robot {
+        graph: problem.graphs.len(),
+        start: origin,
+        ready: 0,
+        stops: Vec::new(),
+        end: Some(to),
+        charge: f64::INFINITY,
+    });
+    problem.graphs.push(traffic::Graph { edges });
 }

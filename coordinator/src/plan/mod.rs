@@ -10,6 +10,7 @@ pub(crate) mod lots;
 pub(crate) mod merge;
 pub(crate) mod model;
 pub(crate) mod request;
+pub(crate) mod retime;
 pub(crate) mod team_plan;
 pub(crate) mod timed;
 pub(crate) mod trace;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use lamma_pddl::Timing;
 use lamma_pddl::ast::{Condition, Metric};
 use lamma_pddl::multi_agent::Part;
-use lamma_planner::{MakespanLimits, WorldState};
+use lamma_planner::{GroundAct, MakespanLimits, WorldState};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
 use serde::{Deserialize, Serialize};
@@ -37,6 +37,8 @@ pub(crate) struct Request {
     pub excluded: BTreeSet<(usize, usize)>,
     /// What is left of the last plan, in a valid order.
     pub kept: Vec<KeptStep>,
+    /// The members that are late.
+    pub delays: BTreeMap<usize, Delay>,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
@@ -69,6 +71,7 @@ impl Request {
             bans: Vec::new(),
             excluded: BTreeSet::new(),
             kept: Vec::new(),
+            delays: BTreeMap::new(),
             scope: Scope::Everything,
             is_online: false,
             metric: None,
@@ -88,6 +91,24 @@ impl Request {
         };
         self.subgoals.iter().all(free) && self.rule == AllocationRule::Shortest && self.excluded.is_empty()
     }
+}
+
+/// How late a robot is. The scheduler and the router allow for it; the plan's own times do not.
+#[derive(Clone, Debug)]
+pub(crate) struct Delay {
+    /// The multiple of their durations that its steps take.
+    pub pace: f64,
+    pub overdue: Option<Overdue>,
+    /// The last plan has not allowed for it.
+    pub is_new: bool,
+}
+
+/// A step that still runs, and counts as done in the request's state.
+#[derive(Clone, Debug)]
+pub(crate) struct Overdue {
+    pub act: GroundAct,
+    /// How long it is expected to go on, in logical time.
+    pub left: f64,
 }
 
 /// How much of the goal a plan must reach.
@@ -120,6 +141,8 @@ pub(crate) struct Planned {
     pub awards: Vec<Awarded>,
     pub origin: Origin,
     pub left_out: Vec<LeftOut>,
+    /// Whether robots can be in each other's way, and were routed.
+    pub has_traffic: bool,
 }
 
 /// A part of the goal that the plan does not reach.

@@ -30,6 +30,7 @@ use crate::payload::{Cause, ObjectChanges, Payload};
 use crate::record::Entry;
 use crate::timing::Slot;
 use crate::topic::Topic;
+use crate::waits::Waits;
 
 /// The role of no process.
 const CARRIER: &str = ";extension";
@@ -217,6 +218,21 @@ impl Act {
     /// Its place in a temporal plan, if it has one.
     pub fn slot(&self) -> Option<Slot> {
         self.annotation("slot")
+    }
+
+    /// The same action, with what it waits for beyond its gates.
+    #[doc(hidden)]
+    pub fn with_waits(mut self, waits: &Waits) -> Act {
+        if *waits != Waits::default() {
+            self.annotate("waits", waits);
+        }
+        self
+    }
+
+    /// What it waits for beyond its gates.
+    #[doc(hidden)]
+    pub fn waits(&self) -> Waits {
+        self.annotation("waits").unwrap_or_default()
     }
 }
 

@@ -22,12 +22,15 @@ pub mod journal;
 pub mod liveness;
 pub mod machine;
 pub mod message;
+mod pace;
 mod payload;
 pub mod record;
 pub mod repeat;
+mod retime;
 pub mod status;
 pub mod timing;
 pub mod topic;
+mod waits;
 
 pub use frame::{Frame, FrameHeader};
 pub use id::{AgentId, Epoch, JobId, Node, PackageId, Revision, StepIndex, Tick};
@@ -40,5 +43,8 @@ pub use topic::Topic;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Cause, Object, ObjectChanges, OperatorInput, Payload};
+    pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};
+    pub use crate::waits::{Awaited, Waits};
 }

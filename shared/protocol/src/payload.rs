@@ -8,6 +8,7 @@ use crate::attempt::ExecutorReport;
 use crate::id::AgentId;
 use crate::liveness::Liveness;
 use crate::message::{Ack, Directive, Grant, Outcome, Report, Request};
+use crate::timing::Time;
 
 /// A message, with the robot that it is from or for.
 #[derive(Clone, Debug, PartialEq)]
@@ -87,6 +88,8 @@ pub enum OperatorInput {
         /// Its name.
         name: String,
     },
+    /// The plan goes on from the time at which [it was paused](crate::Status::paused_at).
+    GoOn(Time),
 }
 
 /// An object that the world's files do not declare.

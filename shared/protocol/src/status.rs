@@ -6,6 +6,8 @@ use crate::codec;
 use crate::frame::Frame;
 use crate::id::{AgentId, Epoch, StepIndex};
 use crate::message::{Act, Refusal};
+use crate::pace::Pace;
+use crate::timing::Time;
 
 /// Time, numbers and open attempts, as of one frame.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -17,7 +19,7 @@ pub struct Status {
     pub makespan: f64,
     /// The [`Slot::rank`](crate::timing::Slot::rank) of the next step to begin.
     pub next_rank: u32,
-    /// Some robots have executors, so a [flexible](crate::timing::Slot::flexible) plan runs by its gates alone.
+    /// Some robots have executors, so a [flexible](crate::timing::Slot::flexible) plan does not keep to the clock.
     pub has_executors: bool,
     /// The numeric functions that have changed since the initial state, by term.
     pub numbers: Vec<(String, f64)>,
@@ -47,6 +49,15 @@ pub struct Status {
     /// In that case, the time of the next timed literal. Steps that are planned to end after it wait for their time.
     #[doc(hidden)]
     pub next_literal: Option<f64>,
+    /// The changes of simulated robots' paces in the whole run.
+    #[doc(hidden)]
+    pub paces: Vec<Pace>,
+    /// A simulated robot has turned out to be slow, and logical time stands until the coordinator has decided.
+    #[doc(hidden)]
+    pub paused_at: Option<Time>,
+    /// The robots whose step of the last closed epoch was running when this one opened.
+    #[doc(hidden)]
+    pub carried_over: Vec<AgentId>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.

@@ -50,6 +50,6 @@ pub struct Slot {
     pub next: Option<Time>,
     /// The robot's next step begins while this or an earlier one of its steps is running.
     pub overlapped: bool,
-    /// The gates alone keep the whole plan valid, however long its steps really take.
+    /// What its steps wait for keeps the whole plan valid, however long they really take.
     pub flexible: bool,
 }

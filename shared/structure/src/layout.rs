@@ -48,7 +48,8 @@ pub fn layout(
     fixed.facts.retain(|fact| !changing.contains(&fact.predicate));
     fixed.values.retain(|function, _| !changing.contains(&function.predicate));
     let statics = Statics { state: &fixed, changing: &changing };
-    let world = World { domain, timing, objects, interpreter: &interpreter, statics, state, robots };
+    let paces = BTreeMap::new();
+    let world = World { domain, timing, objects, interpreter: &interpreter, statics, state, robots, paces };
     let map = Map::new(&world, &Windows::new(timing, state, 0.0), &Objective::default()).unwrap_or_default();
     let mut layout = Layout::default();
     let mut numbers: BTreeMap<Vec<Name>, usize> = BTreeMap::new();

@@ -76,8 +76,6 @@ pub struct Edge {
     pub lane: Option<u32>,
     /// The shared vehicle that it uses.
     pub ride: Option<Ride>,
-    /// Whether it depends on something that may change on the way, such as the robot's load or the time.
-    pub is_conditional: bool,
 }
 
 /// The use of a vehicle by a move.

@@ -120,7 +120,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// For each robot the number of its graph, and for each graph its first robot. Robots share a graph if they have the
-    /// same actions for getting around, and the same static facts, numbers and prices that those read.
+    /// same pace and actions for getting around, and the same static facts, numbers and prices that those read.
     fn classes(&self) -> (Vec<usize>, Vec<usize>) {
         let (world, roles) = (self.world, &self.map.roles);
         let actions = world.domain.actions.iter().filter(|action| !roles.is_work(&action.name));
@@ -147,7 +147,8 @@ impl<'a> Mapper<'a> {
             let skills: Vec<&Name> = robot.skills.iter().filter(|skill| !roles.is_work(skill)).collect();
             let mut own = traits.remove(&robot.name).unwrap_or_default();
             own.sort();
-            *numbers.entry((skills, own, named.get(&robot.name))).or_insert_with(|| {
+            let pace = world.paces.get(&robot.name).map(|pace| pace.to_bits());
+            *numbers.entry((skills, own, pace, named.get(&robot.name))).or_insert_with(|| {
                 representatives.push(at);
                 representatives.len() - 1
             })
@@ -202,7 +203,7 @@ impl<'a> Mapper<'a> {
             .for_each(|battery| battery.floor = 0.0);
         let mut everywhere = gated.first().map(|first| first.1.clone()).unwrap_or_default();
         everywhere.retain(|gate| gated.iter().all(|(_, gates)| gates.contains(gate)));
-        let mut edges = self.passable(gated, &enablers, &everywhere);
+        let mut edges = self.passable(gated, &enablers);
         self.time_setups(&mut edges, &enablers);
         Some((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
     }
@@ -281,7 +282,6 @@ impl<'a> Mapper<'a> {
             energy: 0.0,
             lane: (!lane.is_empty()).then(|| *self.lanes.entry(lane).or_insert(next)),
             ride: boarded.map(|(before, after)| self.ride(before, after)),
-            is_conditional: false,
         };
         Some((edge, gates))
     }
@@ -319,7 +319,7 @@ impl<'a> Mapper<'a> {
     }
 
     /// The edges whose gates are open, or can be opened on the spot.
-    fn passable(&self, gated: Vec<Gated>, enablers: &Enablers, everywhere: &[Literal]) -> Vec<Edge> {
+    fn passable(&self, gated: Vec<Gated>, enablers: &Enablers) -> Vec<Edge> {
         let holds = |literal: &Literal| self.world.state.facts.contains(&literal.atom) == literal.holds;
         let opening = |edge: &Edge, gate: &Literal| {
             enablers.steps(&self.map.places[edge.from], gate, holds).map(|found| found.1)
@@ -337,9 +337,7 @@ impl<'a> Mapper<'a> {
             let mut edge = edge.clone();
             for gate in gates {
                 let is_own = gate.atom.args.iter().any(|arg| arg.as_str().is_empty());
-                if is_own || self.windows.changes(&gate.atom) {
-                    edge.is_conditional |= !everywhere.contains(gate);
-                } else if !holds(gate) {
+                if !is_own && !self.windows.changes(&gate.atom) && !holds(gate) {
                     // A robot that has come in through a door finds it open.
                     edge.preparation +=
                         opening(&edge, gate).or(opened.contains(&(edge.from, gate)).then_some(0))?;

@@ -108,6 +108,8 @@ pub struct World<'a> {
     pub state: &'a WorldState,
     /// The robots that can act.
     pub robots: Vec<Robot>,
+    /// The robots whose steps take a multiple of their durations.
+    pub paces: BTreeMap<Name, f64>,
 }
 
 impl<'a> World<'a> {
@@ -125,7 +127,8 @@ impl<'a> World<'a> {
     pub fn ticks(&self, action: &GroundAction, state: &WorldState) -> Option<Time> {
         let is_durative = self.action(&action.act.action)?.duration.is_some();
         let units = action.duration.value(&state.values).ok().filter(|units| units.is_finite())?;
-        let ticks = ((units * TICKS).round().min(1e15) as Time).max(1);
+        let pace = action.act.args.first().and_then(|actor| self.paces.get(actor)).unwrap_or(&1.0);
+        let ticks = ((units * pace * TICKS).round().min(1e15) as Time).max(1);
         Some(match (self.timing.is_empty(), is_durative) {
             (true, _) => ticks,
             (false, true) => ticks + 1,

@@ -93,7 +93,7 @@ pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -
             return Err(EditError::about(gone, format!("{gone} is gone, but the step {act} is open")));
         }
     }
-    let happened = before.steps.literals;
+    let happened = before.steps.literals_ahead.last().map_or(before.steps.literals, |last| last + 1);
     if let Some(literal) =
         (0..happened).find(|&i| after.timed.literals().get(i) != before.timed.literals().get(i))
     {

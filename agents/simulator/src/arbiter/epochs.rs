@@ -44,6 +44,7 @@ impl Arbiter {
             if real { self.doubt(index, reason) } else { self.abort(index, Cause::Precondition, &reason) }
         }
         self.steps.draining = Some(grant);
+        self.end_finished();
         if carry_over {
             // Reservations protect an executor's step from here on, not the clock. Simulated steps end now.
             let running = self.open.iter_mut().filter(|open| open.begun.attempt.is_some());
@@ -58,6 +59,7 @@ impl Arbiter {
 
     /// Runs the clock as far as it may, and opens a granted epoch once only steps in doubt are left.
     pub(super) fn proceed(&mut self) {
+        self.end_finished();
         if self.steps.draining.is_none() {
             if !self.steps.halted {
                 self.run_until(self.steps.horizon);
@@ -85,11 +87,15 @@ impl Arbiter {
         self.epoch = grant.epoch;
         self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
         self.acks.forget();
+        let carried_over = self.open.iter().filter(|open| open.begun.awaited && !open.is_in_doubt());
+        self.steps.carried_over = carried_over.map(|open| open.begun.agent).collect();
         self.open.iter_mut().for_each(|open| open.begun.awaited = false);
-        if self.temporal && self.closed.iter().any(|done| done.0 > 0) {
+        let ahead = self.time_ahead();
+        if self.temporal && (self.closed.iter().any(|done| done.0 > 0) || ahead.is_some()) {
             // The next plan may depend on the last happening, so it may not share its time.
-            self.run_until(Some(self.time() + Time::from_units(SEPARATION)));
+            self.run_until(Some(self.time().max(ahead.unwrap_or_default()) + Time::from_units(SEPARATION)));
         }
+        (self.steps.planned, self.paces.paused_at) = (None, None);
         self.steps.time = self.wall_time().unwrap_or(self.steps.time);
         (self.steps.next_rank, self.steps.horizon, self.steps.halted) = (0, None, false);
         self.clock.new_epoch();

@@ -17,10 +17,11 @@ impl Arbiter {
         self.clocked_slot(request).map(|slot| self.is_turn_of(slot))
     }
 
-    /// The agent's steps that begin from now on take `factor` times as long. This is not journalled.
+    /// Temporal plans keep to the clock also with executors, so that each step begins at a known logical time. This is
+    /// not journalled.
     #[doc(hidden)]
-    pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
-        self.clock.set_slowdown(agent, factor);
+    pub fn keep_clock(&mut self) {
+        self.keeps_clock = true;
     }
 
     /// Applies an action now, or makes the agent's next step fail. This is not journalled.

@@ -161,6 +161,7 @@ impl Arbiter {
             }
             OperatorInput::Add { object, facts } => self.add_object(object, &facts)?,
             OperatorInput::Remove { name } => self.remove_object(&name)?,
+            OperatorInput::GoOn(from) => self.paces.go_on(from),
             _ => return Err(Rejection::Unsupported),
         }
         Ok(())
@@ -187,8 +188,7 @@ impl Arbiter {
                 self.steps.failed.push((attempt, Cause::Failed.reason(&why)));
                 self.abort(index, Cause::Failed, &why);
             }
-            None if begun.on_clock => {}
-            None => self.end(index),
+            None => self.end_finished(),
         }
     }
 

@@ -7,7 +7,7 @@ use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Revision, Tick};
 
 use super::Arbiter;
-use crate::open_step::{OpenStep, footprint, ground_act};
+use crate::open_step::{Begun, OpenStep, footprint, ground_act};
 use crate::record;
 
 /// A request that has not been judged yet. It is not journalled: the robot repeats it.
@@ -78,13 +78,18 @@ impl Arbiter {
         if !is_next || self.is_answered(agent, request) {
             return false;
         }
-        let slot = self.clocked_slot(request);
-        if self.steps.draining.is_some() || slot.is_some_and(|slot| !self.is_turn_of(slot)) {
+        let (slot, clocked) = (request.act.slot(), self.clocked_slot(request));
+        let is_due =
+            |slot| if clocked.is_some() { self.is_turn_of(slot) } else { self.may_begin(request, slot) };
+        if self.steps.draining.is_some() || !slot.is_none_or(is_due) {
             return true;
         }
-        // Steps on the clock are meant to overlap; their order and their invariants protect them.
-        let others: Vec<&OpenStep> =
-            self.open.iter().filter(|open| slot.is_none() || !open.begun.on_clock).collect();
+        // Steps that are meant to overlap are protected by their order and their invariants.
+        let is_meant = |begun: &Begun| match clocked {
+            Some(_) => begun.on_clock,
+            None => begun.request.epoch == self.epoch && slot.is_some_and(|slot| slot.start < begun.end),
+        };
+        let others: Vec<&OpenStep> = self.open.iter().filter(|open| !is_meant(&open.begun)).collect();
         if others.is_empty() {
             return false;
         }
@@ -169,7 +174,7 @@ impl Arbiter {
         (0..self.agents.len() as u16).map(AgentId).filter_map(refusal).collect()
     }
 
-    fn is_open(&self, gate: Gate) -> bool {
+    pub(super) fn is_open(&self, gate: Gate) -> bool {
         self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
     }
 

@@ -12,9 +12,9 @@ use crate::observation::Observation;
 use crate::record;
 
 impl Arbiter {
-    /// The request's slot, if the step keeps to the clock. Real robots need not wait for it where the gates suffice.
+    /// The request's slot, if the step keeps to the clock. Real robots need not in a flexible plan.
     pub(super) fn clocked_slot(&self, request: &Request) -> Option<Slot> {
-        request.act.slot().filter(|slot| !slot.flexible || self.executors.is_empty())
+        request.act.slot().filter(|slot| !slot.flexible || self.executors.is_empty() || self.keeps_clock)
     }
 
     /// Whether everything before the slot has happened.
@@ -99,8 +99,17 @@ impl Arbiter {
     }
 
     pub(super) fn timed_literal(&mut self) {
-        let Some(literal) = self.timed.literals().get(self.steps.literals) else { return };
-        self.steps.literals += 1;
+        let index = self.steps.literals;
+        if index < self.timed.literals().len() {
+            self.steps.literals += 1;
+            if !self.steps.literals_ahead.remove(&index) {
+                self.impose_literal(index);
+            }
+        }
+    }
+
+    pub(super) fn impose_literal(&mut self, index: usize) {
+        let literal = &self.timed.literals()[index];
         let what = match literal.holds {
             true => format!("at {} {}", literal.time, literal.atom),
             false => format!("at {} (not {})", literal.time, literal.atom),

@@ -42,8 +42,9 @@ impl Arbiter {
         }
         let clocked = self.clocked_slot(request);
         let start = Time::from_units(self.time_of(agent, request));
-        if clocked.is_some() {
-            self.run_until(Some(start));
+        match clocked {
+            Some(_) => self.run_until(Some(start)),
+            None => self.bring_about(&request.act.waits().begin),
         }
         let act = ground_act(&request.act);
         let action = self.timed.action(&act)?;
@@ -51,7 +52,7 @@ impl Arbiter {
             Some(slot) => slot.duration.units(),
             None => self.interpreter.duration(&self.state, &self.interpreter.instantiate(&act)?)?,
         };
-        let duration = self.clock.actual_duration(agent, planned);
+        let duration = self.paces.duration(agent, planned);
         let reserved = footprint(&self.timed, &self.state, &action);
         let (change, undo) = self.start_effects(&action, planned, duration)?;
         let name = &self.agents[agent.index()].name;
@@ -67,6 +68,7 @@ impl Arbiter {
             stop: false,
         });
         let end = start + Time::from_units(duration);
+        self.paces.note(agent, request, start, end);
         if action.is_durative() || attempt.is_some() {
             let step = record::step(name, request, (start.units(), end.units()), &change);
             self.write_step(&StepEntry::Begun { step, attempt: attempt.as_ref().map(|a| a.id.clone()) });
@@ -92,8 +94,11 @@ impl Arbiter {
         self.open.push(OpenStep { begun, action, reserved });
         match clocked {
             Some(slot) => self.took_turn(slot),
-            None if session.is_none() => self.end(self.open.len() - 1),
-            None => {}
+            None => {
+                let last = slot.filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
+                self.steps.planned = self.steps.planned.or(last.map(|slot| slot.rank as usize + 1));
+                self.end_finished();
+            }
         }
         Ok(())
     }
@@ -101,9 +106,10 @@ impl Arbiter {
     /// A simulated classical step has nothing between begin and end, so it needs no reservation and no copy of the state.
     fn apply_at_once(&mut self, agent: AgentId, request: &Request) -> Result<(), BeginError> {
         let action = self.interpreter.instantiate(&ground_act(&request.act))?;
-        let duration = self.clock.actual_duration(agent, self.interpreter.duration(&self.state, &action)?);
+        let duration = self.paces.duration(agent, self.interpreter.duration(&self.state, &action)?);
         let change = self.interpreter.apply(&mut self.state, &action)?;
         let start = self.clock.start(agent, &request.gates);
+        self.paces.note(agent, request, Time::from_units(start), Time::from_units(start + duration));
         self.commit(agent, request, (start, start + duration), &change);
         self.complete(agent, start + duration);
         Ok(())

@@ -82,13 +82,14 @@ impl Coordinator {
         if !whole && self.scope() != Scope::KeptOnly && self.wait_for_absent() {
             return;
         }
-        let Planned { plan, end, allocation, awards, origin, left_out } = match planned {
+        let Planned { plan, end, allocation, awards, origin, left_out, has_traffic } = match planned {
             Ok(planned) => *planned,
             Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
             Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => {
                 return self.finish(OutcomeKind::GaveUp, Some(why));
             }
         };
+        self.mission.allowance.has_traffic |= has_traffic;
         awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
         allocation.notes.iter().for_each(|note| self.remark(note.clone()));
         if self.is_written() {

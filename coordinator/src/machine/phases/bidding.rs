@@ -18,7 +18,7 @@ const REPORT_MS: u64 = 2_000;
 impl Coordinator {
     pub(crate) fn start_auction(&mut self, request: Request) {
         let metric = self.metric.clone().filter(|_| self.options.objective == Objective::Metric);
-        let request = Request { metric, ..request };
+        let request = Request { metric, delays: self.allow_for_delays(), ..request };
         let cancel = CancelOnDrop::default();
         let job = self.hand_out(Task::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));

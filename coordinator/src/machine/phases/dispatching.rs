@@ -71,6 +71,7 @@ impl Coordinator {
             format!("{} steps, makespan {}{proved}", plan.timeline.len(), plan.makespan),
         );
         self.mission.kept.clear();
+        self.mission.plan_epoch = self.fleet.epoch;
         if self.config.solve_only {
             let everything: Vec<StepIndex> = plan.steps.iter().map(|s| StepIndex(s.len() as u32)).collect();
             self.record(&plan, &everything);

@@ -27,11 +27,13 @@ impl Coordinator {
             .filter(|(_, r)| r.epoch == self.fleet.epoch)
             .find_map(|(a, r)| r.refused.clone().map(|refusal| (a, refusal)));
         if self.is_written() && !done {
+            self.go_on();
             let skipped = self.skipped(&following);
             self.put_phase(Phase::Executing(following));
             return self.skip(skipped);
         }
         let broken = !done && self.is_broken(&following);
+        let held_up = if done || broken || refusal.is_some() { None } else { self.hold_up(&following) };
         self.put_phase(Phase::Executing(following));
         if done {
             return self.executed();
@@ -43,6 +45,10 @@ impl Coordinator {
             self.replan("a step was refused");
         } else if broken {
             self.replan("the world has changed and the plan no longer works");
+        } else if let Some(why) = held_up {
+            self.let_pass(why);
+        } else {
+            self.go_on();
         }
     }
 
@@ -121,7 +127,7 @@ impl Coordinator {
     pub(crate) fn record(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
         self.note_reached_on_the_way(plan, done);
         let base = self.mission.plan_start;
-        for step in plan.timeline.iter().filter(|s| s.index < done[s.member]) {
+        for step in self.as_carried_out(plan).iter().filter(|s| s.index < done[s.member]) {
             let robot = self.config.team.members[step.member].name.to_string();
             self.mission.history.push(ActionResult {
                 start: base + step.start,
@@ -130,6 +136,18 @@ impl Coordinator {
                 args: step.act.args.iter().skip(1).map(|a| own_name(a, &robot).to_string()).collect(),
                 robot,
             });
+        }
+    }
+
+    /// A step that was carried over went into the history while it ran, and leaves it if it fails.
+    pub(crate) fn forget_failed_steps(&mut self) {
+        for (attempt, _) in &self.fleet.view.status().failed {
+            if self.fleet.carried_over.remove(&(attempt.agent, attempt.epoch)) {
+                let robot = self.name_of(attempt.agent);
+                if let Some(at) = self.mission.history.iter().rposition(|step| step.robot == robot) {
+                    self.mission.history.remove(at);
+                }
+            }
         }
     }
 

@@ -88,22 +88,13 @@ impl Coordinator {
         }
     }
 
-    /// Why a deadline is not known to be kept. The history may have the planned times, so a delay of the whole run
-    /// counts against each step.
+    /// Why a deadline is not kept.
     fn missed_deadline(&self) -> Option<String> {
-        let executed = if self.config.solve_only { 0.0 } else { self.fleet.view.makespan() };
-        let delay = (executed - self.plan_makespan()).max(0.0);
         let ended = |step: &ActionResult| {
-            (GroundAct::new(&step.action, std::iter::once(&step.robot).chain(&step.args)), step.end() + delay)
+            (GroundAct::new(&step.action, std::iter::once(&step.robot).chain(&step.args)), step.end())
         };
         let steps = Vec::from_iter(self.mission.history.iter().map(ended));
-        let late =
-            late(self.mission.understanding.as_ref()?, &self.interpreter, &steps).into_iter().next()?;
-        Some(if delay > 0.0 {
-            format!("counting the run's delay of {delay:.1}, {late}")
-        } else {
-            late.to_string()
-        })
+        late(self.mission.understanding.as_ref()?, &self.interpreter, &steps).first().map(ToString::to_string)
     }
 
     pub(crate) fn final_state(&self) -> WorldState {

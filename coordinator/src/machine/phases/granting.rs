@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_planner::timed::SEPARATION;
 use lamma_protocol::internal::Cause;
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
@@ -20,6 +21,9 @@ const MAX_REPLANS: u32 = 24;
 impl Coordinator {
     /// Opens a new epoch: the team is planned for anew, from the world as the arbiter then shows it.
     pub(crate) fn begin_epoch(&mut self) {
+        // A step that was carried over holds up no later epoch either.
+        let is_running = self.running_attempts().next().is_some();
+        self.fleet.carries_over &= is_running;
         self.fleet.epoch = Epoch(self.fleet.epoch.0.max(self.fleet.view.epoch().0)).next();
         self.fleet.granted_lost = self.fleet.roster.lost();
 
@@ -39,9 +43,15 @@ impl Coordinator {
             return;
         }
         if let Some(plan) = self.mission.closing.take() {
-            let done: Vec<StepIndex> = (0..self.outbox.directives.agents() as u16)
+            let mut done: Vec<StepIndex> = (0..self.outbox.directives.agents() as u16)
                 .map(|a| self.fleet.view.frame().map_or(StepIndex(0), |f| f.closed(AgentId(a))))
                 .collect();
+            if !self.fleet.standing {
+                for &agent in &self.fleet.view.status().carried_over {
+                    done[agent.index()] = done[agent.index()].next();
+                    self.fleet.carried_over.insert((agent, self.mission.plan_epoch));
+                }
+            }
             self.record(&plan, &done);
             let refused = self.fleet.view.status().refused.clone();
             for (agent, refusal) in refused.iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed)
@@ -55,6 +65,10 @@ impl Coordinator {
             }
         }
         self.mission.plan_start = self.fleet.view.time();
+        if !self.fleet.carried_over.is_empty() {
+            let separation = if self.timing.is_empty() { 0.0 } else { SEPARATION };
+            self.mission.plan_start = self.mission.plan_start.max(self.plan_makespan() + separation);
+        }
 
         if self.fleet.roster.lost() != self.fleet.granted_lost {
             return self.begin_epoch();

@@ -134,6 +134,7 @@ impl Service {
             core.mission.forbidden = old.forbidden;
         }
         core.mission.replans = old.replans;
+        core.mission.allowance = old.allowance;
         core.mission.began = core.now;
         core.mission.reached_on_the_way = round.reached;
         core.mission.kept.clone_from(&round.kept);
@@ -200,11 +201,12 @@ impl Service {
         self.core.mission.replans = 0;
     }
 
-    /// Forgets the task and its plans. Only what is known of failing actions stays.
+    /// Forgets the task and its plans. Only what is known of failing actions and of delays stays.
     pub fn clear_task(&mut self) {
         let old = std::mem::replace(&mut self.core.mission, MissionState::new(None));
         self.core.mission.failures = old.failures;
         self.core.mission.forbidden = old.forbidden;
+        self.core.mission.allowance = old.allowance;
     }
 }
 

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Timing;
 use lamma_pddl::ast::Condition;
+use lamma_pddl::durative::Moment;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, Event, Happening};
 use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::internal::{Awaited, Waits};
 use lamma_protocol::message::{Act, Gate, Step};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
@@ -53,28 +55,45 @@ pub(crate) fn dispatch(
 }
 
 /// A step in the order of starts.
-struct Placed {
-    act: Act,
+struct Placed<'a> {
+    step: &'a TimedStep,
     member: usize,
     index: StepIndex,
     start: Time,
     end: Time,
     overlapped: bool,
-    /// The ranks of the steps whose start or end it depends on.
-    after: Vec<usize>,
+    /// What its start and its end depend on.
+    after: Vec<(Moment, Source)>,
 }
 
-fn place(
+impl Placed<'_> {
+    /// The gate that it opens.
+    fn gate(&self) -> Gate {
+        Gate { agent: AgentId(self.member as u16), done: self.index.next() }
+    }
+}
+
+/// What a happening can depend on.
+#[derive(Clone, Copy)]
+enum Source {
+    /// The start or the end of the step of this rank.
+    Step(usize, Moment),
+    Literal(usize),
+}
+
+fn place<'a>(
     task: &TimedTask<'_>,
-    steps: &[TimedStep],
+    steps: &'a [TimedStep],
     happenings: &[Happening],
-) -> Result<Vec<Placed>, ScheduleError> {
-    let (mut placed, mut rank_of) = (Vec::<Placed>::new(), vec![0; steps.len()]);
+) -> Result<Vec<Placed<'a>>, ScheduleError> {
+    let (mut placed, mut rank_of) = (Vec::<Placed<'_>>::new(), vec![0; steps.len()]);
     // Of each robot, the rank of its latest step and when it is free again.
     let mut latest: BTreeMap<usize, (usize, Time)> = BTreeMap::new();
-    for happening in happenings {
-        if let Event::Start(step) = happening.event {
-            let TimedStep { start, act, duration } = &steps[step];
+    // For the happening of each timed literal, the last happening of each robot that must precede it.
+    let mut preceding: BTreeMap<usize, BTreeMap<usize, usize>> = BTreeMap::new();
+    for (at, happening) in happenings.iter().enumerate() {
+        if let Event::Start(number) = happening.event {
+            let step @ TimedStep { start, act, duration } = &steps[number];
             let member = act.args.first().and_then(|name| task.team.member(name));
             let member = member.ok_or_else(|| ScheduleError::NoActor(act.clone()))?;
             let start = Time::from_units(*start);
@@ -83,54 +102,112 @@ fn place(
                 placed[rank].overlapped = free > start;
                 (placed[rank].index.next(), free.max(end))
             });
-            rank_of[step] = placed.len();
+            rank_of[number] = placed.len();
             latest.insert(member, (placed.len(), free));
-            let act = Act::new(&act.action, &act.args);
-            placed.push(Placed { act, member, index, start, end, overlapped: false, after: Vec::new() });
+            placed.push(Placed { step, member, index, start, end, overlapped: false, after: Vec::new() });
         }
-        let Some((step, _)) = happening.event.step() else { continue };
-        let earlier = happening.after.iter().filter_map(|&before| happenings[before].event.step());
-        placed[rank_of[step]]
-            .after
-            .extend(earlier.filter(|(other, _)| *other != step).map(|(other, _)| rank_of[other]));
+        // Whoever needs a literal also waits for what precedes it.
+        let indirect = happening.after.iter().filter_map(|before| preceding.get(before));
+        let mut earlier = happening.after.clone();
+        earlier.extend(indirect.flat_map(BTreeMap::values));
+        let Some((own, moment)) = happening.event.step() else {
+            earlier.sort_unstable();
+            let by_member =
+                |before: usize| Some((placed[rank_of[happenings[before].event.step()?.0]].member, before));
+            preceding.insert(at, earlier.into_iter().filter_map(by_member).collect());
+            continue;
+        };
+        let sources = earlier.into_iter().map(|before| match happenings[before].event {
+            Event::Literal(index) => Source::Literal(index),
+            Event::Start(step) if steps[step].duration.is_some() => {
+                Source::Step(rank_of[step], Moment::Start)
+            }
+            // A real robot's instantaneous action takes effect when it is done.
+            Event::Start(step) | Event::End(step) => Source::Step(rank_of[step], Moment::End),
+        });
+        placed[rank_of[own]].after.extend(sources.map(|source| (moment, source)));
     }
     Ok(placed)
 }
 
-fn team_plan(task: &TimedTask<'_>, placed: &[Placed]) -> TeamPlan {
-    // A gate says that one step has ended before another begins. The arbiter's clock keeps all other dependencies.
-    let sequential = !placed.iter().any(|step| step.overlapped);
-    let is_gate = |before: usize, rank: usize| {
-        !task.temporal || sequential && before < rank && placed[before].end <= placed[rank].start
-    };
-    let flexible = sequential
-        && task.timed.literals().is_empty()
-        && placed
-            .iter()
-            .enumerate()
-            .all(|(rank, step)| step.after.iter().all(|&before| is_gate(before, rank)));
+/// What one step waits for.
+#[derive(Default)]
+struct Precedence {
+    /// Steps that end before it begins: the last of each robot.
+    gates: BTreeMap<AgentId, StepIndex>,
+    waits: Waits,
+    /// It overlaps with a step that it depends on, and one of them changes a number continuously.
+    needs_clock: bool,
+}
+
+impl Precedence {
+    /// That of the step of this rank, in a plan in which each robot does one step at a time.
+    fn of(task: &TimedTask<'_>, placed: &[Placed<'_>], rank: usize) -> Self {
+        let (own, mut all) = (&placed[rank], Precedence::default());
+        let is_continuous = |placed: &Placed<'_>| {
+            task.timed.action(&placed.step.act).is_ok_and(|action| action.is_continuous())
+        };
+        for &(moment, source) in &own.after {
+            let (before, at) = match source {
+                Source::Step(before, _) if placed[before].member == own.member => continue,
+                Source::Step(before, at) => (before, at),
+                Source::Literal(index) => {
+                    let is_earlier = Time::from_units(task.timed.literals()[index].time) < own.start;
+                    all.wait(if is_earlier { Moment::Start } else { moment }, Awaited::Literal(index));
+                    continue;
+                }
+            };
+            let (other, gate) = (&placed[before], placed[before].gate());
+            if !task.temporal
+                || (at, moment) == (Moment::End, Moment::Start)
+                || before < rank && other.end <= own.start
+            {
+                let done = all.gates.entry(gate.agent).or_default();
+                *done = gate.done.max(*done);
+                continue;
+            }
+            all.needs_clock |= is_continuous(own) || is_continuous(other);
+            all.wait(if before < rank { Moment::Start } else { Moment::End }, Awaited::Begin(gate));
+            if at == Moment::End {
+                all.wait(Moment::End, Awaited::End(gate));
+            }
+        }
+        all
+    }
+
+    fn wait(&mut self, moment: Moment, awaited: Awaited) {
+        let list = if moment == Moment::Start { &mut self.waits.begin } else { &mut self.waits.end };
+        if !list.contains(&awaited) {
+            list.push(awaited);
+        }
+    }
+}
+
+fn team_plan(task: &TimedTask<'_>, placed: &[Placed<'_>]) -> TeamPlan {
+    // Gates count a robot's steps as they end one after the other. Where they do not, only the arbiter's clock keeps order.
+    let sequential = !task.temporal || !placed.iter().any(|step| step.overlapped);
+    let precedence =
+        |rank| if sequential { Precedence::of(task, placed, rank) } else { Precedence::default() };
+    let precedences: Vec<Precedence> = (0..placed.len()).map(precedence).collect();
+    let flexible = sequential && !precedences.iter().any(|precedence| precedence.needs_clock);
     let now = Time::from_units(task.now);
     let makespan = placed.iter().map(|step| step.end - now).max().unwrap_or_default().units();
     let steps = vec![Vec::new(); task.team.members.len()];
     let mut plan = TeamPlan { steps, timeline: Vec::new(), ends: Vec::new(), makespan };
-    for (rank, step) in placed.iter().enumerate() {
-        let Placed { member, index, start, end, overlapped, .. } = *step;
-        let mut awaited: BTreeMap<usize, StepIndex> = BTreeMap::new();
-        for before in
-            step.after.iter().filter(|&&before| is_gate(before, rank)).map(|&before| &placed[before])
-        {
-            let done = awaited.entry(before.member).or_default();
-            *done = before.index.next().max(*done);
-        }
-        awaited.remove(&member);
-        let gates =
-            awaited.into_iter().map(|(other, done)| Gate { agent: AgentId(other as u16), done }).collect();
+    for (rank, Precedence { gates, waits, .. }) in precedences.into_iter().enumerate() {
+        let Placed { step, member, index, start, end, overlapped, .. } = placed[rank];
+        let gates = gates.into_iter().map(|(agent, done)| Gate { agent, done }).collect();
         let next = placed.get(rank + 1).map(|next| next.start);
         let slot = Slot { rank: rank as u32, start, duration: end - start, next, overlapped, flexible };
-        let act = if task.temporal { step.act.clone().in_slot(slot) } else { step.act.clone() };
+        let plain = Act::new(&step.act.action, &step.act.args);
+        let act = match (task.temporal, flexible) {
+            (false, _) => plain.clone(),
+            (true, false) => plain.clone().in_slot(slot),
+            (true, true) => plain.clone().in_slot(slot).with_waits(&waits),
+        };
         plan.steps[member].push(Step { act, gates });
         let (start, duration) = ((start - now).units(), slot.duration.units());
-        plan.timeline.push(team_plan::TimedStep { start, duration, member, index, act: step.act.clone() });
+        plan.timeline.push(team_plan::TimedStep { start, duration, member, index, act: plain });
     }
     plan
 }

@@ -6,7 +6,6 @@ pub mod disturbance;
 pub mod evidence;
 pub mod gaps;
 pub mod model;
-mod retime;
 pub mod schedule;
 pub mod sequencer;
 pub mod stage;

@@ -9,23 +9,12 @@ use std::task::Waker;
 use std::time::Duration;
 
 use lamma_bus::{Bus, PublishError, Received, Stats, WaitError};
+use lamma_protocol::internal::{ScheduledStep, ScheduledSteps};
 use lamma_protocol::message::{Directive, Gate, Order};
-use lamma_protocol::timing::Slot;
 use lamma_protocol::{Awaits, Epoch, Message, Node, Topic, codec};
-use serde::{Deserialize, Serialize};
 
 /// The gates of each step, by the robot's place in the roster.
 pub type Schedule = BTreeMap<u16, Vec<Vec<Gate>>>;
-
-/// What decides when a step starts.
-#[derive(Serialize, Deserialize)]
-pub(super) struct ScheduledStep {
-    pub gates: Vec<Gate>,
-    pub slot: Option<Slot>,
-}
-
-/// The steps of each robot, by its place in the roster.
-pub(super) type Steps = BTreeMap<u16, Vec<ScheduledStep>>;
 
 fn file(folder: &Path, epoch: Epoch) -> PathBuf {
     folder.join("faults").join(format!("schedule-{}.json", epoch.0))
@@ -37,7 +26,7 @@ pub fn read(folder: &Path, epoch: Epoch) -> Option<Schedule> {
     Some(read_steps(folder, epoch)?.into_iter().map(|(agent, steps)| (agent, gates(steps))).collect())
 }
 
-pub(super) fn read_steps(folder: &Path, epoch: Epoch) -> Option<Steps> {
+pub(super) fn read_steps(folder: &Path, epoch: Epoch) -> Option<ScheduledSteps> {
     serde_json::from_slice(&std::fs::read(file(folder, epoch)).ok()?).ok()
 }
 
@@ -46,7 +35,7 @@ pub struct ScheduleTap<B> {
     inner: B,
     folder: Option<PathBuf>,
     written: Option<Epoch>,
-    pending: BTreeMap<Epoch, Steps>,
+    pending: BTreeMap<Epoch, ScheduledSteps>,
 }
 
 impl<B: Bus> ScheduleTap<B> {
@@ -79,9 +68,10 @@ impl<B: Bus> Bus for ScheduleTap<B> {
             && let Message::Directive(Directive { epoch, order: Order::Execute(steps) }) = envelope.message
             && Some(epoch) > self.written
         {
-            let steps =
-                steps.into_iter().map(|step| ScheduledStep { slot: step.act.slot(), gates: step.gates });
-            self.pending.entry(epoch).or_default().insert(agent.0, steps.collect());
+            self.pending
+                .entry(epoch)
+                .or_default()
+                .insert(agent.0, steps.iter().map(ScheduledStep::of).collect());
         }
         self.inner.publish_bytes(topic, bytes)
     }

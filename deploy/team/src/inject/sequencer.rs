@@ -1,22 +1,24 @@
 //! Faults at a logical time: requests reach the arbiter in the order of their logical times, however fast robots are.
 //!
 //! This is conservative discrete-event simulation. Time advances only when every robot with an enabled step has asked
-//! for it. A kill or a refused step stops time until the next epoch, so detection and replanning take no logical time.
+//! for it. A kill or a refused step stops time until the next epoch, and a newly slow robot until the coordinator has
+//! decided, so detection and replanning take no logical time.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lamma_bus::faulty::Board;
+use lamma_planner::timed::SEPARATION;
+use lamma_protocol::internal::{ScheduledSteps, StepId, retime};
 use lamma_protocol::message::{Gate, Request};
-use lamma_protocol::timing::Slot;
+use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{
     AgentId, Envelope, Epoch, Input, Machine, Message, Output, Revision, StepIndex, Tick, Topic,
 };
 use lamma_simulator::{Arbiter, Event, Happening, WorldConfig};
 
 use super::disturbance;
-use super::retime::{StepId, retime};
-use super::schedule::{self, Steps};
+use super::schedule;
 use crate::error::Failure;
 use crate::fault::grammar::{Fault, Trigger};
 use crate::fault::internal::{Slowdown, slowdowns};
@@ -92,7 +94,7 @@ pub struct Sequencer {
 #[derive(Default)]
 struct Round {
     epoch: Option<Epoch>,
-    schedule: Option<Steps>,
+    schedule: Option<ScheduledSteps>,
     /// With slowdowns, the slots in which the steps of a temporal plan really start.
     slots: BTreeMap<StepId, Slot>,
     held: BTreeMap<AgentId, (Revision, Request)>,
@@ -105,7 +107,7 @@ struct Round {
 impl Round {
     /// Moves a request to the slot in which its step really starts.
     fn retimed(&self, agent: AgentId, mut request: Request) -> Request {
-        if let Some(slot) = self.slots.get(&(agent, request.step.index())) {
+        if let Some(slot) = self.slots.get(&(agent, request.step)) {
             request.act = request.act.plain().in_slot(*slot);
         }
         request
@@ -114,9 +116,12 @@ impl Round {
 
 impl Sequencer {
     /// Changes of the world at time 0 happen now, before anybody plans.
-    pub fn new(arbiter: Arbiter, faults: Vec<TimedFault>, folder: &Path) -> Result<Self, Failure> {
+    pub fn new(mut arbiter: Arbiter, faults: Vec<TimedFault>, folder: &Path) -> Result<Self, Failure> {
         let board = (!faults.is_empty()).then(|| Board::of(folder)).transpose();
         let board = board.map_err(|e| Failure::io("create", folder, &e))?;
+        if board.is_some() {
+            arbiter.keep_clock();
+        }
         let (mut pending, mut slowdowns) = (Vec::new(), Vec::new());
         for TimedFault(fault) in faults {
             match fault {
@@ -201,7 +206,9 @@ impl Sequencer {
     fn read_schedule(&mut self) {
         self.round.schedule = schedule::read_steps(&self.folder, self.arbiter.epoch());
         let Some(steps) = self.round.schedule.as_ref().filter(|_| !self.slowdowns.is_empty()) else { return };
-        self.round.slots = retime(steps, |agent, start| self.factor(agent, start));
+        self.round.slots = retime(steps, Time::from_units(SEPARATION), |(agent, _), start| {
+            self.factor(agent, start.units())
+        });
         for (agent, (revision, request)) in std::mem::take(&mut self.round.held) {
             let request = self.round.retimed(agent, request);
             self.round.held.insert(agent, (revision, request));
@@ -217,7 +224,7 @@ impl Sequencer {
         }
         while let Some((time, agents)) = self.earliest() {
             self.inject(|fault| fault.time <= time && fault.happening != Some(Happening::Fail));
-            if self.round.halted {
+            if self.round.halted || self.arbiter.pauses_at(time) {
                 return;
             }
             for agent in agents {

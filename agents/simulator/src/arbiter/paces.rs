@@ -1,0 +1,73 @@
+//! Simulated robots that are slow: how long their steps take, and the pause in which the coordinator hears of it.
+//!
+//! Slowdowns are injected, so nothing here is journalled.
+
+use std::collections::BTreeMap;
+
+use lamma_protocol::AgentId;
+use lamma_protocol::internal::Pace;
+use lamma_protocol::message::Request;
+use lamma_protocol::timing::Time;
+
+use super::Arbiter;
+
+#[derive(Default)]
+pub(super) struct Paces {
+    /// The factor on each robot's next steps.
+    injected: BTreeMap<AgentId, f64>,
+    pub changes: Vec<Pace>,
+    pub paused_at: Option<Time>,
+    /// The coordinator has considered the paces that were known by then.
+    considered: Time,
+}
+
+impl Paces {
+    /// How long a step of `agent` really takes.
+    pub fn duration(&self, agent: AgentId, planned: f64) -> f64 {
+        planned * self.factor(agent)
+    }
+
+    fn factor(&self, agent: AgentId) -> f64 {
+        self.injected.get(&agent).copied().unwrap_or(1.0)
+    }
+
+    /// A step has begun, and lasts from `start` to `end`.
+    pub fn note(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
+        let (from, factor) = ((request.epoch, request.step), self.factor(agent));
+        if start < end && factor != Pace::of(&self.changes, agent, from) {
+            self.changes.push(Pace { agent, from, factor, known_at: end });
+        }
+    }
+
+    pub fn go_on(&mut self, from: Time) {
+        if self.paused_at.take_if(|at| *at == from).is_some() {
+            self.considered = from;
+        }
+    }
+}
+
+impl Arbiter {
+    /// The agent's steps that begin from now on take `factor` times as long.
+    #[doc(hidden)]
+    pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
+        self.paces.injected.insert(agent, factor);
+    }
+
+    /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by then. They
+    /// do until the coordinator goes on or opens an epoch, so that a repair takes no logical time.
+    #[doc(hidden)]
+    pub fn pauses_at(&mut self, time: f64) -> bool {
+        let (time, paces) = (Time::from_units(time), &mut self.paces);
+        let is_news = |pace: &Pace| {
+            pace.from.0 == self.epoch
+                && pace.factor > 1.0
+                && paces.considered < pace.known_at
+                && pace.known_at <= time
+        };
+        if paces.paused_at.is_none() && paces.changes.iter().any(is_news) {
+            paces.paused_at = Some(time);
+            self.changed();
+        }
+        self.paces.paused_at.is_some()
+    }
+}

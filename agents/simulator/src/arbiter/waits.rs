@@ -1,0 +1,87 @@
+//! A temporal plan on real robots: each begin and end waits only for the happenings that it depends on.
+//!
+//! Timed literals that do not follow the wall clock happen when a step needs them. Such a step also waits for all steps
+//! that must precede the literal.
+
+use lamma_protocol::internal::Awaited;
+use lamma_protocol::message::Request;
+use lamma_protocol::timing::{Slot, Time};
+
+use super::Arbiter;
+use crate::open_step::OpenStep;
+
+impl Arbiter {
+    /// Whether all has happened that the begin of this step waits for beyond its gates.
+    pub(super) fn may_begin(&self, request: &Request, slot: Slot) -> bool {
+        let waits = request.act.waits();
+        // Nothing holds a real step once it runs, so one that must end after a literal keeps its planned time.
+        let ends_after_literal = waits
+            .end
+            .iter()
+            .any(|&awaited| matches!(awaited, Awaited::Literal(_)) && !self.has_happened(awaited));
+        waits.begin.iter().all(|&awaited| self.has_happened(awaited))
+            && !(ends_after_literal && self.wall_time() < Some(slot.start))
+    }
+
+    fn has_happened(&self, awaited: Awaited) -> bool {
+        match awaited {
+            Awaited::End(gate) => self.is_open(gate),
+            Awaited::Begin(gate) => {
+                let is_it = |open: &OpenStep| {
+                    let Request { epoch, step, .. } = open.begun.request;
+                    (epoch, open.begun.agent, step.next()) == (self.epoch, gate.agent, gate.done)
+                };
+                self.is_open(gate) || self.open.iter().any(|open| is_it(open) && !open.is_in_doubt())
+            }
+            Awaited::Literal(index) => self.time_unit_us.is_none() || index < self.steps.literals,
+        }
+    }
+
+    /// Lets the awaited timed literals happen, each after the earlier ones on its fact.
+    pub(super) fn bring_about(&mut self, awaited: &[Awaited]) {
+        if self.time_unit_us.is_some() {
+            return;
+        }
+        for awaited in awaited {
+            let literals = self.timed.literals();
+            let Awaited::Literal(last) = *awaited else { continue };
+            let Some(needed) = literals.get(last) else { continue };
+            let due = (self.steps.literals..=last).filter(|&index| literals[index].atom == needed.atom);
+            for index in due.collect::<Vec<_>>() {
+                if self.steps.literals_ahead.insert(index) {
+                    self.impose_literal(index);
+                }
+            }
+        }
+    }
+
+    /// The time of the latest timed literal that has happened ahead of the clock.
+    pub(super) fn time_ahead(&self) -> Option<Time> {
+        let literal = self.timed.literals().get(*self.steps.literals_ahead.last()?)?;
+        Some(Time::from_units(literal.time))
+    }
+
+    /// Ends the steps off the clock that are carried out and wait for nothing more. In a closed epoch none waits.
+    pub(super) fn end_finished(&mut self) {
+        loop {
+            let may_end = |open: &OpenStep| {
+                let (begun, is_closed) = (&open.begun, self.steps.draining.is_some());
+                !begun.on_clock
+                    && begun.attempt.is_none()
+                    && (is_closed
+                        || begun.request.epoch != self.epoch
+                        || begun.request.act.waits().end.iter().all(|&awaited| self.has_happened(awaited)))
+            };
+            let finished = self.open.iter().enumerate().filter(|(_, open)| may_end(open));
+            let Some((index, open)) = finished.min_by_key(|(_, open)| open.begun.end) else { break };
+            let waits = open.begun.request.act.waits();
+            self.bring_about(&waits.end);
+            self.end(index);
+        }
+        // The literals that no step has needed belong to the state in which the plan ends.
+        let done: usize = self.progress.iter().map(|done| done.index()).sum();
+        if self.steps.planned.take_if(|planned| *planned == done).is_some() {
+            self.run_until(Some(self.time()));
+        }
+    }
+}

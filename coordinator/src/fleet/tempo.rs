@@ -1,0 +1,129 @@
+//! How long executors' steps take on the wall clock, compared with what is usual in the team.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use lamma_protocol::status::Attempt;
+use lamma_protocol::{AgentId, Status, Tick};
+
+use crate::plan::request::Overdue;
+use crate::plan::team_plan::ground_act;
+
+/// The median of so many steps of an action is what is usual for it.
+const SAMPLES: usize = 31;
+/// What a unit of logical time is taken to last before any step has ended, in microseconds.
+const FIRST_GUESS_US: f64 = 1e6;
+/// A robot is slow if so many steps in a row took too long, each by more than the noise, in microseconds.
+const IN_A_ROW: usize = 3;
+const NOISE_US: f64 = 250_000.0;
+/// A step is overdue after this multiple of its usual time and this grace, in microseconds.
+const OVERDUE: f64 = 3.0;
+const GRACE_US: f64 = 1e6;
+/// The longest that a step is expected to go on, in logical time.
+const LONGEST: f64 = 10_000.0;
+
+#[derive(Debug)]
+struct Running {
+    attempt: Attempt,
+    since: Tick,
+    /// How long it had run when a plan last allowed for it, in microseconds.
+    allowed_us: f64,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Tempo {
+    running: BTreeMap<AgentId, Running>,
+    /// By action: the microseconds for a unit of logical time in its latest steps.
+    rates: BTreeMap<String, VecDeque<f64>>,
+    /// The multiples of the usual time that each robot's latest steps took.
+    ratios: BTreeMap<AgentId, VecDeque<f64>>,
+    /// A robot has become slower.
+    pub has_news: bool,
+}
+
+impl Tempo {
+    /// Takes the attempts of a new frame.
+    pub fn follow(&mut self, status: &Status, now: Tick) {
+        for (agent, running) in std::mem::take(&mut self.running) {
+            let is_it = |attempt: &&Attempt| attempt.id == running.attempt.id;
+            let has_failed = status.failed.iter().any(|(attempt, _)| is_it(&attempt));
+            match status.attempts.iter().find(is_it) {
+                Some(attempt) if attempt.doubt.is_none() => drop(self.running.insert(agent, running)),
+                None if !has_failed => self.ended(&running.attempt, now.since_us(running.since) as f64),
+                Some(_) | None => {}
+            }
+        }
+        for attempt in status.attempts.iter().filter(|attempt| attempt.doubt.is_none()) {
+            let new = || Running { attempt: attempt.clone(), since: now, allowed_us: 0.0 };
+            self.running.entry(attempt.agent).or_insert_with(new);
+        }
+    }
+
+    fn ended(&mut self, attempt: &Attempt, took_us: f64) {
+        let push = |list: &mut VecDeque<f64>, value: f64, most: usize| {
+            list.push_front(value);
+            list.truncate(most);
+        };
+        if self.rates.contains_key(&attempt.act.action) {
+            let (usual, before) = (self.rate(attempt) * units(attempt), self.pace(attempt.agent));
+            let ratio = if took_us > usual + NOISE_US { took_us / usual } else { 1.0 };
+            push(self.ratios.entry(attempt.agent).or_default(), ratio, IN_A_ROW);
+            self.has_news |= self.pace(attempt.agent) > before;
+        }
+        let rate = (took_us / units(attempt)).max(1.0);
+        push(self.rates.entry(attempt.act.action.clone()).or_default(), rate, SAMPLES);
+    }
+
+    /// The usual microseconds for a unit of this action, or else of any.
+    fn rate(&self, attempt: &Attempt) -> f64 {
+        let mut rates: Vec<f64> = match self.rates.get(&attempt.act.action) {
+            Some(own) => own.iter().copied().collect(),
+            None => self.rates.values().flatten().copied().collect(),
+        };
+        rates.sort_by(f64::total_cmp);
+        rates.get(rates.len().saturating_sub(1) / 2).copied().unwrap_or(FIRST_GUESS_US)
+    }
+
+    /// The multiple of the usual times that a robot takes. It is a power of two, since each pace needs a map of its own.
+    pub fn pace(&self, agent: AgentId) -> f64 {
+        let ratios = self.ratios.get(&agent).filter(|ratios| ratios.len() == IN_A_ROW);
+        ratios
+            .into_iter()
+            .flatten()
+            .copied()
+            .reduce(f64::min)
+            .map_or(1.0, |least| least.log2().round().exp2())
+    }
+
+    /// The steps that are overdue, each with how long it has run.
+    fn late(&self, now: Tick) -> impl Iterator<Item = (&Running, f64)> {
+        let all = self.running.values().map(move |running| (running, now.since_us(running.since) as f64));
+        all.filter(|(Running { attempt, .. }, elapsed)| {
+            *elapsed > GRACE_US
+                && *elapsed
+                    > GRACE_US + OVERDUE * self.pace(attempt.agent) * self.rate(attempt) * units(attempt)
+        })
+    }
+
+    /// The overdue steps that have outlasted what the plan allows for.
+    pub fn outlasting(&self, now: Tick) -> impl Iterator<Item = &Attempt> {
+        let late = self.late(now).filter(|(running, elapsed)| *elapsed > 2.0 * running.allowed_us);
+        late.map(|(running, _)| &running.attempt)
+    }
+
+    /// The overdue steps, for a plan that allows for them. Each is expected to go on for as long as it has run.
+    pub fn allow_for_overdue(&mut self, now: Tick) -> BTreeMap<AgentId, Overdue> {
+        let late: Vec<(Attempt, f64)> =
+            self.late(now).map(|(running, elapsed)| (running.attempt.clone(), elapsed)).collect();
+        let overdue = |(attempt, elapsed): (Attempt, f64)| {
+            self.running.entry(attempt.agent).and_modify(|running| running.allowed_us = elapsed);
+            let left = (elapsed / self.rate(&attempt)).min(LONGEST);
+            (attempt.agent, Overdue { act: ground_act(&attempt.act), left })
+        };
+        late.into_iter().map(overdue).collect()
+    }
+}
+
+/// An instantaneous action counts as one unit.
+fn units(attempt: &Attempt) -> f64 {
+    if attempt.duration > 0.0 { attempt.duration } else { 1.0 }
+}

@@ -1,0 +1,26 @@
+//! What a step of a temporal plan waits for beyond its gates: steps that it overlaps with, and timed literals.
+
+use serde::{Deserialize, Serialize};
+
+use crate::message::Gate;
+
+/// A happening that another must follow. A gate names the step that opens it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Awaited {
+    /// The begin of a step.
+    Begin(Gate),
+    /// The end of a step.
+    End(Gate),
+    /// The timed literal with this index, in the order of time.
+    Literal(usize),
+}
+
+/// What the two ends of a step wait for.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Waits {
+    /// Before it begins.
+    pub begin: Vec<Awaited>,
+    /// Before its end effects are applied.
+    pub end: Vec<Awaited>,
+}
