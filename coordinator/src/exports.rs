@@ -1,7 +1,16 @@
 //! The public paths of items that lie in private folders. Code of this crate names the folders instead.
+#![allow(deprecated, reason = "released items stay at their paths")]
+
+pub use crate::compat::job::{CoordinatorDone, CoordinatorJob};
+
+/// The auction in one process.
+pub mod allocate {
+    pub use crate::compat::allocate::allocate;
+}
 
 /// What the allocator is asked, and what it answers.
 pub mod allocation {
+    pub use crate::compat::allocate::AllocateInput;
     pub use crate::plan::allocation::*;
 }
 
@@ -28,6 +37,7 @@ pub mod bound {
 
 /// The team's plan, ready to be handed out.
 pub mod combine {
+    pub use crate::compat::combine::*;
     pub use crate::plan::team_plan::*;
 }
 
@@ -40,17 +50,23 @@ pub mod decompose {
 
 /// A household's team.
 pub mod house {
-    pub use crate::household::team::*;
+    pub use crate::household::team::{reset_on_return, team, travel};
+}
+
+/// The owner of the language model, and the jobs of a coordinator that is driven directly.
+pub mod job {
+    pub use crate::compat::job::*;
+    pub use crate::language::author::Author;
 }
 
 /// Planning for the whole team at once.
 pub mod joint {
-    pub use crate::optimise::joint::*;
+    pub use crate::compat::joint::{JointInput, JointPlan, plan_jointly};
 }
 
 /// Robots' plans, one after the other.
 pub mod merge {
-    pub use crate::plan::merge::*;
+    pub use crate::baselines::merge::*;
 }
 
 /// Ways from an instruction to a plan.
@@ -76,7 +92,8 @@ pub mod result {
 
 /// Central improvement of a plan.
 pub mod shorten {
-    pub use crate::optimise::shorten::*;
+    pub use crate::compat::shorten::*;
+    pub use crate::household::team::household_limits;
 }
 
 /// A joint plan, cut where robots hand over.
@@ -88,7 +105,7 @@ pub mod split {
 
 /// Plans with durations, numbers or timed literals.
 pub mod timed {
-    pub use crate::optimise::temporal::plan_jointly;
+    pub use crate::compat::joint::plan_timed as plan_jointly;
     pub use crate::plan::timed::*;
 }
 
@@ -100,4 +117,10 @@ pub mod understand {
 /// Plans that a language model has written.
 pub mod written {
     pub use crate::baselines::written::*;
+}
+
+/// For lamma's own tests; no interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::auction::alone::plan;
 }

@@ -1,11 +1,11 @@
 //! The coordinator: understands, allocates, combines and follows through.
 //!
+//! For users: a [`Coordinator`] with its [`CoordinatorConfig`] and [`Options`], driven as [`Responsive`], and the
+//! [`result`] of a run. The rest serves lamma's other crates.
+//!
 //! The paper's modules (LaMMA-P, section III) map to modules: the Precondition Identifier is
 //! [`decompose`]; Task Allocator, Problem Generator and Sub-Plan Combiner are the [`auction`]. The state machine that
 //! calls on them is [`machine`].
-//!
-//! For users: [`Coordinator`] with its [`CoordinatorConfig`] and [`Options`], and the [`result`] of a run. The rest serves
-//! lamma's other crates.
 //!
 //! ```
 //! use lamma_coordinator::Understanding;
@@ -15,14 +15,16 @@
 //! assert_eq!(score.missing, ["(at tote1 bay3)"]);
 //! ```
 
-pub mod allocate;
 pub mod auction;
 mod baselines;
+#[cfg_attr(
+    not(test),
+    deprecated(note = "no command uses this; run a team with `lamma_team`, or drive `Responsive`")
+)]
 mod compat;
 mod exports;
 mod fleet;
 mod household;
-pub mod job;
 mod language;
 pub mod machine;
 pub mod mission;
@@ -35,7 +37,6 @@ pub mod team;
 
 pub use exports::*;
 pub use fleet::patience::Patience;
-pub use job::{CoordinatorDone, CoordinatorJob};
 pub use language::author::Author;
 pub use machine::work::{Work, WorkDone};
 pub use machine::{Coordinator, CoordinatorConfig, Objective, Options, Recovery, Responsive};

@@ -81,3 +81,20 @@ fn a_neighbour_is_needed_in_the_version_that_it_has() {
         assert!(line.contains(&format!("version = {version}")), "{line}: `cargo package` needs {version}");
     }
 }
+
+/// Otherwise the README's test command compiles again what its first command has compiled.
+#[test]
+fn the_tests_turn_on_no_feature_that_the_command_lacks() {
+    let features = |args: &[&str]| -> std::collections::BTreeSet<String> {
+        let output = std::process::Command::new(env!("CARGO"))
+            .args(["tree", "--offline", "--prefix", "none", "--format", "{p} {f}"])
+            .args(args)
+            .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
+            .output()
+            .expect("cargo runs");
+        String::from_utf8_lossy(&output.stdout).lines().map(|line| line.replace(" (*)", "")).collect()
+    };
+    let (command, tests) = (features(&["--edges", "normal,build"]), features(&["--workspace"]));
+    assert!(command.len() > 100, "{command:?}");
+    assert_eq!(Vec::from_iter(command.difference(&tests)), [""; 0]);
+}

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use super::assignment::Slot;
 use super::classes::{numbered, own_states};
 use super::market::{Market, View};
-use super::routing::Slot;
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
 
@@ -29,10 +29,10 @@ impl Market<'_> {
             };
             let stale: Vec<&Slot> = batch.iter().filter(stale).collect();
             let calls: Vec<(usize, &Lot)> =
-                stale.iter().map(|slot| (slot.robot, &self.lots[slot.job])).collect();
+                stale.iter().map(|slot| (slot.robot, &self.task.lots[slot.job])).collect();
             let bids = self.ask(&calls, &self.draft.state, View::Focused).await;
             for (slot, bid) in stale.into_iter().zip(bids) {
-                self.enter(slot.job, &self.lots[slot.job].clone(), slot.robot, bid);
+                self.enter(slot.job, &self.task.lots[slot.job].clone(), slot.robot, bid);
             }
             for slot in batch {
                 match self.winning_bid(slot).await {
@@ -45,7 +45,7 @@ impl Market<'_> {
     }
 
     async fn winning_bid(&mut self, slot: &Slot) -> Option<Draft> {
-        let lot = self.lots[slot.job].clone();
+        let lot = self.task.lots[slot.job].clone();
         if lot.holds(self.model, &self.draft.state) {
             return self.trial(&lot, &[]);
         }
@@ -59,14 +59,14 @@ impl Market<'_> {
             return trial;
         }
         let other = self.open_call(slot.job, &lot, View::Focused).await;
-        trial.into_iter().chain(other).min_by(Draft::compare)
+        Draft::best(self.model, trial.into_iter().chain(other))
     }
 
     /// The bid that ends first, of the robots that are expected to end first and those that the lot is tied to.
     pub async fn open_call(&mut self, index: usize, lot: &Lot, view: View) -> Option<Draft> {
         let own = own_states(self.model, &self.draft.state);
         let twin = numbered(self.classes.class.iter().zip(&own));
-        let eligible = self.eligible(lot.subgoal);
+        let eligible = self.task.eligible(lot.subgoal);
         let mut ranked: Vec<(bool, f64, usize)> = Vec::new();
         for &member in &eligible {
             let profile = self.profile_for(index, member, &own[member]);
@@ -90,11 +90,11 @@ impl Market<'_> {
     async fn best_of(&mut self, index: usize, lot: &Lot, members: &[usize], view: View) -> Option<Draft> {
         let calls: Vec<(usize, &Lot)> = members.iter().map(|&member| (member, lot)).collect();
         loop {
-            let showed_all = self.focus.all_robots;
+            let (model, showed_all) = (self.model, self.focus.all_robots);
             let bids = self.ask(&calls, &self.draft.state, view).await;
             let trials =
                 members.iter().zip(bids).filter_map(|(&member, bid)| self.enter(index, lot, member, bid));
-            let best = trials.min_by(Draft::compare);
+            let best = Draft::best(model, trials);
             if best.is_some() || self.focus.all_robots == showed_all {
                 return best;
             }

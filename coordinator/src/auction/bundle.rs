@@ -13,7 +13,7 @@ const REPLAYED: usize = 200_000;
 impl Market<'_> {
     /// Has the robot that ends last bid for all its lots together, for as long as that helps.
     pub async fn bundle(&mut self) {
-        let (mut asked, goal) = (BTreeSet::new(), self.final_goal());
+        let (mut asked, goal) = (BTreeSet::new(), self.task.final_goal());
         for _ in 0..REPLAYED / self.draft.steps.len().max(1) {
             let members = self.request.available.iter().copied();
             let Some(last) = members.max_by(|&a, &b| self.draft.free(a).total_cmp(&self.draft.free(b)))
@@ -21,16 +21,20 @@ impl Market<'_> {
                 return;
             };
             let own: Vec<usize> =
-                self.wanted().filter(|&lot| self.books[lot].winners.contains(&last)).collect();
+                self.task.wanted().filter(|&lot| self.books[lot].winners.contains(&last)).collect();
             if !asked.insert(last) || !(2..=MOST_LOTS).contains(&own.len()) {
                 return;
             }
             let others = self.draft.acts().filter(|act| act.args[0] != *self.model.name(last));
             let Some(mut draft) = Draft::of(self.model, others) else { return };
-            let bundle = Lot::all(own.iter().map(|&lot| &self.lots[lot]));
+            let bundle = Lot::all(own.iter().map(|&lot| &self.task.lots[lot]));
             let bids = self.ask(&[(last, &bundle)], &draft.state, View::Focused).await;
             match bids.iter().flatten().find_map(|acts| draft.trial(self.model, acts)) {
-                Some(trial) if goal.holds(self.model, &trial.state) && trial.end < self.draft.free(last) => {
+                Some(trial)
+                    if goal.holds(self.model, &trial.state)
+                        && trial.end < self.draft.free(last)
+                        && draft.cost + trial.cost <= self.draft.cost =>
+                {
                     draft.append(trial);
                     self.draft = draft;
                 }

@@ -9,7 +9,7 @@ use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, Literal, WorldState};
 
 use super::distances::{Distances, anonymous};
-use crate::plan::access::{Extent, Resource, accesses, read};
+use crate::plan::access::{Resource, accesses, read};
 use crate::plan::draft::Draft;
 use crate::plan::model::Model;
 
@@ -79,6 +79,8 @@ pub(super) struct Profile {
     pub exit: Vec<GroundAtom>,
     /// The time beyond the way to the entry.
     core: f64,
+    /// What the whole bid costs under the metric.
+    pub cost: f64,
     actions: BTreeSet<Name>,
     /// The static facts about the robot that it relies on.
     needs: Vec<Literal>,
@@ -132,7 +134,7 @@ impl Classes {
         let (mut entry, mut needs, mut deadline) = (Vec::new(), Vec::new(), f64::INFINITY);
         let mut now = state.clone();
         for (at, step) in bid.steps.iter().enumerate() {
-            for resource in read(&accesses(model, &now, step, Extent::Causal)) {
+            for resource in read(&accesses(model, &now, step)) {
                 let Resource::Atom(fact) = resource else { continue };
                 if at == first && fact.args.contains(robot) && now.facts.contains(fact) {
                     entry.push(anonymous(fact, robot));
@@ -153,7 +155,16 @@ impl Classes {
         }
         let core = (bid.work() - way).max(bid.durations[first..].iter().sum());
         let actions = bid.acts().map(|act| act.action.clone()).collect();
-        Profile { bidder, entry, exit: own_facts(&bid.state, robot), core, actions, needs, deadline }
+        Profile {
+            bidder,
+            entry,
+            exit: own_facts(&bid.state, robot),
+            core,
+            cost: bid.cost,
+            actions,
+            needs,
+            deadline,
+        }
     }
 
     /// Whether the member has the skills and traits that the bid relies on.

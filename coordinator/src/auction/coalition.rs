@@ -13,9 +13,10 @@ use lamma_planner::{
 
 use super::classes::own_states;
 use super::market::{Market, View};
-use crate::plan::access::{Accesses, Extent, Mode, Resource, accesses, precedence, read, reads};
+use crate::plan::access::{Accesses, Mode, Resource, accesses, read, reads};
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
+use crate::plan::order::{Demands, order};
 
 /// Robots of each class that are considered, in growing circles.
 const CIRCLES: [usize; 3] = [2, 8, usize::MAX];
@@ -35,7 +36,7 @@ struct Leg {
 impl Market<'_> {
     /// A central plan for the lot from the end of the team's plan.
     pub fn plan_coalition(&mut self, lot: &Lot, view: View) -> Option<Draft> {
-        let mut eligible = self.eligible(lot.subgoal);
+        let mut eligible = self.task.eligible(lot.subgoal);
         eligible.sort_by(|&a, &b| self.draft.free(a).total_cmp(&self.draft.free(b)));
         let tied = self.tied(lot, &self.draft.state);
         let mut tried = 0;
@@ -82,7 +83,7 @@ impl Market<'_> {
             circle.iter().copied().filter(|member| concerned.contains(member)).collect();
         let search = |task: &Task| {
             let limits = Limits { expansions: Some(self.expansions), ..Limits::default() };
-            match lamma_planner::solve(task, &SearchOptions::default(), &limits, self.cancel) {
+            match lamma_planner::solve(task, &SearchOptions::default(), &limits, self.task.cancel) {
                 Outcome::Found(plan) => Some(plan.acts),
                 Outcome::Unsolvable(_) | Outcome::GaveUp(_) => None,
             }
@@ -97,7 +98,7 @@ impl Market<'_> {
         problem.init.extend(skills.into_iter().map(Init::Fact));
         problem.metric = minimise_time(&mut domain);
         let limits =
-            GroundLimits { instances: INSTANCES, cancel: Some(self.cancel), ..GroundLimits::default() };
+            GroundLimits { instances: INSTANCES, cancel: Some(self.task.cancel), ..GroundLimits::default() };
         lamma_planner::ground(&domain, &problem, &limits).ok()
     }
 
@@ -123,7 +124,7 @@ impl Market<'_> {
             if !goal.objects.contains(model.name(leg.member)) {
                 let profile = self.profile(lot, &before, leg.member, &alone);
                 let own = own_states(model, &trial.state);
-                let mut rivals = self.eligible(lot.subgoal);
+                let mut rivals = self.task.eligible(lot.subgoal);
                 rivals.retain(|&m| m != leg.member && self.classes.kind[m] == self.classes.kind[leg.member]);
                 rivals.retain(|&m| self.classes.suits(model, &profile, m));
                 let end = |m: usize| {
@@ -144,7 +145,7 @@ impl Market<'_> {
             let bids = self.ask(&calls, &trial.state, view).await;
             let longer =
                 bids.iter().flatten().filter_map(|acts| trial.clone().extended(model, &self.draft, acts));
-            trial = longer.filter(|longer| goal.holds(model, &longer.state)).min_by(Draft::compare)?;
+            trial = Draft::best(model, longer.filter(|longer| goal.holds(model, &longer.state)))?;
         }
         Some(trial).filter(|trial| lot.holds(model, &trial.state))
     }
@@ -153,7 +154,8 @@ impl Market<'_> {
     fn legs(&self, lot: &Lot, central: &Draft) -> Option<Vec<Leg>> {
         let (model, steps) = (self.model, &central.steps);
         let mut level: Vec<usize> = Vec::new();
-        for (step, before) in steps.iter().zip(precedence(model, &self.draft.state, steps, Extent::Complete))
+        let demands = Demands { goal: &lot.ground, orderings: &[], relied_on: &[] };
+        for (step, before) in steps.iter().zip(order(model, &self.draft.state, steps, &demands).ok()?.before)
         {
             level.push(
                 before
@@ -180,7 +182,7 @@ impl Market<'_> {
                 legs.push(Leg { member: step.agent, acts: Vec::new(), handed_over: Vec::new() });
             }
             legs.last_mut()?.acts.push(step.action.act.clone());
-            let used = accesses(model, &state, step, Extent::Causal);
+            let used = accesses(model, &state, step);
             consume(&mut legs, &producer, &used, Some(step.agent));
             model.interpreter.apply(&mut state, &step.action).ok()?;
             for (resource, mode) in used {

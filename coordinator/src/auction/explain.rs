@@ -5,35 +5,35 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_protocol::StepIndex;
 
 use super::market::Market;
-use super::schedule::Scheduled;
 use crate::mission::result::Origin;
+use crate::plan::Plan;
 use crate::plan::allocation::{Allocation, PackageSpec};
 use crate::plan::award::Award;
 use crate::plan::lots::Lot;
 use crate::plan::request::Planned;
-use crate::plan::team_plan::PackageEnd;
+use crate::plan::team_plan::{PackageEnd, TeamPlan};
 
 impl Market<'_> {
-    pub fn explain(&self, scheduled: Scheduled) -> Planned {
+    pub fn explain(&self, plan: Plan) -> Planned {
         let mut steps_of: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-        for (at, lots) in scheduled.trace.serves.iter().enumerate() {
+        for (at, lots) in plan.trace.serves.iter().enumerate() {
             lots.iter().for_each(|&lot| steps_of.entry(lot).or_default().push(at));
         }
         let (mut awards, mut told) = (Vec::new(), Vec::new());
         for (lot, steps) in steps_of {
-            let (book, subgoal) = (&self.books[lot], self.lots[lot].subgoal);
-            if book.winners.is_empty() && scheduled.origin == Origin::Robots {
+            let (book, subgoal) = (&self.books[lot], self.task.lots[lot].subgoal);
+            if book.winners.is_empty() && plan.origin == Origin::Robots {
                 // Kept from the last plan.
                 continue;
             }
-            let steps = || steps.iter().map(|&at| &scheduled.steps[at]);
+            let steps = || steps.iter().map(|&at| &plan.steps[at]);
             let members: BTreeSet<usize> = steps().map(|step| step.agent).collect();
             for &winner in &members {
                 let award = Award {
                     subgoal,
-                    goal: self.lots[lot].goal.clone(),
+                    goal: self.task.lots[lot].goal.clone(),
                     winner,
-                    named: self.named.get(&subgoal).is_some_and(|named| named.contains(&winner)),
+                    named: self.task.named.get(&subgoal).is_some_and(|named| named.contains(&winner)),
                     bids: book.bids.iter().map(|(&member, bid)| (member, bid.1.ceil() as u64)).collect(),
                     unable: book
                         .refusals
@@ -44,8 +44,7 @@ impl Market<'_> {
                     example: steps().map(|step| step.action.act.clone()).collect(),
                 };
                 let mut entry = award.tell(&self.model.team, &self.request.subgoals[subgoal].id);
-                if let Some(why) = self.why(lot, winner, &members, scheduled.origin).filter(|_| !award.named)
-                {
+                if let Some(why) = self.why(lot, winner, &members, plan.origin).filter(|_| !award.named) {
                     entry.why = why.into();
                 }
                 told.push(entry);
@@ -57,16 +56,17 @@ impl Market<'_> {
             format!("the metric cannot be optimised, since {why}: the makespan is minimised instead")
         });
         let allocation = Allocation {
-            packages: self.packages(&scheduled),
-            lower_bound: scheduled.bound,
+            packages: self.packages(&plan),
+            // A short plan is not what a metric asks for, so nothing is claimed of its length.
+            lower_bound: if self.model.unused_metric.is_some() { 0.0 } else { plan.bound },
             awards,
-            kept_to: self.named.clone(),
-            notes: self.notes.iter().cloned().chain(unused_metric).collect(),
+            kept_to: self.task.named.clone(),
+            notes: self.task.notes.iter().cloned().chain(unused_metric).collect(),
         };
-        let ends = self.ends(&scheduled);
-        let Scheduled { mut plan, end, origin, .. } = scheduled;
-        plan.ends = ends;
-        let left_out = self.books.iter().filter_map(|book| book.left_out.clone()).collect();
+        let ends = self.ends(&plan);
+        let Plan { schedule, end, origin, .. } = plan;
+        let plan = TeamPlan { ends, ..schedule };
+        let left_out = self.task.left_out.values().cloned().collect();
         Planned { plan, end, allocation, awards: told, origin, left_out, has_traffic: self.has_traffic }
     }
 
@@ -93,6 +93,9 @@ impl Market<'_> {
                 }
             }
             Origin::Robots => "its plan for another sub-task contributes to this one",
+            Origin::Improved if !self.model.objective.is_makespan() => {
+                "the coordinator found a plan that is better by the metric than the bids gave, and this is its part in it"
+            }
             Origin::Improved => {
                 "the coordinator found a shorter plan than the bids gave, and this is its part in it"
             }
@@ -101,11 +104,11 @@ impl Market<'_> {
     }
 
     fn subgoals_of(&self, lots: &BTreeSet<usize>) -> Vec<usize> {
-        Vec::from_iter(lots.iter().map(|&lot| self.lots[lot].subgoal).collect::<BTreeSet<_>>())
+        Vec::from_iter(lots.iter().map(|&lot| self.task.lots[lot].subgoal).collect::<BTreeSet<_>>())
     }
 
     /// A job is a robot's consecutive steps for the same lots.
-    fn ends(&self, Scheduled { steps, trace, .. }: &Scheduled) -> Vec<PackageEnd> {
+    fn ends(&self, Plan { steps, trace, .. }: &Plan) -> Vec<PackageEnd> {
         let mut own: BTreeMap<usize, Vec<&BTreeSet<usize>>> = BTreeMap::new();
         steps
             .iter()
@@ -122,8 +125,7 @@ impl Market<'_> {
         // An intermediate goal counts as reached when all its ends are, so it needs one even if it takes no step, and
         // one that never comes if it is left out.
         for (index, subgoal) in self.request.subgoals.iter().enumerate().filter(|(_, s)| !s.lasting) {
-            let lots = || self.lots.iter().zip(&self.books).filter(|(lot, _)| lot.subgoal == index);
-            let never = lots().any(|(_, book)| book.left_out.is_some());
+            let never = self.task.left_out.keys().any(|&lot| self.task.lots[lot].subgoal == index);
             let earlier = ends.iter().filter(|end| end.subgoals.iter().any(|s| subgoal.after.contains(s)));
             let waits = earlier
                 .map(|end| (end.member, end.done))
@@ -142,7 +144,7 @@ impl Market<'_> {
     }
 
     /// The plan as a sequence of single robots' plans.
-    fn packages(&self, Scheduled { steps, trace, .. }: &Scheduled) -> Vec<PackageSpec> {
+    fn packages(&self, Plan { steps, trace, .. }: &Plan) -> Vec<PackageSpec> {
         let mut packages: Vec<PackageSpec> = Vec::new();
         let all: Vec<usize> = (0..steps.len()).collect();
         for run in
@@ -159,7 +161,7 @@ impl Market<'_> {
             let previous = packages.len().checked_sub(1).filter(|previous| !asked_after.contains(previous));
             packages.push(PackageSpec {
                 member: steps[run[0]].agent,
-                goal: Lot::all(lots.iter().filter(achieved).map(|&lot| &self.lots[lot])).goal,
+                goal: Lot::all(lots.iter().filter(achieved).map(|&lot| &self.task.lots[lot])).goal,
                 after: asked_after.iter().copied().chain(previous).collect(),
                 asked_after,
                 subgoals,

@@ -1,7 +1,7 @@
 //! Calls for bids, and what has been heard of each lot.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::AtomicBool;
+use std::sync::LazyLock;
 
 use lamma_bidding::schema::{atoms, fluents};
 use lamma_bidding::{Call, Terms};
@@ -13,13 +13,14 @@ use lamma_protocol::message::PlanResult;
 use super::classes::{Classes, Profile, kinds};
 use super::exchange::Exchange;
 use super::factored;
-use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
 use crate::plan::focus::{Focus, problem};
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
-use crate::plan::request::{LeftOut, Request};
+use crate::plan::request::Request;
+use crate::plan::task::Task;
 use crate::plan::team_plan::ground_act;
+use crate::proof::refute::Prover;
 
 /// Calls under way at once, and their bytes for one robot: bounds messages and shared memory.
 const ROUND: usize = 48;
@@ -44,25 +45,23 @@ pub(super) struct Book {
     pub profiles: Vec<Profile>,
     /// Who was awarded it, or a part of it.
     pub winners: BTreeSet<usize>,
-    pub left_out: Option<LeftOut>,
     /// Whether its steps are those of the last plan.
     pub is_kept: bool,
 }
 
-/// The state of one attempt to auction all lots.
+/// The calls and bids of one attempt to auction all lots, and the steps awarded so far.
 pub(super) struct Market<'a> {
+    pub task: Task<'a>,
+    /// Those of the task.
     pub request: &'a Request,
     pub model: &'a Model,
-    pub cancel: &'a AtomicBool,
     pub exchange: &'a Exchange,
     pub focus: Focus,
-    pub classes: Classes,
-    pub lots: Vec<Lot>,
+    /// Only lots that are sold one by one need them.
+    pub classes: LazyLock<Classes, Box<dyn FnOnce() -> Classes + Send + 'a>>,
+    /// For each lot.
     pub books: Vec<Book>,
     pub draft: Draft,
-    /// Sub-goals that are kept to the members that the instruction names.
-    pub named: BTreeMap<usize, BTreeSet<usize>>,
-    pub notes: Vec<String>,
     /// The limit of one search.
     pub expansions: u64,
     /// Whether some steps were planned centrally.
@@ -78,29 +77,12 @@ pub(super) struct Market<'a> {
 }
 
 impl<'a> Market<'a> {
-    pub fn new(
-        request: &'a Request,
-        model: &'a Model,
-        exchange: &'a Exchange,
-        cancel: &'a AtomicBool,
-        lots: Vec<Lot>,
-    ) -> Self {
-        let (mut named, mut notes) = (BTreeMap::new(), Vec::new());
-        for (index, subgoal) in request.subgoals.iter().enumerate().filter(|(_, s)| !s.meant_for.is_empty()) {
-            let meant =
-                request.available.iter().filter(|&&m| model.team.members[m].is_one_of(&subgoal.meant_for));
-            let meant: BTreeSet<usize> = meant.copied().collect();
-            if meant.is_empty() {
-                let names = subgoal.meant_for.join(" and ");
-                notes.push(format!("\"{}\" was meant for {names}, gone since: others do it", subgoal.text));
-            } else {
-                named.insert(index, meant);
-            }
-        }
+    pub fn new(task: Task<'a>, exchange: &'a Exchange) -> Self {
+        let (request, model) = (task.request, task.model);
         Market {
             focus: Focus::new(model),
-            classes: Classes::new(model),
-            books: vec![Book::default(); lots.len()],
+            classes: LazyLock::new(Box::new(move || Classes::new(model))),
+            books: vec![Book::default(); task.lots.len()],
             draft: Draft::at(&model.start),
             expansions: request.expansions,
             joint: false,
@@ -108,57 +90,26 @@ impl<'a> Market<'a> {
             scheduled_steps: 0,
             has_traffic: false,
             kinds: kinds(model),
+            task,
             request,
             model,
-            cancel,
             exchange,
-            lots,
-            named,
-            notes,
         }
     }
 
-    /// The lots that the plan is to reach.
-    pub fn wanted(&self) -> impl Iterator<Item = usize> {
-        (0..self.lots.len()).filter(|&lot| self.books[lot].left_out.is_none())
+    pub fn prover(&self) -> Prover<'_> {
+        Prover { task: &self.task, focus: &self.focus, expansions: self.expansions }
     }
 
-    /// Those of them that shall hold at its end.
-    pub fn lasting(&self) -> impl Iterator<Item = usize> {
-        self.wanted().filter(|&lot| self.request.subgoals[self.lots[lot].subgoal].lasting)
-    }
-
-    /// All of these as one.
-    pub fn final_goal(&self) -> Lot {
-        Lot::all(self.lasting().map(|lot| &self.lots[lot]))
-    }
-
-    /// A lot in words: its sub-goal's, unless that has other lots.
-    pub fn text(&self, lot: &Lot) -> String {
-        let text = &self.request.subgoals[lot.subgoal].text;
-        match self.lots.iter().filter(|other| other.subgoal == lot.subgoal).count() {
-            1 => format!("\"{text}\""),
-            _ => format!("{} of \"{text}\"", lot.goal),
+    /// The available members, those with most bids first.
+    pub fn bidders(&self) -> Vec<usize> {
+        let mut bids: BTreeMap<usize, usize> = BTreeMap::new();
+        for &member in self.books.iter().flat_map(|book| book.bids.keys()) {
+            *bids.entry(member).or_default() += 1;
         }
-    }
-
-    /// A member that a lot names and that cannot act.
-    pub fn absent_in(&self, lot: &Lot) -> Option<usize> {
-        self.model
-            .members_in(&lot.objects)
-            .find(|member| self.request.available.binary_search(member).is_err())
-    }
-
-    /// Who may work on a sub-goal.
-    pub fn eligible(&self, subgoal: usize) -> Vec<usize> {
-        let advice = &self.request.subgoals[subgoal].advice;
-        let advised = self.request.rule == AllocationRule::AsAdvised && !advice.is_empty();
-        let may = |member: &usize| match self.named.get(&subgoal) {
-            _ if self.request.excluded.contains(&(subgoal, *member)) => false,
-            Some(named) => named.contains(member),
-            None => !advised || self.model.team.members[*member].is_one_of(advice),
-        };
-        self.request.available.iter().copied().filter(may).collect()
+        let mut members = self.request.available.clone();
+        members.sort_by_key(|member| std::cmp::Reverse(bids.get(member)));
+        members
     }
 
     /// The robots that a lot names or that hold one of its objects, the most closely tied first.

@@ -1,26 +1,23 @@
 //! From sub-goals to the team's plan, in any world: robots bid with plans of their own.
 //!
-//! A sequential single-item auction (Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` has
-//! its course; ARCHITECTURE.md says what each step is for.
+//! Lots go to the scheduler all at once (`tender`) or, where it recognises no structure, through a sequential single-item
+//! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` orders the attempts.
 
+pub(crate) mod alone;
+mod assignment;
 mod award;
 mod bundle;
 mod classes;
 mod coalition;
 mod delays;
 mod distances;
-mod eliminate;
 mod exchange;
 mod explain;
 mod factored;
-mod improve;
 mod market;
 mod pipeline;
-mod proof;
 pub mod reach;
-mod routing;
 mod sale;
-mod schedule;
 mod survey;
 mod tender;
 
@@ -33,9 +30,9 @@ use lamma_protocol::message::PlanResult;
 
 use crate::plan::allocation::NoAllocation;
 pub(crate) use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
+pub(crate) use alone::plan_alone;
 pub(crate) use exchange::{Addressed, Stage};
 use exchange::{Exchange, Round};
-pub(crate) use proof::refute;
 
 /// An auction between two rounds.
 pub(crate) struct Auction<'a> {

@@ -9,14 +9,18 @@ use lamma_planner::Countdown;
 use super::exchange::{Exchange, Stage};
 use super::market::Market;
 use super::sale::{Method, Reached};
-use super::schedule::Scheduled;
+use super::tender;
 use crate::mission::result::Origin;
 use crate::operations::stranding;
+use crate::optimise::{self, Hints};
+use crate::plan::Plan;
 use crate::plan::allocation::{Cut, NoAllocation};
+use crate::plan::eliminate::without_needless_steps;
 use crate::plan::keep::kept_plan;
 use crate::plan::lots::{Lot, depths, lots};
 use crate::plan::model::Model;
 use crate::plan::request::{LeftOut, Planned, Request, Scope};
+use crate::plan::task::Task;
 
 /// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
 const QUICK: u64 = 5_000;
@@ -28,6 +32,12 @@ const INSTANCES: usize = 2_000_000;
 const WITH_A_PLAN: Duration = Duration::from_secs(5);
 /// How often lots that came too late are moved to the front.
 const REORDERINGS: usize = 2;
+
+/// A plan, and the bids that it came from.
+struct Sold<'a> {
+    market: Market<'a>,
+    plan: Plan,
+}
 
 /// What one attempt learns for the next.
 struct Attempts<'a> {
@@ -43,7 +53,7 @@ struct Attempts<'a> {
     failed: Vec<usize>,
     why: String,
     /// The plan that leaves out least, of those that leave out what may be reachable.
-    partial: Option<(Market<'a>, Scheduled)>,
+    partial: Option<Sold<'a>>,
     /// Whether the last attempt has used the scheduler.
     has_scheduled: bool,
 }
@@ -72,21 +82,26 @@ pub(super) async fn plan(
         partial,
         has_scheduled: false,
     };
-    let (market, scheduled) = attempts.run(countdown).await?;
+    let Sold { market, mut plan } = attempts.run(countdown).await?;
     // The scheduler's own steps keep the reserves.
     if request.is_online
-        && market.scheduled_steps != scheduled.steps.len()
-        && let Some(why) = stranding(request, model, &scheduled.end)
+        && market.scheduled_steps != plan.steps.len()
+        && let Some(why) = stranding(request, model, &plan.end)
     {
         return Err(NoAllocation::GaveUp(why));
     }
     exchange.enter(Stage::Combining).await;
-    let improved = scheduled.bound > 0.0 || request.scope == Scope::KeptOnly || !request.delays.is_empty();
-    Ok(market.explain(if improved { scheduled } else { market.improve(scheduled, countdown) }))
+    // A plan with a bound comes from joint search, which has improved it. Optimisers know nothing of delays.
+    if plan.bound == 0.0 && request.scope != Scope::KeptOnly && request.delays.is_empty() {
+        let hints =
+            Hints { focus: &market.focus, bidders: market.bidders(), is_scheduled: market.is_scheduled };
+        plan = optimise::improve(&market.task, plan, &hints, countdown);
+    }
+    Ok(market.explain(plan))
 }
 
 impl<'a> Attempts<'a> {
-    async fn run(mut self, countdown: Countdown) -> Result<(Market<'a>, Scheduled), NoAllocation> {
+    async fn run(mut self, countdown: Countdown) -> Result<Sold<'a>, NoAllocation> {
         let request = self.request;
         let small = request.available.len() * self.lots.len() <= SMALL;
         let retries =
@@ -103,7 +118,7 @@ impl<'a> Attempts<'a> {
         match first {
             Some(done) if has_scheduled && small && request.ma_pddl && request.delays.is_empty() => {
                 let other = self.attempt(true, Reached::MayBeUndone, Method::Sequential).await.ok().flatten();
-                return Ok(other.filter(|other| other.1.is_better(&done.1, self.model)).unwrap_or(done));
+                return Ok(other.filter(|other| other.plan.beats(&done.plan, self.model)).unwrap_or(done));
             }
             Some(done) => return Ok(done),
             None if has_scheduled && !small && self.partial.is_some() => {
@@ -140,8 +155,8 @@ impl<'a> Attempts<'a> {
     }
 
     fn market(&self) -> Market<'a> {
-        let mut market = Market::new(self.request, self.model, self.exchange, self.cancel, self.lots.clone());
-        self.dropped.iter().for_each(|(&lot, why)| market.books[lot].left_out = Some(why.clone()));
+        let task = Task::new(self.request, self.model, self.lots.clone(), self.cancel);
+        let mut market = Market::new(Task { left_out: self.dropped.clone(), ..task }, self.exchange);
         market.expansions = market.expansions.min(QUICK);
         market
     }
@@ -152,7 +167,7 @@ impl<'a> Attempts<'a> {
         keep: bool,
         reached: Reached,
         mut method: Method,
-    ) -> Result<Option<(Market<'a>, Scheduled)>, NoAllocation> {
+    ) -> Result<Option<Sold<'a>>, NoAllocation> {
         let (request, mut market) = (self.request, self.market());
         // Without an order among the sub-goals, kept steps are scheduled anew with the rest. With one, each wave of lots is
         // scheduled after the steps before it.
@@ -160,8 +175,8 @@ impl<'a> Attempts<'a> {
             && depths(&request.subgoals).iter().all(|&depth| depth == 0)
             && (request.is_online || request.subgoals.iter().all(|subgoal| subgoal.lasting))
         {
-            let lots = Vec::from_iter(market.wanted());
-            market.schedule_lots(&lots, &lots, &request.kept, countdown).await;
+            let lots = Vec::from_iter(market.task.wanted());
+            tender::hold(&mut market, &lots, &lots, &request.kept, countdown).await;
             method = Method::Sequential;
         }
         if keep && !market.is_scheduled {
@@ -175,18 +190,15 @@ impl<'a> Attempts<'a> {
         let sold = market.sell_all(if protected { &[] } else { &self.failed }, reached, method).await;
         self.has_scheduled = market.is_scheduled;
         let mut complete = true;
-        for (lot, book) in market.books.iter().enumerate().take(self.lots.len()).rev() {
-            match &book.left_out {
-                Some(LeftOut { why, proved: true }) if sold.is_err() => {
-                    let whole = market.refute_subgoal(&self.lots[lot]);
-                    return Err(NoAllocation::Infeasible(whole.unwrap_or_else(|| why.clone())));
-                }
-                Some(left_out) if left_out.proved => drop(self.dropped.insert(lot, left_out.clone())),
-                Some(left_out) => {
-                    complete = false;
-                    self.fail(lot, &left_out.why);
-                }
-                None => {}
+        for (&lot, left_out) in market.task.left_out.range(..self.lots.len()).rev() {
+            if !left_out.proved {
+                complete = false;
+                self.fail(lot, &left_out.why);
+            } else if sold.is_err() {
+                let whole = market.prover().refute_subgoal(&self.lots[lot]);
+                return Err(NoAllocation::Infeasible(whole.unwrap_or_else(|| left_out.why.clone())));
+            } else {
+                self.dropped.insert(lot, left_out.clone());
             }
         }
         if sold.is_err() {
@@ -203,24 +215,21 @@ impl<'a> Attempts<'a> {
         let mut draft = market.draft.clone();
         // Recharging for later work is not needless.
         if draft.state.values.is_empty() && !market.is_scheduled {
-            draft = market.without_needless_steps(draft);
+            draft = without_needless_steps(&market.task, draft);
         }
-        match market.schedule(draft, if market.joint { Origin::Joint } else { Origin::Robots }) {
-            Ok(scheduled) if complete => return Ok(Some((market, scheduled))),
-            Ok(scheduled) => {
-                if self
-                    .partial
-                    .as_ref()
-                    .is_none_or(|(best, _)| best.wanted().count() < market.wanted().count())
-                {
-                    self.partial = Some((market, scheduled));
+        match Plan::new(&market.task, draft, if market.joint { Origin::Joint } else { Origin::Robots }) {
+            Ok(plan) if complete => return Ok(Some(Sold { market, plan })),
+            Ok(plan) => {
+                let reached = |market: &Market<'_>| market.task.wanted().count();
+                if self.partial.as_ref().is_none_or(|best| reached(&best.market) < reached(&market)) {
+                    self.partial = Some(Sold { market, plan });
                 }
             }
-            Err(unscheduled) => {
-                for &lot in unscheduled.lots.range(..self.lots.len()) {
+            Err(invalid) => {
+                for &lot in invalid.lots.range(..self.lots.len()) {
                     self.fail(lot, "");
                 }
-                self.why = unscheduled.why;
+                self.why = invalid.why;
             }
         }
         Ok(None)
@@ -237,34 +246,39 @@ impl<'a> Attempts<'a> {
         &mut self,
         small: bool,
         countdown: Countdown,
-    ) -> Result<Option<(Market<'a>, Scheduled)>, NoAllocation> {
+    ) -> Result<Option<Sold<'a>>, NoAllocation> {
         let (request, market) = (self.request, self.market());
         let all_or_nothing = request.scope == Scope::Everything;
-        let proof = (!request.ma_pddl).then(|| market.refute_together(market.lasting().collect())).flatten();
+        let proof = (!request.ma_pddl)
+            .then(|| market.prover().refute_together(market.task.lasting().collect()))
+            .flatten();
         let result = match proof {
             Some(why) => Err(NoAllocation::Infeasible(why)),
             None if !request.is_unconstrained() => {
                 return self.attempt(false, Reached::Protected, Method::Sequential).await;
             }
-            None if !small && market.joint_task(&market.final_goal().goal, INSTANCES).is_none() => {
+            None if !small
+                && market.prover().joint_task(&market.task.final_goal().goal, INSTANCES).is_none() =>
+            {
                 return Ok(None);
             }
             None => {
                 self.exchange.enter(Stage::Planning).await;
                 let left = countdown.left().unwrap_or(Duration::MAX);
                 let most = if self.partial.is_some() { WITH_A_PLAN } else { Duration::MAX };
-                market.plan_jointly(if all_or_nothing { left } else { most.min(left / 2) }, None)
+                let time = if all_or_nothing { left } else { most.min(left / 2) };
+                optimise::plan_jointly(&market.task, Countdown::from(time))
             }
         };
         match result {
-            Ok(scheduled) => return Ok(Some((market, scheduled))),
+            Ok(plan) => return Ok(Some(Sold { market, plan })),
             Err(NoAllocation::Infeasible(why)) if all_or_nothing => {
                 return Err(NoAllocation::Infeasible(why));
             }
             Err(NoAllocation::Infeasible(why)) => {
-                let books = self.partial.iter_mut().flat_map(|(market, _)| &mut market.books);
-                if let Some(first) = books.filter_map(|book| book.left_out.as_mut()).find(|left| !left.proved)
-                {
+                let mut left_out =
+                    self.partial.iter_mut().flat_map(|sold| sold.market.task.left_out.values_mut());
+                if let Some(first) = left_out.find(|left| !left.proved) {
                     *first = LeftOut { why, proved: true };
                 }
             }

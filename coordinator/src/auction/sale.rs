@@ -7,6 +7,7 @@ use lamma_planner::Countdown;
 
 use super::exchange::Stage;
 use super::market::{Book, Market, View};
+use super::tender;
 use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
 use crate::plan::lots::{Lot, depths};
@@ -15,7 +16,7 @@ use crate::plan::trace::Trace;
 use crate::proof::relaxation::is_unreachable;
 
 /// Lots that are assigned together: the table of estimates grows with the square.
-const MOST_AT_ONCE: usize = 2_000;
+const MOST_AT_ONCE: usize = 1_000;
 
 /// The attempt has ended early, since a lot is left out and all are needed.
 pub(super) struct Unsold;
@@ -46,23 +47,26 @@ impl Market<'_> {
         method: Method,
     ) -> Result<(), Unsold> {
         let subgoals = &self.request.subgoals;
-        let kept = Trace::new(self.model, subgoals, &self.lots, &self.draft.steps).achievers;
+        let kept = Trace::new(self.model, subgoals, &self.task.lots, &self.draft.steps).achievers;
         let depths = depths(subgoals);
         let deepest = depths.iter().copied().max().unwrap_or(0);
         for depth in 0..=deepest {
             let due = |&lot: &usize| {
-                depths[self.lots[lot].subgoal] == depth && kept.get(lot).is_none_or(Option::is_none)
+                depths[self.task.lots[lot].subgoal] == depth && kept.get(lot).is_none_or(Option::is_none)
             };
-            let mut wave: Vec<usize> = self.wanted().filter(due).collect();
-            wave.retain(|&lot| self.may_start(lot) && !self.lots[lot].holds(self.model, &self.draft.state));
+            let mut wave: Vec<usize> = self.task.wanted().filter(due).collect();
+            wave.retain(|&lot| {
+                self.may_start(lot) && !self.task.lots[lot].holds(self.model, &self.draft.state)
+            });
             if let Method::Scheduled(countdown) = method
                 && !wave.is_empty()
             {
-                let staying = self.lasting().filter(|_| depth == deepest);
+                let staying = self.task.lasting().filter(|_| depth == deepest);
                 let ending: Vec<usize> = wave.iter().copied().chain(staying).collect();
-                self.schedule_lots(&wave, &ending, &[], countdown).await;
+                tender::hold(self, &wave, &ending, &[], countdown).await;
                 wave.retain(|&lot| {
-                    self.books[lot].left_out.is_none() && !self.lots[lot].holds(self.model, &self.draft.state)
+                    !self.task.left_out.contains_key(&lot)
+                        && !self.task.lots[lot].holds(self.model, &self.draft.state)
                 });
             }
             for &lot in first.iter().filter(|lot| wave.contains(lot)) {
@@ -72,7 +76,7 @@ impl Market<'_> {
             // Where a robot shall be in the end is seen to after its other work.
             let (work, own): (Vec<usize>, Vec<usize>) = wave
                 .iter()
-                .partition(|&&lot| self.model.members_in(&self.lots[lot].objects).next().is_none());
+                .partition(|&&lot| self.model.members_in(&self.task.lots[lot].objects).next().is_none());
             for lots in work.chunks(MOST_AT_ONCE).chain(own.chunks(MOST_AT_ONCE)) {
                 self.sell_wave(lots, reached).await?;
             }
@@ -85,23 +89,18 @@ impl Market<'_> {
     }
 
     fn undone(&self) -> Option<usize> {
-        self.lasting().find(|&lot| !self.lots[lot].holds(self.model, &self.draft.state))
+        self.task.lasting().find(|&lot| !self.task.lots[lot].holds(self.model, &self.draft.state))
     }
 
     /// Leaves out a lot that is to follow one that is left out.
     fn may_start(&mut self, lot: usize) -> bool {
-        let after = &self.request.subgoals[self.lots[lot].subgoal].after;
-        let mut earlier =
-            self.lots.iter().zip(&self.books).filter(|(other, _)| after.contains(&other.subgoal));
-        let blocked = earlier.find_map(|(other, book)| {
-            let proved = book.left_out.as_ref()?.proved;
-            Some(LeftOut {
-                why: format!("{} must wait for {}", self.text(&self.lots[lot]), self.text(other)),
-                proved,
-            })
-        });
-        self.books[lot].left_out = blocked;
-        self.books[lot].left_out.is_none()
+        let after = &self.request.subgoals[self.task.lots[lot].subgoal].after;
+        let task = &mut self.task;
+        let earlier = task.left_out.iter().find(|(other, _)| after.contains(&task.lots[**other].subgoal));
+        let Some((&other, &LeftOut { proved, .. })) = earlier else { return true };
+        let why = format!("{} must wait for {}", task.text(&task.lots[lot]), task.text(&task.lots[other]));
+        task.left_out.insert(lot, LeftOut { why, proved });
+        false
     }
 
     async fn sell_wave(&mut self, lots: &[usize], reached: Reached) -> Result<(), Unsold> {
@@ -122,7 +121,7 @@ impl Market<'_> {
             for &lot in solo[..urgent].iter().chain(&shared) {
                 self.sell(lot, reached).await?;
             }
-            let slots = self.route(&solo[urgent..]);
+            let slots = self.assign(&solo[urgent..]);
             let routed: BTreeSet<usize> = slots.iter().map(|slot| slot.job).collect();
             let moved = self.draft.steps[surveyed..].iter().map(|step| step.agent).collect();
             rest = self.award_slots(&slots, moved).await;
@@ -136,14 +135,17 @@ impl Market<'_> {
 
     /// Awards one lot, or leaves it out.
     async fn sell(&mut self, index: usize, reached: Reached) -> Result<(), Unsold> {
-        let mut lot = self.lots[index].clone();
+        let mut lot = self.task.lots[index].clone();
         let left_out = loop {
             let trial = match self.offer_to_named(index, &lot).await {
                 Ok(trial) => trial,
                 Err(left_out) => break left_out,
             };
-            let protected =
-                self.lasting().filter(|_| reached == Reached::Protected).map(|other| &self.lots[other]);
+            let protected = self
+                .task
+                .lasting()
+                .filter(|_| reached == Reached::Protected)
+                .map(|other| &self.task.lots[other]);
             let undone = |other: &&Lot| {
                 other.holds(self.model, &self.draft.state) && !other.holds(self.model, &trial.state)
             };
@@ -156,18 +158,20 @@ impl Market<'_> {
             }
             lot = Lot::all([&lot].into_iter().chain(undone));
         };
-        self.books[index].left_out = Some(left_out);
-        if self.request.scope == Scope::Everything || self.cancel.load(Ordering::Relaxed) {
+        self.task.left_out.insert(index, left_out);
+        if self.request.scope == Scope::Everything || self.task.cancel.load(Ordering::Relaxed) {
             return Err(Unsold);
         }
         // Some of its facts may be reachable all the same.
-        for part in
-            self.lots[index].split(self.model).into_iter().filter(|_| self.request.scope == Scope::BestEffort)
+        for part in self.task.lots[index]
+            .split(self.model)
+            .into_iter()
+            .filter(|_| self.request.scope == Scope::BestEffort)
         {
-            if self.refute_quickly(&part).is_none() {
-                self.lots.push(part);
+            if self.prover().refute_quickly(&part).is_none() {
+                self.task.lots.push(part);
                 self.books.push(Book::default());
-                Box::pin(self.sell(self.lots.len() - 1, Reached::Protected)).await?;
+                Box::pin(self.sell(self.task.lots.len() - 1, Reached::Protected)).await?;
             }
         }
         Ok(())
@@ -182,14 +186,16 @@ impl Market<'_> {
     async fn offer_to_named(&mut self, index: usize, lot: &Lot) -> Result<Draft, LeftOut> {
         let offer = self.offer(index, lot).await;
         let unproved = offer.as_ref().is_err_and(|left_out| !left_out.proved);
-        let Some(named) = unproved.then(|| self.named.remove(&lot.subgoal)).flatten() else { return offer };
+        let Some(named) = unproved.then(|| self.task.named.remove(&lot.subgoal)).flatten() else {
+            return offer;
+        };
         let trial = self.offer(index, lot).await?;
         let lacking =
             trial.acts().find(|act| !named.iter().any(|&m| self.model.team.members[m].can(&act.action)));
         let why = lacking.map_or("it alone", |act| act.action.as_str());
         let names: Vec<&str> = named.iter().map(|&member| self.model.name(member).as_str()).collect();
         let text = &self.request.subgoals[lot.subgoal].text;
-        self.notes.push(format!(
+        self.task.notes.push(format!(
             "\"{text}\" was meant for {}, who cannot do {why}: others do it",
             names.join(" and ")
         ));
@@ -203,26 +209,28 @@ impl Market<'_> {
         }
         let unproved = |why| LeftOut { why, proved: false };
         let proved = |why| LeftOut { why, proved: true };
-        let own = self.lots[index].clone();
+        let own = self.task.lots[index].clone();
         if self.request.scope == Scope::KeptOnly {
             return Err(unproved(format!(
                 "{} is not planned again under this recovery policy",
-                self.text(&own)
+                self.task.text(&own)
             )));
         }
-        if let Some(member) = self.absent_in(&own)
+        if let Some(member) = self.task.absent_in(&own)
             && is_unreachable(self.model, &self.focus, &own.goal, &self.request.available)
         {
             return Err(proved(format!(
                 "{} is the own goal of {}, which is lost",
-                self.text(&own),
+                self.task.text(&own),
                 self.model.name(member)
             )));
         }
         if let Some(trial) = self.open_call(index, lot, View::Focused).await {
             return Ok(trial);
         }
-        self.refute_quickly(&own).map(proved).map_or(Ok(()), Err)?;
+        if let Some(why) = self.prover().refute_quickly(&own) {
+            return Err(proved(why));
+        }
         if let Some(trial) = self.offer_to_coalition(lot, View::Focused).await {
             return Ok(trial);
         }
@@ -237,12 +245,14 @@ impl Market<'_> {
         }
         // For MA-PDDL the joint search comes next, and proves what can be proved.
         let searched = !self.request.ma_pddl || self.request.scope == Scope::BestEffort;
-        searched.then(|| self.refute(&own)).flatten().map(proved).map_or(Ok(()), Err)?;
+        if searched && let Some(why) = self.prover().refute(&own) {
+            return Err(proved(why));
+        }
         let advice = &self.request.subgoals[lot.subgoal].advice;
         Err(unproved(if self.request.rule == AllocationRule::AsAdvised && !advice.is_empty() {
-            format!("{} was given to {}, and they cannot do it", self.text(&own), advice.join(" and "))
+            format!("{} was given to {}, and they cannot do it", self.task.text(&own), advice.join(" and "))
         } else {
-            format!("no plan was found for {}", self.text(&own))
+            format!("no plan was found for {}", self.task.text(&own))
         }))
     }
 

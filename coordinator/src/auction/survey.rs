@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
 
+use super::assignment::{Assignment, Estimate, Slot, Start};
 use super::classes::{Own, numbered, own_states};
 use super::market::{Market, View};
-use super::routing::{Problem, Slot, Way};
 use crate::plan::lots::Lot;
 
 /// Up to so many bids, everybody is asked.
@@ -24,7 +24,7 @@ impl Market<'_> {
         let own = own_states(self.model, &state);
         let twin = numbered(self.classes.class.iter().zip(&own));
         let distinct: BTreeSet<usize> = self.request.available.iter().map(|&m| twin[m]).collect();
-        let small = self.lots.len() * distinct.len() <= SMALL;
+        let small = self.task.lots.len() * distinct.len() <= SMALL;
         for (round, most) in ROUNDS.into_iter().enumerate().take(if small { 1 } else { ROUNDS.len() }) {
             let mut calls: Vec<(usize, usize)> = Vec::new();
             for (turn, &lot) in lots.iter().enumerate() {
@@ -54,10 +54,10 @@ impl Market<'_> {
                 );
             }
             let asked: Vec<(usize, &Lot)> =
-                calls.iter().map(|&(member, lot)| (member, &self.lots[lot])).collect();
+                calls.iter().map(|&(member, lot)| (member, &self.task.lots[lot])).collect();
             let bids = self.ask(&asked, &state, View::Focused).await;
             for ((member, index), bid) in calls.into_iter().zip(bids) {
-                let lot = self.lots[index].clone();
+                let lot = self.task.lots[index].clone();
                 if let Some(trial) = self.enter(index, &lot, member, bid) {
                     let profile = self.profile(&lot, &state, member, &trial);
                     self.books[index].profiles.push(profile);
@@ -71,8 +71,8 @@ impl Market<'_> {
 
     /// Who is asked for a lot, and whether that is because it is about these robots themselves.
     fn candidates(&self, lot: usize) -> (Vec<usize>, bool) {
-        let lot = &self.lots[lot];
-        let eligible = self.eligible(lot.subgoal);
+        let lot = &self.task.lots[lot];
+        let eligible = self.task.eligible(lot.subgoal);
         let named: Vec<usize> =
             self.model.members_in(&lot.objects).filter(|m| eligible.contains(m)).collect();
         if named.is_empty() { (eligible, false) } else { (named, true) }
@@ -110,7 +110,7 @@ impl Market<'_> {
     }
 
     /// Who should do which of these lots when, by the estimates. A slot's job is a lot, and its robot a member.
-    pub fn route(&mut self, lots: &[usize]) -> Vec<Slot> {
+    pub fn assign(&mut self, lots: &[usize]) -> Vec<Slot> {
         let own = own_states(self.model, &self.draft.state);
         let mut jobs = Vec::with_capacity(lots.len());
         let mut first_way = 0;
@@ -137,13 +137,17 @@ impl Market<'_> {
             own.iter().map(|o| &o.facts).chain(profiles().map(|p| &p.exit)).collect();
         let number = numbered(&situations);
         let distinct: BTreeMap<usize, &Vec<GroundAtom>> = number.iter().copied().zip(situations).collect();
-        let ways = profiles().zip(&number[own.len()..]).map(|(profile, &exit)| Way {
+        let ways = profiles().zip(&number[own.len()..]).map(|(profile, &exit)| Estimate {
+            cost: profile.cost,
             times: distinct.values().map(|own| self.classes.estimate(profile, own) as f32).collect(),
             exit,
         });
-        let ways = ways.collect();
-        let robots = (0..own.len()).map(|member| (self.draft.free(member), number[member])).collect();
-        let slots = Problem { robots, jobs, ways }.solve();
+        let estimates = ways.collect();
+        let robots = (0..own.len())
+            .map(|member| Start { ready: self.draft.free(member), situation: number[member] })
+            .collect();
+        let slots = Assignment { robots, jobs, estimates, time_price: self.model.objective.time }
+            .solve(self.task.cancel);
         slots.into_iter().map(|slot| Slot { job: lots[slot.job], ..slot }).collect()
     }
 }

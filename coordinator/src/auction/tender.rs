@@ -43,78 +43,81 @@ struct Tender<'a, 'm> {
     asked: BTreeSet<usize>,
 }
 
-impl Market<'_> {
-    /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
-    /// `ending` lots state are part of it. Says whether that worked; lots may be left open all the same.
-    pub async fn schedule_lots(
-        &mut self,
-        lots: &[usize],
-        ending: &[usize],
-        kept: &[KeptStep],
-        countdown: Countdown,
-    ) -> bool {
-        let state = self.draft.state.clone();
-        let Some(analysis) = Analysis::new(self.request, self.model, &state, &self.lots) else {
-            return false;
-        };
-        let open = lots.iter().filter(|&&lot| self.absent_in(&self.lots[lot]).is_none()).filter_map(|&lot| {
-            Some((lot, analysis.goal(&self.lots[lot], &self.eligible(self.lots[lot].subgoal))?))
-        });
-        let (lots, goals): (Vec<usize>, Vec<Goal>) =
-            open.filter(|(_, goal)| !goal.lot.holds(self.model, &state)).unzip();
-        let catalogue = Catalogue::new(&analysis, &goals);
-        let (unfit, central, asked) = Default::default();
-        let mut tender = Tender {
-            market: self,
-            catalogue,
-            books: vec![Book::default(); lots.len()],
-            unfit,
-            central,
-            asked,
-        };
-        if !tender.collect(kept).await {
-            return false;
+/// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
+/// `ending` lots state are part of it. Says whether that worked; lots may be left open all the same.
+pub(super) async fn hold(
+    market: &mut Market<'_>,
+    lots: &[usize],
+    ending: &[usize],
+    kept: &[KeptStep],
+    countdown: Countdown,
+) -> bool {
+    let (task, request, model, state) =
+        (&market.task, market.request, market.model, market.draft.state.clone());
+    let Some(analysis) = Analysis::new(request, model, &state, &task.lots) else { return false };
+    let goal = |&index: &usize| {
+        let lot = Some(&task.lots[index]).filter(|lot| task.absent_in(lot).is_none())?;
+        let goal = analysis.goal(lot, &task.eligible(lot.subgoal))?;
+        (!goal.lot.holds(model, &state)).then_some((index, goal))
+    };
+    let (lots, goals): (Vec<usize>, Vec<Goal>) = lots.iter().filter_map(goal).unzip();
+    let mut tender = Tender {
+        market,
+        catalogue: Catalogue::new(&analysis, &goals),
+        books: vec![Book::default(); lots.len()],
+        unfit: BTreeSet::new(),
+        central: BTreeSet::new(),
+        asked: BTreeSet::new(),
+    };
+    if !tender.collect(kept).await {
+        return false;
+    }
+    market.exchange.enter(Stage::Planning).await;
+    let frame = tender.frame(&lots, ending);
+    let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
+    let budget = Budget {
+        factor: bought * if kept.is_empty() { 1.0 } else { REPAIR },
+        is_online: request.is_online,
+        countdown: countdown.left().map_or(countdown, |left| Countdown::from(left / 2)),
+        cancel: task.cancel,
+    };
+    let Some(solution) = solve(&mut tender.catalogue, &frame, budget) else { return false };
+    let Some(trial) = market.draft.trial(model, &solution.acts) else { return false };
+    let is_confirmed = tender.confirm(&solution).await;
+    for (&lot, book) in lots.iter().zip(tender.awarded(&solution)) {
+        market.books[lot] = book;
+    }
+    if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
+        for lot in solution.left_out.iter().map(|&job| lots[job]) {
+            let text = market.task.text(&market.task.lots[lot]);
+            let why = format!("no schedule was found in which {text} is in time");
+            market.task.left_out.insert(lot, LeftOut { why, proved: false });
         }
-        self.exchange.enter(Stage::Planning).await;
-        let frame = tender.frame(&lots, ending);
-        let bought =
-            self.request.improvement.as_ref().and_then(|limits| limits.time).map(|time| time.as_secs_f64());
-        let factor = bought.unwrap_or(1.0).max(1.0) * if kept.is_empty() { 1.0 } else { REPAIR };
-        let countdown = countdown.left().map_or(countdown, |left| Countdown::from(left / 2));
-        let budget = Budget { factor, is_online: self.request.is_online, countdown, cancel: self.cancel };
-        let Some(solution) = solve(&mut tender.catalogue, &frame, budget) else { return false };
-        let Some(trial) = self.draft.trial(self.model, &solution.acts) else { return false };
-        let is_confirmed = tender.confirm(&solution).await;
-        let (mut books, included_in) = (tender.books, tender.catalogue.included_in);
+    }
+    market.has_traffic = analysis.map.has_traffic();
+    market.joint |= !is_confirmed;
+    market.is_scheduled = true;
+    market.scheduled_steps += trial.steps.len();
+    market.draft.append(trial);
+    true
+}
+
+impl Tender<'_, '_> {
+    /// The books with their winners. A job that another includes is won with it.
+    fn awarded(self, solution: &Solution) -> Vec<Book> {
+        let (mut books, included_in) = (self.books, &self.catalogue.included_in);
         for (id, robot) in &solution.tasks {
             let book = &mut books[id.job];
-            book.winners.extend((!book.is_kept).then_some(analysis.members[*robot]));
+            book.winners.extend((!book.is_kept).then_some(self.catalogue.analysis.members[*robot]));
         }
         for job in 0..books.len() {
             let whole =
                 std::iter::successors(included_in[job], |&other| included_in[other]).take(books.len()).last();
             books[job].winners = books[whole.unwrap_or(job)].winners.clone();
         }
-        for &job in solution
-            .left_out
-            .iter()
-            .filter(|_| self.request.scope == Scope::BestEffort && !self.model.timing.literals.is_empty())
-        {
-            let why =
-                format!("no schedule was found in which {} is in time", self.text(&self.lots[lots[job]]));
-            books[job].left_out = Some(LeftOut { why, proved: false });
-        }
-        lots.into_iter().zip(books).for_each(|(lot, book)| self.books[lot] = book);
-        self.joint |= !is_confirmed;
-        self.is_scheduled = true;
-        self.scheduled_steps += trial.steps.len();
-        self.has_traffic = analysis.map.has_traffic();
-        self.draft.append(trial);
-        true
+        books
     }
-}
 
-impl Tender<'_, '_> {
     /// Finds recipes for the jobs. Says whether the scheduler suits them.
     async fn collect(&mut self, kept: &[KeptStep]) -> bool {
         let mut chains = self.catalogue.kept_chains(kept);
@@ -275,12 +278,15 @@ impl Tender<'_, '_> {
         let mut problem = excerpt.problem.clone();
         problem.init.extend(skills.into_iter().map(Init::Fact));
         problem.metric = minimise_time(&mut domain);
-        let grounding =
-            GroundLimits { instances: INSTANCES, cancel: Some(market.cancel), ..GroundLimits::default() };
+        let grounding = GroundLimits {
+            instances: INSTANCES,
+            cancel: Some(market.task.cancel),
+            ..GroundLimits::default()
+        };
         let Ok(task) = lamma_planner::ground(&domain, &problem, &grounding) else { return };
         let limits = Limits { expansions: Some(market.expansions), ..Limits::default() };
         if let Outcome::Found(plan) =
-            lamma_planner::solve(&task, &SearchOptions::default(), &limits, market.cancel)
+            lamma_planner::solve(&task, &SearchOptions::default(), &limits, market.task.cancel)
             && let Some(chain) = Chain::of(analysis, &excerpt, &self.catalogue.goals[job], &plan.acts)
         {
             self.central.insert(job);
@@ -291,7 +297,7 @@ impl Tender<'_, '_> {
     fn frame(&mut self, lots: &[usize], ending: &[usize]) -> Frame {
         let (market, analysis) = (self.market, self.catalogue.analysis);
         let mut ends = vec![None; analysis.members.len()];
-        for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.lots[lot])) {
+        for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.task.lots[lot])) {
             // One that is out of reach, or taken, is left to the sale of its lot, which says why.
             let is_taken = analysis.map.room.contains_key(&place) && ends.contains(&Some(place));
             if !is_taken && self.catalogue.can_go(robot, place) {
@@ -300,11 +306,11 @@ impl Tender<'_, '_> {
         }
         let (request, deadlines) = (market.request, crate::mission::bans::deadlines(&market.request.bans));
         let deadline = |&lot: &usize| {
-            let goal = &request.subgoals[market.lots[lot].subgoal].goal;
+            let goal = &request.subgoals[market.task.lots[lot].subgoal].goal;
             let own = deadlines.iter().filter(|(_, due)| due == goal);
             own.map(|(time, _)| ((time - request.now) * TICKS) as Time).min()
         };
-        let ending = Vec::from_iter(ending.iter().map(|&lot| &market.lots[lot]));
+        let ending = Vec::from_iter(ending.iter().map(|&lot| &market.task.lots[lot]));
         Frame {
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request.is_online),
             ready: analysis

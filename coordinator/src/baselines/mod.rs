@@ -1,4 +1,5 @@
 //! Where a language model does the work of a planner, for comparison.
 
-pub(crate) mod waiting;
+pub(crate) mod combiner;
+pub(crate) mod merge;
 pub(crate) mod written;

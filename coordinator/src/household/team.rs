@@ -7,6 +7,7 @@ use lamma_domains::robots::{SKILLS, actions_of};
 use lamma_domains::world::WorldSetup;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
+use lamma_planner::MakespanLimits;
 use lamma_planner::travel::Travel;
 
 use crate::team::{Member, Relaxation, Team};
@@ -102,4 +103,14 @@ fn hands(world: &WorldSetup) -> Relaxation {
         facts: Vec::new(),
         kept: vec![Name::new("hand-free")],
     }
+}
+
+/// Work on a household's shorter plan, before anybody moves: some tenths of a second.
+const HOUSEHOLD_WORK: u64 = 16_000_000;
+
+/// What may be spent on a shorter plan for a household. No clock is asked, so that the same input gives the same plan on
+/// every machine.
+pub fn household_limits() -> MakespanLimits {
+    let conflicts = 48_000;
+    MakespanLimits { conflicts, size: 1_000_000, shortest_work: HOUSEHOLD_WORK, ..MakespanLimits::default() }
 }

@@ -1,4 +1,4 @@
-//! The questions that a coordinator has for a language model.
+//! The owner of the language model.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;

@@ -1,4 +1,5 @@
 //! What a language model is asked, in any world.
 
 pub(crate) mod author;
+pub(crate) mod question;
 pub(crate) mod world;

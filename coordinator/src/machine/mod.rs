@@ -37,7 +37,7 @@ use lamma_protocol::{AgentId, Input, JobId, Output, Revision, Tick};
 
 use crate::fleet::Fleet;
 use crate::fleet::patience::Patience;
-use crate::job::CoordinatorDone;
+use crate::language::question::Reply;
 use crate::machine::phase::Phase;
 use crate::machine::state::MissionState;
 use crate::machine::work::{Done, WorkDone};
@@ -280,26 +280,19 @@ impl Coordinator {
         }
     }
 
-    pub(crate) fn done(&mut self, job: JobId, done: CoordinatorDone) {
+    pub(crate) fn done(&mut self, job: JobId, done: Reply) {
         match (&self.phase, done) {
-            (Phase::Decomposing(id), CoordinatorDone::Understood(understood)) if *id == job => {
+            (Phase::Decomposing(id), Reply::Understood(understood)) if *id == job => {
                 self.understood(*understood);
             }
 
-            (Phase::Combining(id, _), CoordinatorDone::Combined(plan)) if *id == job => self.combined(plan),
+            (Phase::Combining(id, _), Reply::Combined(plan)) if *id == job => self.combined(plan),
 
-            (Phase::Writing(id, _), CoordinatorDone::Written(plan)) if *id == job => {
+            (Phase::Writing(id, _), Reply::Written(plan)) if *id == job => {
                 self.plan_written(plan.map(|plan| *plan));
             }
             // The answer to a question that is no longer asked.
-            (
-                _,
-                CoordinatorDone::Understood(_)
-                | CoordinatorDone::Allocated(_)
-                | CoordinatorDone::Combined(_)
-                | CoordinatorDone::PlannedJointly(_)
-                | CoordinatorDone::Written(_),
-            ) => {}
+            (_, Reply::Understood(_) | Reply::Combined(_) | Reply::Written(_)) => {}
         }
     }
 }
@@ -323,7 +316,7 @@ impl Coordinator {
                 }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }
-            Input::Done(job, WorkDone(Done::Job(done))) => self.done(job, done),
+            Input::Done(job, WorkDone(Done::Replied(done))) => self.done(job, done),
             Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
             // Only a standing team asks for it, and takes the answer itself.
             Input::Done(_, WorkDone(Done::Alone(_))) => {}

@@ -8,7 +8,7 @@ use lamma_protocol::message::{Directive, Event, EventKind, Grant, Order, Outcome
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, JobId, Output, SaidToEach, Tick};
 
-use crate::job::CoordinatorJob;
+use crate::language::question::Question;
 use crate::machine::Coordinator;
 use crate::mission::result::{FaultResult, OutcomeKind};
 use crate::plan::allocation::Allocation;
@@ -160,8 +160,8 @@ impl Coordinator {
         self.outbox.outputs.push_back(Payload::Directive(agent, directive).publish());
     }
 
-    pub(crate) fn spawn(&mut self, job: CoordinatorJob) -> JobId {
-        self.hand_out(Task::Job(job))
+    pub(crate) fn spawn(&mut self, job: Question) -> JobId {
+        self.hand_out(Task::Ask(job))
     }
 
     pub(crate) fn hand_out(&mut self, task: Task) -> JobId {

@@ -1,186 +1,105 @@
-//! Planning for the whole team at once: the way of tasks that come as PDDL, with no sentence to divide.
-//!
-//! The team is searched for as one actor, the plan is explained on the plain semantics, and what is left of its
-//! order becomes gates. (CoDMAP 2015 calls this the centralised track; who acts is part of each action.)
+//! Heuristic search for the whole team as one actor. (CoDMAP 2015 calls this the centralised track.)
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
-use std::time::Duration;
+use lamma_bidding::internal::price;
+use lamma_bidding::schema::minimise_time;
+use lamma_planner::{Countdown, GroundLimits, Limits, Outcome, SearchOptions};
 
-use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_planner::interpreter::{Interpreter, WorldState};
-use lamma_planner::partial_order::{PartialOrder, deorder};
-use lamma_planner::{Countdown, Limits, MakespanLimits, Outcome, Plan, SearchOptions, Task};
-use lamma_protocol::StepIndex;
-
-use crate::plan::allocation::{Allocation, NoAllocation, PackageSpec};
-use crate::plan::team_plan::{PackageEnd, TeamPlan, team_plan};
+use super::space::Space;
+use super::temporal::{self, MEMORY};
+use super::{Optimiser, Proposal};
+use crate::mission::result::Origin;
+use crate::plan::Plan;
+use crate::plan::allocation::NoAllocation;
+use crate::plan::draft::Draft;
+use crate::plan::task::Task;
 use crate::proof::bound::JointTask;
 use crate::proof::reason::{Obstacles, why_infeasible, with_causes};
-use crate::team::Team;
+use crate::team::problem::joint_problem;
 
-/// Memory that a search may use: what a small host has left beside the team.
-pub(crate) const MEMORY: usize = 3 << 30;
-/// Bounds of each search for a reason: without one, "infeasible" is still true.
+/// The limit of each search for a reason: without one, "infeasible" is still true.
 const REASON_EXPANSIONS: u64 = 20_000;
+/// What one search may cost as a second opinion: operators times expanded states.
+const SECOND_OPINION: u64 = 20_000_000;
+/// A temporal or numeric task gets one up to so many operators, with so many expanded states.
+const TIMED_OPERATORS: usize = 150;
+const TIMED_EXPANSIONS: u64 = 50_000;
 
-/// What there is to plan.
-#[derive(Clone, Debug)]
-pub struct JointInput {
-    /// The team.
-    pub team: Arc<Team>,
-    /// Members that are alive, by index.
-    pub available: Vec<usize>,
-    /// What holds now.
-    pub facts: BTreeSet<GroundAtom>,
-    /// What shall hold at the end.
-    pub goal: Condition,
-    /// How long the search may take, in milliseconds.
-    pub time_ms: u64,
-    /// What may be spent on a shorter schedule and a better bound after that.
-    pub makespan: MakespanLimits,
+/// A second opinion on the robots' plan.
+pub(super) struct JointSearch;
+
+/// Whether the classical planner suits, with each step's cost or duration as its length.
+fn is_sequential(space: &Space<'_>) -> bool {
+    let model = space.task.model;
+    space.has_separable_parts() || model.timing.is_empty() && !model.objective.is_makespan()
 }
 
-/// The team's plan and what is known about it.
-#[derive(Clone, Debug, PartialEq)]
-pub struct JointPlan {
-    /// The plan, ready to be handed out.
-    pub plan: TeamPlan,
-    /// Who takes part, and the bound.
-    pub allocation: Allocation,
-    /// What holds at its end.
-    pub end: BTreeSet<GroundAtom>,
-}
-
-/// Plans. The same input gives the same plan, unless the time runs out.
-pub fn plan_jointly(input: &JointInput, cancel: &AtomicBool) -> Result<JointPlan, NoAllocation> {
-    let team = &input.team;
-    let gave_up = |why: &dyn std::fmt::Display| NoAllocation::GaveUp(why.to_string());
-    let joint = JointTask::new(team, &input.available, &input.facts, &input.goal).map_err(|e| gave_up(&e))?;
-    let countdown = Countdown::from(Duration::from_millis(input.time_ms));
-    let plan = search(input, &joint.task, countdown, cancel)?;
-    let interpreter = team.interpreter().map_err(|e| gave_up(&e))?;
-    let order = explain(input, &interpreter, &plan).map_err(|why| gave_up(&why))?;
-    let steps = order.makespan() as u32;
-    let limits = within(&input.makespan, joint.task.operators.len(), steps, countdown);
-    let (order, bound) = improve(input, &interpreter, &joint, &plan, order, &limits, cancel);
-    Ok(handed_out(input, &interpreter, &order, f64::from(bound)))
-}
-
-/// What a task of so many operators and a plan of so many steps is worth, and no longer than half of what is left: the
-/// plan is still to be carried out.
-fn within(limits: &MakespanLimits, operators: usize, steps: u32, countdown: Countdown) -> MakespanLimits {
-    let time = [limits.time, countdown.left().map(|left| left / 2)].into_iter().flatten().min();
-    MakespanLimits { time, ..limits.worth(operators, steps) }
-}
-
-/// The shortest order found and a proved bound, within the limits.
-fn improve(
-    input: &JointInput,
-    interpreter: &Interpreter,
-    joint: &JointTask,
-    plan: &Plan,
-    order: PartialOrder,
-    limits: &MakespanLimits,
-    cancel: &AtomicBool,
-) -> (PartialOrder, u32) {
-    let floor = joint.floor().unwrap_or(0);
-    // Bounds count steps; where actions take longer or shorter, nothing is known.
-    let unit = order.durations.iter().all(|duration| *duration == 1.0);
-    if !unit || order.steps.is_empty() {
-        return (order, if unit { floor } else { 0 });
+impl Optimiser for JointSearch {
+    fn suits(&self, space: &Space<'_>, _: &Plan) -> bool {
+        let (task, request) = (space.task, space.task.request);
+        let is_timed = !space.is_propositional() && temporal::is_needed(task) && space.has_everybody();
+        let is_small = space.joint.task.operators.len() <= TIMED_OPERATORS || request.extra_time().is_some();
+        request.is_unconstrained() && (is_sequential(space) || is_timed && is_small)
     }
-    let makespan = order.makespan() as u32;
-    if makespan <= floor {
-        return (order, floor);
-    }
-    let Some(found) = joint.improve(plan, makespan, floor, limits, cancel) else {
-        return (order, floor);
-    };
-    let bound = found.lower_bound.unwrap_or(floor).max(floor);
-    let better = found.schedule.and_then(|schedule| {
-        let operators: Vec<_> = schedule.operators().collect();
-        explain(input, interpreter, &joint.task.plan(&operators)).ok()
-    });
-    match better {
-        Some(better) if better.makespan() < order.makespan() => (better, bound),
-        _ => (order, bound),
+
+    fn propose(&self, space: &Space<'_>, plan: &Plan) -> Proposal {
+        let better = if is_sequential(space) {
+            cheapest(space).and_then(|found| space.candidate(&found.acts, plan))
+        } else {
+            let expansions = space.task.request.extra_time().is_none().then_some(TIMED_EXPANSIONS);
+            let found = temporal::search(space.task, space.countdown, expansions).ok();
+            found.map(|found| Plan { origin: plan.origin.max(Origin::Improved), ..found })
+        };
+        Proposal { plan: better, bound: 0 }
     }
 }
 
-fn search(
-    input: &JointInput,
-    task: &Task,
-    countdown: Countdown,
-    cancel: &AtomicBool,
-) -> Result<Plan, NoAllocation> {
-    let limits = Limits { time: countdown.left(), memory_bytes: Some(MEMORY), ..Limits::default() };
-    match lamma_planner::solve(task, &SearchOptions::default(), &limits, cancel) {
-        Outcome::Found(plan) => Ok(plan),
+/// A plan with few steps or, under a metric, with little cost.
+fn cheapest(space: &Space<'_>) -> Option<lamma_planner::Plan> {
+    let (model, cancel) = (space.task.model, space.task.cancel);
+    let expansions = Some(SECOND_OPINION / space.joint.task.operators.len().max(1_000) as u64);
+    let limits = Limits { expansions, time: space.countdown.left(), ..Limits::default() };
+    let mut priced = None;
+    if !model.objective.is_makespan() {
+        let (mut domain, skills) = space.team.joint(&space.members);
+        price(&mut domain, &model.objective.by_name());
+        let mut problem =
+            joint_problem(&space.team, &space.state.facts, &skills, &space.task.final_goal().goal);
+        problem.metric = minimise_time(&mut domain);
+        priced = Some(lamma_planner::ground(&domain, &problem, &limits.for_grounding(cancel)).ok()?);
+    }
+    match lamma_planner::solve(
+        priced.as_ref().unwrap_or(&space.joint.task),
+        &SearchOptions::default(),
+        &limits,
+        cancel,
+    ) {
+        Outcome::Found(plan) => Some(plan),
+        Outcome::Unsolvable(_) | Outcome::GaveUp(_) => None,
+    }
+}
+
+/// The grounded task and a plan for it, where the robots have none.
+pub(super) fn search(task: &Task<'_>, countdown: Countdown) -> Result<(JointTask, Plan), NoAllocation> {
+    let (team, request, goal) = (&*task.model.team, task.request, task.final_goal().goal);
+    let (available, facts) = (&request.available[..], &request.state.facts);
+    let limits = || Limits { time: countdown.left(), memory_bytes: Some(MEMORY), ..Limits::default() };
+    let grounding = GroundLimits { cancel: Some(task.cancel), ..GroundLimits::default() };
+    let joint = JointTask::within(team, available, facts, &goal, &grounding).map_err(NoAllocation::GaveUp)?;
+    match lamma_planner::solve(&joint.task, &SearchOptions::default(), &limits(), task.cancel) {
+        Outcome::Found(found) => {
+            let draft = Draft::of(task.model, &found.acts);
+            let draft = draft.ok_or(NoAllocation::GaveUp("the joint plan is not valid".into()))?;
+            let plan =
+                Plan::new(task, draft, Origin::Joint).map_err(|invalid| NoAllocation::GaveUp(invalid.why))?;
+            Ok((joint, plan))
+        }
         Outcome::GaveUp(why) => Err(NoAllocation::GaveUp(why.to_string())),
-        Outcome::Unsolvable(why) => {
+        Outcome::Unsolvable(proof) => {
             let limits = Limits { expansions: Some(REASON_EXPANSIONS), ..Limits::default() };
-            let obstacles = Obstacles { team: &input.team, available: &input.available };
-            let reason = why_infeasible(obstacles, &input.facts, &input.goal, &limits, cancel);
-            let reason = reason.unwrap_or_else(|| with_causes(obstacles, &input.facts, &input.goal, &why));
+            let obstacles = Obstacles { team, available };
+            let reason = why_infeasible(obstacles, facts, &goal, &limits, task.cancel);
+            let reason = reason.unwrap_or_else(|| with_causes(obstacles, facts, &goal, &proof));
             Err(NoAllocation::Infeasible(format!("the team cannot reach the goal: {reason}")))
         }
-    }
-}
-
-/// Where the plan begins.
-fn start(input: &JointInput) -> WorldState {
-    input.team.state(input.facts.clone())
-}
-
-fn explain(input: &JointInput, interpreter: &Interpreter, plan: &Plan) -> Result<PartialOrder, String> {
-    let steps = input.team.steps(interpreter, plan)?;
-    let goal = interpreter.ground_condition(&input.goal).map_err(|e| e.to_string())?;
-    deorder(interpreter, &start(input), steps, &goal, &[])
-        .map_err(|(i, violation)| format!("the plan found fails at step {i}: {violation}"))
-}
-
-/// The plan with who takes part, and the state it leads to.
-fn handed_out(
-    input: &JointInput,
-    interpreter: &Interpreter,
-    order: &PartialOrder,
-    lower_bound: f64,
-) -> JointPlan {
-    let mut state = start(input);
-    for step in &order.steps {
-        // `deorder` has replayed the plan: every step applies.
-        let _ = interpreter.apply(&mut state, &step.action);
-    }
-    JointPlan::of(team_plan(&input.team, order, Vec::new()), &input.goal, state.facts, lower_bound)
-}
-
-impl JointPlan {
-    /// Every robot that has steps gets one package, for the whole goal.
-    pub(crate) fn of(
-        mut plan: TeamPlan,
-        goal: &Condition,
-        end: BTreeSet<GroundAtom>,
-        lower_bound: f64,
-    ) -> Self {
-        let mut packages = Vec::new();
-        for (member, steps) in plan.steps.iter().enumerate().filter(|(_, steps)| !steps.is_empty()) {
-            packages.push(PackageSpec {
-                member,
-                goal: goal.clone(),
-                subgoals: vec![0],
-                after: Vec::new(),
-                asked_after: Vec::new(),
-                fallback: None,
-            });
-            plan.ends.push(PackageEnd {
-                subgoals: vec![0],
-                member,
-                done: StepIndex(steps.len() as u32),
-                idle: false,
-            });
-        }
-        JointPlan { plan, allocation: Allocation { packages, lower_bound, ..Allocation::default() }, end }
     }
 }

@@ -1,6 +1,6 @@
-//! What steps read and write, and the precedence that follows from it, in time linear in the plan.
+//! What steps read and write.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{AssignOp, GroundAtom};
 use lamma_planner::interpreter::{GroundExpr, Outcome};
@@ -40,48 +40,42 @@ impl Mode {
 
 pub(crate) type Accesses = BTreeSet<(Resource, Mode)>;
 
-/// Which accesses count.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Extent {
-    /// What the step relies on and really changes: for estimates and explanations.
-    Causal,
-    /// Also what would matter in another order: safe to execute by.
-    Complete,
+/// The robots that a step keeps busy.
+pub(crate) fn occupied(model: &Model, step: &TeamStep) -> Accesses {
+    let partners = model.members_in(&step.action.act.args).filter(|_| model.partners_are_busy);
+    partners.chain([step.agent]).map(|member| (Resource::Robot(member), Mode::Exclusive)).collect()
 }
 
-/// What a step accesses when it is done in this state.
-pub(crate) fn accesses(model: &Model, state: &WorldState, step: &TeamStep, extent: Extent) -> Accesses {
-    let action = &step.action;
-    let mut all = Accesses::from([(Resource::Robot(step.agent), Mode::Exclusive)]);
-    if model.partners_are_busy {
-        all.extend(model.members_in(&action.act.args).map(|m| (Resource::Robot(m), Mode::Exclusive)));
-    }
+/// What a step relies on and really changes when it is done in this state.
+pub(crate) fn accesses(model: &Model, state: &WorldState, step: &TeamStep) -> Accesses {
+    let (action, mut all) = (&step.action, occupied(model, step));
     reads(model, &action.precondition, Some(state), &mut all);
     reads_number(&action.duration, &mut all);
     for effect in &action.effects {
-        let fires = effect.condition.is_true() || model.interpreter.holds(state, &effect.condition);
-        if extent == Extent::Complete {
-            reads(model, &effect.condition, None, &mut all);
-        }
-        let (atom, mode) = match &effect.outcome {
-            _ if !fires => continue,
-            Outcome::Literal(l) if extent == Extent::Causal && state.facts.contains(&l.atom) == l.holds => {
-                continue;
-            }
-            Outcome::Literal(l) => (&l.atom, if l.holds { Mode::Add } else { Mode::Delete }),
-            Outcome::Assign(op, function, value) => {
-                reads_number(value, &mut all);
-                let shifts = matches!(op, AssignOp::Increase | AssignOp::Decrease);
-                (function, if shifts { Mode::Shift } else { Mode::Exclusive })
-            }
-        };
-        reads(model, &effect.condition, Some(state), &mut all);
-        all.insert((Resource::Atom(atom.clone()), mode));
-        if model.premises.contains(&atom.predicate) {
-            all.insert((Resource::Derived, Mode::Shift));
+        let is_idle =
+            matches!(&effect.outcome, Outcome::Literal(l) if state.facts.contains(&l.atom) == l.holds);
+        if !is_idle && (effect.condition.is_true() || model.interpreter.holds(state, &effect.condition)) {
+            reads(model, &effect.condition, Some(state), &mut all);
+            writes(model, &effect.outcome, &mut all);
         }
     }
     all
+}
+
+/// Adds what an effect writes, and the numbers that it reads for that.
+pub(crate) fn writes(model: &Model, outcome: &Outcome, into: &mut Accesses) {
+    let (atom, mode) = match outcome {
+        Outcome::Literal(literal) => (&literal.atom, if literal.holds { Mode::Add } else { Mode::Delete }),
+        Outcome::Assign(op, function, value) => {
+            reads_number(value, into);
+            let shifts = matches!(op, AssignOp::Increase | AssignOp::Decrease);
+            (function, if shifts { Mode::Shift } else { Mode::Exclusive })
+        }
+    };
+    into.insert((Resource::Atom(atom.clone()), mode));
+    if model.premises.contains(&atom.predicate) {
+        into.insert((Resource::Derived, Mode::Shift));
+    }
 }
 
 /// Adds what a condition reads. Of a disjunction that holds in `state`, one true part is enough.
@@ -110,7 +104,7 @@ pub(crate) fn reads(
     }
 }
 
-fn reads_number(expression: &GroundExpr, into: &mut Accesses) {
+pub(crate) fn reads_number(expression: &GroundExpr, into: &mut Accesses) {
     match expression {
         GroundExpr::Number(_) => {}
         GroundExpr::Value(function) => drop(into.insert((Resource::Atom(function.clone()), Mode::Read))),
@@ -127,37 +121,4 @@ pub(crate) fn read(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
 pub(crate) fn written(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
     let writes = accesses.iter().filter(|(r, mode)| *mode != Mode::Read && !matches!(r, Resource::Robot(_)));
     writes.map(|(resource, _)| resource)
-}
-
-/// The steps that last used one resource in one way, and those before them: the last of each robot.
-#[derive(Default)]
-struct Users {
-    mode: Option<Mode>,
-    current: BTreeMap<usize, usize>,
-    previous: BTreeMap<usize, usize>,
-}
-
-/// For each step of a valid plan, the earlier steps that it conflicts with.
-pub(crate) fn precedence(
-    model: &Model,
-    start: &WorldState,
-    steps: &[TeamStep],
-    extent: Extent,
-) -> Vec<BTreeSet<usize>> {
-    let mut state = start.clone();
-    let mut users: BTreeMap<Resource, Users> = BTreeMap::new();
-    let before = |(at, step): (usize, &TeamStep)| {
-        let mut before = BTreeSet::new();
-        for (resource, mode) in accesses(model, &state, step, extent) {
-            let users = users.entry(resource).or_default();
-            if users.mode.replace(mode).is_some_and(|last| last.conflicts(mode)) {
-                users.previous = std::mem::take(&mut users.current);
-            }
-            before.extend(users.previous.values().filter(|&&earlier| earlier != at));
-            users.current.insert(step.agent, at);
-        }
-        let _ = model.interpreter.apply(&mut state, &step.action);
-        before
-    };
-    steps.iter().enumerate().map(before).collect()
 }

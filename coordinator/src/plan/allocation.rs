@@ -2,15 +2,12 @@
 //! for failure share.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
-use lamma_pddl::ast::{Condition, GroundAtom};
+use lamma_pddl::ast::Condition;
 use lamma_planner::GroundAct;
 use serde::{Deserialize, Serialize};
 
-use crate::mission::understand::Subgoal;
 use crate::plan::award::Award;
-use crate::team::Team;
 
 /// How finely sub-tasks are cut before they are given out. The coarser cuts are what remains when a finer one
 /// did not lead to a plan: they lose parallelism and gain certainty.
@@ -46,29 +43,6 @@ pub enum AllocationRule {
     /// The language model, where it named robots: nobody else is asked, whether they can do it or not. To
     /// compare with.
     AsAdvised,
-}
-
-/// What there is to allocate.
-#[derive(Clone, Debug)]
-pub struct AllocateInput {
-    /// How finely to cut.
-    pub cut: Cut,
-    /// Who decides.
-    pub rule: AllocationRule,
-    /// The team.
-    pub team: Arc<Team>,
-    /// Members that are alive, by index.
-    pub available: Vec<usize>,
-    /// What holds now.
-    pub facts: BTreeSet<GroundAtom>,
-    /// The sub-tasks.
-    pub subgoals: Vec<Subgoal>,
-    /// (sub-task, member) pairs that were tried and failed.
-    pub excluded: BTreeSet<(usize, usize)>,
-    /// What shall hold at the end, for the bound.
-    pub final_goal: Condition,
-    /// Bound of each search, in expanded states.
-    pub expansions: u64,
 }
 
 /// What one robot plans for at once.

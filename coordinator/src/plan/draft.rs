@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, GroundAction, WorldState};
 
-use super::access::{Accesses, Extent, Mode, Resource, accesses};
+use super::access::{Accesses, Mode, Resource, accesses};
 use super::model::Model;
 
 /// A plan, or a tentative continuation of one.
@@ -16,6 +16,8 @@ pub(crate) struct Draft {
     pub state: WorldState,
     /// When its last step ends if each starts as early as it can.
     pub end: f64,
+    /// What its steps cost under the metric.
+    pub cost: f64,
     /// When the last access of each mode ends.
     busy: BTreeMap<Resource, [f64; Mode::ALL.len()]>,
 }
@@ -28,6 +30,7 @@ impl Draft {
             durations: Vec::new(),
             state: state.clone(),
             end: 0.0,
+            cost: 0.0,
             busy: BTreeMap::new(),
         }
     }
@@ -52,7 +55,7 @@ impl Draft {
     ) -> Option<Draft> {
         for act in acts {
             let step = model.step(act)?;
-            let accesses = accesses(model, &self.state, &step, Extent::Causal);
+            let accesses = accesses(model, &self.state, &step);
             let duration = model.interpreter.duration(&self.state, &step.action).ok()?;
             match model.interpreter.apply(&mut self.state, &step.action) {
                 Ok(change) if change != Default::default() => {}
@@ -65,6 +68,7 @@ impl Draft {
                 *busy = busy.max(end);
             }
             self.end = self.end.max(end);
+            self.cost += model.objective.cost(&step.action);
             self.steps.push(step);
             self.durations.push(duration);
         }
@@ -77,6 +81,7 @@ impl Draft {
         self.durations.extend(trial.durations);
         self.state = trial.state;
         self.end = self.end.max(trial.end);
+        self.cost += trial.cost;
         for (resource, ends) in trial.busy {
             self.busy.entry(resource).or_default().iter_mut().zip(ends).for_each(|(a, b)| *a = a.max(b));
         }
@@ -100,9 +105,10 @@ impl Draft {
         self.durations.iter().sum()
     }
 
-    /// Earlier first, then less work.
-    pub fn compare(&self, other: &Draft) -> std::cmp::Ordering {
-        self.end.total_cmp(&other.end).then(self.work().total_cmp(&other.work()))
+    /// The best of some continuations: by the objective, then the one that ends first, then the one with least work.
+    pub fn best(model: &Model, trials: impl IntoIterator<Item = Draft>) -> Option<Draft> {
+        let rank = |trial: &Draft| [trial.cost + model.objective.time * trial.end, trial.end, trial.work()];
+        trials.into_iter().min_by(|a, b| rank(a).partial_cmp(&rank(b)).unwrap_or(std::cmp::Ordering::Equal))
     }
 
     pub fn acts(&self) -> impl Iterator<Item = &GroundAct> + Clone {

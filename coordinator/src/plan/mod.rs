@@ -1,16 +1,133 @@
 //! The task as it is planned for, and the team's plan.
+//!
+//! Steps from any source become a [`Plan`] in one way: they are checked against the sub-goals and put on one timeline.
+//! Every later stage takes a `Plan` and returns one.
 
 pub(crate) mod access;
 pub(crate) mod allocation;
 pub(crate) mod award;
+mod causal;
 pub(crate) mod draft;
+pub(crate) mod eliminate;
 pub(crate) mod focus;
 pub(crate) mod keep;
 pub(crate) mod lots;
-pub(crate) mod merge;
 pub(crate) mod model;
+pub(crate) mod order;
 pub(crate) mod request;
 pub(crate) mod retime;
+pub(crate) mod task;
 pub(crate) mod team_plan;
 pub(crate) mod timed;
 pub(crate) mod trace;
+
+use std::collections::BTreeSet;
+
+use lamma_planner::partial_order::TeamStep;
+use lamma_planner::{GroundAct, WorldState};
+
+use crate::mission::result::Origin;
+use draft::Draft;
+use model::Model;
+use order::{Demands, order};
+use task::Task;
+use team_plan::{TeamPlan, ground_act, team_plan};
+use timed::ScheduleError;
+use trace::Trace;
+
+/// A valid plan for a [`Task`].
+pub(crate) struct Plan {
+    /// In a valid order.
+    pub steps: Vec<TeamStep>,
+    /// The same steps with their times and precedence constraints.
+    pub schedule: TeamPlan,
+    pub trace: Trace,
+    pub end: WorldState,
+    pub origin: Origin,
+    /// No plan is shorter.
+    pub bound: f64,
+}
+
+/// Why steps are no plan, and the lots that this is due to.
+pub(crate) struct Invalid {
+    pub why: String,
+    pub lots: BTreeSet<usize>,
+}
+
+/// What plans are compared by: the objective, then the makespan, then the robots' working time.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+pub(crate) struct Score {
+    pub objective: f64,
+    pub makespan: f64,
+    pub work: f64,
+}
+
+impl Plan {
+    /// Starts each step as early as the steps that it depends on allow.
+    pub fn new(task: &Task<'_>, draft: Draft, origin: Origin) -> Result<Plan, Invalid> {
+        let (model, request, goal) = (task.model, task.request, task.final_goal());
+        let invalid = |why: String| Invalid { why, lots: BTreeSet::new() };
+        let trace = task.trace(&draft.steps, &draft.state);
+        let trace = trace.ok_or_else(|| invalid("the sub-tasks undo each other's goals".into()))?;
+        let mut end = model.whole(&draft.state);
+        let schedule = if model.timing.is_empty() {
+            let demands =
+                Demands { goal: &goal.ground, orderings: &trace.orderings, relied_on: &trace.relied_on };
+            let order = order(model, &model.start, &draft.steps, &demands);
+            team_plan(&model.team, &order.map_err(|violation| invalid(violation.to_string()))?, Vec::new())
+        } else {
+            // PDDL 2.1 orders the starts and ends of steps, so the validator's own rules give the times.
+            let (team, timing, start) = (&model.team, &model.timing, &request.state);
+            let schedule =
+                timed::schedule(team, timing, start, request.now, &draft.steps, &trace.orderings, &goal.goal);
+            let schedule = schedule.map_err(|error| match &error {
+                ScheduleError::Step(fault) => Invalid {
+                    why: error.to_string(),
+                    lots: trace.serves.get(fault.step).cloned().unwrap_or_default(),
+                },
+                _ => invalid(error.to_string()),
+            })?;
+            end = timed::end_state(team, timing, start, request.now, &schedule).unwrap_or(end);
+            schedule
+        };
+        Ok(Plan { steps: draft.steps, schedule, trace, end, origin, bound: 0.0 })
+    }
+
+    /// The plan of steps that have their times already, and may have to overlap.
+    pub fn with_times(task: &Task<'_>, schedule: TeamPlan, end: WorldState, origin: Origin) -> Plan {
+        let steps = schedule.timeline.iter().filter_map(|step| task.model.step(&ground_act(&step.act)));
+        let steps: Vec<TeamStep> = steps.collect();
+        let mut trace = Trace::new(task.model, &task.request.subgoals, &task.lots, &steps);
+        // Steps that must overlap cannot be traced one after the other.
+        let untraced: BTreeSet<usize> = task.wanted().filter(|&lot| trace.achievers[lot].is_none()).collect();
+        trace.serves.iter_mut().filter(|lots| lots.is_empty()).for_each(|lots| lots.clone_from(&untraced));
+        Plan { steps, schedule, trace, end, origin, bound: 0.0 }
+    }
+
+    pub fn makespan(&self) -> f64 {
+        self.schedule.makespan
+    }
+
+    pub fn score(&self, model: &Model) -> Score {
+        Score {
+            objective: model.objective.between(&model.start, &self.end, self.makespan()),
+            makespan: self.makespan(),
+            work: self.schedule.timeline.iter().map(|step| step.duration).sum(),
+        }
+    }
+
+    /// Whether it is better by the objective, and then by the makespan. The thousandths between dependent steps of a
+    /// timed plan make no difference.
+    pub fn beats(&self, other: &Plan, model: &Model) -> bool {
+        const NOISE: f64 = 0.01;
+        let (own, other) = (self.score(model), other.score(model));
+        let margin = if model.timing.is_empty() { 0.0 } else { NOISE * other.makespan };
+        own.objective < other.objective - model.objective.time * margin
+            || own.objective <= other.objective && own.makespan < other.makespan - margin
+    }
+
+    /// In the order of their starts.
+    pub fn acts(&self) -> Vec<GroundAct> {
+        self.schedule.timeline.iter().map(|step| ground_act(&step.act)).collect()
+    }
+}

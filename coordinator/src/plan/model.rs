@@ -141,6 +141,14 @@ impl Model {
         Some(TeamStep { agent, action: known.entry(act.clone()).or_insert(Arc::new(action)).clone() })
     }
 
+    /// Whether every step takes one unit of time.
+    pub fn has_unit_steps(&self) -> bool {
+        let domain = &self.team.domain;
+        self.timing.is_empty()
+            && self.team.travel.is_none()
+            && domain.actions.iter().all(|a| a.duration.is_none())
+    }
+
     pub fn statics(&self) -> Statics<'_> {
         Statics { state: &self.statics, changing: &self.changing }
     }

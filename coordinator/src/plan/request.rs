@@ -52,7 +52,7 @@ pub(crate) struct Request {
     /// The limit of one search.
     pub expansions: u64,
     /// What central improvement may spend; `None` switches it off.
-    pub improvement: Option<MakespanLimits>,
+    pub improvement: Option<Effort>,
     /// What is left of the time limit. Only joint planning and improvement look at a clock.
     pub time: Duration,
 }
@@ -84,6 +84,11 @@ impl Request {
         }
     }
 
+    /// The time that the user has bought for a better plan.
+    pub fn extra_time(&self) -> Option<Duration> {
+        self.improvement.as_ref()?.limits.time
+    }
+
     /// Whether only the final state matters, and not when or by whom it is reached.
     pub fn is_unconstrained(&self) -> bool {
         let free = |s: &Subgoal| {
@@ -109,6 +114,14 @@ pub(crate) struct Overdue {
     pub act: GroundAct,
     /// How long it is expected to go on, in logical time.
     pub left: f64,
+}
+
+/// What central improvement may spend.
+#[derive(Clone, Debug)]
+pub(crate) struct Effort {
+    pub limits: MakespanLimits,
+    /// Whether it takes on larger teams and longer plans, with work that grows with the task.
+    pub is_thorough: bool,
 }
 
 /// How much of the goal a plan must reach.

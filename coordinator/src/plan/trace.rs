@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_planner::Literal;
 use lamma_planner::partial_order::TeamStep;
 
-use super::access::{Accesses, Extent, Resource, accesses, read, reads, written};
+use super::access::{Accesses, Resource, accesses, read, reads, written};
 use super::lots::Lot;
 use super::model::Model;
 use crate::mission::understand::Subgoal;
@@ -75,7 +75,7 @@ impl Trace {
                 touched.extend(next.flat_map(|s| &open[s]));
             }
             let Some(step) = steps.get(at) else { break };
-            let used = accesses(model, &state, step, Extent::Causal);
+            let used = accesses(model, &state, step);
             for &producer in read(&used).filter_map(|resource| writer.get(resource)) {
                 consumer[producer].get_or_insert(at);
             }

@@ -2,5 +2,6 @@
 
 pub(crate) mod bound;
 pub(crate) mod reason;
+pub(crate) mod refute;
 pub(crate) mod relaxation;
 mod travel_bound;

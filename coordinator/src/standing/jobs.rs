@@ -18,6 +18,7 @@ use crate::machine::work::{Task, Work, WorkDone};
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understood;
 use crate::plan::allocation::NoAllocation;
+use crate::proof::refute::refute;
 
 /// The id of the one short job that runs beside the coordinator's, whose ids count up from 0. Those of long plans follow.
 const SIDE_JOB: JobId = JobId(1 << 63);
@@ -62,7 +63,7 @@ impl Check {
     /// Why the mission is impossible or the robot stranded, if that can be proved.
     pub fn run(&self, cancel: &AtomicBool) -> Option<String> {
         match &*self.0 {
-            Question::Mission(request) => auction::refute(request, cancel),
+            Question::Mission(request) => refute(request, cancel),
             Question::Range(check) => check.run(cancel),
         }
     }

@@ -199,6 +199,36 @@ fn no_files_or_folders_import_each_other_in_a_circle() {
 }
 
 #[test]
+fn living_code_imports_neither_compat_nor_the_household() {
+    let exports = fs::read_to_string(root().join("coordinator/src/exports.rs")).unwrap();
+    let exported = exports.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(" {"));
+    // The public paths lead into both folders too.
+    let exported = exported.chain(["CoordinatorJob", "CoordinatorDone"]).map(|name| format!("crate::{name}"));
+    let exported: Vec<String> = exported.collect();
+    for (file, text) in sources("coordinator/src") {
+        let (place, code) = (file.trim_start_matches("coordinator/src/"), code(&text));
+        let words: BTreeSet<&str> = code.split(|c: char| !c.is_alphanumeric() && !"_:".contains(c)).collect();
+        let names =
+            |path: &str| words.iter().any(|word| *word == path || word.contains(&format!("{path}::")));
+        if matches!(place, "lib.rs" | "exports.rs") {
+            continue;
+        }
+        assert!(!code.contains("crate::{"), "{file}: import from one module at a time");
+        assert!(place.starts_with("compat/") || !names("compat"), "{file} imports compat");
+        let knows_household =
+            names("crate::household") || names("super::household") || names("lamma_domains");
+        assert!(place.starts_with("household/") || !knows_household, "{file} imports the household");
+        let public = exported.iter().find(|path| names(path));
+        assert!(public.is_none(), "{file} imports {public:?}: name the folder that the item is in");
+    }
+    // Other crates are warned of compat, since it is deprecated, and a warning fails the lints.
+    for (file, text) in TOP.iter().flat_map(|top| sources(top)).filter(|(file, _)| file.contains("/src/")) {
+        let may = file.starts_with("coordinator/src/compat/") || file == "coordinator/src/exports.rs";
+        assert!(may || !code(&text).contains("allow(deprecated"), "{file} uses what is deprecated");
+    }
+}
+
+#[test]
 fn only_the_command_parses_arguments() {
     for package in metadata()["packages"].as_array().unwrap() {
         let uses_clap = package["dependencies"].as_array().unwrap().iter().any(|on| on["name"] == "clap");

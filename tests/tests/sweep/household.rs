@@ -1,6 +1,7 @@
 //! A household's team in one thread, with nothing going wrong: what a run reports, and the simulator's own world after
 //! it. The machines are the very ones that run as processes.
 
+use std::any::Any;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -13,8 +14,7 @@ use lamma_coordinator::result::RunResult;
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
-    AllocationRule, Author, Coordinator, CoordinatorConfig, CoordinatorDone, Method, Mission, Patience,
-    Understood,
+    AllocationRule, Author, Coordinator, CoordinatorConfig, Method, Mission, Patience, Responsive, Understood,
 };
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{Offline, Script};
@@ -73,11 +73,32 @@ impl Author for Reader<'_> {
     }
 }
 
+/// A way to drive the coordinator.
+pub trait Driver: Machine<Done: 'static> {
+    fn of(coordinator: Coordinator) -> Self;
+    fn coordinator(&self) -> &Coordinator;
+    fn work(job: Self::Job, reader: &mut Reader<'_>) -> Self::Done;
+}
+
+impl Driver for Responsive {
+    fn of(coordinator: Coordinator) -> Self {
+        Responsive(coordinator)
+    }
+
+    fn coordinator(&self) -> &Coordinator {
+        &self.0
+    }
+
+    fn work(job: Self::Job, reader: &mut Reader<'_>) -> Self::Done {
+        job.run(reader, &AtomicBool::new(false))
+    }
+}
+
 enum Given {
     Message(Topic, Envelope),
     Frame(Rc<[u64]>),
     Planned(JobId, RobotDone),
-    Thought(JobId, Box<CoordinatorDone>),
+    Thought(JobId, Box<dyn Any>),
     Timeout,
 }
 
@@ -102,9 +123,9 @@ impl<M: Machine> Part<M> {
     }
 }
 
-struct House<'a> {
+struct House<'a, D> {
     reader: Reader<'a>,
-    coordinator: Part<Coordinator>,
+    coordinator: Part<D>,
     arbiter: Part<Arbiter>,
     robots: Vec<Part<Robot>>,
     queue: VecDeque<(Node, Given)>,
@@ -112,7 +133,7 @@ struct House<'a> {
 }
 
 /// Carries an instruction out; an error says what went wrong with the run itself.
-pub fn run(reader: Reader<'_>) -> Result<Ended, String> {
+pub fn run<D: Driver>(reader: Reader<'_>) -> Result<Ended, String> {
     let setup = reader.setup;
     let team = Arc::new(team(setup));
     let robot = |(index, member): (usize, &lamma_coordinator::Member)| {
@@ -155,7 +176,7 @@ pub fn run(reader: Reader<'_>) -> Result<Ended, String> {
     })?;
     let mut house = House {
         reader,
-        coordinator: Part::new(coordinator),
+        coordinator: Part::new(D::of(coordinator)),
         arbiter: Part::new(arbiter.map_err(|e| e.to_string())?),
         robots,
         queue: VecDeque::new(),
@@ -164,7 +185,7 @@ pub fn run(reader: Reader<'_>) -> Result<Ended, String> {
     house.carry_out()
 }
 
-impl House<'_> {
+impl<D: Driver> House<'_, D> {
     fn carry_out(&mut self) -> Result<Ended, String> {
         let nodes = Topic::nodes(self.robots.len() as u16);
         nodes.iter().for_each(|&node| self.hear_out(node));
@@ -173,7 +194,7 @@ impl House<'_> {
                 self.hand(node, given);
                 self.hear_out(node);
             }
-            if let Some(json) = self.coordinator.machine.result() {
+            if let Some(json) = self.coordinator.machine.coordinator().result() {
                 let report = serde_json::from_str(json).map_err(|e| e.to_string())?;
                 return Ok(Ended { report, world: self.arbiter.machine.state().clone() });
             }
@@ -203,7 +224,7 @@ impl House<'_> {
             Node::Supervisor => {}
             Node::Simulator => feed(&mut self.arbiter, now, given, |_| None),
             Node::Coordinator => feed(&mut self.coordinator, now, given, |given| match given {
-                Given::Thought(job, done) => Some((job, *done)),
+                Given::Thought(job, done) => Some((job, *done.downcast().ok()?)),
                 _ => None,
             }),
             Node::Robot(agent) => feed(&mut self.robots[agent.index()], now, given, |given| match given {
@@ -227,7 +248,7 @@ impl House<'_> {
                 for output in self.coordinator.outputs() {
                     match output {
                         Output::Spawn(id, job) => {
-                            let done = Box::new(job.run(&mut self.reader, &never));
+                            let done = Box::new(D::work(job, &mut self.reader));
                             self.queue.push_back((node, Given::Thought(id, done)));
                         }
                         output => self.say(node, output),

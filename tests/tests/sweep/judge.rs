@@ -152,7 +152,7 @@ pub fn judge(task: &Task, model: &mut Offline) -> Verdict {
         Ok(world) => world,
         Err(why) => return Verdict::Told(format!("no such task: {why}")),
     };
-    let ended = match run(Reader::new(model, &setup, &task.instruction)) {
+    let ended = match run::<lamma_coordinator::Responsive>(Reader::new(model, &setup, &task.instruction)) {
         Ok(ended) => ended,
         Err(why) => return Verdict::Broken(why),
     };

@@ -9,13 +9,14 @@ use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 
 use crate::auction::{Planned, Request, Scope};
-use crate::job::CoordinatorJob;
+use crate::language::question::Question;
 use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;
 use crate::plan::allocation::{Cut, NoAllocation};
+use crate::plan::request::Effort;
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
 const RESERVE: Duration = Duration::from_secs(1);
@@ -41,6 +42,7 @@ impl Coordinator {
         // A standing team keeps its plans as they are, and a language model would not see the improved one.
         let improve = self.options.improve
             && !(self.fleet.standing || self.is_written() || self.config.method.model_combines);
+        let ma_pddl = !matches!(self.config.mission, Mission::Divide(_));
         self.start_auction(Request {
             timing: self.timing.clone(),
             knowledge: self.fleet.knowledge.clone(),
@@ -52,9 +54,11 @@ impl Coordinator {
             scope: self.scope(),
             rule: self.config.rule,
             cut: if self.config.method.divide { Cut::Parts } else { Cut::Whole },
-            ma_pddl: !matches!(self.config.mission, Mission::Divide(_)),
+            ma_pddl,
             expansions: self.config.expansions,
-            improvement: improve.then(|| self.config.makespan.clone()),
+            // An MA-PDDL task is a benchmark, where the plan counts for more than the wait.
+            improvement: improve
+                .then(|| Effort { limits: self.config.makespan.clone(), is_thorough: ma_pddl }),
             time: left - RESERVE.min(left / 2),
             ..Request::new(self.config.team.clone(), state)
         });
@@ -158,7 +162,7 @@ impl Coordinator {
             let Some(facts) = self.fleet.view.state() else { return };
             self.mission.refined += 1;
             self.event(EventKind::Note, format!("out of reach, asks the language model again: {why}"));
-            let job = self.spawn(CoordinatorJob::UnderstandAnew { facts, why: why.to_owned() });
+            let job = self.spawn(Question::UnderstandAnew { facts, why: why.to_owned() });
             return self.enter(Phase::Decomposing(job));
         }
         self.finish_without_goal(OutcomeKind::Infeasible, why);

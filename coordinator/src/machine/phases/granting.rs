@@ -8,7 +8,7 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use crate::auction::KeptStep;
-use crate::job::CoordinatorJob;
+use crate::language::question::Question;
 use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::method::Steps;
@@ -87,7 +87,7 @@ impl Coordinator {
             return self.plan_for_team();
         }
         let facts = self.fleet.view.state().unwrap_or_default();
-        let job = self.spawn(CoordinatorJob::Understand { facts });
+        let job = self.spawn(Question::Understand { facts });
         self.enter(Phase::Decomposing(job));
     }
 

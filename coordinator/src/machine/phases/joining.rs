@@ -8,8 +8,8 @@ use lamma_pddl::{Name, Source, Timing, parse_domain, parse_timed_domain, parse_t
 use lamma_protocol::AgentId;
 use lamma_protocol::message::{EventKind, Share};
 
-use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
+use crate::machine::{Coordinator, Objective};
 use crate::mission::Mission;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
@@ -94,7 +94,12 @@ impl Coordinator {
         let mut task = union(&parts).map_err(|e| e.to_string())?;
         self.timing = Arc::new(Timing::unpack(&mut task.domain, &mut task.init));
         let names: Vec<Name> = self.config.team.members.iter().map(|member| member.name.clone()).collect();
-        let team = Team::of_task(&task, &names);
+        self.metric = task.metric.clone().filter(|_| self.options.objective == Objective::Metric);
+        let team = if self.metric.is_some() {
+            Team::of_priced_task(&task, &names)
+        } else {
+            Team::of_task(&task, &names)
+        };
         self.interpreter = team.interpreter().map_err(|e| e.to_string())?;
         self.config.team = Arc::new(team);
         self.fleet.knowledge =

@@ -6,7 +6,7 @@ use lamma_protocol::AgentId;
 use lamma_protocol::message::Refusal;
 
 use crate::baselines::written::{NotWritten, WriteInput, Written, WrittenPlan};
-use crate::job::CoordinatorJob;
+use crate::language::question::Question;
 use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};
 use crate::mission::method::Steps;
@@ -27,7 +27,7 @@ impl Coordinator {
             goal: scored.or(understood).unwrap_or(Condition::TRUE),
             parts,
         };
-        let job = self.spawn(CoordinatorJob::Write(Box::new(input)));
+        let job = self.spawn(Question::Write(Box::new(input)));
         self.enter(Phase::Writing(job, allocation));
     }
 

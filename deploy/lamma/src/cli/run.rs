@@ -128,8 +128,8 @@ pub struct CommonArgs {
     /// Time limit for the whole run, in seconds.
     #[arg(long, default_value_t = 120.0, value_parser = seconds, help_heading = "Execution")]
     pub time_limit: f64,
-    /// Time for shortening the plan and proving a lower bound, in seconds [default: a fixed amount of work, usually
-    /// a few tenths of a second].
+    /// Time for a better plan and a lower bound, in seconds. Each second multiplies the scheduler's effort, too
+    /// [default: a fixed amount of work, about a second].
     #[arg(long, value_parser = seconds, help_heading = "Planning")]
     pub makespan_limit: Option<f64>,
     /// Keep the robots' own plans: the coordinator looks for no shorter one and no lower bound.

@@ -8,8 +8,10 @@
 use std::sync::Arc;
 
 use lamma_planner::GroundAct;
-use lamma_planner::interpreter::{GroundAction, GroundCondition, Interpreter, WorldState};
+use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
 use lamma_planner::partial_order::TeamStep;
+
+use crate::plan::draft::is_done_already;
 
 /// The linear plan so far and the state it leads to.
 #[derive(Clone, Debug)]
@@ -86,49 +88,4 @@ impl Merger {
         self.state = state;
         Ok(())
     }
-
-    /// The same plan with one step left out.
-    pub fn without(&self, step: usize) -> Merger {
-        let mut shorter = self.clone();
-        shorter.steps.remove(step);
-        for package in &mut shorter.packages {
-            let moved = |at: usize| if at > step { at - 1 } else { at };
-            package.steps = moved(package.steps.start)..moved(package.steps.end);
-        }
-        shorter
-    }
-
-    /// Whether every step from `from` on is possible, every package that ends there or later reaches its goal,
-    /// and `goal` holds at the end. `state` is the one before step `from`.
-    pub fn is_valid_from(
-        &self,
-        interpreter: &Interpreter,
-        from: usize,
-        mut state: WorldState,
-        goal: &GroundCondition,
-    ) -> bool {
-        for at in from..=self.steps.len() {
-            let mut ending = self.packages.iter().filter(|p| p.steps.end == at);
-            if !ending.all(|p| interpreter.holds(&state, &p.goal)) {
-                return false;
-            }
-            if let Some(step) = self.steps.get(at)
-                && interpreter.apply(&mut state, &step.action).is_err()
-            {
-                return false;
-            }
-        }
-        interpreter.holds(&state, goal)
-    }
-}
-
-/// Whether everything the action is sure to bring about holds.
-fn is_done_already(state: &WorldState, action: &GroundAction) -> bool {
-    let mut unconditional = action
-        .literal_effects()
-        .filter(|(condition, _)| condition.is_true())
-        .map(|(_, effect)| effect)
-        .peekable();
-    unconditional.peek().is_some()
-        && unconditional.all(|effect| state.facts.contains(&effect.atom) == effect.holds)
 }

@@ -1,7 +1,7 @@
 //! The language model's own allocation, taken as it is (`--allocator lm`) and as advice only, with the model's
 //! answer from a cassette.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+#![allow(deprecated, reason = "`allocate` is the auction in one process")]
 
 use std::path::Path;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Long work of the coordinator.
+//! The jobs of a coordinator that is driven directly.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,16 +6,16 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
 
-use crate::allocate::allocate;
-use crate::baselines::waiting::{Plans, as_told, busy};
+use super::allocate::{AllocateInput, allocate};
+use super::combine::combine;
+use super::joint::{JointInput, JointPlan, plan_jointly};
+use super::shorten::{Combined, Shorten, shorten};
+use crate::baselines::combiner::{Combination, Plans};
+use crate::baselines::merge::Merger;
 use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
-pub use crate::language::author::Author;
+use crate::language::author::Author;
 use crate::mission::understand::Understood;
-use crate::optimise::joint::{JointInput, JointPlan, plan_jointly};
-use crate::optimise::shorten::{Combined, Shorten, shorten};
-use crate::plan::allocation::{AllocateInput, Allocation, NoAllocation, PackageSpec};
-use crate::plan::merge::Merger;
-use crate::plan::team_plan::combine;
+use crate::plan::allocation::{Allocation, NoAllocation, PackageSpec};
 use crate::team::Team;
 
 /// What the coordinator hands out.
@@ -99,31 +99,22 @@ impl CoordinatorJob {
 }
 
 impl CombineInput {
-    fn run(&self, author: &mut dyn Author, cancel: &AtomicBool) -> Result<Box<Combined>, String> {
-        let interpreter = self.team.interpreter().map_err(|e| e.to_string())?;
-        let mut note = None;
-        if self.model_combines && self.merger.packages.len() > 1 {
-            let plans = Plans {
-                team: &self.team,
-                merger: &self.merger,
-                packages: &self.packages,
-                goal: &self.goal,
-                bound: self.shorten.bound,
-            };
-            let ask = |plans: &[String], check: &dyn Fn(&[Vec<usize>]) -> Vec<String>| {
-                author.order(plans, check, cancel)
-            };
-            match as_told(&plans, &interpreter, ask, cancel) {
-                Ok(combined) => return Ok(Box::new(combined)),
-                Err(why) => note = Some(format!("the plans are combined without the language model: {why}")),
-            }
+    fn run(self, author: &mut dyn Author, cancel: &AtomicBool) -> Result<Box<Combined>, String> {
+        let CombineInput { team, merger, packages, goal, shorten: how, model_combines } = self;
+        if model_combines && merger.packages.len() > 1 {
+            let plans = Plans { team, merger, packages, goal };
+            let Combination { plan, end, note } =
+                plans.as_told(|plans, check| author.order(plans, check, cancel))?;
+            let busy = plans.merger.packages.iter().filter(|merged| !merged.steps.is_empty());
+            let packages = Some(busy.map(|merged| plans.packages[merged.package].clone()).collect());
+            return Ok(Box::new(Combined { plan, end, packages, bound: how.bound, note }));
         }
-        let plan = combine(&self.team, &interpreter, &self.merger, &self.packages, &self.goal, cancel)?;
-        let (team, merger, how) = (&self.team, &self.merger, &self.shorten);
-        let busy = busy(merger, &self.packages, &plan);
-        let mut combined = shorten(team, &interpreter, merger, plan, &self.goal, how, cancel);
+        let interpreter = team.interpreter().map_err(|e| e.to_string())?;
+        let plan = combine(&team, &interpreter, &merger, &packages, &goal, cancel)?;
+        let busy = merger.packages.iter().zip(&plan.ends).filter(|(_, end)| !end.idle);
+        let busy = busy.map(|(merged, _)| packages[merged.package].clone()).collect();
+        let mut combined = shorten(&team, &interpreter, &merger, plan, &goal, &how, cancel);
         combined.packages.get_or_insert(busy);
-        combined.note = note;
         Ok(Box::new(combined))
     }
 }

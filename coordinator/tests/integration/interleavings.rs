@@ -2,18 +2,15 @@
 //! possible and the same goal is reached. Tried in full on teams' plans for made-up tasks of real scenes, and for
 //! things that only several robots together can lift.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::allocate::plan;
-use lamma_coordinator::allocation::{AllocateInput, Cut, NoAllocation};
+use lamma_coordinator::allocation::NoAllocation;
 use lamma_coordinator::combine::{TeamPlan, ground_act};
 use lamma_coordinator::decompose::given;
 use lamma_coordinator::house::team;
-use lamma_coordinator::{AllocationRule, Member, Team, Understanding};
+use lamma_coordinator::internal::plan;
+use lamma_coordinator::{Member, Team, Understanding};
 use lamma_domains::{generate, tasks::Task};
 use lamma_pddl::ast::{GroundAtom, Init};
 use lamma_pddl::{Name, Source, parse_domain, parse_problem};
@@ -35,21 +32,12 @@ struct Planned {
 /// Plans as a run does, with every robot's planning in this process. `None` where the team cannot do it.
 fn planned(team: Team, facts: BTreeSet<GroundAtom>, understanding: &Understanding) -> Option<Planned> {
     let interpreter = team.interpreter().unwrap();
-    let (initial, final_goal) = (team.state(facts.clone()), understanding.final_goal());
+    let (initial, final_goal) = (team.state(facts), understanding.final_goal());
     let goal = interpreter.ground_condition(&final_goal).unwrap();
-    let input = AllocateInput {
-        cut: Cut::default(),
-        rule: AllocationRule::Shortest,
-        available: (0..team.members.len()).collect(),
-        team: Arc::new(team),
-        facts,
-        final_goal,
-        subgoals: understanding.subgoals.clone(),
-        excluded: Default::default(),
-        expansions: 20_000,
-    };
+    let team = Arc::new(team);
     let improvement = MakespanLimits { conflicts: 1_000, size: 400_000, ..MakespanLimits::default() };
-    let plans = [None, Some(improvement)].map(|limits| plan(&input, limits, &AtomicBool::new(false)));
+    let plans =
+        [None, Some(improvement)].map(|limits| plan(&team, initial.clone(), &understanding.subgoals, limits));
     let [auctioned, improved] = match plans {
         [Err(NoAllocation::Infeasible(_)), _] => return None,
         plans => plans.map(Result::unwrap),
@@ -150,7 +138,7 @@ fn any_interleaving_of_a_joint_lift_reaches_the_goal() {
     }
 }
 
-/// With a cost the plan is ordered by what steps read and write, without one by causal links.
+/// A cost that every step adds to orders nothing.
 #[test]
 fn any_interleaving_of_traffic_in_a_corridor_reaches_the_goal() {
     for cost in ["", "(increase (driven) 1)"] {

@@ -6,14 +6,14 @@ use std::sync::atomic::AtomicBool;
 use lamma_pddl::ast::Condition;
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
-use super::exchange::Exchange;
-use super::market::Market;
+use super::bound::JointTask;
+use super::reason::{Obstacles, why_infeasible, with_causes};
+use super::relaxation::is_unreachable;
+use crate::plan::focus::Focus;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
-use crate::proof::bound::JointTask;
-use crate::proof::reason::{Obstacles, why_infeasible, with_causes};
-use crate::proof::relaxation::is_unreachable;
+use crate::plan::task::Task;
 
 /// The largest task that is searched for a proof, in instances of actions and effects, and in bytes for a reason.
 const INSTANCES: usize = 400_000;
@@ -23,55 +23,70 @@ const MOST_LOTS: usize = 40;
 
 /// Why the final goal of a request is unreachable, if that can be proved. No robot is asked.
 pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
-    let (model, exchange) = (Model::new(request).ok()?, Exchange::default());
-    let market =
-        Market::new(request, &model, &exchange, cancel, lots(&model, &request.subgoals, request.cut).ok()?);
-    let quick = market.lasting().find_map(|lot| market.refute_quickly(&market.lots[lot]));
-    quick.or_else(|| market.refute_together(market.lasting().collect()))
+    let model = Model::new(request).ok()?;
+    let task = Task::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
+    let prover = Prover { task: &task, focus: &Focus::new(&model), expansions: request.expansions };
+    let quick = task.lasting().find_map(|lot| prover.refute_quickly(&task.lots[lot]));
+    quick.or_else(|| prover.refute_together(task.lasting().collect()))
 }
 
-impl Market<'_> {
+/// Looks for proofs about the lots of a task.
+pub(crate) struct Prover<'a> {
+    pub task: &'a Task<'a>,
+    pub focus: &'a Focus,
+    /// The limit of one search.
+    pub expansions: u64,
+}
+
+impl Prover<'_> {
     /// The task of the whole team from the start, unless it has more instances than this.
     pub fn joint_task(&self, goal: &Condition, instances: usize) -> Option<JointTask> {
-        let limits = GroundLimits { instances, cancel: Some(self.cancel), ..GroundLimits::default() };
-        JointTask::within(&self.model.team, &self.request.available, &self.request.state.facts, goal, &limits)
-            .ok()
+        let limits = GroundLimits { instances, cancel: Some(self.task.cancel), ..GroundLimits::default() };
+        JointTask::within(
+            &self.task.model.team,
+            &self.task.request.available,
+            &self.task.request.state.facts,
+            goal,
+            &limits,
+        )
+        .ok()
     }
 
     /// Why the lot is unreachable, if the relaxation shows that it is.
     pub fn refute_quickly(&self, lot: &Lot) -> Option<String> {
-        let unreachable = is_unreachable(self.model, &self.focus, &lot.goal, &self.request.available);
+        let unreachable =
+            is_unreachable(self.task.model, self.focus, &lot.goal, &self.task.request.available);
         unreachable.then(|| {
             self.refute(lot).unwrap_or_else(|| {
                 let why = Unsolvable::Unreachable(vec![lot.goal.to_string()]);
-                format!("nobody of the team can do {}: {why}", self.text(lot))
+                format!("nobody of the team can do {}: {why}", self.task.text(lot))
             })
         })
     }
 
     /// Why the lot is unreachable, if search shows that it is.
     pub fn refute(&self, lot: &Lot) -> Option<String> {
-        self.refute_goal(&lot.goal, &self.text(lot))
+        self.refute_goal(&lot.goal, &self.task.text(lot))
     }
 
     /// The same for the whole sub-goal of which the lot is one part, so that the reason names all that is missing.
     pub fn refute_subgoal(&self, lot: &Lot) -> Option<String> {
-        let subgoal = &self.request.subgoals[lot.subgoal];
-        let parts = self.lots.iter().filter(|other| other.subgoal == lot.subgoal).count();
-        (parts > 1 && !self.request.ma_pddl)
+        let subgoal = &self.task.request.subgoals[lot.subgoal];
+        let parts = self.task.lots.iter().filter(|other| other.subgoal == lot.subgoal).count();
+        (parts > 1 && !self.task.request.ma_pddl)
             .then(|| self.refute_goal(&subgoal.goal, &format!("\"{}\"", subgoal.text)))?
     }
 
     fn refute_goal(&self, goal: &Condition, text: &str) -> Option<String> {
         let proof = self.search(goal)?;
-        let causes = || with_causes(self.obstacles(), &self.request.state.facts, goal, &proof);
+        let causes = || with_causes(self.obstacles(), &self.task.request.state.facts, goal, &proof);
         let why = self.obstacle(goal).unwrap_or_else(causes);
         Some(format!("nobody of the team can do {text}: {why}"))
     }
 
     /// Why these lots cannot hold together, if search shows it. A smallest set is named.
     pub fn refute_together(&self, mut lots: Vec<usize>) -> Option<String> {
-        let goal = |lots: &[usize]| Lot::all(lots.iter().map(|&lot| &self.lots[lot])).goal;
+        let goal = |lots: &[usize]| Lot::all(lots.iter().map(|&lot| &self.task.lots[lot])).goal;
         self.search(&goal(&lots))?;
         for lot in lots.clone().into_iter().take(MOST_LOTS) {
             let rest: Vec<usize> = lots.iter().copied().filter(|other| *other != lot).collect();
@@ -80,9 +95,9 @@ impl Market<'_> {
             }
         }
         if let [only] = lots[..] {
-            return self.refute(&self.lots[only]);
+            return self.refute(&self.task.lots[only]);
         }
-        let texts: Vec<String> = lots.iter().map(|&lot| self.text(&self.lots[lot])).collect();
+        let texts: Vec<String> = lots.iter().map(|&lot| self.task.text(&self.task.lots[lot])).collect();
         let why = self.obstacle(&goal(&lots)).map(|why| format!(": {why}")).unwrap_or_default();
         Some(format!(
             "each sub-task is possible, but not all of them together: {} exclude each other{why}",
@@ -92,9 +107,9 @@ impl Market<'_> {
 
     fn search(&self, goal: &Condition) -> Option<Unsolvable> {
         // Steps one after the other are not all that a temporal task allows.
-        let joint = self.model.timing.is_empty().then(|| self.joint_task(goal, INSTANCES))??;
+        let joint = self.task.model.timing.is_empty().then(|| self.joint_task(goal, INSTANCES))??;
         let options = SearchOptions { improvement: Some(0), ..SearchOptions::default() };
-        match lamma_planner::solve(&joint.task, &options, &self.limits(), self.cancel) {
+        match lamma_planner::solve(&joint.task, &options, &self.limits(), self.task.cancel) {
             Outcome::Unsolvable(proof) => Some(proof),
             Outcome::Found(_) | Outcome::GaveUp(_) => None,
         }
@@ -105,10 +120,16 @@ impl Market<'_> {
     }
 
     fn obstacles(&self) -> Obstacles<'_> {
-        Obstacles { team: &self.model.team, available: &self.request.available }
+        Obstacles { team: &self.task.model.team, available: &self.task.request.available }
     }
 
     fn obstacle(&self, goal: &Condition) -> Option<String> {
-        why_infeasible(self.obstacles(), &self.request.state.facts, goal, &self.limits(), self.cancel)
+        why_infeasible(
+            self.obstacles(),
+            &self.task.request.state.facts,
+            goal,
+            &self.limits(),
+            self.task.cancel,
+        )
     }
 }

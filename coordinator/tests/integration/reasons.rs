@@ -1,7 +1,7 @@
 //! The reason that is given for what no team can do, on a table of cases (`reasons.jsonl`): each names its kind
 //! and what the reason must say.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+#![allow(deprecated, reason = "`allocate` is the auction in one process")]
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Whom the person has named for something does it, however the work is cut; where they cannot, others do and the
 //! reason is told.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+#![allow(deprecated, reason = "`allocate` is the auction in one process")]
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;

@@ -1,0 +1,91 @@
+//! A coordinator that is driven directly.
+
+use lamma_planner::MakespanLimits;
+use lamma_protocol::{Input, Machine, Output, Tick};
+
+use super::job::{CombineInput, CoordinatorDone, CoordinatorJob};
+use super::shorten::{Combined, Shorten};
+use crate::baselines::combiner::{Combination, Plans};
+use crate::language::question::{Question, Reply};
+use crate::machine::Coordinator;
+use crate::machine::work::{Done, Task, Work, WorkDone};
+
+/// Driven directly, a coordinator computes its auctions itself and hands out only [`CoordinatorJob`]s.
+impl Machine for Coordinator {
+    type Job = CoordinatorJob;
+    type Done = CoordinatorDone;
+
+    fn handle(&mut self, now: Tick, input: Input<'_, CoordinatorDone>) {
+        let input = match input {
+            Input::Done(job, done) => match reply(done) {
+                Some(reply) => Input::Done(job, WorkDone(Done::Replied(reply))),
+                None => return,
+            },
+            Input::Message(topic, envelope) => Input::Message(topic, envelope),
+            Input::Frame(frame) => Input::Frame(frame),
+            Input::PeerHint(agent) => Input::PeerHint(agent),
+            Input::Timeout => Input::Timeout,
+        };
+        self.input(now, input);
+    }
+
+    fn poll_output(&mut self) -> Option<Output<CoordinatorJob>> {
+        loop {
+            return Some(match self.next_output()? {
+                Output::Spawn(id, Work(Task::Resume(auction, bids))) => {
+                    self.input(self.now(), Input::Done(id, WorkDone(Done::Resumed(auction.resume(bids)))));
+                    continue;
+                }
+                Output::Spawn(id, Work(Task::Ask(question))) => Output::Spawn(id, job(question)),
+                // Only a standing team asks for it.
+                Output::Spawn(_, Work(Task::Alone(_))) => continue,
+                Output::Publish(topic, message) => Output::Publish(topic, message),
+                Output::PublishFrame(words) => Output::PublishFrame(words),
+                Output::Cancel(id) => Output::Cancel(id),
+                Output::Persist(record) => Output::Persist(record),
+                Output::Log(line) => Output::Log(line),
+                Output::Record(entry) => Output::Record(entry),
+                Output::Finish => Output::Finish,
+            });
+        }
+    }
+
+    fn poll_timeout(&self) -> Option<Tick> {
+        self.next_timeout()
+    }
+}
+
+fn job(question: Question) -> CoordinatorJob {
+    match question {
+        Question::Understand { facts } => CoordinatorJob::Understand { facts },
+        Question::UnderstandAnew { facts, why } => CoordinatorJob::UnderstandAnew { facts, why },
+        Question::Write(input) => CoordinatorJob::Write(input),
+        Question::Combine(plans) => {
+            let Plans { team, merger, packages, goal } = *plans;
+            let limits = MakespanLimits { conflicts: 0, ..MakespanLimits::default() };
+            let shorten =
+                Shorten { available: (0..team.members.len()).collect(), bound: 0.0, wanted: None, limits };
+            CoordinatorJob::Combine(Box::new(CombineInput {
+                team,
+                merger,
+                packages,
+                goal,
+                shorten,
+                model_combines: true,
+            }))
+        }
+    }
+}
+
+/// `None` for the answer to a job that a coordinator does not hand out.
+fn reply(done: CoordinatorDone) -> Option<Reply> {
+    match done {
+        CoordinatorDone::Understood(understood) => Some(Reply::Understood(understood)),
+        CoordinatorDone::Written(written) => Some(Reply::Written(written)),
+        CoordinatorDone::Combined(combined) => Some(Reply::Combined(combined.map(|combined| {
+            let Combined { plan, end, note, .. } = *combined;
+            Box::new(Combination { plan, end, note })
+        }))),
+        CoordinatorDone::Allocated(_) | CoordinatorDone::PlannedJointly(_) => None,
+    }
+}

@@ -1,0 +1,161 @@
+//! Where a better plan is searched for: among which robots, and with how much effort.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use lamma_bidding::schema::effects;
+use lamma_pddl::ast::Effect;
+use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, MakespanLimits, WorldState};
+
+use crate::mission::result::Origin;
+use crate::plan::Plan;
+use crate::plan::draft::Draft;
+use crate::plan::eliminate::without_needless_errands;
+use crate::plan::focus::Focus;
+use crate::plan::task::Task;
+use crate::proof::bound::JointTask;
+use crate::team::Team;
+
+/// Robots that a plan is improved among. Of a larger team: those that act and the next best bidders, up to `FEW`.
+const MOST_ROBOTS: usize = 12;
+const FEW: usize = 5;
+/// The largest task that is improved, in instances of actions and effects, and how much more if time was bought.
+const INSTANCES: usize = 300_000;
+const BOUGHT: usize = 20;
+/// An exact search gets through plans up to this makespan, or else through those of so many steps.
+pub(super) const HORIZON: f64 = 30.0;
+const STEPS: usize = 24;
+
+/// What the auction has learnt.
+pub(crate) struct Hints<'a> {
+    pub focus: &'a Focus,
+    /// The available members, those with most bids first.
+    pub bidders: Vec<usize>,
+    /// The scheduler's plans are beaten only where an exact search gets through.
+    pub is_scheduled: bool,
+}
+
+/// The task for some of the robots, grounded.
+pub(super) struct Space<'a> {
+    pub task: &'a Task<'a>,
+    pub members: Vec<usize>,
+    /// The team and the state without the other robots.
+    pub team: Team,
+    pub state: WorldState,
+    pub joint: JointTask,
+    pub countdown: Countdown,
+    limits: MakespanLimits,
+    is_thorough: bool,
+}
+
+impl<'a> Space<'a> {
+    /// `None` if the task is too large to be worth it.
+    pub fn around(task: &'a Task<'a>, plan: &Plan, hints: &Hints<'_>, countdown: Countdown) -> Option<Self> {
+        let (model, request) = (task.model, task.request);
+        let effort = request.improvement.as_ref().filter(|_| !plan.steps.is_empty())?;
+        let is_bought = request.extra_time().is_some();
+        let is_short = match (model.objective.is_makespan(), model.timing.is_empty()) {
+            (true, true) if effort.is_thorough => true,
+            (true, true) => plan.makespan() <= HORIZON,
+            _ => plan.steps.len() <= STEPS,
+        };
+        if hints.is_scheduled && !is_short && !is_bought {
+            return None;
+        }
+        let most = if effort.is_thorough { MOST_ROBOTS } else { FEW };
+        let (mut team, mut state) = (Team::clone(&model.team), request.state.clone());
+        let (goal, mut members) = (task.final_goal(), request.available.clone());
+        if !is_bought && members.len() > most {
+            // After a fault, the robots that it does not concern keep their plans.
+            members = shortlist(plan, &hints.bidders).filter(|_| request.kept.is_empty())?;
+            let hidden = BTreeSet::from_iter(hints.focus.bystanders(model, &goal.objects, &members));
+            team.objects.retain(|object| !hidden.contains(&object.name));
+            state.facts.retain(|fact| !fact.args.iter().any(|arg| hidden.contains(arg)));
+        }
+        let countdown = share_of(task, countdown);
+        let limits = Limits { time: countdown.left(), ..Limits::default() };
+        let instances = if is_bought { BOUGHT * INSTANCES } else { INSTANCES };
+        let grounding = GroundLimits { instances, ..limits.for_grounding(task.cancel) };
+        let joint = JointTask::within(&team, &members, &state.facts, &goal.goal, &grounding).ok()?;
+        let (limits, is_thorough) = (effort.limits.clone(), effort.is_thorough);
+        Some(Space { task, members, team, state, joint, countdown, limits, is_thorough })
+    }
+
+    /// The space of a task that is grounded for everybody already.
+    pub fn whole(task: &'a Task<'a>, joint: JointTask, countdown: Countdown) -> Self {
+        let request = task.request;
+        Space {
+            task,
+            members: request.available.clone(),
+            team: Team::clone(&task.model.team),
+            state: request.state.clone(),
+            joint,
+            countdown: share_of(task, countdown),
+            limits: request.improvement.as_ref().map(|effort| effort.limits.clone()).unwrap_or_default(),
+            is_thorough: true,
+        }
+    }
+
+    pub fn has_everybody(&self) -> bool {
+        self.members.len() == self.task.request.available.len()
+    }
+
+    pub fn is_over(&self) -> bool {
+        self.task.cancel.load(Ordering::Relaxed) || self.countdown.left().is_some_and(|left| left.is_zero())
+    }
+
+    /// Whether no step takes less than one unit of time, so that a bound in steps is one in time.
+    fn counts_steps(&self) -> bool {
+        self.task.model.has_unit_steps() || self.team.travel.is_some()
+    }
+
+    /// Whether a satisfiability solver can look for a shorter schedule, and that is what is wanted.
+    pub fn is_propositional(&self) -> bool {
+        self.counts_steps() && !self.joint.task.has_numbers() && self.task.model.objective.is_makespan()
+    }
+
+    /// Whether a part of a schedule can be planned anew on its own. Conditional effects make the parts too large, and an
+    /// order or named robots tie them together.
+    pub fn has_separable_parts(&self) -> bool {
+        let mut effects = self.team.domain.actions.iter().flat_map(|action| effects(&action.effect));
+        self.is_propositional()
+            && self.team.travel.is_none()
+            && self.task.request.is_unconstrained()
+            && !effects.any(|effect| matches!(effect, Effect::When(..)))
+    }
+
+    /// A lower bound of the makespan that takes no search.
+    pub fn floor(&self) -> u32 {
+        let is_wanted = self.counts_steps() && self.task.model.objective.is_makespan();
+        is_wanted.then(|| self.joint.floor_of(&self.team, &self.state.facts)).flatten().unwrap_or(0)
+    }
+
+    /// What the solver may spend on this plan.
+    pub fn limits(&self, plan: &Plan) -> MakespanLimits {
+        let worth = || self.limits.worth(self.joint.task.operators.len(), plan.makespan() as u32);
+        let limits = if self.is_thorough { worth() } else { self.limits.clone() };
+        MakespanLimits { time: self.countdown.left(), ..limits }
+    }
+
+    /// The plan of these acts in place of another, if they are one.
+    pub fn candidate(&self, acts: &[GroundAct], instead_of: &Plan) -> Option<Plan> {
+        let draft = without_needless_errands(self.task, Draft::of(self.task.model, acts)?);
+        Plan::new(self.task, draft, instead_of.origin.max(Origin::Improved)).ok()
+    }
+}
+
+/// The robots that act and the next best bidders; `None` if too many act.
+fn shortlist(plan: &Plan, bidders: &[usize]) -> Option<Vec<usize>> {
+    let mut members: BTreeSet<usize> = plan.steps.iter().map(|step| step.agent).collect();
+    for &member in bidders {
+        members.extend((members.len() < FEW).then_some(member));
+    }
+    (members.len() <= FEW).then(|| Vec::from_iter(members))
+}
+
+/// The time that was bought, and at most half of what is left: the plan is still to be carried out.
+fn share_of(task: &Task<'_>, countdown: Countdown) -> Countdown {
+    let times = [task.request.extra_time(), countdown.left().map(|left| left / 2)];
+    Countdown::from(times.into_iter().flatten().min().unwrap_or(Duration::MAX))
+}
