@@ -23,4 +23,4 @@ pub(crate) use chain::Chain;
 pub(crate) use expand::{Budget, Solution, solve};
 pub(crate) use outline::Excerpt;
 pub(crate) use problem::Frame;
-pub(crate) use reserve::{Reserves, stranding};
+pub(crate) use reserve::{Reserves, lacks_reserve_in_traffic, stranding};

@@ -11,7 +11,7 @@ use lamma_structure::{Edge, Interval, Paths, Place, TICKS, Time, personal};
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
 use super::modes::{Mode, Recipe, Task};
-use super::reserve::{Reserves, is_blocked};
+use super::reserve::Reserves;
 
 /// What a unit of makespan counts for where the metric does not count time, relative to a typical cost.
 const TIE_BREAK: f64 = 1e-6;
@@ -320,9 +320,7 @@ impl<'a> Translator<'a> {
             let place = refill.place.as_ref().map(|fact| map.place(fact));
             network.chargers.push(schedule::Charger {
                 site: self.site(place.flatten()),
-                most_charge: if place
-                    .is_some_and(|place| place.is_none_or(|at| is_blocked(self.analysis, at)))
-                {
+                most_charge: if place == Some(None) {
                     f64::NEG_INFINITY
                 } else {
                     refill.most - battery.floor

@@ -3,7 +3,7 @@
 //! A plan that may be replaced at any step has to keep the reserve at every step, on detours and when making way too.
 
 use lamma_planner::WorldState;
-use lamma_structure::{Battery, Paths, Place, Refill, margins, personal};
+use lamma_structure::{Battery, Paths, Refill, margins, personal};
 
 use super::analysis::Analysis;
 use crate::plan::lots::Lot;
@@ -14,7 +14,7 @@ use crate::plan::request::Request;
 const SPARE_MOVES: f64 = 4.0;
 /// How often one refill is repeated to reach a level, at most.
 const MOST_REPEATS: usize = 64;
-/// The energies of ways are single-precision sums.
+/// The scheduler's energies are single-precision sums.
 pub(super) const TOLERANCE: f64 = 1e-5;
 
 /// What is asked of one robot's battery. Charge counts from the battery's floor.
@@ -31,35 +31,27 @@ pub(super) struct Reserve {
 /// What is asked of all batteries.
 pub(crate) struct Reserves {
     pub(super) robots: Vec<Reserve>,
-    /// By graph and place: the energy of the way to the nearest charger. Empty if no reserve is binding.
-    ways: Vec<Vec<f64>>,
 }
 
 impl Reserves {
     /// For a plan after which the lots in `ending` hold.
     pub fn new(analysis: &Analysis<'_>, paths: &mut Paths<'_>, ending: &[&Lot], is_online: bool) -> Self {
-        let graphs = if is_online { analysis.map.graphs.len() } else { 0 };
-        let ways = (0..graphs).map(|graph| ways_to_chargers(analysis, paths, graph)).collect();
-        let mut reserves = Reserves { robots: Vec::new(), ways };
-        for robot in 0..analysis.members.len() {
-            let reserve = reserves.of_robot(analysis, paths, ending, robot).unwrap_or_default();
-            reserves.robots.push(reserve);
-        }
-        reserves
+        let of_robot = |robot| Self::of_robot(analysis, paths, ending, robot, is_online).unwrap_or_default();
+        Reserves { robots: (0..analysis.members.len()).map(of_robot).collect() }
     }
 
     fn of_robot(
-        &self,
         analysis: &Analysis<'_>,
         paths: &mut Paths<'_>,
         ending: &[&Lot],
         robot: usize,
+        is_online: bool,
     ) -> Option<Reserve> {
         let (map, state) = (&analysis.map, analysis.world.state);
         let battery = map.graph(robot).battery.as_ref().filter(|battery| !battery.refills.is_empty())?;
         let charge = charge(analysis, robot, state)?;
-        let slack = charge - self.way(map.graph_of[robot], map.starts[robot]);
-        let is_binding = !self.ways.is_empty() && map.is_mobile(robot) && slack >= -TOLERANCE;
+        let slack = charge - map.reserve(map.graph_of[robot], map.starts[robot]);
+        let is_binding = is_online && map.is_mobile(robot) && slack >= -TOLERANCE;
         let mut reserve = Reserve { is_binding, ..Reserve::default() };
         let mut wanted = Vec::from_iter(ending.iter().filter_map(|lot| least_charge(analysis, lot, robot)));
         if is_binding && map.has_traffic() {
@@ -78,17 +70,13 @@ impl Reserves {
         Some(reserve)
     }
 
-    /// The energy of the way from a place to the nearest charger; 0 if there is none.
-    pub(super) fn way(&self, graph: usize, place: Option<Place>) -> f64 {
-        self.ways.get(graph).zip(place).map_or(0.0, |(ways, place)| ways[place])
-    }
-
     /// A robot whose reserve is binding, and that lacks it in this state.
     pub(super) fn stranded(&self, analysis: &Analysis<'_>, state: &WorldState) -> Option<usize> {
         state.facts.iter().find_map(|fact| {
             let robot = analysis.traveller(fact).filter(|&robot| self.robots[robot].is_binding)?;
-            let way =
-                self.way(analysis.map.graph_of[robot], analysis.map.place_of(fact, analysis.name(robot)));
+            let way = analysis
+                .map
+                .reserve(analysis.map.graph_of[robot], analysis.map.place_of(fact, analysis.name(robot)));
             (charge(analysis, robot, state)? + 2.0 * TOLERANCE < way).then_some(robot)
         })
     }
@@ -109,23 +97,18 @@ pub(crate) fn stranding(request: &Request, model: &Model, end: &WorldState) -> O
     ))
 }
 
+/// Whether the request's one robot has too little for the way to a charger, even if the others make way. `None` where robots
+/// are never in each other's way, or its battery is not recognised.
+pub(crate) fn lacks_reserve_in_traffic(request: &Request) -> Option<bool> {
+    let model = Model::new(request).ok()?;
+    let analysis = Analysis::new(request, &model, &model.start, &[]).filter(|it| it.map.has_traffic())?;
+    let map = &analysis.map;
+    Some(charge(&analysis, 0, &model.start)? + TOLERANCE < map.reserve(map.graph_of[0], map.starts[0]))
+}
+
 fn charge(analysis: &Analysis<'_>, robot: usize, state: &WorldState) -> Option<f64> {
     let battery = analysis.map.graph(robot).battery.as_ref()?;
     Some(battery.level(analysis.name(robot), state)? - battery.floor)
-}
-
-fn ways_to_chargers(analysis: &Analysis<'_>, paths: &mut Paths<'_>, graph: usize) -> Vec<f64> {
-    let map = &analysis.map;
-    let mut ways = vec![f64::INFINITY; map.places.len()];
-    for refill in map.graphs[graph].battery.iter().flat_map(|battery| &battery.refills) {
-        let Some(fact) = &refill.place else { return vec![0.0; ways.len()] };
-        let Some(charger) = map.place(fact).filter(|_| !map.graphs[graph].edges.is_empty()) else { continue };
-        let way_from = paths.to(graph, charger);
-        for (place, least) in ways.iter_mut().enumerate() {
-            *least = way_from(place).map_or(*least, |way| least.min(way.energy.into()));
-        }
-    }
-    ways.into_iter().map(|energy| if energy.is_finite() { energy } else { 0.0 }).collect()
 }
 
 /// The charge that a lot demands of a robot.
@@ -152,18 +135,10 @@ fn highest_charge(
     let map = &analysis.map;
     let mut charge = charge(analysis, robot, analysis.world.state)?;
     if let Some(fact) = &refill.place {
-        let charger =
-            map.place(fact).filter(|&place| map.is_mobile(robot) && !is_blocked(analysis, place))?;
+        let charger = map.place(fact).filter(|_| map.is_mobile(robot))?;
         charge -= f64::from(paths.to(map.graph_of[robot], charger)(map.starts[robot]?)?.energy);
     }
     let refilled = |level: &f64| (*level <= refill.most).then_some(refill.level.0 + refill.level.1 * level);
     let levels = std::iter::successors((charge >= 0.0).then_some(charge + battery.floor), refilled);
     Some(levels.take(MOST_REPEATS).last()? - battery.floor)
-}
-
-/// Whether a place is full of what no available robot can clear, such as a robot that is lost or off duty.
-pub(super) fn is_blocked(analysis: &Analysis<'_>, place: Place) -> bool {
-    let map = &analysis.map;
-    let Some((counter, 0)) = map.room.get(&place) else { return false };
-    !map.starts.iter().flatten().any(|start| map.room.get(start).is_some_and(|(other, _)| other == counter))
 }

@@ -62,11 +62,11 @@ pub(super) fn in_traffic<'s>(
     };
     let mut graphs = Vec::from_iter((0..leaving.len()).map(|at| graph(at, &|_| 0.0)));
     if reserves.robots.iter().any(|reserve| reserve.is_binding) {
-        graphs.extend((0..leaving.len()).map(|at| graph(at, &|place| reserves.way(at, Some(place)))));
+        graphs.extend((0..leaving.len()).map(|at| graph(at, &|place| map.reserve(at, Some(place)))));
     }
     let robot = |(robot, spec): (usize, &lamma_schedule::Robot)| {
         let (graph, is_binding) = (map.graph_of[robot], reserves.robots[robot].is_binding);
-        let reserve = |place| if is_binding { reserves.way(graph, place) } else { 0.0 };
+        let reserve = |place| if is_binding { map.reserve(graph, place) } else { 0.0 };
         // Where a refill adds to what is left, the detours before it are missing afterwards.
         let mut refills = map.graph(robot).battery.iter().flat_map(|battery| &battery.refills);
         let missing = if refills.any(|refill| refill.level.1 > 0.0) { spec.spare } else { 0.0 };

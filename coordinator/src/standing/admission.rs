@@ -35,7 +35,7 @@ pub(super) struct Room {
     pub free_robots: usize,
 }
 
-fn rank(mission: &Open) -> i64 {
+pub(super) fn rank(mission: &Open) -> i64 {
     if mission.overtaken >= MAX_OVERTAKEN {
         return i64::MAX;
     }
@@ -66,8 +66,8 @@ fn in_order(store: &Store) -> Vec<&Open> {
     order.into_iter().map(|(_, mission)| mission).collect()
 }
 
-/// Decides for each queued mission, in their order.
-pub(super) fn admit(store: &Store, mut room: Room) -> Admission {
+/// Decides for each queued mission, in their order. Those in `displaced` wait, for the reason given.
+pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, String>) -> Admission {
     let order = in_order(store);
     let least_running = order.iter().filter(|mission| mission.is(State::Running)).map(|m| rank(m)).min();
     let mut admission = Admission::default();
@@ -106,7 +106,7 @@ pub(super) fn admit(store: &Store, mut room: Room) -> Admission {
             waits_for(rival, &format!("both concern {subject}"))
         } else if mission.awaits_own_step() {
             "waits for its running step, on which its order depends".into()
-        } else if let Some(why) = &barrier {
+        } else if let Some(why) = displaced.get(&mission.key).or(barrier.as_ref()) {
             why.clone()
         } else if tier.is_some_and(|tier| tier != rank(mission)) {
             "waits for more urgent missions".into()
@@ -191,9 +191,12 @@ mod tests {
         let [first, second, other] = ["a", "a", "b"].map(|subject| add(&mut store, subject, 0));
         store.set(first, State::Running, None, Tick(0));
         let held = vec![(second, "waits for a: both concern a".into())];
-        assert_eq!(admit(&store, room(8)), Admission { admitted: vec![other], preempts: false, held });
+        assert_eq!(
+            admit(&store, room(8), &BTreeMap::new()),
+            Admission { admitted: vec![other], preempts: false, held }
+        );
         let urgent = add(&mut store, "a", 1);
-        let admission = admit(&store, room(1));
+        let admission = admit(&store, room(1), &BTreeMap::new());
         assert_eq!((admission.admitted, admission.preempts), (vec![urgent], true));
         assert_eq!(Vec::from_iter(admission.held.iter().map(|(key, _)| *key)), [second, other]);
     }
@@ -203,7 +206,7 @@ mod tests {
         let mut store = Store::default();
         let [plain, rival, due] = ["a", "b", "b"].map(|subject| add(&mut store, subject, 0));
         store.edit(due, |mission| mission.status.submission.time_limit_ms = Some(5_000));
-        let admission = admit(&store, Room { capacity: 8, free_robots: 1 });
+        let admission = admit(&store, Room { capacity: 8, free_robots: 1 }, &BTreeMap::new());
         assert_eq!(admission.admitted, [rival]);
         assert!(admission.held.contains(&(plain, "waits for a free robot".into())), "{admission:?}");
     }
@@ -214,11 +217,11 @@ mod tests {
         let humble = add(&mut store, "a", i32::MIN);
         for _ in 0..MAX_OVERTAKEN {
             let urgent = add(&mut store, "a", i32::MAX);
-            assert_eq!(admit(&store, room(8)).admitted, [urgent]);
+            assert_eq!(admit(&store, room(8), &BTreeMap::new()).admitted, [urgent]);
             age(&mut store, urgent);
             store.end(urgent, State::Done, OutcomeKind::Success, None, Tick(0));
         }
         add(&mut store, "a", i32::MAX);
-        assert_eq!(admit(&store, room(8)).admitted, [humble]);
+        assert_eq!(admit(&store, room(8), &BTreeMap::new()).admitted, [humble]);
     }
 }

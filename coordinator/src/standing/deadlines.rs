@@ -15,6 +15,9 @@ use crate::mission::understand::Understanding;
 /// What a unit of time in an instruction stands for where `time_unit` is not set.
 pub const SPOKEN_UNIT: Duration = Duration::from_secs(1);
 
+/// A mission is given the first choice of robots if its plan would be late in taking this much longer.
+const MARGIN: f64 = 1.25;
+
 /// How long a unit of logical time has taken in executors' steps.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
@@ -72,35 +75,35 @@ impl Standing {
         }
     }
 
-    /// Compares the plan with the deadlines, once. A mission that it makes late gets the first choice of robots; one
-    /// that is late all the same says so, and goes on.
+    /// Compares a new plan with the deadlines. A mission that it may make late gets the first choice of robots, also later
+    /// while it waits for one. One that is late all the same says so, and goes on.
     pub(super) fn judge_deadlines(&mut self) {
         let Some(unit) = self.time_unit_ms() else { return };
-        if std::mem::replace(&mut self.progress.judged, true) {
-            return;
-        }
-        let now = self.core.now();
-        let has_deadline = |mission: &Open| mission.status.submission.deadline_ms.is_some();
-        for key in self.store.keys(|mission| mission.is(State::Running) && has_deadline(mission)) {
+        let (is_new, now) = (!std::mem::replace(&mut self.progress.judged, true), self.core.now());
+        let is_due = |mission: &Open| {
+            mission.status.submission.deadline_ms.is_some() && (is_new || !mission.has_begun())
+        };
+        for key in self.store.keys(|mission| mission.is(State::Running) && is_due(mission)) {
             let Some(mission) = self.store.get(key) else { continue };
-            let expected = mission.age_ms(now) + unit * self.progress.time_left(key);
-            let late = lateness(mission, expected);
+            let (age, left) = (mission.age_ms(now), unit * self.progress.time_left(key));
+            let is_at_risk = lateness(mission, age + MARGIN * left).is_some();
             let is_in_the_way = |other: &Open| {
                 let same_priority = other.status.submission.priority == mission.status.submission.priority;
                 other.key != key && other.is(State::Running) && same_priority && !other.pressed
             };
-            if late.is_some() && !mission.pressed && self.store.submitted().any(is_in_the_way) {
+            if is_at_risk && !mission.pressed && self.store.submitted().any(is_in_the_way) {
                 self.store.set(key, State::Queued, None, now);
                 self.store.edit(key, |mission| mission.pressed = true);
                 self.core.interrupt();
-                continue;
+            } else if is_new {
+                let late = lateness(mission, age + left);
+                let why = late
+                    .map(|late| format!("its deadline will be missed: the plan ends {late:.1} s after it"));
+                self.store.edit(key, |mission| {
+                    mission.status.expected_ms = Some((age + left).round());
+                    mission.status.reason = why;
+                });
             }
-            let why =
-                late.map(|late| format!("its deadline will be missed: the plan ends {late:.1} s after it"));
-            self.store.edit(key, |mission| {
-                mission.status.expected_ms = Some(expected.round());
-                mission.status.reason = why;
-            });
         }
     }
 }

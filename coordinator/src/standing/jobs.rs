@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::{AgentId, JobId, Output};
 
 use super::Standing;
@@ -16,7 +16,7 @@ use crate::auction::{self, Planned};
 use crate::machine::service::Activity;
 use crate::machine::work::{Task, Work, WorkDone};
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understood;
+use crate::mission::understand::{Understanding, Understood};
 use crate::plan::allocation::NoAllocation;
 use crate::proof::refute::refute;
 
@@ -56,7 +56,7 @@ pub struct Check(Box<Question>);
 #[derive(Clone, Debug)]
 enum Question {
     Mission(Box<auction::Request>),
-    Range(RangeCheck),
+    Range(Box<RangeCheck>),
 }
 
 impl Check {
@@ -133,11 +133,9 @@ impl Standing {
     fn range_job(&mut self) -> Option<(Subject, StandingJob)> {
         let agent =
             self.ranges.unchecked.pop_first().filter(|agent| !self.core.roster().is_vacant(*agent))?;
-        let check = RangeCheck {
-            team: self.core.team().clone(),
-            member: agent.index(),
-            state: self.core.world_state()?,
-        };
+        let request = self.core.request_for(&Understanding::of_goal(&Condition::TRUE), &BTreeSet::new())?;
+        let request = auction::Request { available: vec![agent.index()], ..request };
+        let check = Box::new(RangeCheck { member: agent.index(), request });
         Some((Subject::Robot(agent), StandingJob::Check(Check(Box::new(Question::Range(check))))))
     }
 

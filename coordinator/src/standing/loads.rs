@@ -1,6 +1,6 @@
 //! What robots carry, and taking it back when its mission is withdrawn.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_bidding::schema::{destinations, has_actor};
 use lamma_pddl::ast::{Condition, Domain, GroundAtom};
@@ -8,7 +8,8 @@ use lamma_pddl::{Name, parse_condition, parse_ground_atom};
 use lamma_protocol::AgentId;
 
 use super::Standing;
-use super::api::{Objective, Submission};
+use super::admission::rank;
+use super::api::{Objective, State, Submission};
 use super::store::{Key, Open};
 use super::variables::changes;
 use crate::mission::understand::Understanding;
@@ -45,6 +46,24 @@ impl Standing {
             }
         }
         loads
+    }
+
+    /// The queued missions whose load is on a robot that works for a more urgent one, each with the reason. A carried load
+    /// is delivered first, so they would undo the preemption.
+    pub(super) fn displaced(&self) -> BTreeMap<Key, String> {
+        let queued = Vec::from_iter(self.store.submitted().filter(|m| m.is(State::Queued) && m.has_begun()));
+        let state = (!queued.is_empty()).then(|| self.core.expected_state()).flatten();
+        let mut displaced = BTreeMap::new();
+        for (carrier, load) in state.iter().flat_map(|state| self.loads(&state.facts)) {
+            for mission in queued.iter().filter(|mission| mission.names(&load)) {
+                if let Some(urgent) = self.missions_of(carrier).find(|other| rank(other) > rank(mission)) {
+                    let robot = self.core.name_of(carrier);
+                    displaced
+                        .insert(mission.key, format!("waits for {}, which needs {robot} first", urgent.id()));
+                }
+            }
+        }
+        displaced
     }
 
     /// Notes, for each argument of each fact of the mission's goal, the one fact of that predicate that it has now.

@@ -66,7 +66,8 @@ impl Progress {
 
     /// The logical time until the mission's last step ends.
     pub fn time_left(&self, key: Key) -> f64 {
-        let rests = || (0..self.steps.len() as u16).map(|agent| self.rest(AgentId(agent)));
+        let agents = || (0..self.steps.len() as u16).map(AgentId);
+        let rests = || agents().filter(|agent| self.serves(*agent, key)).map(|agent| self.rest(agent));
         let has_begun = self.done.iter().any(|done| done.is_some_and(|done| done > 0));
         let next_start = rests().filter_map(|rest| rest.first()).map(|step| step.start).reduce(f64::min);
         let now = next_start.filter(|_| has_begun).unwrap_or(0.0);
@@ -107,7 +108,8 @@ impl Standing {
             .map(|step| &step.act)
     }
 
-    fn missions_of(&self, agent: AgentId) -> impl Iterator<Item = &Open> {
+    /// The running missions that the robot has work for, with repetitions.
+    pub(super) fn missions_of(&self, agent: AgentId) -> impl Iterator<Item = &Open> {
         let missions = self.progress.work(agent).filter_map(|key| self.store.get(key));
         missions.filter(|mission| mission.is(State::Running) && !mission.is_idle_job())
     }

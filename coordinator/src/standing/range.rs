@@ -1,7 +1,6 @@
 //! Whether a robot is stranded: it has too little left of what moving uses up to reach a place where it can refill.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use lamma_bidding::schema::{destinations, effects, has_actor};
@@ -9,7 +8,8 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, GroundAtom, Signature};
 use lamma_planner::{Limits, Outcome, SearchOptions, WorldState, ground, solve};
 
-use crate::team::Team;
+use crate::auction::Request;
+use crate::operations::lacks_reserve_in_traffic;
 use crate::team::problem::joint_problem;
 
 const REFILLED: &str = "lamma-refilled";
@@ -46,28 +46,29 @@ pub(super) fn consumables(domain: &Domain) -> BTreeSet<Name> {
 /// A search for one robot's way to a refill.
 #[derive(Clone, Debug)]
 pub(super) struct RangeCheck {
-    pub team: Arc<Team>,
     pub member: usize,
-    pub state: WorldState,
+    /// For that robot alone.
+    pub request: Request,
 }
 
 impl RangeCheck {
     /// Why the robot is stranded: there is no way with what it has, and there would be one with more.
     pub fn run(&self, cancel: &AtomicBool) -> Option<String> {
-        let (robot, consumables) = (&self.team.members[self.member].name, consumables(&self.team.domain));
-        if !matches!(self.search(&self.state, &consumables, cancel)?, Outcome::Unsolvable(_)) {
-            return None;
-        }
-        let mut full = self.state.clone();
-        let mut levels = Vec::new();
+        let Request { team, state, .. } = &self.request;
+        let (robot, consumables) = (&team.members[self.member].name, consumables(&team.domain));
+        let (mut full, mut levels) = (state.clone(), Vec::new());
         for (term, value) in &mut full.values {
             if consumables.contains(&term.predicate) && term.args.contains(robot) {
                 levels.push(format!("{term} is {value}"));
                 *value = PLENTY;
             }
         }
-        let found = matches!(self.search(&full, &consumables, cancel)?, Outcome::Found(_));
-        found.then(|| format!("{}: too little to reach a place to refill", levels.join(", ")))
+        // A search would take the other robots for walls.
+        let is_stranded = lacks_reserve_in_traffic(&self.request).unwrap_or_else(|| {
+            matches!(self.search(state, &consumables, cancel), Some(Outcome::Unsolvable(_)))
+                && matches!(self.search(&full, &consumables, cancel), Some(Outcome::Found(_)))
+        });
+        is_stranded.then(|| format!("{}: too little to reach a place to refill", levels.join(", ")))
     }
 
     fn search(
@@ -76,7 +77,7 @@ impl RangeCheck {
         consumables: &BTreeSet<Name>,
         cancel: &AtomicBool,
     ) -> Option<Outcome> {
-        let team = self.team.with_numbers(state);
+        let team = self.request.team.with_numbers(state);
         let (mut domain, skills): (Domain, Vec<GroundAtom>) = team.joint(&[self.member]);
         let refilled = Atom { predicate: Name::new(REFILLED), args: Vec::new() };
         domain.predicates.push(Signature { name: Name::new(REFILLED), params: Vec::new(), private_to: None });

@@ -26,7 +26,9 @@ struct Situation {
 #[derive(Debug, Default)]
 pub(super) struct Ranges {
     situations: BTreeMap<AgentId, Situation>,
-    /// Robots whose situation has changed since it was checked.
+    /// Robots whose situation has changed at the last look. Most get work before the next, and need no check.
+    moved: BTreeSet<AgentId>,
+    /// Robots that have stayed in a new situation.
     pub unchecked: BTreeSet<AgentId>,
     pub stranded: BTreeMap<AgentId, String>,
 }
@@ -34,6 +36,7 @@ pub(super) struct Ranges {
 impl Ranges {
     pub fn forget(&mut self, agent: AgentId) {
         self.situations.remove(&agent);
+        self.moved.remove(&agent);
         self.unchecked.remove(&agent);
         self.stranded.remove(&agent);
     }
@@ -67,7 +70,8 @@ impl Standing {
     /// Applies the idle rule, and notes whose range has to be checked.
     pub(super) fn look_at_robots(&mut self) {
         let (now, version) = (self.core.now(), self.core.view().frame().map(|frame| frame.version()));
-        let pause = if version == self.looked.1 { LOOK_AGAIN_MS } else { LOOK_MS };
+        let pause =
+            if version == self.looked.1 && self.ranges.moved.is_empty() { LOOK_AGAIN_MS } else { LOOK_MS };
         let has_rules = self.rules.idle.is_some() || self.has_consumables;
         if !has_rules || now < self.looked.0.after_ms(pause) || self.stopping.is_some() {
             return;
@@ -96,6 +100,8 @@ impl Standing {
         };
         if self.ranges.situations.get(&agent) != Some(&situation) {
             self.ranges.situations.insert(agent, situation);
+            self.ranges.moved.insert(agent);
+        } else if self.ranges.moved.remove(&agent) {
             self.ranges.unchecked.insert(agent);
         }
     }

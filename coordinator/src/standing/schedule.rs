@@ -87,7 +87,7 @@ impl Standing {
     pub(super) fn admission(&mut self) -> Admission {
         let room = self.room();
         self.scheduling.free_robots = room.free_robots;
-        let mut admission = admit(&self.store, room);
+        let mut admission = admit(&self.store, room, &self.displaced());
         for (key, why) in admission.held.drain(..) {
             self.store.set(key, State::Queued, Some(why), self.core.now());
         }
@@ -162,6 +162,11 @@ impl Standing {
         if let Some(agent) = self.store.get(key).and_then(Open::idle_robot) {
             return self.set_back(agent, why);
         }
+        let roster = self.core.roster();
+        let out =
+            Vec::from_iter(roster.off_duty.union(&roster.resting).map(|agent| self.core.name_of(*agent)));
+        let why =
+            if out.is_empty() { why } else { format!("{why} (off duty or resting: {})", out.join(", ")) };
         let outdated = generation != self.scheduling.generation;
         let settled = !outdated && !self.is_short_handed();
         self.store.set(key, State::Blocked, Some(why), self.core.now());

@@ -11,6 +11,7 @@ import threading
 import time
 from pathlib import Path
 
+from floor import Floor, Layout
 from lamma import Failed, LammaError, Mission, Robot, Step
 from lamma._team import command
 from support import (
@@ -350,6 +351,19 @@ class BatteriesAndTime(InYard):
         release.set()
         self.done(late)
 
+    def test_a_spoken_deadline_has_the_only_robot_put_its_load_down(self) -> None:
+        self.build({"r1": "p0"}, {"b1": "p0", "b2": "p0"}, 'time_unit = "100s"')
+        self.start()
+        release = self.hold("r1", "lift")
+        first = self.team.submit(goal="(stored p3 b1)")
+        eventually(lambda: self.yard.started("lift"))
+        due = self.team.submit("Bring b2 to p5 within 12 minutes")
+        eventually(lambda: f"waits for {due.id}" in self.reason(first))
+        self.assertLess(eventually(lambda: self.team.mission(due.id).expected_ms), 720_000)
+        release.set()
+        self.done(due, first)
+        self.assertLess(self.yard.started("lower b2")[0], self.yard.started("lower b1 p3")[0])
+
     def test_timed_literals_follow_the_wall_clock_by_the_time_unit(self) -> None:
         self.build({"r1": "p0"}, {"b1": "p0"})
         edit("world/problem.pddl", "(released b1)", "(at 300 (released b1))")
@@ -360,3 +374,37 @@ class BatteriesAndTime(InYard):
         self.start()
         self.deliver("b1", "p1")
         self.assertGreaterEqual(self.yard.started("lift")[0] - began, 3)
+
+
+class AmongExclusiveCells(InFolder):
+    """The charger is at c0-0."""
+
+    def start(self, robots: dict[str, tuple[str, int]], items: dict[str, str], settings: str = "") -> None:
+        self.floor = Floor(Layout(width=5, height=3, full=10))
+        for robot, (cell, energy) in robots.items():
+            self.floor.put_robot(robot, cell, energy)
+        self.floor.items.update(items)
+        self.floor.write(settings=settings)
+        self.addCleanup(lambda: self.assertEqual((self.floor.illegal, self.floor.stranded), ([], set())))
+        self.team = self.up("world", self.serve(self.floor.executor))
+
+    def test_idle_robots_take_turns_at_the_charger_and_a_stranded_one_is_shown(self) -> None:
+        rule = '[idle]\nwhen = "(< (energy ?r) 5)"\ngoal = "(>= (energy ?r) 10)"'
+        self.start({"a": ("c0-0", 10), "b": ("c1-0", 3), "c": ("c0-2", 4), "d": ("c4-2", 5)}, {}, rule)
+        eventually(lambda: min(self.floor.energy.values()) >= 5)
+        eventually(lambda: [robot.state for robot in self.team.status().robots] == ["idle"] * 3 + ["stranded"])
+
+    def test_a_mission_that_would_strand_a_robot_fails_and_says_so(self) -> None:
+        self.start({"a": ("c0-0", 10), "b": ("c1-0", 10)}, {"far": "c4-2", "near": "c1-1"})
+        far, near = (self.team.submit(goal=f"(lies {item} c2-0)") for item in ("far", "near"))
+        self.assertEqual(near.wait(HANG).state, "done")
+        self.assertIn("strands", far.wait(HANG).reason or "")
+
+    def test_a_mission_waits_for_a_robot_that_is_off_duty_in_its_way(self) -> None:
+        self.start({"a": ("c1-1", 10), "b": ("c0-1", 10)}, {"item": "c0-1"})
+        self.team.leave("a")
+        mission = self.team.submit(goal="(lies item c1-1)")
+        self.assertIn("off duty or resting: a", mission.wait(HANG).reason or "")
+        self.team.join("a")
+        eventually(lambda: self.team.mission(mission.id).state == "done")
+        self.assertEqual((self.team.mission(mission.id).robots, self.floor.items), (["b"], {"item": "c1-1"}))

@@ -123,6 +123,12 @@ impl Map {
         &self.graphs[self.graph_of[robot]]
     }
 
+    /// See [`Battery::reserves`]; 0 without a battery or a place.
+    pub fn reserve(&self, graph: usize, place: Option<Place>) -> f64 {
+        let reserves = self.graphs[graph].battery.as_ref().map(|battery| &battery.reserves);
+        reserves.zip(place).and_then(|(reserves, place)| reserves.get(place).copied()).unwrap_or(0.0)
+    }
+
     /// Whether a robot is at a place and has moves.
     pub fn is_mobile(&self, robot: usize) -> bool {
         self.starts[robot].is_some() && !self.graph(robot).edges.is_empty()

@@ -9,7 +9,7 @@ use lamma_pddl::durative::Moment;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAction, Interpreter, Literal};
 
-use crate::battery::Battery;
+use crate::battery::{Battery, reserves};
 use crate::enablers::Enablers;
 use crate::join::Join;
 use crate::linear::{margins, shift};
@@ -101,6 +101,12 @@ impl<'a> Mapper<'a> {
             }
         }
         self.map.link();
+        for at in 0..self.map.graphs.len() {
+            let reserves = reserves(&self.map, &self.map.graphs[at]);
+            if let Some(battery) = &mut self.map.graphs[at].battery {
+                battery.reserves = reserves;
+            }
+        }
         let shift = |(robot, &graph): (&Robot, &usize)| {
             let gates = everywhere[graph]
                 .iter()

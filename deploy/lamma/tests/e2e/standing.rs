@@ -111,7 +111,11 @@ fn nothing_stops_the_whole_fleet_and_failures_pass() {
 
 #[test]
 fn batteries_deadlines_and_the_wall_clock() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_service.BatteriesAndTime"]);
+    python(
+        &[],
+        "sqlite3",
+        &["unittest", "-b", "test_service.BatteriesAndTime", "test_service.AmongExclusiveCells"],
+    );
 }
 
 #[test]
