@@ -311,13 +311,13 @@ impl Tender<'_, '_> {
             own.map(|(time, _)| ((time - request.now) * TICKS) as Time).min()
         };
         let ending = Vec::from_iter(ending.iter().map(|&lot| &market.task.lots[lot]));
+        let ready = |member: &usize| {
+            let running = market.request.busy_for.get(member).copied().unwrap_or(0.0);
+            (market.draft.free(*member).max(running) * TICKS) as Time
+        };
         Frame {
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request.is_online),
-            ready: analysis
-                .members
-                .iter()
-                .map(|&member| (market.draft.free(member) * TICKS) as Time)
-                .collect(),
+            ready: analysis.members.iter().map(ready).collect(),
             ends,
             deadlines: lots.iter().map(deadline).collect(),
             kept_first: market.request.scope == Scope::Everything,

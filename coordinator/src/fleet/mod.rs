@@ -2,7 +2,7 @@
 
 pub(crate) mod patience;
 pub(crate) mod roster;
-mod tempo;
+pub(crate) mod tempo;
 pub(crate) mod world_view;
 
 use std::collections::{BTreeMap, BTreeSet};

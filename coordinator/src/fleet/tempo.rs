@@ -18,6 +18,8 @@ const NOISE_US: f64 = 250_000.0;
 /// A step is overdue after this multiple of its usual time and this grace, in microseconds.
 const OVERDUE: f64 = 3.0;
 const GRACE_US: f64 = 1e6;
+/// A robot is behind if its step takes this multiple of the usual time, and the noise.
+const BEHIND: f64 = 1.5;
 /// The longest that a step is expected to go on, in logical time.
 const LONGEST: f64 = 10_000.0;
 
@@ -29,8 +31,17 @@ struct Running {
     allowed_us: f64,
 }
 
+/// Wall times of a step and of a unit of logical time, in microseconds.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Usual {
+    pub step_us: f64,
+    pub unit_us: f64,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Tempo {
+    /// Those of the team's latest steps.
+    latest: VecDeque<Usual>,
     running: BTreeMap<AgentId, Running>,
     /// By action: the microseconds for a unit of logical time in its latest steps.
     rates: BTreeMap<String, VecDeque<f64>>,
@@ -71,16 +82,34 @@ impl Tempo {
         }
         let rate = (took_us / units(attempt)).max(1.0);
         push(self.rates.entry(attempt.act.action.clone()).or_default(), rate, SAMPLES);
+        self.latest.push_front(Usual { step_us: took_us, unit_us: rate });
+        self.latest.truncate(SAMPLES);
+    }
+
+    /// The medians over all actions; `None` before any step has ended.
+    pub fn usual(&self) -> Option<Usual> {
+        let step_us = median(self.latest.iter().map(|step| step.step_us).collect())?;
+        Some(Usual { step_us, unit_us: median(self.latest.iter().map(|step| step.unit_us).collect())? })
+    }
+
+    /// The logical time until the robot's running step ends. `None` if the robot is behind, in this step or in the last.
+    pub fn time_left(&self, agent: AgentId, now: Tick) -> Option<f64> {
+        if self.ratios.get(&agent).and_then(VecDeque::front).is_some_and(|ratio| *ratio > BEHIND) {
+            return None;
+        }
+        let Some(Running { attempt, since, .. }) = self.running.get(&agent) else { return Some(0.0) };
+        let (elapsed, rate) = (now.since_us(*since) as f64, self.rate(attempt));
+        (elapsed <= BEHIND * rate * units(attempt) + NOISE_US)
+            .then(|| (units(attempt) - elapsed / rate).max(0.0))
     }
 
     /// The usual microseconds for a unit of this action, or else of any.
     fn rate(&self, attempt: &Attempt) -> f64 {
-        let mut rates: Vec<f64> = match self.rates.get(&attempt.act.action) {
+        let rates = match self.rates.get(&attempt.act.action) {
             Some(own) => own.iter().copied().collect(),
             None => self.rates.values().flatten().copied().collect(),
         };
-        rates.sort_by(f64::total_cmp);
-        rates.get(rates.len().saturating_sub(1) / 2).copied().unwrap_or(FIRST_GUESS_US)
+        median(rates).unwrap_or(FIRST_GUESS_US)
     }
 
     /// The multiple of the usual times that a robot takes. It is a power of two, since each pace needs a map of its own.
@@ -121,6 +150,11 @@ impl Tempo {
         };
         late.into_iter().map(overdue).collect()
     }
+}
+
+fn median(mut values: Vec<f64>) -> Option<f64> {
+    values.sort_by(f64::total_cmp);
+    values.get(values.len().saturating_sub(1) / 2).copied()
 }
 
 /// An instantaneous action counts as one unit.

@@ -39,6 +39,8 @@ pub(crate) struct Request {
     pub kept: Vec<KeptStep>,
     /// The members that are late.
     pub delays: BTreeMap<usize, Delay>,
+    /// By member: the logical time until a step ends that counts as done in `state`. Only the scheduler allows for it.
+    pub busy_for: BTreeMap<usize, f64>,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
@@ -72,6 +74,7 @@ impl Request {
             excluded: BTreeSet::new(),
             kept: Vec::new(),
             delays: BTreeMap::new(),
+            busy_for: BTreeMap::new(),
             scope: Scope::Everything,
             is_online: false,
             metric: None,

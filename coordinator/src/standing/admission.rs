@@ -30,8 +30,8 @@ pub(super) struct Admission {
 pub(super) struct Room {
     /// So many may run at once.
     pub capacity: usize,
-    /// So many may begin now. Nobody knows how long an executor's step takes, so a mission waits for a robot that is
-    /// free instead of being bound to a busy one.
+    /// So many may begin now. An executor's step may take any time, so a mission waits for a robot that is free or
+    /// about to be, instead of being bound to a busy one.
     pub free_robots: usize,
 }
 

@@ -1,10 +1,6 @@
 //! Deadlines: when a mission's plan ends on the wall clock, and what follows if that is too late.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
-
-use lamma_protocol::Tick;
-use lamma_protocol::status::Attempt;
 
 use super::Standing;
 use super::api::State;
@@ -17,34 +13,6 @@ pub const SPOKEN_UNIT: Duration = Duration::from_secs(1);
 
 /// A mission is given the first choice of robots if its plan would be late in taking this much longer.
 const MARGIN: f64 = 1.25;
-
-/// How long a unit of logical time has taken in executors' steps.
-#[derive(Debug, Default)]
-pub(super) struct Pace {
-    /// When each running attempt was first seen, and its planned duration.
-    running: BTreeMap<String, (Tick, f64)>,
-    elapsed_ms: f64,
-    units: f64,
-}
-
-impl Pace {
-    pub fn follow(&mut self, attempts: &[Attempt], failed: &[(Attempt, String)], now: Tick) {
-        for (id, (since, duration)) in std::mem::take(&mut self.running) {
-            if attempts.iter().any(|attempt| attempt.id == id) {
-                self.running.insert(id, (since, duration));
-            } else if failed.iter().all(|(attempt, _)| attempt.id != id) {
-                self.elapsed_ms += now.since_us(since) as f64 / 1e3;
-                self.units += duration;
-            }
-        }
-        for attempt in attempts {
-            match attempt.doubt {
-                Some(_) => drop(self.running.remove(&attempt.id)),
-                None => drop(self.running.entry(attempt.id.clone()).or_insert((now, attempt.duration))),
-            }
-        }
-    }
-}
 
 /// By how many seconds a mission that is done `ms` after its submission misses its deadline.
 pub(super) fn lateness(mission: &Open, ms: f64) -> Option<f64> {
@@ -71,7 +39,7 @@ impl Standing {
         match self.rules.time_unit {
             Some(unit) => Some(unit.as_secs_f64() * 1e3),
             None if !self.core.view().status().has_executors => Some(self.core.durations().step_ms as f64),
-            None => (self.pace.units > 0.0).then(|| self.pace.elapsed_ms / self.pace.units),
+            None => self.core.tempo().usual().map(|usual| usual.unit_us / 1e3),
         }
     }
 

@@ -13,6 +13,7 @@ mod jobs;
 mod journal;
 mod lineup;
 mod loads;
+mod lookahead;
 mod objects;
 mod progress;
 mod range;
@@ -36,7 +37,6 @@ pub use api::{
     Answer, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState, RobotStatus,
     State, Submission, Ticket,
 };
-use deadlines::Pace;
 use failures::Failures;
 use idle::Setbacks;
 use internal::Rules;
@@ -108,7 +108,6 @@ pub struct Standing {
     carrying: BTreeSet<Name>,
     has_consumables: bool,
     failures: Failures,
-    pace: Pace,
     setbacks: Setbacks,
     ranges: Ranges,
     /// When the robots without work were last looked at, and in which version of the world state.
@@ -152,7 +151,6 @@ impl Standing {
             carrying: loads::carrying_predicates(&domain),
             has_consumables: !range::consumables(&domain).is_empty(),
             failures: Failures::default(),
-            pace: Pace::default(),
             setbacks: Setbacks::new(),
             ranges: Ranges::default(),
             looked: (Tick(0), None),

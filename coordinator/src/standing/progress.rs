@@ -64,6 +64,12 @@ impl Progress {
         self.work(agent).any(|own| own == key)
     }
 
+    /// The logical time from the start of the robot's first step that is not done to the end of its last.
+    pub fn work_left(&self, agent: AgentId) -> f64 {
+        let rest = self.rest(agent);
+        rest.first().zip(rest.last()).map_or(0.0, |(first, last)| last.end - first.start)
+    }
+
     /// The logical time until the mission's last step ends.
     pub fn time_left(&self, key: Key) -> f64 {
         let agents = || (0..self.steps.len() as u16).map(AgentId);
@@ -217,9 +223,7 @@ impl Standing {
     }
 
     fn follow_attempts(&mut self) {
-        let status = self.core.view().status();
-        self.pace.follow(&status.attempts, &status.failed, self.core.now());
-        let attempts = status.attempts.clone();
+        let attempts = self.core.view().status().attempts.clone();
         for attempt in &attempts {
             let Some(step) = self.progress.step(attempt.epoch, attempt.agent, attempt.step).cloned() else {
                 continue;

@@ -18,6 +18,8 @@ const SHARED_PLANNING_MS: u64 = 10_000;
 /// How long a round may hold up other missions: this long, or so many times as long as the last successful one took.
 const BUDGET_MS: u64 = 2_000;
 const BUDGET_FACTOR: u64 = 4;
+/// A robot is slow from this multiple of the usual times on.
+const SLOW: f64 = 4.0;
 
 #[derive(Debug, Default)]
 pub(super) struct Rounds {
@@ -93,17 +95,19 @@ impl Standing {
     }
 
     /// The robots to which the unbound missions are offered first, if there is one for each part of their goals. Those
-    /// with an idle job are among them only if they are needed.
+    /// that are slow or have an idle job are among them only if they are needed.
     fn first_choice(&self) -> Option<Vec<AgentId>> {
         if self.rounds.offer == Offer::AllRobots || !self.core.view().status().has_executors {
             return None;
         }
         let goals = self.unbound().flat_map(|mission| self.ground_goals(mission).unwrap_or_default());
         let needed: usize = goals.map(|goal| parts(&goal)).sum();
-        let free = self.free_robots();
-        let unoccupied = free.iter().copied().filter(|agent| self.store.get(idle_key(*agent)).is_none());
-        let choice =
-            [unoccupied.collect(), free].into_iter().find(|robots: &Vec<_>| robots.len() >= needed)?;
+        let takers = self.takers();
+        let is_fit = |agent: &AgentId| {
+            self.store.get(idle_key(*agent)).is_none() && self.core.tempo().pace(*agent) < SLOW
+        };
+        let fit = takers.iter().copied().filter(is_fit);
+        let choice = [fit.collect(), takers].into_iter().find(|robots: &Vec<_>| robots.len() >= needed)?;
         (needed > 0 && choice.len() < self.core.roster().available().len()).then_some(choice)
     }
 
@@ -159,10 +163,15 @@ impl Standing {
     /// What is left of the last plan, then the plans that were made beside it, in the sub-goals of the new lineup.
     fn kept_steps(&mut self, lineup: &Lineup) -> Vec<KeptStep> {
         let mut kept = self.core.take_kept_steps();
+        // A mission that was queued again before it began is auctioned anew.
+        let keeps = |(key, _): &(Key, usize)| {
+            !self.rounds.newcomers.contains(key) || self.store.get(*key).is_some_and(Open::has_begun)
+        };
         for step in &mut kept {
-            step.subgoals =
-                step.subgoals.iter().filter_map(|&s| lineup.position(self.lineup.owner(s)?)).collect();
+            let owners = step.subgoals.iter().filter_map(|&subgoal| self.lineup.owner(subgoal));
+            step.subgoals = owners.filter(keeps).filter_map(|owner| lineup.position(owner)).collect();
         }
+        kept.retain(|step| !step.subgoals.is_empty());
         for key in self.store.keys(|mission| mission.is(State::Running) && !mission.prepared.is_empty()) {
             let first_job = kept.iter().map(|step| step.job + 1).max().unwrap_or(0);
             self.store.edit(key, |mission| {

@@ -57,6 +57,7 @@ impl Standing {
                 self.open_plan();
             }
             Activity::Planning => self.enforce_budget(),
+            Activity::Executing => self.release_waiting(),
             _ => {}
         }
         self.wind_up();
@@ -81,7 +82,7 @@ impl Standing {
             return Room { capacity, free_robots: usize::MAX };
         }
         let none_running = !self.store.submitted().any(|mission| mission.is(State::Running));
-        Room { capacity, free_robots: self.free_robots().len().max(usize::from(none_running)) }
+        Room { capacity, free_robots: self.takers().len().max(usize::from(none_running)) }
     }
 
     pub(super) fn admission(&mut self) -> Admission {

@@ -65,6 +65,9 @@ pub(super) struct Open {
     /// It was last blocked because a search gave up. The next one would hold up the others just as long.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unproved: bool,
+    /// How often it was taken back from a robot that was still busy.
+    #[serde(skip)]
+    pub releases: u32,
     #[serde(skip)]
     pub hold: Option<Hold>,
     /// The plan that was made for it beside the others.
@@ -193,6 +196,7 @@ impl Store {
             pressed: false,
             overruns: 0,
             is_unproved: false,
+            releases: 0,
             hold: None,
             prepared: Vec::new(),
         };

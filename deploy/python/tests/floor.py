@@ -6,7 +6,6 @@ A robot that drives holds both cells. `depot` leads to the first cell and cannot
 import itertools
 import random
 import threading
-import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path

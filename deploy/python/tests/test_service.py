@@ -247,6 +247,19 @@ class NobodyWaits(InYard):
         self.done(slow, rival)
         self.assertEqual(self.robot("r1").state, "off_duty")
 
+    def test_a_mission_goes_to_the_robot_that_ends_nearby_until_that_hangs(self) -> None:
+        self.build({"r1": "p0", "r2": "p4"}, {"b1": "p0", "b2": "p1"})
+        self.start()
+        release = threading.Event()
+        self.addCleanup(release.set)
+        self.yard.before = lambda step: release.wait(HANG if (step.robot, step.action) == ("r1", "lower") else 0.15)
+        first = self.team.submit(goal="(stored p1 b1)")
+        eventually(lambda: self.yard.started("r1 lower"))
+        self.deliver("b2", "p2")
+        self.assertTrue(self.yard.started("r2 lift b2"))
+        release.set()
+        self.done(first)
+
     def test_an_ordered_mission_waits_for_its_own_step_and_nobody_else_does(self) -> None:
         self.build({"r1": "p0", "r2": "p3"}, {"b1": "p0", "b2": "p3", "b3": "p3"})
         self.start()

@@ -13,6 +13,7 @@ use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use super::Service;
 use crate::auction::{KeptStep, Request};
 use crate::fleet::roster::Roster;
+use crate::fleet::tempo::Tempo;
 use crate::fleet::world_view::WorldView;
 use crate::machine::phase::Phase;
 use crate::mission::Mission;
@@ -72,6 +73,10 @@ impl Service {
 
     pub fn roster(&self) -> &Roster {
         &self.core.fleet.roster
+    }
+
+    pub fn tempo(&self) -> &Tempo {
+        &self.core.fleet.tempo
     }
 
     /// Whether the epoch last requested names exactly the robots that are lost.
@@ -181,7 +186,9 @@ impl Service {
         }
         let since_frame =
             status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
+        let left = |agent: AgentId| Some((agent.index(), self.tempo().time_left(agent, core.now)?));
         Some(Request {
+            busy_for: self.running_attempts().filter_map(|attempt| left(attempt.agent)).collect(),
             timing: core.timing.clone(),
             available: self.roster().available(),
             now: status.time + since_frame.unwrap_or(0.0),
