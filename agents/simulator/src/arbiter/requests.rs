@@ -78,6 +78,13 @@ impl Arbiter {
         if !is_next || self.is_answered(agent, request) {
             return false;
         }
+        // A request is repeated while its step runs.
+        let is_same = |begun: &Begun| {
+            (begun.agent, begun.request.epoch, begun.request.step) == (agent, request.epoch, request.step)
+        };
+        if self.open.iter().any(|open| is_same(&open.begun)) {
+            return true;
+        }
         let (slot, clocked) = (request.act.slot(), self.clocked_slot(request));
         let is_due =
             |slot| if clocked.is_some() { self.is_turn_of(slot) } else { self.may_begin(request, slot) };
