@@ -24,6 +24,8 @@ pub(crate) struct Fleet {
     /// The team stays up between missions.
     pub standing: bool,
     pub roster: Roster,
+    /// When each robot last reported.
+    pub heard_at: BTreeMap<AgentId, Tick>,
     pub view: WorldView,
     /// When the newest frame arrived.
     pub seen_at: Tick,
@@ -59,6 +61,7 @@ impl Fleet {
         Fleet {
             standing: false,
             roster: Roster::new(members),
+            heard_at: BTreeMap::new(),
             view: WorldView::default(),
             seen_at: Tick(0),
             declared: None,

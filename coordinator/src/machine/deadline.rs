@@ -56,6 +56,22 @@ impl Coordinator {
         if self.phase_deadline().is_some_and(|deadline| self.now >= deadline) {
             self.overdue();
         }
+        if self.fleet.standing && !matches!(self.phase, Phase::Joining) {
+            self.lose_the_silent();
+        }
+    }
+
+    /// No supervisor tells of a host that is cut off, and the next mission should not have to find that out.
+    fn lose_the_silent(&mut self) {
+        let (limit, now, mut news) = (self.longest_silence_ms(), self.now, false);
+        for agent in Vec::from_iter(self.fleet.roster.alive()) {
+            if self.fleet.heard_at.entry(agent).or_insert(now).after_ms(limit) <= now {
+                news |= self.lose(agent, format!("has been silent for {} s", limit / 1_000));
+            }
+        }
+        if news {
+            self.after_loss();
+        }
     }
 
     pub(crate) fn overdue(&mut self) {

@@ -268,6 +268,7 @@ impl Coordinator {
         if let Phase::Bidding(bidding) = &mut self.phase {
             bidding.asked.entry(agent).and_modify(|heard| *heard = self.now);
         }
+        self.fleet.heard_at.insert(agent, self.now);
         let news = self.fleet.roster.report(agent) != Some(&report);
         if self.fleet.roster.hear(agent, revision, report.clone()) && news {
             self.write_heard(self.name_of(agent), &report);

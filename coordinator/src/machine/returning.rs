@@ -18,6 +18,7 @@ impl Coordinator {
             back.extend(self.fleet.roster.take_woken());
         }
         for agent in &back {
+            self.fleet.heard_at.insert(*agent, self.now);
             let name = self.name_of(*agent);
             self.recovery(format!("{name} is back"));
         }

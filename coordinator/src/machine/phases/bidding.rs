@@ -90,10 +90,15 @@ impl Coordinator {
         self.put_phase(Phase::Bidding(bidding));
     }
 
+    /// How long a robot that is there may go without a report.
+    pub(crate) fn longest_silence_ms(&self) -> u64 {
+        self.config.patience.stall_ms.saturating_add(3 * REPORT_MS)
+    }
+
     /// The robots whose bids are missing, and when each counts as lost: after silence, or after planning too long.
     pub(crate) fn bid_deadlines(&self, bidding: &Bidding) -> BTreeMap<AgentId, Tick> {
         let Awaited::Bids { calls, since, .. } = &bidding.awaited else { return BTreeMap::new() };
-        let silence = self.config.patience.stall_ms.saturating_add(3 * REPORT_MS);
+        let silence = self.longest_silence_ms();
         let deadline =
             |agent| bidding.asked[&agent].after_ms(silence).min(since.after_ms(PLAN_MS.max(silence)));
         calls
