@@ -6,6 +6,7 @@ import contextlib
 import fcntl
 import json
 import os
+import shutil
 import sqlite3
 from pathlib import Path
 from typing import Any
@@ -17,6 +18,8 @@ _KEPT_PER_ROBOT = 100
 # Disk space held in advance, in the database and in its rollback journal, so that steps go on when the disk fills up.
 _RESERVED_BYTES = 1 << 20
 _JOURNAL_BYTES = 256 << 10
+# Where the disk is full already, the ledger has only the space that lamma has held for it.
+_SCARCE_BYTES = 128 << 10
 
 
 class Ledger:
@@ -27,6 +30,7 @@ class Ledger:
         # Waits for a predecessor that is still finishing a step.
         fcntl.flock(os.open(f"{path}.lock", os.O_CREAT | os.O_RDWR, 0o600), fcntl.LOCK_EX)
         self.existed = path.exists()
+        Path(f"{path}.reserve").unlink(missing_ok=True)
         self._db = sqlite3.connect(path, check_same_thread=False)
         self._db.execute("PRAGMA synchronous = EXTRA")
         self._db.execute("PRAGMA journal_mode = PERSIST")
@@ -36,10 +40,11 @@ class Ledger:
 
     def _reserve(self, path: Path) -> None:
         (size,), (free,) = (self._db.execute(f"PRAGMA {name}").fetchone() for name in ("page_size", "freelist_count"))
-        if size * free < _RESERVED_BYTES // 2:
+        wanted = _RESERVED_BYTES if shutil.disk_usage(path.parent).free > 16 * _RESERVED_BYTES else _SCARCE_BYTES
+        if size * free < wanted // 2:
             # SQLite keeps the pages of a deleted row for later ones.
             with self._db:
-                self._db.execute("INSERT INTO attempt VALUES ('', '', zeroblob(?))", (_RESERVED_BYTES,))
+                self._db.execute("INSERT INTO attempt VALUES ('', '', zeroblob(?))", (wanted,))
                 self._db.execute("DELETE FROM attempt WHERE id = ''")
         with open(f"{path}-journal", "ab") as journal:
             os.posix_fallocate(journal.fileno(), 0, _JOURNAL_BYTES)

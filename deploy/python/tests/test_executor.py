@@ -59,12 +59,12 @@ class Answers(InFolder):
     def test_steps_go_on_when_the_disk_is_full(self) -> None:
         disk = Path("disk").absolute()
         disk.mkdir()
-        subprocess.check_call(["mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", disk])
+        subprocess.check_call(["mount", "-t", "tmpfs", "-o", "size=20m", "tmpfs", disk])
         self.addCleanup(subprocess.check_call, ["umount", "--lazy", disk])
         os.chdir(disk)
         executor = Executor()
         executor.action("act")(lambda step: step.observe(*["(seen something)"] * 50))
         start = self.connect(executor)
         with self.assertRaises(OSError):
-            Path("filler").write_bytes(bytes(4 << 20))
+            Path("filler").write_bytes(bytes(20 << 20))
         self.assertEqual({start(str(number), "act")["ok"] for number in range(500)}, {True})

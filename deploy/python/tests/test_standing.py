@@ -175,13 +175,22 @@ class FullDisk(Warehouse):
         os.mkdir("disk")
         subprocess.check_call(["mount", "-t", "tmpfs", "-o", "size=40m", "tmpfs", "disk"])
         self.addCleanup(subprocess.check_call, ["umount", "--lazy", "disk"])
-        team = self.up("w", "--run-dir=disk/team", "--step-ms=30")
+        Path("robot.py").write_text(
+            "import os, time, lamma\n"
+            "while not os.path.exists('filled'): time.sleep(0.01)\n"
+            "robot = lamma.Executor()\n"
+            "for action in 'drive', 'load', 'unload': robot.action(action)(lambda *_: None)\n"
+            "robot.run()\n"
+        )
+        team = self.up("w", "--run-dir=disk/team", f"--executor={sys.executable} robot.py")
         missions = [team.submit(goal=f"(tote-at tote1 bay{n})") for n in (1, 16, 4)]
         with self.assertRaises(OSError):
             Path("disk/filler").write_bytes(bytes(40 << 20))
         with self.assertRaisesRegex(LammaError, "not accepted"):
             team.submit(goal="(tote-at tote2 bay1)")
         kill(*(pid for pid, role in processes(team).items() if role == "coordinator"))
+        # Only now do the executors create their ledgers.
+        Path("filled").touch()
         self.done(*missions)
         os.remove("disk/filler")
         self.done(team.submit(goal="(tote-at tote2 bay1)"))

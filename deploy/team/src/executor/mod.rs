@@ -3,7 +3,10 @@
 mod connection;
 mod endpoint;
 mod group;
+mod ledger;
 mod port;
 
 pub use endpoint::{Endpoint, EndpointError, Executors};
+#[doc(hidden)]
+pub use ledger::reserve_ledgers;
 pub use port::drive_robots;

@@ -68,7 +68,7 @@ pub fn drive_robots(
         let session = executors.get(&name).map(|endpoint| {
             let (sender, notices) = mpsc::channel(QUEUE);
             channels.0.insert(node, Channel { notices, commands: None, congested: false });
-            let ledger = folder.join("ledgers").join(format!("{name}.jsonl"));
+            let ledger = super::ledger::path(folder, &name);
             let connection = Connection { robot: name, ledger, notices: sender, waker: bus.waker() };
             connections.push(connection.maintain(endpoint.clone()));
             // The standard library seeds its hashers from the operating system's randomness.
