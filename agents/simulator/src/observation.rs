@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::ast::{Comparison, Domain, GroundAtom, Signature};
 use lamma_pddl::parse_condition;
-use lamma_planner::interpreter::{Change, GroundCondition, GroundExpr, Interpreter, WorldState};
+use lamma_planner::interpreter::{
+    Change, GroundCondition, GroundExpr, InterpretError, Interpreter, WorldState,
+};
 use thiserror::Error;
 
 /// Facts and numbers with the values that they are to have.
@@ -41,7 +43,12 @@ impl Observable {
         for text in texts {
             let error = |why: String| ObservationError { text: text.clone(), why };
             let condition = parse_condition(text).map_err(|e| error(e.to_string()))?;
-            let ground = interpreter.ground_condition(&condition).map_err(|e| error(e.to_string()))?;
+            let ground = interpreter.ground_condition(&condition).map_err(|e| match e {
+                InterpretError::UnknownObject { name } => {
+                    error(format!("there is no object `{name}`; `lamma add` gives a standing team a new one"))
+                }
+                other => error(other.to_string()),
+            })?;
             self.add(interpreter, ground, &mut observation).map_err(error)?;
         }
         Ok(observation)

@@ -96,6 +96,15 @@ class StoredState(InYard):
         self.assertIn("cut off", lamma("up", "--run-dir=run").stderr)
         self.deliver("b1", "p0")
 
+    def test_files_that_hold_no_state_are_made_again_and_a_lost_archive_is_said(self) -> None:
+        self.stopped()
+        for name in "logs", "robots", "missions":
+            shutil.rmtree(Path("run", name))
+        Path("run/record.jsonl").write_text("")
+        self.assertIn("missions is missing", lamma("up", "--run-dir=run").stderr)
+        self.deliver("b1", "p0")
+        self.assertIn("lower", command("logs", "run"))
+
     def test_the_same_command_names_the_stopped_team_and_asks_on_a_terminal(self) -> None:
         first = self.up("world")
         first.leave("r1")

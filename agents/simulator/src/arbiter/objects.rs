@@ -32,6 +32,8 @@ pub(super) enum ObjectError {
     Name(String),
     #[error("`{0}` is the name of a process: give the robot another")]
     Reserved(String),
+    #[error("`{0}` is the name of a robot in the world's files: give the object another")]
+    OnlyRobot(String),
     #[error("`{0}` is no type of this world; {1}")]
     Type(String, String),
     #[error("{0} exists already: change its facts with `lamma observe`, or remove it first")]
@@ -180,7 +182,7 @@ impl Arbiter {
         if declared.is_robot(&interpreters.flat, &name, &stated) {
             changes.robots.push(self.new_robot(declared, &object)?);
         } else if self.ids.contains_key(&name) {
-            return Err(ObjectError::Reserved(object.name));
+            return Err(ObjectError::OnlyRobot(object.name));
         }
         self.adopt(changes, interpreters);
         let change = self.impose(&stated);

@@ -74,7 +74,9 @@ pub(super) fn adopt_world(
             (contents, note)
         }
     };
-    if stored.as_ref() == Some(&contents) && spec.options.robot_slots == robot_slots(&spec) && !repaired {
+    let present = roster::read(folder).unwrap_or_else(|| roster::declared(&spec));
+    let is_whole = !repaired && present.values().all(|robot| domain_file(folder, robot).is_file());
+    if stored.as_ref() == Some(&contents) && spec.options.robot_slots == robot_slots(&spec) && is_whole {
         return Ok(note);
     }
 

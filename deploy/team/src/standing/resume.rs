@@ -2,14 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::standing::MissionStatus;
 use lamma_coordinator::standing::internal::{open_missions, standstill_record};
+use lamma_coordinator::standing::{MAX_FINISHED, MissionStatus};
 use serde_json::{Value, json};
 
 use super::edits::adopt_world;
 use super::folder::{TeamDir, write_spec};
 use super::moved::Move;
 use crate::error::Failure;
+use crate::record::FILE;
 use crate::run::spec::RunSpec;
 use crate::run::spec::stored_world::origin;
 use crate::run::world::{PddlFiles, WorldSource};
@@ -46,6 +47,7 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
             Integrity::Lost { usable, what } => losses.push((file, usable, what)),
         }
     }
+    notes.extend(restore_surroundings(folder)?);
     let (written, mut manifest) = (RunSpec::read_as_written(folder)?, team.manifest()?);
     let mut spec = spec_here(team)?;
     if let (WorldSource::Pddl(own), Some(WorldSource::Pddl(asked))) =
@@ -70,6 +72,26 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
     notes.extend(adopt_world(folder, spec, !losses.is_empty())?);
     notes.extend(clock_note(&*RunSpec::read(folder)?).map(String::from));
     Ok(notes)
+}
+
+/// Replaces what may have been cleaned away, or emptied by a power failure, and says if that was state.
+fn restore_surroundings(folder: &Path) -> Result<Option<String>, Failure> {
+    for name in ["logs", "robots"] {
+        std::fs::create_dir_all(folder.join(name))
+            .map_err(|e| Failure::io("create", &folder.join(name), &e))?;
+    }
+    let record = folder.join(FILE);
+    if record.metadata().is_ok_and(|file| file.len() == 0) {
+        std::fs::remove_file(&record).map_err(|e| Failure::io("remove", &record, &e))?;
+    }
+    let archive = folder.join("missions");
+    let is_lost = !archive.exists() && !JournalFile { folder, of: "coordinator" }.records().is_empty();
+    Ok(is_lost.then(|| {
+        format!(
+            "{} is missing: only the last {MAX_FINISHED} finished missions are known, and an older id starts its mission anew",
+            archive.display()
+        )
+    }))
 }
 
 fn canonical(folder: &Path) -> PathBuf {

@@ -106,7 +106,9 @@ pub enum OpenError {
         reason: String,
     },
     /// The session of a host's bridge cannot be opened.
-    #[error("the bridge of {host} cannot join ({reason}): is the hub up, and the address right?")]
+    #[error(
+        "the bridge of {host} cannot join ({reason}): is the hub up, the address right, and a certificate of the hub's authority?"
+    )]
     Bridge {
         /// Whose.
         host: String,

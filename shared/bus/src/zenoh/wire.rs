@@ -33,7 +33,9 @@ impl Wire {
 
     /// The session of another host.
     pub fn join(join: &Join, host: &str, bridge: &Arc<Bridge>) -> Result<Wire, OpenError> {
-        let refused = |e: zenoh::Error| OpenError::Bridge { host: host.into(), reason: e.to_string() };
+        // Zenoh says only that its time is over.
+        let refused =
+            |_| OpenError::Bridge { host: host.into(), reason: format!("no connection to {}", join.connect) };
         join.identity.iter().try_for_each(validity::check)?;
         let session = zenoh::open(config::client(join, config::Room::Awaited)?).wait().map_err(refused)?;
         Wire::new(session, &join.run, host, bridge)
