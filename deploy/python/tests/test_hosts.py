@@ -5,9 +5,9 @@ import os
 import shutil
 import signal
 import subprocess
-import time
 import unittest
 from pathlib import Path
+from typing import Any
 
 from lamma import LammaError, Team
 from lamma._team import command
@@ -35,7 +35,7 @@ class Site(InYard):
         eventually(lambda: self.team.mission(mission.id).state == "done")
         self.assertEqual(len(self.yard.started(f"{cart} lower")), before + 1)
 
-    def events(self, kind: str) -> list[dict[str, object]]:
+    def events(self, kind: str) -> list[dict[str, Any]]:
         lines = map(json.loads, Path("run/record.jsonl").read_text().splitlines())
         return [line for line in lines if line["kind"] == kind]
 
@@ -65,7 +65,7 @@ class ComingAndGoing(Site):
         self.team.remove("r2")
         eventually(lambda: "r2" in [event["name"] for event in self.events("removed")])
         self.assertEqual({event["name"] for event in self.events("died")}, {"coordinator", "simulator"})
-        self.assertGreaterEqual(self.events("world")[0]["t"], self.events("task")[0]["t"])  # type: ignore[misc]
+        self.assertGreaterEqual(self.events("world")[0]["t"], self.events("task")[0]["t"])
         crash_and_resume(self.team)
         self.works("last")
         self.add_cart("r2")
@@ -170,14 +170,14 @@ class ThreeHosts(Site):
         command("new", "--secure=identity", "--agents=3", "--host=10.77.0.1")
         hosts = ["--away=west=r2", "--away=east=r3", "--listen=tls/10.77.0.1:7447"]
         self.assertIn("needs --identity", lamma("up", "--world=world", *hosts).stderr)
-        executor = self.serve(self.yard.executor)
-        self.team = self.up("world", "--run-dir=run", executor, *hosts, "--identity=identity", "--join-limit=1")
+        executor, limits = self.serve(self.yard.executor), ["--join-limit=1", "--stall-limit=1"]
+        self.team = self.up("world", "--run-dir=run", executor, *hosts, "--identity=identity", *limits)
         for name in "west", "east":
             shutil.copytree("run", name, ignore=shutil.ignore_patterns("*.sock"))
         west, east = self.host("west"), self.host("east")
         self.only("r2")
 
-        # The link is cut in mid-step, for longer than Zenoh's lease. Another host works meanwhile.
+        # The link is cut in mid-step, until the robot is given up. Another host works meanwhile.
         release = self.hold("r2", "move")
         cut_off = self.team.submit(goal="(stored p2 b1)")
         moves = len(self.yard.started("r2 move"))
@@ -188,7 +188,7 @@ class ThreeHosts(Site):
         self.yard.boxes["b2"] = "p0"
         self.team.add("b2", "box", *box_facts("b2", "p0"))
         self.deliver("b2", "p5")
-        time.sleep(float(os.environ.get("LAMMA_CUT", "3")))
+        eventually(lambda: "silent" in (self.robot("r2").reason or "") or self.robot("r2").state == "in_doubt")
         self.assertNotEqual(self.team.mission(cut_off.id).state, "done")
         ip("link set west up")
         eventually(lambda: self.team.mission(cut_off.id).state == "done")
@@ -209,7 +209,7 @@ class ThreeHosts(Site):
         # The hub restarts, then its bridge; an added robot runs on the hub.
         crash_and_resume(self.team)
         self.only("r2")
-        kill(eventually(lambda: [event["pid"] for event in self.events("started") if event["role"] == "bridge"])[-1])  # type: ignore[arg-type]
+        kill(eventually(lambda: [event["pid"] for event in self.events("started") if event["role"] == "bridge"])[-1])
         self.only("r3")
         self.add_cart("r4")
         self.only("r4")

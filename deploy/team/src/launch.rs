@@ -23,6 +23,7 @@ use crate::run::spec::RunSpec;
 use crate::run::world::World;
 use crate::team::host::Host;
 use crate::team::inproc::InprocHost;
+use crate::team::large_result;
 use crate::team::processes::ProcessHost;
 use crate::watch::Watcher;
 
@@ -143,7 +144,7 @@ impl Conversation {
         loop {
             let received = self.receive(host.bus());
             self.tell(watcher);
-            if let Some(result) = self.result()? {
+            if let Some(result) = self.result(chronicle.folder())? {
                 self.command.stop = true;
                 self.say(host.bus())?;
                 return Ok(result);
@@ -230,11 +231,11 @@ impl Conversation {
         }
     }
 
-    fn result(&self) -> Result<Option<FullResult>, Failure> {
+    fn result(&self, folder: &Path) -> Result<Option<FullResult>, Failure> {
         let Some(json) = self.outcome.as_ref().and_then(|(_, outcome)| outcome.result.as_ref()) else {
             return Ok(None);
         };
-        serde_json::from_str(json)
+        serde_json::from_str(&large_result::take(json, folder)?)
             .map(Some)
             .map_err(|e| Failure::fault(format!("the coordinator's result: {e}")))
     }

@@ -11,13 +11,14 @@ use lamma_coordinator::{Responsive, Work, WorkDone};
 use lamma_protocol::{AgentId, Machine, Node, Revision};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::executor::drive_robots;
+use lamma_team::executor::{drive_robots, reserve_ledgers};
 use lamma_team::exit;
 use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::standing::{TeamDir, coordinate};
 use lamma_team::team::join::{join, seat};
 use lamma_team::team::journals::Kept;
+use lamma_team::team::large_result::AnyResult;
 use lamma_team::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
 
 use crate::cli::{ChildArgs, CoordinatorArgs};
@@ -34,9 +35,13 @@ pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
         }
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
+    let executors = spec.endpoints()?;
+    if TeamDir::at(&args.run_dir).is_some() {
+        reserve_ledgers(robots.iter().map(|(_, name, _)| name.as_str()), &executors, &args.run_dir);
+    }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
     let settings = settings(args, &spec, Instant::now());
-    drive_robots(robots, &spec.endpoints()?, &args.run_dir, bus.as_mut(), settings, planner())
+    drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner())
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)
 }
@@ -47,6 +52,12 @@ pub fn coordinator(args: &CoordinatorArgs) -> Result<u8, Failure> {
         return Err(Failure::bad_input(
             "without a launcher a coordinator needs --bus zenoh; see `lamma run`",
         ));
+    }
+    #[cfg(feature = "zenoh")]
+    if let Some(team) = TeamDir::at(&args.child.run_dir).filter(|_| !args.child.launched) {
+        let lost_after = std::time::Duration::from_secs_f64(args.lost_after);
+        return lamma_team::standing::internal::coordinate_by_hand(&team, &args.child.member(), lost_after)
+            .map(|()| exit::SUCCESS);
     }
     let spec = RunSpec::read(&args.child.run_dir)?;
     let kept = Kept::open(&spec, &args.child.run_dir, "coordinator")?;
@@ -60,6 +71,7 @@ pub fn coordinator(args: &CoordinatorArgs) -> Result<u8, Failure> {
     if !args.child.launched {
         return by_hand(args, &spec, parts, kept.journal);
     }
+    let parts = Parts { machine: AnyResult::new(parts.machine, &args.child.run_dir), workers: parts.workers };
     serve(&args.child, &spec, Node::Coordinator, parts, kept.journal)
 }
 

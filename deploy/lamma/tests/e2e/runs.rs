@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::tools::{
-    Folder, HANG, README, finish, json, output, processes_of, run_args, start, workspace_data,
+    Folder, HANG, LargeTask, README, finish, json, large_task, output, processes_of, run_args, start,
+    workspace_data,
 };
 
 fn skills(robot: &str) -> &'static [&'static str] {
@@ -48,9 +49,23 @@ fn the_readme_command_is_carried_out_by_a_team_of_processes() {
 #[test]
 fn one_process_reaches_the_same_outcome() {
     let folder = Folder::new("inproc");
-    let (code, result) =
-        json(&output(&folder, &run_args(README, "robot1,robot17,robot24", &["--bus", "inproc"])));
+    let (code, result) = json(&output(
+        &folder,
+        &run_args(README, "robot1,robot17,robot24", &["--bus", "inproc", "--run-dir", "run"]),
+    ));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
+    assert!(
+        !std::fs::read_to_string(folder.0.join("run/record.jsonl")).unwrap().contains(r#""kind":"died""#)
+    );
+}
+
+#[test]
+fn a_result_may_be_larger_than_a_message() {
+    let folder = Folder::new("large-result");
+    let task = large_task(&folder, LargeTask { robots: 3, steps: 60, step_kb: 150, facts_kb: 0 });
+    let out = output(&folder, &[&["run", "--format=json", "--no-record"][..], &task].concat());
+    assert!(out.stdout.len() > 8 << 20, "{}", String::from_utf8_lossy(&out.stdout));
+    assert_eq!(json(&out).0, 0);
 }
 
 #[test]

@@ -59,6 +59,38 @@ pub fn run_args<'a>(instruction: &'a str, team: &'a str, more: &[&'a str]) -> Ve
     args
 }
 
+/// The sizes of a task with few steps and large messages.
+#[derive(Clone, Copy)]
+pub struct LargeTask {
+    pub robots: usize,
+    pub steps: usize,
+    pub step_kb: usize,
+    pub facts_kb: usize,
+}
+
+/// Writes the task, and gives the arguments that name it. Each long name has a kB.
+pub fn large_task(folder: &Folder, size: LargeTask) -> [&'static str; 3] {
+    let list = |count, item: &dyn Fn(usize) -> String| Vec::from_iter((0..count).map(item)).join(" ");
+    let (long, tools) = ("x".repeat(1_000), list(size.step_kb, &|n| format!("?t{n}")));
+    let domain = format!(
+        "(define (domain d) (:types robot lamp tool) (:predicates (lit ?l - lamp))
+          (:action light :agent ?r - robot :parameters (?l - lamp {tools} - tool) :effect (lit ?l)))"
+    );
+    let robots = list(size.robots, &|n| format!("r{n}"));
+    let (dark, goal) = (list(size.steps, &|n| format!("l{n}")), list(size.steps, &|n| format!("(lit l{n})")));
+    let (lit, init) = (
+        list(size.facts_kb, &|n| format!("{long}{n}")),
+        list(size.facts_kb, &|n| format!("(lit {long}{n})")),
+    );
+    let problem = format!(
+        "(define (problem p) (:domain d) (:objects {robots} - robot {dark} {lit} - lamp {long} - tool)
+          (:init {init}) (:goal (and {goal})))"
+    );
+    folder.file("domain.pddl", &domain);
+    folder.file("problem.pddl", &problem);
+    ["--pddl", "domain.pddl", "problem.pddl"]
+}
+
 /// The one object on standard output, with the exit code.
 pub fn json(output: &Output) -> (i32, Value) {
     let text = String::from_utf8_lossy(&output.stdout);

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use crate::comebacks::{after_steps, no_action_twice};
 use crate::tools::{
-    Folder, README, eventually, finish, json, lamma, output, pid_of, processes_of, run_args, signal, start,
+    Folder, LargeTask, README, eventually, finish, json, lamma, large_task, output, pid_of, processes_of,
+    run_args, signal, start,
 };
 
 const SOON: Duration = Duration::from_secs(30);
@@ -101,9 +102,14 @@ impl<'a> Hosts<'a> {
 
     /// Prepares a run and starts a router for it.
     pub fn of(folder: &'a Folder, task: &[&str], secure: bool) -> Hosts<'a> {
-        let run = folder.0.join("run").display().to_string();
-        let prepare = [&["prepare", "--run-dir", &run], task].concat();
+        let prepare = [&["prepare", "--run-dir", "run"], task].concat();
         assert!(output(folder, &prepare).status.success());
+        Hosts::with_router(folder, secure)
+    }
+
+    /// For the run in the folder `run`.
+    fn with_router(folder: &'a Folder, secure: bool) -> Hosts<'a> {
+        let run = folder.0.join("run").display().to_string();
         let mut hosts =
             Hosts { folder, run, connect: String::new(), identity: Vec::new(), children: Vec::new() };
         let mut listen = vec!["router".to_owned(), "--listen".into(), "tcp/127.0.0.1:0".into()];
@@ -268,28 +274,79 @@ fn a_team_spread_over_two_hosts_is_bridged() {
     assert_eq!(processes_of(&folder), []);
 }
 
+/// Its facts, steps and result each exceed a link's queue.
+const LIKE_10_000_STEPS: LargeTask = LargeTask { robots: 1, steps: 30, step_kb: 50, facts_kb: 1_200 };
+
 #[test]
 fn messages_of_megabytes_cross_a_tls_router() {
     let folder = Folder::new("large-messages");
-    // Long names make the list of facts larger than a link's queue.
-    let names = Vec::from_iter((0..1500).map(|n| format!("lamp{n}-{}", "x".repeat(900))));
-    let lit = |names: &[String]| names.iter().map(|name| format!("(lit {name})")).collect::<String>();
-    folder.file(
-        "domain.pddl",
-        "(define (domain d) (:types robot lamp) (:predicates (lit ?l - lamp) (done))
-          (:action finish :agent ?r - robot :parameters () :effect (done))
-          (:action light :agent ?r - robot :parameters (?l - lamp) :precondition (done) :effect (lit ?l)))",
-    );
-    let (objects, init, goal) = (names.join(" "), lit(&names[1..]), lit(&names[..1]));
-    let problem = format!(
-        "(define (problem p) (:domain d) (:objects r - robot {objects} - lamp) (:init {init}) (:goal {goal}))"
-    );
-    folder.file("problem.pddl", &problem);
-    let mut hosts = Hosts::of(&folder, &["--pddl", "domain.pddl", "problem.pddl"], true);
+    let mut hosts = Hosts::of(&folder, &large_task(&folder, LIKE_10_000_STEPS), true);
     hosts.start("simulator", 0);
     hosts.start("robot", 0);
     let (code, result) = hosts.finish();
-    assert_eq!((code, &result["plan"]["length"]), (0, &2.into()), "{}", result["reason"]);
+    assert_eq!((code, &result["plan"]["length"]), (0, &30.into()), "{}", result["reason"]);
+    assert!(folder.0.join("run/result.json").metadata().unwrap().len() > 1 << 20);
+}
+
+#[test]
+fn messages_of_megabytes_cross_a_tls_bridge() {
+    let folder = Folder::new("large-bridged");
+    let prepare =
+        [&["prepare", "--run-dir=run", "--away=west=r0"][..], &large_task(&folder, LIKE_10_000_STEPS)]
+            .concat();
+    for args in [&prepare[..], &["new", "--secure=identity"]] {
+        assert!(output(&folder, args).status.success(), "{args:?}");
+    }
+    let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+    let at = format!("tls/127.0.0.1:{port}");
+    let host = |name, flag| {
+        start(&folder, &["host", name, flag, &at, "--run-dir=run", "--identity=identity", "--format=json"])
+    };
+    let west = host("west", "--connect");
+    let (code, result) = json(&finish(host("hub", "--listen"), SOON * 2));
+    assert_eq!((code, &result["plan"]["length"]), (0, &30.into()), "{}", result["reason"]);
+    assert!(finish(west, SOON).status.success());
+}
+
+/// The units promise restarts without limit, also while the router is away.
+#[test]
+fn systemd_restarts_a_process_that_finds_no_router() {
+    let folder = Folder::new("units");
+    let prepare = [&["prepare", "--run-dir=run"], &run_args(README, TEAM, &[])[1..]].concat();
+    assert!(output(&folder, &prepare).status.success());
+    let nobody = format!("unixsock-stream/{}", folder.0.join("absent").display());
+    for (role, unit) in [("coordinator", "coordinator"), ("simulator", "simulator"), ("robot", "robot@")] {
+        let args = [role, "--run-dir=run", "--bus=zenoh", "--connect", &nobody, "--connect-limit=0.1"];
+        assert_eq!(output(&folder, &args).status.code(), Some(30), "{role}");
+        let unit = format!("{}/../zenoh/lamma-{unit}.service", env!("CARGO_MANIFEST_DIR"));
+        let unit = std::fs::read_to_string(unit).unwrap();
+        let value = |key: &str| unit.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix('='));
+        assert_eq!(
+            (value("Restart"), value("StartLimitIntervalSec")),
+            (Some("on-failure"), Some("0")),
+            "{role}"
+        );
+        assert!(!value("RestartPreventExitStatus").is_some_and(|codes| codes.contains("30")), "{role}");
+    }
+}
+
+#[test]
+fn down_ends_a_standing_team_that_was_started_by_hand() {
+    let folder = Folder::new("standing-by-hand");
+    for args in [&["new", "--world=w", "--robots=1"][..], &["up", "--world=w", "--run-dir=run"], &["down"]] {
+        assert!(output(&folder, args).status.success(), "{args:?}");
+    }
+    let mut hosts = Hosts::with_router(&folder, false);
+    for role in ["simulator", "robot", "coordinator"] {
+        hosts.start(role, 0);
+    }
+    eventually(SOON, "the team is up", || output(&folder, &["status"]).status.success().then_some(()));
+    for args in [&["submit", "--goal=(tote-at tote1 bay1)", "--wait"][..], &["down"]] {
+        assert!(finish(start(&folder, args), SOON).status.success(), "{args:?}");
+    }
+    for (name, child) in &mut hosts.children[1..] {
+        assert!(eventually(SOON, &format!("{name} ends"), || child.try_wait().unwrap()).success(), "{name}");
+    }
 }
 
 /// Takes a standing team down, however its test ends.

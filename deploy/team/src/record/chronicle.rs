@@ -55,6 +55,10 @@ impl Chronicle {
         Chronicle { pen: spec.pen(folder), folder: folder.into() }
     }
 
+    pub(crate) fn folder(&self) -> &Path {
+        &self.folder
+    }
+
     /// A line, if there is a record.
     pub fn write(&self, entry: &Entry) {
         if let Some(pen) = &self.pen {

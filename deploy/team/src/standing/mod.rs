@@ -39,5 +39,7 @@ pub mod internal {
     pub use super::folder::Hub;
     pub use super::hub::{hub, keep_hosts, transport};
     pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
+    #[cfg(feature = "zenoh")]
+    pub use super::supervisor::coordinate_by_hand;
     pub use crate::team::options::clock_note;
 }

@@ -18,7 +18,10 @@ use crate::launch;
 use crate::record::Chronicle;
 use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
+use crate::team::host::Host;
 use crate::team::processes::{ProcessHost, verbosity};
+#[cfg(feature = "zenoh")]
+use crate::team::{join::Member, journals::Kept, remote::RemoteHost};
 use crate::watch::Silent;
 
 /// The size at which the record is rotated.
@@ -47,6 +50,25 @@ pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
         _ if spec.away.is_empty() => ProcessHost::start(&spec, bus, folder)?,
         _ => return Err(Failure::bad_input("this team has robots on other hosts: give --listen ENDPOINT")),
     });
+    watch(team, host, &chronicle)
+}
+
+/// Runs the coordinator of a team whose processes are started by hand, and ends the others when it is taken down.
+#[cfg(feature = "zenoh")]
+pub fn coordinate_by_hand(team: &TeamDir, member: &Member, lost_after: Duration) -> Result<(), Failure> {
+    let _lock = team.lock()?;
+    let spec = RunSpec::read(team.path())?;
+    let kept = Kept::open(&spec, team.path(), "coordinator")?;
+    let chronicle = Chronicle::begin(&spec, &spec.world()?, member.bus.name(), team.path());
+    let (own_team, own_spec) = (team.clone(), spec.clone());
+    let host = RemoteHost::beside(member, lost_after, &spec, kept.journal.start(), move |bus, settings| {
+        super::coordinator::coordinate(own_team, &own_spec, kept, bus, settings)
+    })?;
+    watch(team, Box::new(host), &chronicle)
+}
+
+fn watch(team: &TeamDir, host: Box<dyn Host>, chronicle: &Chronicle) -> Result<(), Failure> {
+    let folder = team.path();
     std::thread::scope(|scope| {
         let (_running, ended) = channel::<()>();
         scope.spawn(move || {
@@ -56,7 +78,7 @@ pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
                 }
             }
         });
-        launch::supervise(host, Duration::MAX, &mut Silent, &chronicle)
+        launch::supervise(host, Duration::MAX, &mut Silent, chronicle)
     })?;
     // There is none if the team was interrupted while it started.
     let _ = std::fs::remove_file(team.socket());

@@ -17,6 +17,7 @@ use crate::run::spec::RunSpec;
 use crate::run::world::World;
 use crate::team::host::{Death, Host};
 use crate::team::join::behind_faults;
+use crate::team::large_result::AnyResult;
 use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
 
 /// All machines as threads of this process.
@@ -46,7 +47,8 @@ impl InprocHost {
             |node| -> Result<Box<dyn Bus + Send>, Failure> { behind_faults(endpoint(node)?, spec, folder) };
         let parts = arbiter_parts(spec, world, folder, None)?;
         host.run(Node::Simulator, "simulator", endpoint(Node::Simulator)?, parts)?;
-        let parts = coordinator_parts(spec, folder, None, || Ok(world.clone()))?;
+        let Parts { machine, workers } = coordinator_parts(spec, folder, None, || Ok(world.clone()))?;
+        let parts = Parts { machine: AnyResult::new(machine, folder), workers };
         host.run(Node::Coordinator, "coordinator", endpoint(Node::Coordinator)?, parts)?;
         let executors = spec.endpoints()?;
         for (agent, name) in spec.agents() {

@@ -6,6 +6,8 @@ pub mod inproc;
 pub(crate) mod integrity;
 pub mod join;
 pub mod journals;
+#[doc(hidden)]
+pub mod large_result;
 pub mod machines;
 pub mod meeting;
 pub(crate) mod options;

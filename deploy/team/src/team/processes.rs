@@ -169,7 +169,11 @@ impl ProcessHost {
     }
 
     fn listen(&mut self) {
-        while let Ok(event) = self.events.try_recv() {
+        let events = Vec::from_iter(self.events.try_iter());
+        if !self.interrupted && events.iter().any(ProcessHost::leaves_remains) {
+            self.meeting.bury_the_dead();
+        }
+        for event in events {
             match event {
                 Event::Interrupted { .. } => self.interrupted = true,
                 // All are told to end then.
@@ -193,8 +197,12 @@ impl ProcessHost {
         }
     }
 
+    /// Whether a process has ended that may still hold shared memory.
+    fn leaves_remains(event: &Event) -> bool {
+        matches!(event, Event::Ended { how, .. } if *how != Ending::Exited(0) && !how.is_memory_fault())
+    }
+
     fn ended(&mut self, name: &str, how: Ending) {
-        self.meeting.bury_the_dead();
         // The others of a standing team do not wait for a robot's restart.
         let replaced = self.comebacks.standing && self.is_of_robots(name);
         if self.comebacks.ended(name, how) && !replaced {

@@ -7,7 +7,7 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{DriverError, End, Settings, Stop, birth_by_clock, drive};
+use lamma_bus::driver::{Settings, Stop, birth_by_clock, drive};
 use lamma_bus::journal::Journal;
 use lamma_bus::zenoh::Endpoint;
 use lamma_coordinator::{Responsive, Work, WorkDone};
@@ -18,6 +18,7 @@ use crate::record::ProcessRecord;
 use crate::run::spec::RunSpec;
 use crate::team::host::{Death, Host};
 use crate::team::join::{Member, Place, behind_faults, network};
+use crate::team::large_result::AnyResult;
 use crate::team::machines::Parts;
 use crate::team::supervise::{Event, Grace, Supervisor};
 
@@ -30,7 +31,7 @@ pub struct RemoteHost {
     supervisor: Supervisor,
     events: Receiver<Event>,
     stop: Stop,
-    coordinator: Option<JoinHandle<Result<End, DriverError>>>,
+    coordinator: Option<JoinHandle<Result<(), Failure>>>,
     lost_after: Duration,
     told: BTreeSet<Node>,
     interrupted: bool,
@@ -45,6 +46,21 @@ impl RemoteHost {
         parts: Parts<Responsive, Work, WorkDone>,
         journal: Journal,
     ) -> Result<Self, Failure> {
+        let (mut machine, workers) = (AnyResult::new(parts.machine, &member.run_dir), parts.workers);
+        RemoteHost::beside(member, lost_after, spec, journal.start(), move |bus, settings| {
+            let settings = Settings { journal: Some(journal), ..settings };
+            drive(&mut machine, bus, settings, workers).map(drop).map_err(Failure::fault)
+        })
+    }
+
+    /// As [`RemoteHost::start`], for any coordinator. Its tick 0 was at `start`.
+    pub(crate) fn beside<Done: 'static>(
+        member: &Member,
+        lost_after: Duration,
+        spec: &RunSpec,
+        start: Instant,
+        coordinate: impl FnOnce(&mut dyn Bus, Settings<'static, Done>) -> Result<(), Failure> + Send + 'static,
+    ) -> Result<Self, Failure> {
         let open = |node| network::open(&member.network, Place::of(spec), node);
         let (bus, own) = (open(Node::Supervisor)?, open(Node::Coordinator)?);
         let mut own = behind_faults(own, spec, &member.run_dir)?;
@@ -52,16 +68,13 @@ impl RemoteHost {
         let stop = Stop::default();
         let birth = birth_by_clock();
         let (incarnation, number) = (birth.incarnation, birth.number);
-        let (start, journal) = (journal.start(), Some(journal));
         let team = spec.source.names().into_iter().map(String::from).collect();
         let sink = spec.pen(&member.run_dir).map(|pen| pen.sink(start, team));
-        let stopped = stop.clone();
         let settings =
-            Settings { stop: stopped, start, journal, sink, incarnation, number, ..Settings::default() };
+            Settings { stop: stop.clone(), start, sink, incarnation, number, ..Settings::default() };
         let waker = bus.waker();
-        let Parts { mut machine, workers } = parts;
         let work = move || {
-            let end = drive(&mut machine, own.as_mut(), settings, workers);
+            let end = coordinate(own.as_mut(), settings);
             waker.wake();
             end
         };
@@ -82,7 +95,7 @@ impl RemoteHost {
     fn ended(&mut self) -> Option<Death> {
         let thread = self.coordinator.take_if(|thread| thread.is_finished())?;
         let how = match thread.join() {
-            Ok(Ok(end)) => format!("{end:?}"),
+            Ok(Ok(())) => "finished".into(),
             Ok(Err(error)) => error.to_string(),
             Err(_) => "panicked".into(),
         };

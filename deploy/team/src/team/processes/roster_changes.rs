@@ -103,7 +103,6 @@ impl ProcessHost {
 
     /// A process has ended that is not started again. If it was a removed robot's, its files go too.
     pub(super) fn retired(&mut self, name: &str) {
-        self.meeting.bury_the_dead();
         if self.roster.as_mut().and_then(|followed| followed.retiring.remove(name)).is_none() {
             return;
         }
