@@ -15,7 +15,8 @@ use lamma_structure::{TICKS, Time};
 use super::exchange::Stage;
 use super::market::{Book, Market};
 use crate::operations::{
-    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, solve,
+    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Whereabouts,
+    solve,
 };
 use crate::plan::request::{KeptStep, LeftOut, Scope};
 
@@ -60,7 +61,13 @@ pub(super) async fn hold(
         let goal = analysis.goal(lot, &task.eligible(lot.subgoal))?;
         (!goal.lot.holds(model, &state)).then_some((index, goal))
     };
-    let (lots, goals): (Vec<usize>, Vec<Goal>) = lots.iter().filter_map(goal).unzip();
+    let mut jobs: Vec<(usize, Goal)> = lots.iter().filter_map(goal).collect();
+    if analysis.map.has_traffic() {
+        // By their places, like the robots, so that names and the order of the goals do not decide ties.
+        let whereabouts = Whereabouts::new(&analysis);
+        jobs.sort_by_cached_key(|(_, goal)| whereabouts.of(goal));
+    }
+    let (lots, goals): (Vec<usize>, Vec<Goal>) = jobs.into_iter().unzip();
     let mut tender = Tender {
         market,
         catalogue: Catalogue::new(&analysis, &goals),
@@ -242,7 +249,7 @@ impl Tender<'_, '_> {
     }
 
     async fn send(&mut self, calls: Vec<(usize, &Excerpt)>) -> Vec<Result<Vec<GroundAct>, String>> {
-        let (market, members) = (self.market, self.catalogue.analysis.members);
+        let (market, members) = (self.market, &self.catalogue.analysis.members);
         self.asked.extend(calls.iter().map(|call| call.0));
         let text = |at: usize| {
             let (robot, excerpt) = calls[at];

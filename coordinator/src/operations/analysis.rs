@@ -12,14 +12,14 @@ use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::{Delay, Request};
 
-/// The structure of a world in one state. Robots are numbered by their position among the available members.
+/// The structure of a world in one state. Robots are the available members, in traffic in the order of their places.
 pub(crate) struct Analysis<'a> {
     pub model: &'a Model,
     pub world: World<'a>,
     pub map: Map,
     pub windows: Windows,
     /// For each robot.
-    pub members: &'a [usize],
+    pub members: Vec<usize>,
     /// By member.
     pub delays: &'a BTreeMap<usize, Delay>,
     robots: BTreeMap<Name, usize>,
@@ -55,7 +55,7 @@ impl<'a> Analysis<'a> {
             skills: team.members[member].domain.actions.iter().map(|action| action.name.clone()).collect(),
         };
         let pace = |(&member, delay): (&usize, &Delay)| (model.name(member).clone(), delay.pace);
-        let world = World {
+        let mut world = World {
             domain: &team.domain,
             timing: &model.timing,
             objects: &team.objects,
@@ -66,10 +66,18 @@ impl<'a> Analysis<'a> {
             paces: request.delays.iter().filter(|(_, delay)| delay.pace > 1.0).map(pace).collect(),
         };
         let windows = Windows::new(&model.timing, &request.state, request.now);
-        let map = Map::new(&world, &windows, &model.objective)?;
+        let mut map = Map::new(&world, &windows, &model.objective)?;
         if map.roles.moves.is_empty() && team.domain.actions.iter().any(is_quantified) {
             return None;
         }
+        let mut order = Vec::from_iter(0..members.len());
+        if map.has_traffic() {
+            // Like the places, so that their names do not decide ties.
+            order.sort_by_key(|&robot| map.starts[robot]);
+        }
+        map.reorder_robots(&order);
+        let members = Vec::from_iter(order.into_iter().map(|robot| members[robot]));
+        world.robots = members.iter().map(robot).collect();
         let mut analysis = Analysis {
             robots: world.robots.iter().enumerate().map(|(at, robot)| (robot.name.clone(), at)).collect(),
             places: (0..map.places.len()).flat_map(|place| map.objects(place)).cloned().collect(),
@@ -127,6 +135,11 @@ impl<'a> Analysis<'a> {
         let sole = owners.into_iter().filter(|(_, members)| members.len() == 1);
         self.owners =
             sole.filter_map(|(object, members)| Some((object.clone(), *members.first()?))).collect();
+    }
+
+    /// The robot that a member is, if it is available.
+    pub fn robot_of(&self, member: usize) -> Option<usize> {
+        self.robot(self.model.team.members.get(member).map(|member| &member.name)?)
     }
 
     pub fn name(&self, robot: usize) -> &Name {
@@ -235,7 +248,8 @@ impl<'a> Analysis<'a> {
             _ => false,
         };
         let things = lot.objects.iter().filter(|object| self.is_thing(object)).cloned().collect();
-        let eligible = members.iter().filter_map(|member| self.members.binary_search(member).ok()).collect();
+        let mut eligible = Vec::from_iter(members.iter().filter_map(|&member| self.robot_of(member)));
+        eligible.sort_unstable();
         (!lot.goal.leaves().iter().any(reads_battery)).then_some(Goal { lot, things, eligible })
     }
 

@@ -173,13 +173,13 @@ impl<'a> Catalogue<'a> {
                 jobs.iter().for_each(|&job| *scores.entry(job).or_default() += weight);
             }
             let Some((job, _)) = scores.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
-            match analysis.members.binary_search(&step.member) {
-                Ok(robot) => {
+            match analysis.robot_of(step.member) {
+                Some(robot) => {
                     let chain = chains.entry(job).or_default();
                     chain.steps.push((robot, Work::Act(act)));
                     chain.kept.push(position);
                 }
-                Err(_) => drop(broken.insert(job)),
+                None => drop(broken.insert(job)),
             }
         }
         chains.retain(|job, _| !broken.contains(job));

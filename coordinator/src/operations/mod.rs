@@ -16,6 +16,7 @@ mod reserve;
 mod sandbox;
 mod stops;
 mod traffic;
+mod whereabouts;
 
 pub(crate) use analysis::{Analysis, Goal};
 pub(crate) use catalogue::{Catalogue, Confirmation};
@@ -24,3 +25,4 @@ pub(crate) use expand::{Budget, Solution, solve};
 pub(crate) use outline::Excerpt;
 pub(crate) use problem::Frame;
 pub(crate) use reserve::{Reserves, lacks_reserve_in_traffic, stranding};
+pub(crate) use whereabouts::Whereabouts;

@@ -110,7 +110,7 @@ impl<'a> Index<'a> {
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
         let changing = facts.filter(|fact| !analysis.map.roles.is_monotone(&fact.predicate));
         let mut owners = changing.flat_map(|fact| &fact.args).filter_map(|arg| analysis.owner(arg));
-        owners.find_map(|member| analysis.members.binary_search(&member).ok())
+        owners.find_map(|member| analysis.robot_of(member))
     }
 
     /// The places that facts put the goal's objects at.

@@ -12,6 +12,7 @@ mod layout;
 mod linear;
 mod map;
 mod mapping;
+mod numbering;
 mod objective;
 mod paths;
 mod roles;

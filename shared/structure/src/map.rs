@@ -150,6 +150,13 @@ impl Map {
         self
     }
 
+    /// Puts the robots into this order of their present numbers.
+    pub fn reorder_robots(&mut self, order: &[usize]) {
+        self.graph_of = order.iter().map(|&robot| self.graph_of[robot]).collect();
+        self.starts = order.iter().map(|&robot| self.starts[robot]).collect();
+        self.shifts = order.iter().map(|&robot| self.shifts[robot]).collect();
+    }
+
     pub(crate) fn link(&mut self) {
         for graph in &mut self.graphs {
             graph.incoming = vec![Vec::new(); self.places.len()];

@@ -33,7 +33,8 @@ impl Map {
             // What a robot passes through once and for all are the stages of its work, not places.
             if map.roles.positions.is_empty() || map.graphs.iter().any(has_cycle) {
                 let blocked = map.obstacles();
-                return Some(map.without(|edge| blocked.contains(&edge.to)));
+                let map = map.without(|edge| blocked.contains(&edge.to));
+                return Some(if map.has_traffic() { map.renumbered() } else { map });
             }
             excluded.extend(map.roles.positions.into_keys());
         }
