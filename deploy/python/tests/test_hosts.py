@@ -39,6 +39,9 @@ class Site(InYard):
         lines = map(json.loads, Path("run/record.jsonl").read_text().splitlines())
         return [line for line in lines if line["kind"] == kind]
 
+    def roster(self) -> dict[str, str]:
+        return dict(json.loads(Path("run/roster.json").read_text()))
+
     def pid(self, role: str) -> int:
         return eventually(lambda: [pid for pid, its in processes(self.team).items() if its == role])[0]
 
@@ -70,7 +73,7 @@ class ComingAndGoing(Site):
         self.works("last")
         self.add_cart("r2")
         self.only("r2")
-        self.assertEqual(json.loads(Path("run/roster.json").read_text()), {"0": "r1", "1": "r2", "2": "r3", "3": "last"})
+        self.assertEqual(self.roster(), {"0": "r1", "1": "r2", "2": "r3", "3": "last"})
         self.assertEqual(list(Path("run").rglob("guest*.pddl")), [])
 
     def test_robots_take_turns_in_a_slot(self) -> None:
@@ -92,7 +95,7 @@ class ComingAndGoing(Site):
         self.add_cart("later")
         for cart in "new", "adopted", "stays", "later":
             self.only(cart)
-        self.assertEqual(list(json.loads(Path("run/roster.json").read_text()).values())[3:], ["later", "adopted", "stays", "new"])
+        self.assertEqual(list(self.roster().values())[3:], ["later", "adopted", "stays", "new"])
 
     def test_a_host_with_few_open_files_refuses_what_it_has_no_room_for(self) -> None:
         subprocess.check_call(["sh", "-c", 'ulimit -n 330; exec "$LAMMA" up --world=world --run-dir=run'], timeout=HANG)
@@ -156,11 +159,12 @@ class ThreeHosts(Site):
             ip(f"-n {host} link set eth0 up")
         self.build({"r1": "p0", "r2": "p0", "r3": "p0"}, {"b1": "p0"})
 
-    def host(self, name: str, identity: str = "identity") -> subprocess.Popen[bytes]:
+    def host(self, name: str) -> subprocess.Popen[bytes]:
         own_memory = ["sh", "-ec", 'mount -t tmpfs tmpfs /dev/shm; exec "$@"', "sh"]
-        line = [os.environ["LAMMA"], "host", name, "--connect=tls/10.77.0.1:7447", f"--identity={identity}"]
+        line = [os.environ["LAMMA"], "host", name, "--connect=tls/10.77.0.1:7447", "--identity=identity"]
+        line.append(f"--run-dir={name}")
         with Path(f"{name}.log").open("a") as log:
-            process = subprocess.Popen(["ip", "netns", "exec", name, *own_memory, *line, f"--run-dir={name}"], stderr=log)
+            process = subprocess.Popen(["ip", "netns", "exec", name, *own_memory, *line], stderr=log)
         self.addCleanup(lambda: print(Path(f"{name}.log").read_text()))
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
