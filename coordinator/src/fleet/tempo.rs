@@ -133,6 +133,10 @@ impl Tempo {
         })
     }
 
+    pub fn overdue(&self, now: Tick) -> impl Iterator<Item = &Attempt> {
+        self.late(now).map(|(running, _)| &running.attempt)
+    }
+
     /// The overdue steps that have outlasted what the plan allows for.
     pub fn outlasting(&self, now: Tick) -> impl Iterator<Item = &Attempt> {
         let late = self.late(now).filter(|(running, elapsed)| *elapsed > 2.0 * running.allowed_us);

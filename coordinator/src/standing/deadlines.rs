@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::Standing;
 use super::api::State;
 use super::store::{Key, Open};
+use super::waiting::missed_deadline;
 use crate::mission::bans::deadlines;
 use crate::mission::understand::Understanding;
 
@@ -64,12 +65,9 @@ impl Standing {
                 self.store.edit(key, |mission| mission.pressed = true);
                 self.core.interrupt();
             } else if is_new {
-                let late = lateness(mission, age + left);
-                let why = late
-                    .map(|late| format!("its deadline will be missed: the plan ends {late:.1} s after it"));
                 self.store.edit(key, |mission| {
                     mission.status.expected_ms = Some((age + left).round());
-                    mission.status.reason = why;
+                    mission.status.reason = missed_deadline(mission);
                 });
             }
         }

@@ -23,6 +23,7 @@ mod rounds;
 mod schedule;
 mod store;
 mod variables;
+mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

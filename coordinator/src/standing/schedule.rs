@@ -39,6 +39,8 @@ pub(super) struct Scheduling {
     pub protected_until: Tick,
     /// Admission has to be decided again although no mission has changed.
     pub stale: bool,
+    /// When the running missions last got their reasons.
+    pub explained_at: Tick,
 }
 
 impl Standing {
@@ -57,7 +59,10 @@ impl Standing {
                 self.open_plan();
             }
             Activity::Planning => self.enforce_budget(),
-            Activity::Executing => self.release_waiting(),
+            Activity::Executing => {
+                self.release_waiting();
+                self.explain_running();
+            }
             _ => {}
         }
         self.wind_up();

@@ -266,6 +266,7 @@ class NobodyWaits(InYard):
         eventually(lambda: self.yard.started("r1 lower"))
         self.deliver("b2", "p2")
         self.assertTrue(self.yard.started("r2 lift b2"))
+        eventually(lambda: "lower r1 b1 p1 is overdue" in self.reason(first))
         release.set()
         self.done(first)
 
