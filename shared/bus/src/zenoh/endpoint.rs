@@ -27,6 +27,9 @@ const LAST_REPEAT: Duration = Duration::from_secs(2);
 const PATIENCE: Duration = Duration::from_secs(10);
 const LAST_PATIENCE: Duration = Duration::from_secs(1);
 
+/// A router that starts takes sessions before it answers them, which looks like a refusal for at most so long.
+const ROUTER_START: Duration = Duration::from_secs(3);
+
 /// The endpoint of one node, as a client of a router.
 pub struct Endpoint {
     node: Node,
@@ -92,7 +95,13 @@ impl Endpoint {
         let live = keys.live(node, opened);
         let token = session.liveliness().declare_token(live.clone()).wait();
         let token = token.map_err(|e| refused(node, live, &e))?;
-        match (sync(&session, &keys, node, PATIENCE), &join.identity) {
+        let asked = Instant::now();
+        let mut heard = sync(&session, &keys, node, PATIENCE);
+        while heard == Heard::Ended && join.identity.is_some() && asked.elapsed() < ROUTER_START {
+            std::thread::sleep(FIRST_REPEAT);
+            heard = sync(&session, &keys, node, PATIENCE);
+        }
+        match (heard, &join.identity) {
             (Heard::Answered, _) | (Heard::Ended, None) => {}
             (_, Some(identity)) => return Err(OpenError::NotItself { node, name: identity.name.clone() }),
             (Heard::Nothing, None) => return Err(fail("the router does not answer".into())),
