@@ -7,7 +7,8 @@ use super::reading::Count;
 use super::text::{listed, number, words};
 
 pub const PREPOSITIONS: &str = "in into inside on onto to from off of with using";
-const DETERMINERS: &str = "the a an my our all every each both any another other others rest remaining same";
+const DETERMINERS: &str =
+    "the a an my our that this all every each both any another other others rest remaining same";
 const POLITE: &str = "please kindly also first now again can could would you should must have let";
 const THEN: &str = "then afterwards finally lastly";
 

@@ -14,10 +14,10 @@ const COMMANDS: [(&str, &str); 19] = [
     ("closed", "close X|shut X"),
     ("on", "switch on X|turn on X|toggle on X|switch X on|turn X on|toggle X on|activate X"),
     ("off", "switch off X|turn off X|toggle off X|switch X off|turn X off|toggle X off|deactivate X|stop X"),
-    ("clean", "clean X|wash X|launder X"),
+    ("clean", "clean X|wash X|launder X|rinse X"),
     ("dirty", "dirty X|dirty up X|soil X|stain X"),
-    ("sliced", "slice X|halve X"),
-    ("broken", "break X"),
+    ("sliced", "slice X|halve X|chop X|cut up X"),
+    ("broken", "break X|smash X"),
     ("cooked", "cook X"),
     ("hot", "heat X"),
     ("cold", "cool X|chill X"),
@@ -32,6 +32,24 @@ const COMMANDS: [(&str, &str); 19] = [
 ];
 const ANY_STATE: [&str; 7] =
     ["make X", "get X", "X be", "make sure X is", "ensure X is", "ensure that X is", "set X to"];
+const DISCARDING: &str = "bin X|throw away X|throw X away|throw out X|throw X out|discard X";
+
+/// "Put X in X", "X goes on X", "take X over to X"
+fn is_placing(pattern: &str, has_pronoun: bool) -> bool {
+    let [verb, between, end] = pattern.split('X').map(str::trim).collect::<Vec<_>>()[..] else {
+        return false;
+    };
+    let (particle, to) = between.rsplit_once(' ').unwrap_or(("", between));
+    let is_one_of = |phrases: &str, said: &str| phrases.split('|').any(|phrase| phrase == said);
+    let is_command = listed("put place move bring", verb)
+        || !has_pronoun
+            && is_one_of("set|lay|stick|pop|stash|store|transfer|toss|i want|i need|i d like", verb)
+        || !has_pronoun && listed("take carry get fetch", verb) && listed("to into onto", to);
+    let is_wish = verb.is_empty() && is_one_of("|go|goes|belong|belongs|needs to go|need to go", particle);
+    (is_command && is_one_of("|over|down", particle) || is_wish)
+        && listed("in into inside on onto to", to)
+        && is_one_of("|too|as well", end)
+}
 
 /// What a clause asks for, if it is a plain command that applies to its objects.
 pub fn command(clause: &Clause, room: &Room<'_>, robots: &[String]) -> Option<Vec<Wish>> {
@@ -47,14 +65,15 @@ pub fn command(clause: &Clause, room: &Room<'_>, robots: &[String]) -> Option<Ve
         .chain([pattern.clone()]);
     forms.find_map(|pattern| {
         let (state, place) = match pattern.split(' ').collect::<Vec<_>>()[..] {
-            ["put" | "place" | "move" | "bring", "X", to, "X"] | ["X", to, "X"]
-                if listed("in into inside on onto to", to) =>
-            {
+            _ if is_placing(&pattern, clause.references().any(|it| it.implied)) => {
                 let [place] = &lists[1][..] else { return None };
                 let [name] = &names(place, room)?[..] else { return None };
                 ("", Some((name.clone(), place.other)))
             }
             ["drop" | "throw", "X"] => ("", Some(("Floor".to_owned(), false))),
+            _ if DISCARDING.split('|').any(|known| known == pattern) => {
+                ("", Some(("GarbageCan".to_owned(), false)))
+            }
             ["X", state @ ("on" | "off")] => (state, None),
             _ => (state(&pattern)?, None),
         };

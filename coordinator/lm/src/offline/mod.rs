@@ -1,7 +1,7 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
-//! `constraints` takes prohibitions, exceptions, deadlines and statements out of the text.
-//! `robots`, `lexicon` and `contents` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
+//! `constraints` takes prohibitions, exceptions, descriptions, deadlines and statements out of the text.
+//! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
 //! compares the result with what the `tagger` says was requested. `subtasks` makes goals of it, and `answer` acts or asks.
 //! The programs in `training/` make the weights. Everything is deterministic.
@@ -12,7 +12,6 @@ mod clauses;
 pub(crate) mod commands;
 mod conditions;
 pub(crate) mod constraints;
-mod contents;
 mod counts;
 mod coverage;
 mod gloss;
@@ -130,30 +129,26 @@ impl Offline {
         let constraints = constraints::Constraints::of(request);
         let (called, names) = robots::reworded(constraints.rest(), &request.robots);
         let (plain, mut notes) = self.lexicon.reworded(&called.text, &room);
-        let (named, lying) = contents::reworded(&plain.text, &room);
-        notes.extend(lying);
         let pipeline = pipeline::Pipeline {
             room: &room,
             robots: &names,
             network: &|text| self.read_text(text, &room),
             tagger: &|text| self.network.tagger.tags(text, &self.network.weights),
         };
-        let mut reading = self.situations(&plain.text, &room).unwrap_or_else(|| pipeline.read(&named.text));
+        let mut reading = self.situations(&plain.text, &room).unwrap_or_else(|| pipeline.read(&plain.text));
+        if !constraints.rest().contains(char::is_alphanumeric) {
+            reading = Reading::default();
+        }
+        constraints.impose(&mut reading, &plain.text, &room);
         for (called, name) in robots::CALLED.iter().zip(&names) {
             reading.gaps.iter_mut().for_each(|gap| *gap = gap.replace(called, name));
         }
         for wish in &mut reading.wishes {
-            let original =
-                |at: usize| constraints.original(called.original(plain.original(named.original(at))));
+            let original = |at: usize| constraints.original(called.original(plain.original(at)));
             wish.said.iter_mut().for_each(|at| *at = original(*at).min(said.len()));
         }
-        if !constraints.rest().contains(char::is_alphanumeric) {
-            reading = Reading::default();
-        }
-        reading.bans.extend(constraints.bans(&room));
-        reading.gaps.extend(constraints.gaps.iter().cloned());
         notes.extend(constraints.notes.iter().cloned());
-        constraints.applied_to(answer::answer(reading, notes, request, &names, &room), &room)
+        answer::answer(reading, notes, request, &names, &room)
     }
 
     /// The object types and properties that the words of a text may stand for.

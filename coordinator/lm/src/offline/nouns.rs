@@ -12,6 +12,9 @@ use super::text::{listed, number, squash, words};
 /// The longest name, in words.
 const LONGEST: usize = 4;
 
+/// No scene has more objects of one type.
+const MOST_OF_A_TYPE: usize = 100;
+
 /// What may follow the number of an object. Before other words it may count those: "drawer 2 and 3 cabinets".
 const AFTER_NUMBER: &str = "and then in into inside on onto to from with using off up away open closed shut dirty clean please \
                             is should must goes needs before after but for so too without while first";
@@ -111,6 +114,13 @@ pub fn nouns(text: &str) -> Vec<Noun> {
             continue;
         };
         let mut numbers: Vec<usize> = digits.into_iter().collect();
+        // "Drawers 1 to 4"
+        let (from, to) = (number(&word(end)), number(&word(end + 2)));
+        if let (Some(from), Some(to @ ..=MOST_OF_A_TYPE), true) =
+            (from, to, plural && listed("to through", &word(end + 1)))
+        {
+            (numbers, end) = ((from..=to).collect(), end + 3);
+        }
         loop {
             let next = end + usize::from(word(end) == if numbers.is_empty() { "number" } else { "and" });
             let attached =

@@ -74,6 +74,7 @@ pub fn shortened(said: &str) -> String {
 }
 
 /// Whether a word is in a space-separated list.
+#[inline(never)] // It has hundreds of callers.
 pub fn listed(list: &str, word: &str) -> bool {
     list.split(' ').any(|known| known == word)
 }

@@ -1,6 +1,7 @@
 //! The language models from outside.
 
 mod chat;
+mod constraints;
 mod hearing;
 mod household;
 mod joined;

@@ -113,7 +113,7 @@ fn anything_is_survived() {
             let mut reading =
                 pipeline::Pipeline { room: &room, robots: &names, network: &guess, tagger: &tagger }
                     .read(&called.text);
-            contents::reworded(&called.text, &room);
+            constraints::Constraints::of(&request).impose(&mut reading, &called.text, &room);
             for wish in &mut reading.wishes {
                 wish.said.iter_mut().for_each(|at| *at = called.original(*at));
             }

@@ -1,21 +1,33 @@
 //! The constraints of a household instruction. The network would drop them or take them as goals, so they are read
 //! here and taken out of the text: each is kept, or asked about.
 //!
-//! `descriptions` puts names for relative clauses. `deadline`, `prohibitions` and `past` each remove their clauses, and
-//! `exceptions` takes objects out of the network's goals.
+//! Passes rewrite the text one after the other. `deadline`, `past`, `robots` and `prohibitions` remove their clauses, and
+//! `descriptions` puts names for the noun `phrases` that have a relative clause or `exceptions`. When the rest has been read,
+//! `choice` keeps forbidden objects out of the goals, `order` orders them, and `audit` asks about what nothing accounts for.
 
+mod audit;
+mod choice;
+mod clauses;
 mod deadline;
 mod descriptions;
 mod exceptions;
+mod markers;
+mod order;
 mod past;
+mod phrases;
+
 mod prohibitions;
+mod references;
+mod robots;
+mod skills;
 mod text;
 
 use std::collections::BTreeSet;
 
+use super::reading::Reading;
 use super::room::Room;
 use super::text::Reworded;
-use crate::{Answer, Ban, Request};
+use crate::{Ban, Request};
 use text::Text;
 
 /// Steps that must not occur.
@@ -40,7 +52,9 @@ pub struct Constraints {
     pub unread_deadline: Option<String>,
     /// Objects that no plural and no "any" includes.
     excepted: BTreeSet<String>,
-    pub(super) gaps: Vec<String>,
+    /// Objects whose names stand for "everything …" or "all …": nobody asked for them one by one.
+    members: BTreeSet<String>,
+    gaps: Vec<String>,
     pub(super) notes: Vec<String>,
     /// The text after each pass.
     passes: Vec<Reworded>,
@@ -50,7 +64,7 @@ impl Constraints {
     /// Reads them.
     pub fn of(request: &Request) -> Self {
         let (room, mut found) = (Room::new(&request.objects), Constraints::default());
-        let passes = [deadline::read, descriptions::read, past::read, prohibitions::read];
+        let passes = [deadline::read, past::read, descriptions::read, robots::read, prohibitions::read];
         for pass in passes {
             let said = found.passes.last().map_or(request.instruction.clone(), |last| last.text.clone());
             let mut text = Text::new(&said, &room, &request.robots);
@@ -72,7 +86,7 @@ impl Constraints {
     }
 
     /// The prohibitions that an answer can hold.
-    pub(super) fn bans(&self, room: &Room<'_>) -> Vec<Ban> {
+    fn bans(&self, room: &Room<'_>) -> Vec<Ban> {
         // The only object of its type goes by the type's name, as in goals.
         let short = |name: String| {
             if room.all(room.kind_of(&name)).len() == 1 { room.kind_of(&name).to_owned() } else { name }
@@ -82,9 +96,16 @@ impl Constraints {
             .collect()
     }
 
-    /// The answer without the excepted objects.
-    pub(super) fn applied_to(&self, answer: Answer, room: &Room<'_>) -> Answer {
-        exceptions::apply(answer, &self.excepted, room)
+    /// Adds the constraints to the reading of the rest, which was read as `said`.
+    pub(super) fn impose(&self, reading: &mut Reading, said: &str, room: &Room<'_>) {
+        let text = Text::new(said, room, &[]);
+        self.audit(&text, reading);
+        self.choose(&text, reading);
+        if !reading.hint {
+            order::impose(&text, reading);
+        }
+        reading.bans.extend(self.bans(room));
+        reading.gaps.extend(self.gaps.iter().cloned());
     }
 }
 

@@ -1,88 +1,67 @@
-//! "Don't open the fridge", "robot1 must not touch the knife", "except the tomato", "leave the mug alone".
+//! "Don't open the fridge", "robot1 must not touch the knife", "not the tomato", "leave the mug alone".
 
-use std::ops::Range;
-
-use super::text::{DETERMINERS, Text};
+use super::markers::EXCEPTIONS;
+use super::references::{Antecedent, resolve};
+use super::skills::{TOUCHING, about, keep_state, skills_of};
+use super::text::{Text, Words};
 use super::{Constraints, Prohibition};
-use crate::ObjectView;
-use crate::offline::nouns::Noun;
-use crate::offline::states::{holds, states_of};
 
-const NEGATIONS: &str = "don t|dont|doesn t|mustn t|shouldn t|can t|cannot|isn t|aren t|not|never|without|avoid|avoiding|nobody|no one|\
-    no need|no|neither|instead of|rather than|forbidden|refrain from|under no circumstances";
-const EXCEPTIONS: &str = "except for|except|apart from|aside from|other than|excluding|minus|bar|besides|save for|save|with the exception of|\
-    skip|skipping|ignore|leave out|leaving out|hands off|stay away from|stays away from|keep away from|stay out of|keep off|keep out of|steer clear of";
+const NEGATIONS: &str = "don t|dont|doesn t|didn t|mustn t|mustnt|shouldn t|needn t|won t|can t|cant|cannot|isn t|aren t|not|never|without|\
+    avoid|avoiding|nobody|no one|no robot|no need|under no circumstances|on no account|at no point|at no time|no|nothing|none|neither|\
+    instead of|rather than|forbidden|forbid|banned|barred|prohibited|refrain from";
+const FORBIDDEN: &str = "forbidden|banned|prohibited|not allowed|isn t allowed|not permitted|can wait";
+const KEEPS_OFF: &str =
+    "hands off|away from|stay out of|stays out of|keep off|keep out of|clear of|never mind|forget about";
 const UNTOUCHED: &str = "alone|untouched|where it is|where they are|as it is|as they are|as is|off limits|out of bounds|stays put|stay put|\
-    out of it|in place|stays on|stay on|stays in|stay in|remain on|remain in";
+    out of it|in place|undisturbed|stays on|stay on|stays in|stay in|remain on|remain in";
 /// They may stand between a negation and its verb.
 const BETWEEN: &str = "you to be is are ever even may must should can allowed permitted want let anyone anybody robot robots need \
-    try get gets supposed from circumstances do either of";
-const IDLE: &str = "use using involve involving move do work help idle anything it this in out at all stay stays put sit sits one leave keep alone";
-
-const MOVING: &[&str] = &["PickupObject", "PushObject", "PullObject"];
-const TOUCHING: &[&str] = &[
-    "BreakObject",
-    "CleanObject",
-    "CloseObject",
-    "EmptyObject",
-    "FillObject",
-    "OpenObject",
-    "PickupObject",
-    "PullObject",
-    "PushObject",
-    "PutObject",
-    "SliceObject",
-    "SwitchOff",
-    "SwitchOn",
-    "ThrowObject",
-];
-/// Verbs, and the skills that they forbid. `PutObject` is about a place.
-const VERBS: [(&str, &[&str]); 12] = [
-    ("open", &["OpenObject"]),
-    ("close shut", &["CloseObject"]),
-    ("switch turn toggle power run start", &["SwitchOn", "SwitchOff"]),
-    ("move pick lift carry take taken grab remove hold", MOVING),
-    ("put place set store stash drop throw toss", &["PutObject"]),
-    ("slice cut chop dice", &["SliceObject"]),
-    ("break broken smash crack", &["BreakObject", "ThrowObject"]),
-    ("clean wash rinse", &["CleanObject"]),
-    ("fill", &["FillObject"]),
-    ("empty", &["EmptyObject"]),
-    ("use using", &["SwitchOn", "PickupObject", "PutObject"]),
-    ("touch handle disturb bother mess go approach operate heat cook toast chill", TOUCHING),
-];
+    try get gets supposed from circumstances do either of dare should it them one nowhere shall will";
+/// They may stand in a list of exceptions.
+const BESIDE_LIST: &str = "for not nor in on please though too today now course altogether";
+const IDLE: &str = "use using involve involving move do work help idle anything it this in out at all stay stays put sit sits one leave keep alone take part touch lift for job task any the of today please involved used s";
 
 pub fn read(text: &mut Text<'_>, found: &mut Constraints) {
-    let clauses = text.clauses();
-    let has_request = clauses.iter().any(|clause| text.is_request(clause));
-    let mut last: Option<Range<usize>> = None;
+    let clauses = text.clauses.clone();
+    let has_request = text.requests().next().is_some();
+    let mut last: Option<Words> = None;
     for (at, clause) in clauses.iter().enumerate() {
         // "Robot1, don't …"
-        let address = at
-            .checked_sub(1)
-            .map(|at| &clauses[at])
-            .filter(|it| text.robot_at(it.start).is_some_and(|(_, end)| end == it.end));
-        let clause = address.map_or(clause.start, |address| address.start)..clause.end;
-        let continues = last.as_ref().is_some_and(|last| {
-            last.end == clause.start && text.gap(clause.start) == "," && text.is(clause.start, "or nor")
+        let address = at.checked_sub(1).map(|at| &clauses[at]).filter(|it| {
+            text.robot_at(it.start).is_some_and(|(_, end)| end == it.end) && !text.opens_sentence(it.end)
         });
+        let clause = address.map_or(clause.start, |address| address.start)..clause.end;
+        // "Don't open the fridge, slice the bread or move the pot"
+        let is_listed =
+            last.as_ref().is_some_and(|last| last.end == clause.start && text.gap(clause.start) == ",");
+        let is_alternative = |at: usize| text.is(at, "or nor") && skills_of(text, at + 1).is_some();
+        if is_listed
+            && !text.is(clause.start, "or nor")
+            && (clause.start..text.sentence(clause.start).end).any(is_alternative)
+        {
+            found.gaps.push(
+                text.question(clause.clone(), "is that forbidden too? Say it in a sentence of its own"),
+            );
+        }
         keep_state(text, &clause, found);
+        let continues = is_listed && text.is(clause.start, "or nor");
         let Some((range, marker)) = marker(text, &clause, has_request, continues) else { continue };
         match restriction(text, &range, marker, has_request) {
-            Ok(Some((prohibitions, excepted))) => {
-                let is_first = text.nouns_in(0..range.start).next().is_none();
-                match is_first.then(|| text.resolve_pronoun(&range)) {
-                    Some(Ok(true)) => {}
-                    Some(Err(gap)) => found.gaps.push(gap),
-                    Some(Ok(false)) | None => found.excepted.extend(excepted),
-                }
+            Ok(Some(prohibitions)) => {
                 found.prohibitions.extend(prohibitions);
                 found.notes.push(format!("\"{}\" is kept as a prohibition", text.quote(range.clone())));
-                text.remove(range.clone());
+                let antecedent = Antecedent::of(text, &range);
+                match if text.has_noun(0..range.start) { Ok(true) } else { resolve(text, &antecedent, &[]) } {
+                    Ok(true) => text.remove(range.clone()),
+                    // What follows needs its words.
+                    Ok(false) => {}
+                    Err(question) => found.gaps.push(question),
+                }
                 last = Some(range);
             }
             Ok(None) => {}
-            Err(why) => found.gaps.push(format!("\"{}\" ({why})", text.quote(range))),
+            Err(_) if !has_request && !text.has_noun(range.clone()) => {}
+            Err(why) => found.gaps.push(text.question(range, why)),
         }
     }
     // "Take the egg out of the fridge" names no place to put it.
@@ -102,8 +81,10 @@ pub fn read(text: &mut Text<'_>, found: &mut Constraints) {
 enum Marker {
     /// It ends here, and a verb may follow.
     Negation(usize),
-    /// The nouns of the clause are to be left alone.
-    Exception,
+    /// The nouns from here on are to be left alone.
+    Exception(usize),
+    /// Nobody goes near the nouns after this word.
+    KeepsAway(usize),
     /// The nouns before this word are to stay where they are.
     Stays(usize),
     /// "Only robot2 may", which ends here.
@@ -111,12 +92,7 @@ enum Marker {
 }
 
 /// The part of a clause that restricts, and what says so.
-fn marker(
-    text: &Text<'_>,
-    clause: &Range<usize>,
-    has_request: bool,
-    continues: bool,
-) -> Option<(Range<usize>, Marker)> {
+fn marker(text: &Text<'_>, clause: &Words, has_request: bool, continues: bool) -> Option<(Words, Marker)> {
     let is_command = text.is_request(clause);
     let own = |start: usize| {
         if is_command
@@ -146,13 +122,25 @@ fn marker(
                 clause.end
             }
     };
-    if let Some(word) = text.find(clause.clone(), EXCEPTIONS).filter(|word| {
-        has_request
-            && (!text.is(word.start, "save besides bar")
-                || text.noun_at(word.end).is_some()
-                    && text.nouns.iter().all(|(noun, _)| !noun.contains(&word.start)))
-    }) {
-        return Some((list(own(word.start), word.end), Marker::Exception));
+    if let Some(word) =
+        text.find(clause.clone(), EXCEPTIONS).or(text.find(clause.clone(), KEEPS_OFF)).filter(|word| {
+            let is_source = text.is(word.start, "away clear")
+                && !(clause.start..word.start).any(|at| text.is_form(at, "keep stay steer"));
+            has_request
+                && !is_source
+                && (!text.is(word.start, "save besides bar")
+                    || text.noun_at(word.end).is_some()
+                        && text.nouns.iter().all(|(noun, _)| !noun.contains(&word.start)))
+        })
+    {
+        if text.is(word.start, "away clear") {
+            return Some((clause.clone(), Marker::KeepsAway(word.start)));
+        }
+        let start = if text.is(word.start, "hands") { clause.start } else { own(word.start) };
+        // "Except don't open the fridge"
+        if text.past(word.end, NEGATIONS).is_none() {
+            return Some((list(start, word.end), Marker::Exception(word.end)));
+        }
     }
     let is_all = text.has(
         clause.start.saturating_sub(10)..clause.start,
@@ -162,26 +150,39 @@ fn marker(
         || text.noun_at(text.skip(clause.start, "in on")).is_some();
     if has_request && clause.start > 0 && text.is(clause.start - 1, "but") && is_all && is_phrase {
         let range = list(clause.start, clause.start);
-        let is_listed = |at: usize| {
-            text.is(at, DETERMINERS)
-                || text.is(at, "and or in on")
-                || text.nouns.iter().any(|(noun, _)| noun.contains(&at))
-        };
+        let is_listed = |at: usize| text.is_in_list(at) || text.is(at, "in on");
         if range.clone().all(is_listed) || text.nouns_in(range.clone()).next().is_none() {
-            return Some((range, Marker::Exception));
+            return Some((range.clone(), Marker::Exception(range.start)));
         }
     }
+    // "Touching the knife is forbidden", "the apple can wait"
+    if let Some(words) =
+        text.find(clause.clone(), FORBIDDEN).filter(|words| words.end == clause.end && has_request)
+    {
+        let marker = if skills_of(text, clause.start).is_some() {
+            Marker::Negation(clause.start)
+        } else {
+            Marker::Stays(words.start)
+        };
+        return Some((clause.clone(), marker)).filter(|_| text.has_noun(clause.start..words.start));
+    }
+    // "… and leave the spoon."
+    let is_left = text.is(clause.start, "leave")
+        && text.has_noun(clause.clone())
+        && (clause.start + 1..clause.end).all(|at| text.is_in_list(at))
+        && (!text.is(clause.end, "and") || text.is_command(&text.clause(clause.end + 1)));
     let stays = text
         .find(clause.clone(), UNTOUCHED)
-        .or(text.find(clause.end - 1..clause.end, "whole|intact"))
+        .or(text.find(clause.end - 1..clause.end, "whole|intact|stays|stay|be"))
+        .or(is_left.then_some(clause.end..clause.end))
         .filter(|word| {
             text.has(
                 clause.start..word.end,
-                "leave leaving keep keeping stay stays remain limits bounds left kept",
+                "leave leaving keep keeping stay stays remain remains limits bounds left kept let",
             ) && !text.has(clause.clone(), "i we not t")
         });
     if let Some(word) = stays.filter(|_| has_request) {
-        let lies = |(_, noun): &(Range<usize>, _), (_, place): &(Range<usize>, _)| {
+        let lies = |(_, noun): &(Words, _), (_, place): &(Words, _)| {
             text.objects(noun, false)
                 .iter()
                 .all(|it| text.objects(place, true).iter().any(|place| it.parents.contains(&place.name)))
@@ -192,24 +193,28 @@ fn marker(
         return (is_so || !text.is(word.end - 1, "on in"))
             .then(|| (clause.clone(), Marker::Stays(word.start)));
     }
-    if let Some(word) = text
-        .find(clause.clone(), "only")
-        .and_then(|word| text.robot_at(word.end))
-        .filter(|(_, end)| text.is(*end, "may can is"))
+    if let Some(word) =
+        text.find(clause.clone(), "only").and_then(|word| text.robot_at(word.end)).filter(|(_, end)| {
+            text.is(*end, "may can is should must gets allowed") || skills_of(text, *end).is_some()
+        })
     {
         return Some((clause.clone(), Marker::Only(word.1)));
     }
     let word = text.find(clause.clone(), NEGATIONS).or(continues.then(|| clause.start..clause.start + 1))?;
     let is_own = text.has(clause.start..word.start, "i we he she they it")
         && !text.is(word.end, "want")
+        && !text.has(clause.start..word.end, "you robot forbid")
+        && text.robots_in(clause.clone()).next().is_none()
         && !is_command;
     let range = if text.noun_at(word.end).is_some() {
         list(own(word.start), word.end)
     } else {
         own(word.start)..clause.end
     };
-    let is_order = text.is(word.end, "before until");
-    let is_hint = !has_request && text.has(clause.start..word.start, "why how who what");
+    let is_order =
+        text.is(word.end, "before until") || text.is(word.start, "nothing") && text.is(word.end, "to");
+    let is_hint = text.follows(word.start, "why")
+        || !has_request && text.has(clause.start..word.start, "why how who what");
     (!is_own && !is_order && !is_hint).then_some((range, Marker::Negation(word.end)))
 }
 
@@ -223,22 +228,16 @@ fn is_midway(text: &Text<'_>, at: usize) -> bool {
     })
 }
 
-/// The prohibitions of a clause and the objects that it excepts. `None` leaves it to the network.
-type Restriction = Option<(Vec<Prohibition>, Vec<String>)>;
-
+/// The prohibitions of a clause. `None` leaves it to the network and to `audit`.
 fn restriction(
     text: &Text<'_>,
-    range: &Range<usize>,
+    range: &Words,
     marker: Marker,
     has_request: bool,
-) -> Result<Restriction, &'static str> {
-    let named = Vec::from_iter(
-        range.clone().filter_map(|at| text.robot_at(at).filter(|_| !text.is(at, "number unit"))),
-    );
+) -> Result<Option<Vec<Prohibition>>, &'static str> {
+    let named = Vec::from_iter(text.robots_in(range.clone()));
     let mut robots = Vec::from_iter(named.iter().map(|(name, _)| name.clone()));
-    let is_robot = |at: usize| {
-        named.iter().any(|(_, end)| at + 1 == *end || at + 2 == *end && text.robot_at(at).is_some())
-    };
+    let is_robot = |at: usize| named.iter().any(|(_, words)| words.contains(&at));
     let after = match marker {
         Marker::Stays(_) if text.has(range.clone(), "with") => {
             return Err("say that in a sentence of its own");
@@ -252,11 +251,24 @@ fn restriction(
                 } else {
                     range.end
                 };
-            return about(text, range, words.clone(), TOUCHING, &[])
-                .or_else(|_| about(text, range, words, MOVING, &[]))
-                .map(Some);
+            let skills =
+                if text.is(end, "whole intact") { &["SliceObject", "BreakObject"] } else { TOUCHING };
+            return about(text, range, words, skills, &[]).map(Some);
         }
-        Marker::Exception | Marker::Stays(_) => None,
+        Marker::KeepsAway(word) if text.has_noun(range.start..word) => {
+            return Err("say what must not be done with it");
+        }
+        Marker::Exception(start)
+            if !(start..range.end).all(|at| {
+                text.is_in_list(at)
+                    || is_robot(at)
+                    || text.is(at, BESIDE_LIST)
+                    || text.follows(at, "the my") && text.noun_of(at + 1).is_some()
+            }) =>
+        {
+            return Err("I cannot tell which objects that means");
+        }
+        Marker::Exception(_) | Marker::KeepsAway(_) | Marker::Stays(_) => None,
         Marker::Negation(end) => Some(end),
         Marker::Only(end) => {
             robots = text
@@ -274,20 +286,13 @@ fn restriction(
     });
     let is_passive = is_wanted && text.words[range.end - 1].ends_with("ed");
     let verb = if is_passive { Some(range.end - 1) } else { verb };
-    let skills = |at: usize| {
-        VERBS
-            .iter()
-            .find(|(verbs, _)| {
-                text.is_form(at, verbs) && text.nouns.iter().all(|(noun, _)| !noun.contains(&at))
-            })
-            .map(|(_, skills)| *skills)
-    };
+    let skills = |at: usize| skills_of(text, at);
     let nouns = Vec::from_iter(text.nouns_in(range.clone()));
     if nouns.is_empty()
         && !robots.is_empty()
         && verb.is_none_or(|verb| (verb..range.end).all(|at| text.is(at, IDLE) || is_robot(at)))
     {
-        return Ok(Some((vec![Prohibition { robots, skill: None, args: Vec::new() }], Vec::new())));
+        return Ok(Some(vec![Prohibition { robots, skill: None, args: Vec::new() }]));
     }
     let Some(verb) = verb.filter(|verb| skills(*verb).is_some()) else {
         let is_bare = after.is_none_or(|end| {
@@ -297,7 +302,14 @@ fn restriction(
         });
         // "Don't leave the tap running" and "the tap must not be on" are goals.
         let is_goal = text.has(range.clone(), "forget leave be let is are isn aren want longer should")
-            || after.is_some_and(|end| text.is(end - 1, "no"));
+            || after.is_some_and(|end| {
+                text.is(end - 1, "no nothing")
+                    && !(end..range.end).all(|at| {
+                        text.is_in_list(at)
+                            || is_robot(at)
+                            || text.is(at, BESIDE_LIST) && !text.is(at, "in on")
+                    })
+            });
         return match (has_request, nouns.is_empty(), is_bare) {
             (true, false, true) if after.is_none() || !is_goal => {
                 about(text, range, range.start..range.end, TOUCHING, &robots).map(Some)
@@ -308,8 +320,8 @@ fn restriction(
         };
     };
     // "The fridge isn't open" tells how things are.
-    let is_told = text.has(range.start..verb, "isn aren is are doesn can cannot")
-        && !text.has(range.start..verb, "to")
+    let is_told = text.has(range.start..verb, "isn aren is are doesn can cannot didn won")
+        && !text.has(range.start..verb, "to you sure ensure nothing")
         && robots.is_empty()
         && !text.has(range.start..verb, "nobody one");
     let is_state = text.is(verb, "open closed shut clean empty running") && text.has(range.start..verb, "be")
@@ -321,21 +333,29 @@ fn restriction(
     if text.has(verb..range.end, "until") && robots.is_empty() {
         return Ok(None);
     }
-    if text.has(verb..range.end, "until unless before after if while") {
+    if text.has(verb..range.end, "until unless before after if") {
         return Err("a prohibition holds for the whole run");
     }
     // "Don't open the fridge or use the microwave", "don't move or slice the apple"
     let verbs = Vec::from_iter(
         (verb..range.end).filter(|at| *at == verb || text.is(at - 1, "or nor") && skills(*at).is_some()),
     );
-    let (mut prohibitions, mut excepted) = (Vec::new(), Vec::new());
+    let mut prohibitions = Vec::new();
     for (number, &verb) in verbs.iter().enumerate() {
         let end = verbs[number + 1..]
             .iter()
             .copied()
             .find(|next| text.nouns_in(verb..*next).next().is_some())
             .unwrap_or(range.end);
-        let start = if is_passive || text.has(range.start..verb, "be") { range.start } else { verb };
+        let start = if is_passive
+            || text.has(range.start..verb, "be get gets is nothing") && text.is_past_form(verb)
+            || text.follows(verb, "be")
+            || text.is(range.start, "nothing")
+        {
+            range.start
+        } else {
+            verb - usize::from(text.follows(verb, "it them"))
+        };
         let mut skills = skills(verb).unwrap_or_default();
         if skills[0] == "SwitchOn" && skills.len() == 2 {
             skills = if text.has(verb..end, "off") {
@@ -346,135 +366,12 @@ fn restriction(
                 skills
             };
         }
-        let (more, objects) = about(text, range, start..end, skills, &robots)?;
-        prohibitions.extend(more);
-        excepted.extend(objects);
+        prohibitions.extend(about(text, range, start..end, skills, &robots)?);
     }
-    Ok(Some((prohibitions, excepted)))
+    Ok(Some(prohibitions))
 }
 
-/// Forbids skills on the nouns among some words of a clause.
-fn about(
-    text: &Text<'_>,
-    clause: &Range<usize>,
-    words: Range<usize>,
-    skills: &[&'static str],
-    robots: &[String],
-) -> Result<(Vec<Prohibition>, Vec<String>), &'static str> {
-    let is_exception = skills == TOUCHING;
-    let preposition = text
-        .find(words.clone(), "in|into|on|onto|inside|to|from|out of")
-        .filter(|word| word.start > words.start && text.noun_at(word.end).is_some());
-    let split = preposition.filter(|_| skills == MOVING || skills == ["PutObject"]);
-    let objects = |range: Range<usize>| -> Vec<&ObjectView> {
-        text.nouns_in(range).flat_map(|(_, noun)| text.objects(noun, !robots.is_empty())).collect()
-    };
-    let own = words.start..split.as_ref().map_or(words.end, |word| word.start);
-    let (mut things, places) =
-        (objects(own.clone()), split.as_ref().map(|word| objects(word.end..words.end)).unwrap_or_default());
-    let is_any = text.has(own.clone(), "anything");
-    let is_pronoun = text.nouns_in(own.clone()).next().is_none() && !is_any;
-    if is_pronoun {
-        let mut earlier = text.nouns_in(0..clause.start).filter(|(range, _)| {
-            range.start < 2 || !text.has(range.start - 2..range.start, "in into on onto to off from of")
-        });
-        // "Put the mug in the microwave but don't switch it on"
-        let property = match skills {
-            ["OpenObject" | "CloseObject"] => "isOpen",
-            ["SwitchOn" | "SwitchOff"] | ["SwitchOn", "SwitchOff"] => "isToggled",
-            _ => "",
-        };
-        let can = |(_, noun): &&(Range<usize>, Noun)| {
-            noun.candidates(text.room).iter().any(|kind| text.room.has(kind, property))
-        };
-        let noun = text
-            .nouns_in(0..clause.start)
-            .rfind(can)
-            .or_else(|| earlier.next_back())
-            .filter(|_| text.has(own.clone(), "it them they"));
-        things = text.objects(&noun.ok_or("I cannot tell which objects that means")?.1, false);
-    }
-    if text.has(words.clone(), "else other others") {
-        return Err("name the objects that are meant");
-    }
-    let names =
-        |objects: &[&ObjectView]| Vec::from_iter(objects.iter().map(|object| Some(object.name.clone())));
-    let subjects = if is_any { vec![None] } else { names(&things) };
-    let is_source = split.as_ref().is_some_and(|word| text.is(word.start, "from out"));
-    let mut prohibitions = Vec::new();
-    let mut add =
-        |skill, args| prohibitions.push(Prohibition { robots: robots.to_vec(), skill: Some(skill), args });
-    for subject in &subjects {
-        match (&split, skills) {
-            (Some(_), _) => {
-                let skill = if is_source { "PickupObject" } else { "PutObject" };
-                names(&places).into_iter().for_each(|place| add(skill, vec![subject.clone(), place]));
-            }
-            (_, ["PutObject"]) => ["PutObject", "DropHandObject", "ThrowObject"]
-                .into_iter()
-                .for_each(|skill| add(skill, vec![subject.clone()])),
-            _ => {
-                for &skill in skills {
-                    add(
-                        skill,
-                        if skill == "PutObject" {
-                            vec![None, subject.clone()]
-                        } else {
-                            vec![subject.clone()]
-                        },
-                    );
-                }
-            }
-        }
-    }
-    if text.has(words.clone(), "go near approach away") {
-        subjects.iter().for_each(|subject| add("GoToObject", vec![subject.clone()]));
-    }
-    // An object that is asked for by name elsewhere is no exception to a plural.
-    let is_asked = |object: &ObjectView| {
-        let mut others = text.nouns.iter().filter(|(range, _)| !clause.contains(&range.start));
-        others.any(|(_, noun)| matches!(text.objects(noun, false)[..], [one] if one.name == object.name))
-    };
-    if is_exception && robots.is_empty() && things.iter().any(|object| is_asked(object)) {
-        return Err("another part of the instruction is about the same object");
-    }
-    let excepted = if split.is_some() && !is_source { &places } else { &things };
-    let is_general = robots.is_empty() && (split.is_none() || is_source || is_any || is_pronoun);
-    Ok((
-        prohibitions,
-        excepted
-            .iter()
-            .filter(|object| is_general && !is_asked(object))
-            .map(|object| object.name.clone())
-            .collect(),
-    ))
-}
-
-/// "Keep the fridge closed": what is so now stays so. The clause is a goal as well.
-fn keep_state(text: &Text<'_>, clause: &Range<usize>, found: &mut Constraints) {
-    const UNDONE_BY: [(&str, &str, &str); 4] = [
-        ("closed shut", "closed", "OpenObject"),
-        ("open", "open", "CloseObject"),
-        ("off", "off", "SwitchOn"),
-        ("on", "on", "SwitchOff"),
-    ];
-    let Some(verb) = text.find(clause.clone(), "keep|keeping|stay|stays|remain|remains") else { return };
-    let said = (verb.end..clause.end).rfind(|at| {
-        UNDONE_BY.iter().any(|(words, ..)| text.is(*at, words)) && text.noun_at(at + 1).is_none()
-    });
-    let Some((at, (_, state, skill))) =
-        said.and_then(|at| Some((at, UNDONE_BY.iter().find(|(words, ..)| text.is(at, words))?)))
-    else {
-        return;
-    };
-    let objects = text.nouns_in(clause.start..at).flat_map(|(_, noun)| text.objects(noun, false));
-    for object in
-        objects.filter(|object| holds(object, &states_of(state)) && !text.has(clause.clone(), "not t never"))
-    {
-        found.prohibitions.push(Prohibition {
-            robots: Vec::new(),
-            skill: Some(skill),
-            args: vec![Some(object.name.clone())],
-        });
-    }
+/// Whether a clause has a verb for a skill.
+pub fn has_skill(text: &Text<'_>, clause: &Words) -> bool {
+    clause.clone().any(|at| skills_of(text, at).is_some())
 }

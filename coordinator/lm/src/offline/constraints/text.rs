@@ -1,50 +1,85 @@
-//! An instruction as words, nouns and clauses, with the edits that a pass makes to it.
+//! An instruction as words and nouns, with the edits that a pass makes to it.
 
 use std::ops::Range;
 
 use crate::offline::nouns::{Noun, nouns};
 use crate::offline::robots::robot;
-use crate::offline::room::Room;
+use crate::offline::room::{Room, spaced};
 use crate::offline::text::{Reworded, listed, stems, words};
 use crate::{ObjectView, RobotView};
 
 pub const DETERMINERS: &str = "the a an my our your any all every each both either this those these that of";
-const JOINTS: &str = "and but so then while because since though although yet";
-/// They begin a clause, and are part of it.
-const OPENERS: &str = "without except apart aside excluding minus besides save instead rather leaving keeping avoiding skipping";
-pub const POLITE: &str = "this time here okay ok anyway today tonight lastly afterwards instead actually plus please kindly now just only also first next finally can could would will you go ahead simply still \
-    have let d like to i we want need";
-const VERBS: &str = "put place move bring take get fetch carry set open close shut turn switch slice cut chop wash clean rinse \
-    fill empty break smash cook heat warm chill cool toast make throw toss stash store stick drop pick grab give return pour \
-    dice tidy clear gather collect pop do finish handle use microwave boil fry brew start stop power crack load hand lay \
-    stack refrigerate dump bin prepare serve transfer shift flip scrub wipe drain";
+pub const PREPOSITIONS: &str = "in into inside on onto to from off of at with using by near beside under";
+pub const JOINTS: &str = "and but so then while because since though although yet";
+/// Names of objects that are also verbs or particles.
+const HOMONYMS: &str =
+    "switch stand bin trash water toast microwave plate box watch light shelve brush spray roll";
+
+/// Positions of words.
+pub type Words = Range<usize>;
+pub type Objects<'a> = Vec<&'a ObjectView>;
 
 pub struct Text<'a> {
-    pub said: &'a str,
+    said: &'a str,
     pub room: &'a Room<'a>,
     team: &'a [RobotView],
     spans: Vec<(usize, usize)>,
     /// In lower case.
     pub words: Vec<String>,
-    /// Each with the positions of its words.
-    pub nouns: Vec<(Range<usize>, Noun)>,
+    pub nouns: Vec<(Words, Noun)>,
+    /// Without the conjunctions between them.
+    pub clauses: Vec<Words>,
     edits: Vec<(Range<usize>, String)>,
 }
 
 impl<'a> Text<'a> {
     pub fn new(said: &'a str, room: &'a Room<'a>, team: &'a [RobotView]) -> Self {
         let spans = words(said);
-        let position = |byte: usize| spans.partition_point(|(from, _)| *from < byte);
-        let nouns = nouns(said)
-            .into_iter()
-            .map(|noun| (position(noun.span.start)..position(noun.span.end), noun))
-            .collect();
         let words = spans.iter().map(|&(from, to)| said[from..to].to_lowercase()).collect();
-        Text { said, room, team, spans, words, nouns, edits: Vec::new() }
+        let mut text = Text {
+            said,
+            room,
+            team,
+            spans,
+            words,
+            nouns: Vec::new(),
+            clauses: Vec::new(),
+            edits: Vec::new(),
+        };
+        let position = |byte: usize| text.spans.partition_point(|(from, _)| *from < byte);
+        let found =
+            nouns(said).into_iter().map(|noun| (position(noun.span.start)..position(noun.span.end), noun));
+        text.nouns = found.filter(|(words, _)| !text.is_homonym(words)).collect();
+        text.clauses = text.split();
+        text
+    }
+
+    /// "Bin the apple", "that can go", "every vase bar one"
+    fn is_homonym(&self, noun: &Words) -> bool {
+        let has_object = self.gap(noun.end).is_empty()
+            && (self
+                .is(noun.end, "the a an my it them that this all every both each everything whatever what")
+                || self.gap_as_written(noun.end + 1) == "_");
+        noun.len() == 1
+            && !self.follows(noun.start, "the a an my our every each")
+            && (self.is(noun.start, "can bar") || self.is(noun.start, HOMONYMS) && has_object)
+    }
+
+    pub fn all(&self) -> Words {
+        0..self.words.len()
     }
 
     pub fn is(&self, at: usize, list: &str) -> bool {
         self.words.get(at).is_some_and(|word| listed(list, word))
+    }
+
+    /// Whether the word before this one is in the list.
+    pub fn follows(&self, at: usize, list: &str) -> bool {
+        at > 0 && self.is(at - 1, list)
+    }
+
+    pub fn ends_in(&self, at: usize, ending: &str) -> bool {
+        self.words.get(at).is_some_and(|word| word.len() > ending.len() + 2 && word.ends_with(ending))
     }
 
     /// Whether the word is one of the list in any form.
@@ -53,8 +88,12 @@ impl<'a> Text<'a> {
             || self.words.get(at).is_some_and(|word| stems(word).any(|stem| listed(list, &stem)))
     }
 
-    pub fn has(&self, mut range: Range<usize>, list: &str) -> bool {
+    pub fn has(&self, mut range: Words, list: &str) -> bool {
         range.any(|at| self.is(at, list))
+    }
+
+    pub fn has_form(&self, mut range: Words, list: &str) -> bool {
+        range.any(|at| self.is_form(at, list) && self.noun_of(at).is_none())
     }
 
     /// Where the first of some phrases, with `|` between them, ends if it begins here.
@@ -65,7 +104,7 @@ impl<'a> Text<'a> {
     }
 
     /// The first of some phrases in a range.
-    pub fn find(&self, range: Range<usize>, phrases: &str) -> Option<Range<usize>> {
+    pub fn find(&self, range: Words, phrases: &str) -> Option<Words> {
         range.clone().find_map(|at| Some(at..self.past(at, phrases).filter(|end| *end <= range.end)?))
     }
 
@@ -75,33 +114,82 @@ impl<'a> Text<'a> {
 
     /// The punctuation before a word.
     pub fn gap(&self, at: usize) -> &str {
+        self.gap_as_written(at).trim_matches([' ', '\'', '’', '_'])
+    }
+
+    pub fn gap_as_written(&self, at: usize) -> &str {
         match (at.checked_sub(1).and_then(|last| self.spans.get(last)), self.spans.get(at)) {
-            (Some(last), Some(next)) => self.said[last.1..next.0].trim_matches([' ', '\'', '’', '_']),
+            (Some(last), Some(next)) => &self.said[last.1..next.0],
             _ => ".",
         }
     }
 
-    pub fn quote(&self, range: Range<usize>) -> &str {
+    pub fn opens_sentence(&self, at: usize) -> bool {
+        self.gap(at).contains(['.', '!', '?', ';', '\n'])
+    }
+
+    pub fn sentence(&self, at: usize) -> Words {
+        let start = (0..=at).rfind(|at| self.opens_sentence(*at)).unwrap_or(0);
+        start..(at + 1..).find(|at| self.opens_sentence(*at)).unwrap_or(at + 1).min(self.words.len())
+    }
+
+    /// The clause of a word; a conjunction is its own.
+    pub fn clause(&self, at: usize) -> Words {
+        let next = self.clauses.get(self.clauses.partition_point(|clause| clause.end <= at));
+        next.filter(|clause| clause.start <= at).cloned().unwrap_or(at..at + 1)
+    }
+
+    pub fn quote(&self, range: Words) -> &str {
         &self.said[self.bytes(range)]
     }
 
-    fn bytes(&self, range: Range<usize>) -> Range<usize> {
+    /// Some words, and why they cannot be acted on.
+    pub fn question(&self, range: Words, why: &str) -> String {
+        format!("\"{}\" ({why})", self.quote(range))
+    }
+
+    fn bytes(&self, range: Words) -> Range<usize> {
         let end = range.end.min(self.spans.len());
         if range.start < end { self.spans[range.start].0..self.spans[end - 1].1 } else { 0..0 }
     }
 
-    /// The noun that begins here, after its determiners.
-    pub fn noun_at(&self, at: usize) -> Option<&(Range<usize>, Noun)> {
-        let at = self.skip(at, DETERMINERS);
-        self.nouns.iter().find(|(range, _)| range.start == at)
+    /// The noun that a word is part of.
+    pub fn noun_of(&self, at: usize) -> Option<&(Words, Noun)> {
+        let next = self.nouns.get(self.nouns.partition_point(|(words, _)| words.end <= at));
+        next.filter(|(words, _)| words.start <= at)
     }
 
-    pub fn nouns_in(&self, range: Range<usize>) -> impl DoubleEndedIterator<Item = &(Range<usize>, Noun)> {
-        self.nouns.iter().filter(move |(own, _)| range.contains(&own.start))
+    /// The noun that begins here, after its determiners.
+    pub fn noun_at(&self, at: usize) -> Option<&(Words, Noun)> {
+        let at = self.skip(at, DETERMINERS);
+        self.noun_of(at).filter(|(words, _)| words.start == at)
+    }
+
+    pub fn nouns_in(&self, range: Words) -> impl DoubleEndedIterator<Item = &(Words, Noun)> {
+        let first = |at: usize| self.nouns.partition_point(|(words, _)| words.start < at);
+        self.nouns[first(range.start)..first(range.end.max(range.start))].iter()
+    }
+
+    pub fn has_noun(&self, range: Words) -> bool {
+        self.nouns_in(range).next().is_some()
+    }
+
+    /// Whether a preposition governs the noun or pronoun that begins here. That of "turn on" does not.
+    pub fn is_oblique(&self, noun: usize) -> bool {
+        let is_modifier = |at: &usize| {
+            self.gap(at + 1).is_empty()
+                && (self.is(*at, DETERMINERS) && !self.is(*at, "of")
+                    || self.follows(*at, "the a an my") && self.noun_of(*at).is_none())
+        };
+        let start = noun - (0..noun).rev().take_while(is_modifier).count();
+        let is_particle = start > 1
+            && (self.is(start - 1, "on off") && self.is_form(start - 2, "turn switch power toggle put flip")
+                || self.is(start - 1, "of") && self.is(start - 2, "all both each one two three rid"));
+        self.follows(start, PREPOSITIONS) && self.gap(start).is_empty() && !is_particle
     }
 
     /// The objects that a noun may mean. A knife is no butter knife here, unless `widely`.
-    pub fn objects(&self, noun: &Noun, widely: bool) -> Vec<&'a ObjectView> {
+    pub fn objects(&self, noun: &Noun, widely: bool) -> Objects<'a> {
         let exact = noun.kind(self.room).filter(|_| !widely || !noun.numbers.is_empty());
         let is_meant = |kind: &&str| {
             exact.is_none_or(|own| own.trim_end_matches("Basin") == kind.trim_end_matches("Basin"))
@@ -114,133 +202,65 @@ impl<'a> Text<'a> {
         kinds.flat_map(|kind| self.room.all(kind).iter().copied()).filter(is_numbered).collect()
     }
 
+    /// Words that mean these objects and no others.
+    pub fn names(&self, objects: &[&ObjectView]) -> String {
+        let name = |object: &&ObjectView| match self.room.all(&object.kind) {
+            [_] => format!("the {}", spaced(&object.kind)),
+            _ => object.name.clone(),
+        };
+        Vec::from_iter(objects.iter().map(name)).join(" and ")
+    }
+
     /// The robot whose name begins here, and where that ends.
     pub fn robot_at(&self, at: usize) -> Option<(String, usize)> {
-        let in_noun = self.nouns.iter().any(|(range, _)| range.contains(&at));
-        robot(self.spans.get(at..)?, self.said, self.team)
-            .filter(|_| !in_noun)
+        let is_name = self.noun_of(at).is_none() && !self.is(at, "number unit");
+        robot(self.spans.get(at..).filter(|_| is_name)?, self.said, self.team)
             .map(|(name, length)| (name, at + length))
+    }
+
+    pub fn robots_in(&self, range: Words) -> impl Iterator<Item = (String, Words)> {
+        range.filter_map(|at| self.robot_at(at).map(|(name, end)| (name, at..end)))
     }
 
     pub fn team(&self) -> impl Iterator<Item = &str> {
         self.team.iter().map(|robot| robot.name.as_str())
     }
 
-    /// The clauses without the conjunctions between them. A list of nouns stays in its clause.
-    pub fn clauses(&self) -> Vec<Range<usize>> {
-        let (mut found, mut open): (Vec<Range<usize>>, bool) = (Vec::new(), false);
-        for at in 0..self.words.len() {
-            let in_noun = self.nouns.iter().any(|(range, _)| range.start < at && at < range.end);
-            let is_mark = !in_noun
-                && !self.gap(at).is_empty()
-                && (self.gap(at) != "-" || self.said[..self.spans[at].0].ends_with(' '));
-            let is_joint = self.is(at, JOINTS) && !in_noun;
-            let follows_noun = self.nouns.iter().any(|(range, _)| range.end == at);
-            let listed = self.noun_at(at + usize::from(self.is(at, "and or"))).is_some_and(|(range, _)| {
-                !self.gap(range.end).is_empty() && !self.has(range.end..range.end + 1, "which")
-                    || self.is(range.end, "and or but so alone untouched already earlier")
-                    || self.is(range.end, "are were have")
-                        && found.last().is_some_and(|last| {
-                            self.noun_at(last.start).is_some_and(|(own, _)| own.end == last.end)
-                        })
-            });
-            let continues = open
-                && follows_noun
-                && listed
-                && [",", ""].contains(&self.gap(at))
-                && (self.is(at, "and") || is_mark && !is_joint);
-            match found.last_mut() {
-                Some(last) if continues || open && !is_mark && !is_joint && !self.is(at, OPENERS) => {
-                    last.end = at + 1
-                }
-                _ if is_joint => open = false,
-                _ => {
-                    found.push(at..at + 1);
-                    open = true;
-                }
-            }
-        }
-        found
-    }
-
-    /// Whether a clause asks for something in so many words.
-    pub fn is_request(&self, clause: &Range<usize>) -> bool {
-        let start = self.skip(clause.start, "have let please ask tell get");
-        let start = self.robot_at(start).map_or(clause.start, |(_, end)| end);
-        let verb = self.skip(start, POLITE).min(clause.end - 1);
-        let is_command =
-            self.is(verb, VERBS) && !self.is(verb + 1, "not they you we i") && !self.is(start, "i we");
-        let is_wish = self.has(clause.clone(), "should must need needs want please goes")
-            && self.nouns_in(clause.clone()).next().is_some();
-        is_command || is_wish && !self.has(clause.clone(), "not t never stay remain")
-    }
-
-    pub fn replace(&mut self, range: Range<usize>, new: String) {
+    pub fn replace(&mut self, range: Words, new: String) {
         self.edits.push((self.bytes(range), new));
     }
 
-    /// Removes some words with the conjunction or comma that ties them to the rest.
-    pub fn remove(&mut self, range: Range<usize>) {
+    /// Removes some words with the conjunction or comma that ties them to the rest. "Then" stays.
+    pub fn remove(&mut self, range: Words) {
         let ends = self.is(range.end, "yet though") && !self.gap(range.end + 1).is_empty();
         let range = range.start..range.end + usize::from(ends);
-        let opens = |at: usize| at == 0 || self.gap(at).contains(['.', '!', '?', ';', '\n']);
-        let start = range.start
-            - (0..range.start).rev().take_while(|at| self.is(*at, JOINTS) && !opens(at + 1)).count();
-        let bytes = if opens(start) {
+        let is_joint =
+            |at: &usize| self.is(*at, JOINTS) && !self.is(*at, "then") && !self.opens_sentence(at + 1);
+        let start = range.start - (0..range.start).rev().take_while(is_joint).count();
+        let bytes = if self.opens_sentence(start) {
             let next = self.skip(range.end, "and but so");
             self.spans[start].0..self.spans.get(next).map_or(self.said.len(), |span| span.0)
         } else {
             // In "put the laptop, but not the box, on the sofa" both commas go.
-            let is_inserted = self.gap(start) == ","
-                && self.gap(range.end) == ","
-                && self.is(range.end, "in into on onto to");
-            self.spans[start - 1].1..if is_inserted {
-                self.spans[range.end].0 - 1
-            } else {
-                self.bytes(range).end
-            }
+            let is_inserted = !self.gap(start).is_empty()
+                && !self.opens_sentence(range.end)
+                && self.is(range.end, "in into on onto to go goes should must belongs");
+            let end = if is_inserted { self.spans[range.end].0 } else { self.bytes(range).end };
+            self.edits.push((self.spans[start - 1].1..end, if is_inserted { " " } else { "" }.to_owned()));
+            return;
         };
         self.edits.push((bytes, String::new()));
-    }
-
-    /// Before a clause is removed, puts its noun for a pronoun of the next clause that stands for it. An error is a
-    /// next clause that cannot do without it.
-    pub fn resolve_pronoun(&mut self, clause: &Range<usize>) -> Result<bool, String> {
-        let nouns = Vec::from_iter(self.nouns_in(clause.clone()).map(|(range, _)| range.clone()));
-        let later = self
-            .clauses()
-            .into_iter()
-            .filter(|next| next.start >= clause.end)
-            .find(|next| self.is_request(next));
-        let Some((first, next)) = nouns.first().zip(later) else { return Ok(false) };
-        let pronoun = self.find(next.clone(), "it|them");
-        let is_place = pronoun
-            .as_ref()
-            .is_some_and(|word| self.is(word.start - usize::from(word.start > 0), "in on into onto"));
-        let dangles = self.is(next.end - 1, "in inside on") && !self.has(next.clone(), "turn switch");
-        if self.has(next.clone(), "there back")
-            || dangles
-            || is_place && self.nouns_in(clause.end..next.end).count() < 2
-        {
-            return Err(format!("\"{}\" (name the place)", self.quote(next)));
-        }
-        let Some(word) = pronoun.filter(|word| self.nouns_in(clause.end..word.start).next().is_none()) else {
-            return Ok(false);
-        };
-        let is_list = self.is(word.start, "them") && !self.has(clause.clone(), "in on into");
-        let end = if is_list { nouns[nouns.len() - 1].end } else { first.end };
-        let name = format!("the {}", self.quote(first.start..end));
-        self.replace(word, name);
-        Ok(true)
     }
 
     pub fn edited(mut self) -> Reworded {
         let (mut new, mut done) = (Reworded::default(), 0);
         self.edits.sort_by_key(|(range, _)| range.start);
-        for (range, text) in self.edits.iter().filter(|(range, _)| self.said.is_char_boundary(range.end)) {
-            new.push(self.said, done, range.start.max(done), None);
-            new.push(self.said, range.start.max(done), range.end, Some(text));
-            done = done.max(range.end);
+        for (range, text) in &self.edits {
+            if range.end > done {
+                new.push(self.said, done, range.start.max(done), None);
+                new.push(self.said, range.start.max(done), range.end, Some(text));
+                done = range.end;
+            }
         }
         new.push(self.said, done, self.said.len(), None);
         new
