@@ -1,11 +1,12 @@
 //! What nobody may do on the way: "without opening the drawer", "do not use the microwave".
 //!
 //! A ban is a pattern over ground actions. [`restrict`] compiles bans into preconditions, so that a goal which needs a
-//! forbidden action is infeasible. Deadlines and invariants are stored as bans too, written in PDDL 3, so that they go
+//! forbidden action is infeasible. Deadlines, invariants and preferences are stored as bans too, written in PDDL 3, so that they go
 //! wherever a mission's prohibitions go.
 
 use std::collections::BTreeMap;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, Term};
 use lamma_pddl::internal::{Constraint, Formula, all, parse_constraint, preserves};
 use lamma_protocol::message::Act;
@@ -45,7 +46,30 @@ impl Ban {
         Self { skill: CONSTRAINT.to_owned(), object: constraint.to_string(), item: None }
     }
 
-    fn constraint(&self) -> Option<Constraint> {
+    /// Asks for a goal that may be given up.
+    pub(crate) fn preferring(name: &Name, kept: &Condition) -> Self {
+        Self {
+            skill: CONSTRAINT.to_owned(),
+            object: format!("(preference {name} (at end {kept}))"),
+            item: None,
+        }
+    }
+
+    fn preference(&self) -> Option<(Name, Condition)> {
+        let Ok(Formula::Preference(name, body)) =
+            (self.skill == CONSTRAINT).then(|| parse_constraint(&self.object))?
+        else {
+            return None;
+        };
+        if let Formula::Is(Constraint::AtEnd(kept)) = *body { Some((name, kept)) } else { None }
+    }
+
+    /// Whether it forbids nothing.
+    pub(crate) fn is_preference(&self) -> bool {
+        self.preference().is_some()
+    }
+
+    pub(crate) fn constraint(&self) -> Option<Constraint> {
         match (self.skill == CONSTRAINT).then(|| parse_constraint(&self.object))? {
             Ok(Formula::Is(constraint)) => Some(constraint),
             _ => None,
@@ -78,6 +102,11 @@ pub(crate) fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
     let deadline =
         |constraint| if let Constraint::Within(time, goal) = constraint { Some((time, goal)) } else { None };
     bans.iter().filter_map(Ban::constraint).filter_map(deadline).collect()
+}
+
+/// Each preference that is planned for, with what it needs at the end.
+pub(crate) fn preferences(bans: &[Ban]) -> Vec<(Name, Condition)> {
+    bans.iter().filter_map(Ban::preference).collect()
 }
 
 /// The bans for a person: a line for each constraint, and one for each robot that has prohibitions.

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{AssignOp, Condition};
+use lamma_pddl::internal::Constraint;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, Interpreter};
 
-use crate::mission::bans::deadlines;
+use crate::mission::bans::{Ban, deadlines};
 use crate::mission::understand::Understanding;
 
 /// Dependent steps of a timed plan are a thousandth apart, which makes no plan late.
@@ -73,6 +74,12 @@ fn helps(leaf: &Condition, op: AssignOp, function: &str) -> bool {
 }
 
 impl Understanding {
+    /// Its deadlines and invariants.
+    #[doc(hidden)]
+    pub fn constraints(&self) -> Vec<Constraint> {
+        self.bans.iter().filter_map(Ban::constraint).collect()
+    }
+
     /// Whether every sub-goal is due before this time.
     pub(crate) fn is_due_before(&self, time: f64) -> bool {
         let deadlines = deadlines(&self.bans);

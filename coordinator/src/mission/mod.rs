@@ -5,6 +5,7 @@ pub(crate) mod deadlines;
 pub(crate) mod instruction;
 pub(crate) mod method;
 pub(crate) mod parts;
+mod preferences;
 pub(crate) mod result;
 pub(crate) mod text;
 pub(crate) mod understand;

@@ -13,7 +13,7 @@ use crate::language::question::Question;
 use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
-use crate::mission::bans::Ban;
+use crate::mission::bans::{Ban, preferences};
 use crate::mission::result::OutcomeKind;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::request::Effort;
@@ -49,7 +49,7 @@ impl Coordinator {
             available: self.fleet.roster.available(),
             now: self.fleet.view.time(),
             subgoals,
-            bans: self.bans().iter().cloned().chain(failing).collect(),
+            bans: self.prohibitions().cloned().chain(failing).collect(),
             kept: self.mission.kept.clone(),
             scope: self.scope(),
             rule: self.config.rule,
@@ -81,10 +81,43 @@ impl Coordinator {
         self.mission.understanding.as_ref().map_or(&[], |understanding| &understanding.bans)
     }
 
+    fn prohibitions(&self) -> impl Iterator<Item = &Ban> {
+        self.bans().iter().filter(|ban| !ban.is_preference())
+    }
+
+    /// Whether the mission has preferences, and all that it requires besides holds.
+    fn only_preferences_are_open(&self, state: &WorldState) -> bool {
+        let preferring =
+            self.mission.understanding.as_ref().filter(|_| self.bans().iter().any(Ban::is_preference));
+        preferring.is_some_and(|understanding| self.judge(&understanding.goal, state).1)
+    }
+
+    /// The names of the preferences that were planned for and do not hold.
+    pub(crate) fn given_up(&self, state: &WorldState) -> Vec<String> {
+        let violated = preferences(self.bans()).into_iter().filter(|(_, kept)| !self.reaches(state, kept));
+        violated.map(|(name, _)| name.to_string()).collect()
+    }
+
     pub(crate) fn auctioned(&mut self, planned: Result<Box<Planned>, NoAllocation>) {
         let whole = planned.as_ref().is_ok_and(|planned| planned.left_out.is_empty());
         if !whole && self.scope() != Scope::KeptOnly && self.wait_for_absent() {
             return;
+        }
+        let is_enough =
+            whole || planned.as_ref().is_ok_and(|planned| self.only_preferences_are_open(&planned.end));
+        let required = self
+            .mission
+            .understanding
+            .as_ref()
+            .filter(|_| !is_enough)
+            .and_then(|it| it.without_preferences());
+        if let Some(required) = required {
+            self.event(
+                EventKind::Note,
+                "no plan was found with the preferences: planning without them".to_owned(),
+            );
+            self.mission.understanding = Some(required);
+            return self.allocate();
         }
         let Planned { plan, end, allocation, awards, origin, left_out, has_traffic } = match planned {
             Ok(planned) => *planned,
@@ -124,6 +157,9 @@ impl Coordinator {
 
     /// The reachable part is done: the outcome is that of the rest.
     pub(crate) fn finish_in_part(&mut self) {
+        if self.only_preferences_are_open(&self.final_state()) {
+            return self.finish(OutcomeKind::Success, None);
+        }
         let left_out = &self.mission.left_out;
         let kind = match self.scope() {
             _ if left_out.iter().any(|part| part.proved) => OutcomeKind::Infeasible,
@@ -177,7 +213,7 @@ impl Coordinator {
             .filter_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
             .collect();
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };
-        let forbidden: BTreeSet<String> = self.bans().iter().map(ToString::to_string).collect();
+        let forbidden: BTreeSet<String> = self.prohibitions().map(ToString::to_string).collect();
         let forbidden = if forbidden.is_empty() {
             String::new()
         } else {

@@ -37,12 +37,18 @@ impl Coordinator {
         } else if let Some(plan) = self.mission.closing.take_if(|_| matches!(self.phase, Phase::Waiting)) {
             self.record(&plan, &self.progress());
         }
+        let given_up = self.given_up(&self.final_state());
+        if kind == OutcomeKind::Success && !given_up.is_empty() {
+            self.remark(format!("preferences given up: {}", given_up.join(", ")));
+        }
         self.enter(Phase::Finished);
         let result = self.build_result(kind, reason, ask);
         self.write_outcome(&result);
         self.mission.details.understood.ignored =
             self.mission.understanding.iter().flat_map(|u| u.ignored()).collect();
-        let metric = self.metric.as_ref().filter(|_| self.mission.first_plan.is_some());
+        // The metric counts the preferences that were planned for as kept.
+        let metric =
+            self.metric.as_ref().filter(|_| self.mission.first_plan.is_some() && given_up.is_empty());
         self.mission.details.plan.cost =
             metric.and_then(|metric| Objective::value(metric, &self.final_state(), result.plan.makespan));
         let result = FullResult { result, details: self.mission.details.clone() };

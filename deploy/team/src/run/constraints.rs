@@ -1,14 +1,43 @@
 //! The constraints and preferences of a run's PDDL problem.
 
 use lamma_coordinator::Team;
-use lamma_pddl::Timing;
-use lamma_pddl::ast::{Init, Problem};
-use lamma_pddl::internal::{Compiled, Preferences};
+use lamma_pddl::ast::{Condition, Init, Problem};
+use lamma_pddl::internal::{Compiled, Constraint, Formula, Preferences, all, parse_constraint};
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_pddl::{Name, Timing};
 
-use crate::preferences::{choose, keeping, kept_by};
+use crate::preferences::{choose, kept_by};
 
-/// The goal with the preferences that are worth keeping; `None` if the problem has no preference.
+/// A problem's goal, and those of its preferences that are worth keeping.
+pub(crate) struct PreferredGoal {
+    pub required: Condition,
+    pub kept: Vec<(Name, Condition)>,
+}
+
+impl PreferredGoal {
+    /// Reads what [`preferred_goal`] has written; `None` for any other goal.
+    pub fn parse(text: &str) -> Option<Self> {
+        let at_end = |formula: Formula| {
+            if let Formula::Is(Constraint::AtEnd(goal)) = formula { Some(goal) } else { None }
+        };
+        let preference = |formula: Formula| {
+            if let Formula::Preference(name, body) = formula { Some((name, at_end(*body)?)) } else { None }
+        };
+        let Ok(Formula::And(parts)) = parse_constraint(text) else { return None };
+        let mut parts = parts.into_iter();
+        Some(PreferredGoal {
+            required: at_end(parts.next()?)?,
+            kept: parts.map(preference).collect::<Option<_>>()?,
+        })
+    }
+
+    /// All that is planned for.
+    pub fn whole(&self) -> Condition {
+        all(std::iter::once(&self.required).chain(self.kept.iter().map(|(_, kept)| kept)).cloned())
+    }
+}
+
+/// The goal with the preferences that are worth keeping, in PDDL 3; `None` if the problem has no preference.
 pub(super) fn preferred_goal(task: &TeamTask, timing: &Timing, preferences: &Preferences) -> Option<String> {
     if preferences.all.is_empty() {
         return None;
@@ -24,7 +53,10 @@ pub(super) fn preferred_goal(task: &TeamTask, timing: &Timing, preferences: &Pre
         metric: task.metric.clone(),
     };
     let kept = choose(&domain, &problem, timing, preferences);
-    Some(keeping(&problem, preferences, &kept).goal.to_string())
+    let kept = preferences.all.iter().zip(kept).filter(|(_, kept)| *kept);
+    let kept =
+        String::from_iter(kept.map(|(it, _)| format!(" (preference {} (at end {}))", it.name, it.kept)));
+    Some(format!("(and (at end {}){kept})", task.goal))
 }
 
 /// Counts as violated the preferences that the task's goal leaves out.

@@ -221,7 +221,10 @@ fn briefing(
                 return Err(Failure::fault("a PDDL task is not a household scene"));
             };
             if files.world.is_some() {
-                let given = spec.instruction().is_none().then(|| Understanding::of_parts(&task.goal));
+                let given = spec
+                    .instruction()
+                    .is_none()
+                    .then(|| spec.source.with_preferences(Understanding::of_parts(&task.goal)));
                 return Ok(Briefing {
                     team: Team::of_world(task),
                     mission: Mission::Divide(given),
@@ -239,7 +242,7 @@ fn briefing(
                     Team::of_task(task, &names)
                 },
                 metric,
-                mission: Mission::Joint(Understanding::of_goal(&task.goal)),
+                mission: Mission::Joint(spec.source.with_preferences(Understanding::of_goal(&task.goal))),
                 score: None,
                 household: None,
             })

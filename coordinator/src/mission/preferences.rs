@@ -1,0 +1,35 @@
+//! Preferred goals are planned for like any other, but the outcome does not depend on them.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
+use lamma_pddl::internal::all;
+
+use super::bans::{Ban, preferences};
+use super::understand::Understanding;
+
+impl Understanding {
+    /// The same mission, judged by `required` alone. The rest of its goals are those of the preferences.
+    #[doc(hidden)]
+    pub fn preferring(mut self, required: &Condition, preferences: &[(Name, Condition)]) -> Self {
+        self.goal = Understanding::of_goal(required).goal;
+        self.bans.extend(preferences.iter().map(|(name, kept)| Ban::preferring(name, kept)));
+        self
+    }
+
+    /// The same mission with only its required goals. `None` if it has no others.
+    pub(crate) fn without_preferences(&self) -> Option<Self> {
+        let (preferences, required) = (preferences(&self.bans), self.goal.joint());
+        let is_optional = |part: &Condition| {
+            !required.conjuncts().contains(&part)
+                && preferences.iter().any(|(_, kept)| kept.conjuncts().contains(&part))
+        };
+        let mut rest = self.clone();
+        for subgoal in
+            rest.subgoals.iter_mut().filter(|subgoal| subgoal.goal.conjuncts().into_iter().any(is_optional))
+        {
+            subgoal.goal =
+                all(subgoal.goal.conjuncts().into_iter().filter(|part| !is_optional(part)).cloned());
+        }
+        (rest != *self).then_some(rest)
+    }
+}
