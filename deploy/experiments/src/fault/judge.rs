@@ -167,7 +167,9 @@ impl Outlook {
         };
         let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
         let answer = match answer {
-            Answer::Possible(_) if slowed && !timing.literals.is_empty() => {
+            Answer::Possible(_)
+                if slowed && !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty()) =>
+            {
                 Answer::Open("the plan that was left may miss a deadline with slow robots".into())
             }
             answer => answer,

@@ -6,6 +6,7 @@
 
 pub mod campaign;
 pub mod compare;
+mod constraints;
 pub mod experiment;
 pub mod frozen;
 pub mod judge;

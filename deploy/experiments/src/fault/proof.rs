@@ -1,6 +1,6 @@
 //! What was left of a mission after the faults, as one planning task for the survivors, and what the planner says of it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -10,12 +10,14 @@ use lamma_coordinator::{Team, Understanding, house};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
+use lamma_pddl::internal::{self as pddl3, Constraint, Formula};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions};
 use lamma_team::error::Failure;
 use lamma_team::run::world::World;
 
+use super::constraints::{Deadline, TOLERANCE};
 use super::monitor::milestones;
 use super::running::Snapshot;
 use crate::result_log::write_file;
@@ -48,6 +50,10 @@ pub struct Situation {
     pub reached: BTreeSet<usize>,
     /// The robots that are gone for good.
     pub gone: BTreeSet<String>,
+    /// The deadlines that have not been met yet.
+    pub deadlines: Vec<Deadline>,
+    /// When each robot's last step has ended.
+    pub clocks: BTreeMap<String, f64>,
 }
 
 /// See the module.
@@ -57,6 +63,17 @@ pub struct Remaining {
     /// Its initial state has only the facts that the snapshot lacks.
     problem: Problem,
     snapshot: Snapshot,
+    /// The deadlines in the task's own time, such that a plan which keeps them is in time; `None` if there are no such.
+    sufficient: Option<Vec<Deadline>>,
+    /// The same, such that every plan which is in time keeps them.
+    necessary: Vec<Deadline>,
+}
+
+/// A task for the planner.
+struct Task {
+    domain: Domain,
+    problem: Problem,
+    timing: Timing,
 }
 
 fn reached(milestone: usize) -> Atom {
@@ -147,12 +164,45 @@ impl Remaining {
             goal: with_milestones(&mission.goal.joint(), milestones(mission).map(|(s, _)| s)),
             metric: None,
         };
-        Ok(Remaining { domain, timing, problem, snapshot: situation.snapshot.clone() })
+        let Situation { snapshot, deadlines, clocks, .. } = situation;
+        let within = |time: &dyn Fn(f64) -> f64| {
+            deadlines.iter().map(|due| Deadline { time: time(due.time), goal: due.goal.clone() }).collect()
+        };
+        let (sufficient, necessary) = if !timing.is_empty() {
+            let earliest = snapshot.without_waiting().time;
+            (Some(within(&|due| due - snapshot.time)), within(&|due| due + TOLERANCE - earliest))
+        } else if team.travel.is_none() && domain.actions.iter().all(|action| action.duration.is_none()) {
+            // Without durations the planner's time counts the steps of all robots, which may be taken side by side.
+            let latest = clocks.values().copied().fold(snapshot.time, f64::max);
+            let free_at =
+                |member: &usize| clocks.get(team.members[*member].name.as_str()).copied().unwrap_or(0.0);
+            let steps = |due: f64| {
+                left.iter().map(|member| (due + TOLERANCE - free_at(member)).floor().max(0.0)).sum::<f64>()
+            };
+            (
+                Some(within(&|due| (due - latest).floor())),
+                within(&|due| steps(due) + milestones(mission).count() as f64),
+            )
+        } else {
+            (deadlines.is_empty().then(Vec::new), Vec::new())
+        };
+        Ok(Remaining { domain, timing, problem, snapshot: snapshot.clone(), sufficient, necessary })
     }
 
     /// Whether the whole mission can be completed.
     pub fn whole(&self) -> Answer {
-        self.answer(&self.problem.goal)
+        let (goal, untimed) = (&self.problem.goal, self.answer(&self.problem.goal));
+        if matches!(untimed, Answer::Impossible(_)) || self.sufficient.as_ref().is_some_and(Vec::is_empty) {
+            return untimed;
+        }
+        let in_time = self.sufficient.as_ref().map(|deadlines| self.solve(&self.snapshot, goal, deadlines));
+        if let Some(possible @ Answer::Possible(_)) = in_time {
+            return possible;
+        }
+        match self.solve(&self.snapshot.without_waiting(), goal, &self.necessary) {
+            Answer::Impossible(why) => Answer::Impossible(format!("no plan keeps the deadline: {why}")),
+            _ => Answer::Open("it is not known whether the deadline can still be kept".into()),
+        }
     }
 
     /// Whether the condition can hold after these milestones.
@@ -161,9 +211,9 @@ impl Remaining {
     }
 
     fn answer(&self, goal: &Condition) -> Answer {
-        match self.solve(&self.snapshot, goal) {
+        match self.solve(&self.snapshot, goal, &[]) {
             Answer::Impossible(why) if !self.timing.literals.is_empty() => {
-                match self.solve(&self.snapshot.without_waiting(), goal) {
+                match self.solve(&self.snapshot.without_waiting(), goal, &[]) {
                     Answer::Impossible(_) => Answer::Impossible(why),
                     _ => Answer::Open(
                         "there is no plan after the running steps, but may be one beside them".into(),
@@ -175,7 +225,7 @@ impl Remaining {
     }
 
     /// The task from a snapshot, with its time counted from there.
-    fn task(&self, from: &Snapshot, goal: &Condition) -> (Problem, Timing) {
+    fn task(&self, from: &Snapshot, goal: &Condition, deadlines: &[Deadline]) -> Result<Task, String> {
         let value = |(function, value): (&GroundAtom, &f64)| {
             Init::Value(function.clone(), Decimal(value.to_string()))
         };
@@ -185,15 +235,35 @@ impl Remaining {
         let mut timing = self.timing.clone();
         timing.literals.retain(|literal| literal.time >= from.time);
         timing.literals.iter_mut().for_each(|literal| literal.time -= from.time);
-        (problem, timing)
+        let mut domain = self.domain.clone();
+        let within = |due: &Deadline| Formula::Is(Constraint::Within(due.time.max(0.0), due.goal.clone()));
+        let Problem { objects, init, goal, metric, .. } = &mut problem;
+        let parts = pddl3::Task {
+            domain: &mut domain,
+            timing: &mut timing,
+            objects,
+            init,
+            goal,
+            metric,
+            exempt: None,
+        };
+        pddl3::compile(&Vec::from_iter(deadlines.iter().map(within)), parts)?;
+        Ok(Task { domain, problem, timing })
     }
 
-    fn solve(&self, from: &Snapshot, goal: &Condition) -> Answer {
-        let ((problem, timing), cancel) = (self.task(from, goal), AtomicBool::new(false));
+    fn solve(&self, from: &Snapshot, goal: &Condition, deadlines: &[Deadline]) -> Answer {
+        if deadlines.iter().any(|due| due.time < 0.0) {
+            return Answer::Impossible("it has passed".into());
+        }
+        let Task { domain, problem, timing } = match self.task(from, goal, deadlines) {
+            Ok(task) => task,
+            Err(why) => return Answer::Open(why),
+        };
+        let cancel = AtomicBool::new(false);
         let possible = |steps: usize| Answer::Possible(format!("a plan of {steps} steps was left"));
         if !timing.is_empty() {
             let limits = Limits { expansions: Some(TEMPORAL_EXPANSIONS), ..Limits::default() };
-            return match TemporalPlanner::new(&self.domain, &problem, &timing).plan(&limits, &cancel) {
+            return match TemporalPlanner::new(&domain, &problem, &timing).plan(&limits, &cancel) {
                 Ok(TemporalOutcome::Found(plan)) => {
                     possible(plan.steps.iter().filter(|step| !step.act.args.is_empty()).count())
                 }
@@ -204,7 +274,7 @@ impl Remaining {
             };
         }
         let size = GroundLimits { instances: GROUND_ACTIONS, ..GroundLimits::default() };
-        let task = match lamma_planner::ground(&self.domain, &problem, &size) {
+        let task = match lamma_planner::ground(&domain, &problem, &size) {
             Ok(task) => task,
             Err(error) => return Answer::Open(error.to_string()),
         };
@@ -221,8 +291,13 @@ impl Remaining {
 
     /// Writes the task as PDDL, for another planner to check.
     pub fn export(&self, folder: &Path) -> Result<(), Failure> {
-        let (problem, timing) = self.task(&self.snapshot.without_waiting(), &self.problem.goal);
-        let mut domain = self.domain.clone();
+        let task = |deadlines| self.task(&self.snapshot.without_waiting(), &self.problem.goal, deadlines);
+        let Task { mut domain, problem, timing } =
+            task(&self.necessary).or_else(|_| task(&[])).map_err(Failure::fault)?;
+        if !self.necessary.is_empty() && !domain.requirements.iter().any(|known| *known == ":numeric-fluents")
+        {
+            domain.requirements.extend([":numeric-fluents".into(), ":timed-initial-literals".into()]);
+        }
         domain.actions.iter_mut().for_each(|action| action.effect = unnested(&action.effect, &[]));
         write_file(folder, "domain.pddl", &timing.domain_text(&domain))?;
         write_file(folder, "problem.pddl", &timing.problem_text(&problem))

@@ -25,6 +25,7 @@ use lamma_team::watch::Silent;
 use lamma_team::{Transport, exit};
 use serde::{Deserialize, Serialize};
 
+use super::constraints::{Deadline, Watch};
 use super::monitor::{Monitor, Part};
 use super::proof::Situation;
 use super::replay::Replay;
@@ -79,6 +80,8 @@ pub(super) struct Audit {
     pub parts: Vec<Part>,
     /// See [`Monitor::early`].
     pub early: BTreeSet<usize>,
+    /// The deadlines that were not met.
+    pub missed: Vec<Deadline>,
     pub after_faults: Situation,
 }
 
@@ -158,7 +161,7 @@ impl Trial {
 
     /// Why the run did not complete its mission. Sub-goals in `excused` may hold before their predecessors.
     pub fn failure(&self, excused: &BTreeSet<usize>) -> Option<String> {
-        let Audit { violation, parts, early, .. } = &self.audit;
+        let Audit { violation, parts, early, missed, .. } = &self.audit;
         let ended = (self.result.outcome != OutcomeKind::Success)
             .then(|| self.result.reason.clone().unwrap_or_default());
         let missing =
@@ -167,7 +170,9 @@ impl Trial {
             .difference(excused)
             .next()
             .map(|s| format!("\"{}\" was done out of order", self.mission.subgoals[*s].text));
-        violation.clone().or(ended).or(missing).or(early)
+        let late =
+            missed.first().map(|Deadline { time, goal }| format!("{goal} did not hold by time {time}"));
+        violation.clone().or(ended).or(missing).or(early).or(late)
     }
 }
 
@@ -199,27 +204,37 @@ fn audit(
 ) -> Result<Audit, Failure> {
     let mut monitor = Monitor::new(mission, replay.interpreter()).map_err(Failure::fault)?;
     monitor.observe(replay.interpreter(), replay.state(), false);
+    let mut watch = Watch::new(mission, replay.interpreter(), replay.state()).map_err(Failure::fault)?;
     let (before, after) = story.lines.split_at(end_of_faults(story, faults, evidence));
-    let violation = follow(&mut replay, &mut monitor, mission, before).err();
+    let violation = follow(&mut replay, &mut monitor, &mut watch, mission, before).err();
     let gone =
         evidence.iter().zip(faults).filter_map(|(one, fault)| one.gone(fault)).map(String::from).collect();
     let snapshot = replay.without(&gone).map_err(Failure::fault)?;
-    let after_faults = Situation { snapshot, reached: monitor.reached.clone(), gone };
-    let violation = violation.or_else(|| follow(&mut replay, &mut monitor, mission, after).err());
+    let after_faults = Situation {
+        snapshot,
+        reached: monitor.reached.clone(),
+        gone,
+        deadlines: watch.open(),
+        clocks: watch.clocks.clone(),
+    };
+    let violation = violation.or_else(|| follow(&mut replay, &mut monitor, &mut watch, mission, after).err());
     let parts = monitor.parts(replay.interpreter(), replay.state()).map_err(Failure::fault)?;
-    Ok(Audit { violation, parts, early: monitor.early, after_faults })
+    Ok(Audit { violation, parts, early: monitor.early, missed: watch.open(), after_faults })
 }
 
 fn follow(
     replay: &mut Replay<'_>,
     monitor: &mut Monitor<'_>,
+    watch: &mut Watch,
     mission: &Understanding,
     lines: &[Line],
 ) -> Result<(), String> {
     for line in lines.iter().filter(|line| line.by == "simulator") {
         replay.follow(line)?;
         monitor.observe(replay.interpreter(), replay.state(), matches!(line.entry, Entry::Applied(_)));
-        if let Entry::Applied(step) = &line.entry {
+        let step = if let Entry::Applied(step) = &line.entry { Some(step) } else { None };
+        watch.observe(replay.interpreter(), replay.state(), step)?;
+        if let Some(step) = step {
             let act = Act::new(&step.action, std::iter::once(&step.robot).chain(&step.args));
             if let Some(ban) = mission.bans.iter().find(|ban| ban.forbids(&act)) {
                 return Err(format!("PROHIBITED: {act} was applied though the instruction forbids {ban}"));
