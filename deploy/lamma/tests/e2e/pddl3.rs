@@ -110,6 +110,44 @@ fn a_preferred_goal_is_reached_if_it_pays() {
 }
 
 #[test]
+fn a_preference_that_a_fault_rules_out_is_given_up_and_stays_one_in_the_export() {
+    let preferences = [
+        "(:goal (and (checked cellar) (preference soft (in r1 hall))))",
+        "(:goal (checked cellar)) (:constraints (preference soft (always (not (in r2 cellar)))))",
+    ];
+    for preference in preferences {
+        let metric = "(:metric minimize (+ (total-cost) (* 50 (is-violated soft))))";
+        let folder = task("given-up", DOMAIN, &format!("{preference} {metric}"));
+        let run = [
+            "run",
+            "--pddl",
+            "d.pddl",
+            "p.pddl",
+            "--agent-type",
+            "robot",
+            "--bus",
+            "inproc",
+            "--format",
+            "json",
+        ];
+        let (code, result) = json(&output(
+            &folder,
+            &[&run[..], &["--fault", "kill r1 at time 0", "--plan-file", "team"]].concat(),
+        ));
+        assert!(
+            code == 0 && result["understood"]["assumptions"].to_string().contains("given up: soft"),
+            "{result:#}"
+        );
+        assert!(output(&folder, &["export", "--to", "mapddl", "--out", "x"]).status.success());
+        for task in [["d.pddl", "p.pddl"], ["x/domain.pddl", "x/problem.pddl"]] {
+            let (code, judged) =
+                json(&output(&folder, &["validate", task[0], task[1], "team", "--format", "json"]));
+            assert_eq!((code, &judged["violated"]), (0, &json!(["soft"])), "{judged:#}");
+        }
+    }
+}
+
+#[test]
 fn the_rest_of_pddl_3_is_refused_with_a_reason() {
     for (rest, why) in [
         ("(:constraints (hold-after 3 (checked hall)))", "`hold-after` as a constraint is not supported"),

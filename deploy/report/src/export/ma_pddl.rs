@@ -8,13 +8,14 @@ use lamma_coordinator::{Subgoal, Understanding};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
+use lamma_pddl::internal::Constraint;
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Source, parse_problem};
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::run::world::World;
+use lamma_team::run::world::{World, WorldSource};
 
 /// Domain and problem. What never changes in a world is too much for a record: it is made again from `run.json`, by
 /// which the processes of the run made it.
@@ -22,6 +23,7 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
     let spec = RunSpec::read(folder)?;
     let mut timing = spec.timing()?;
     let mut mission = artefacts::mission(folder);
+    let has_travel = matches!(&spec.source, WorldSource::Household(household) if household.rules.travel);
     let (mut domain, objects, init, mut goal, metric) = match spec.world()? {
         World::Household(world) => {
             let domain = world.team_domain();
@@ -41,15 +43,32 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
             (task.domain, task.objects, task.init, task.goal, task.metric)
         }
     };
+    let (preferences, metric) = spec.source.preferences()?.unwrap_or((Vec::new(), metric));
+    let mut constraints =
+        Vec::from_iter(preferences.iter().map(|it| format!("(preference {} (at end {}))", it.name, it.kept)));
+    if !preferences.is_empty() {
+        require(&mut domain, ":preferences");
+    }
     if let Some(mission) = mission {
         domain = restrict(&domain, &mission.bans);
         let milestones = milestones(&mut domain, &mission.subgoals);
+        let clock = match () {
+            () if !timing.is_empty() => Clock::Time,
+            () if domain.actions.iter().any(|action| action.duration.is_some()) || has_travel => {
+                Clock::Unknown
+            }
+            () => Clock::Actions { robots: spec.source.names().len(), confirmations: milestones.len() },
+        };
+        constraints.extend(mission.constraints().iter().filter_map(|constraint| deadline(constraint, clock)));
         if !mission.bans.is_empty() || !milestones.is_empty() {
             require(&mut domain, ":adl");
         }
         goal = both(&mission.goal.joint(), &Condition::And(milestones));
     }
-    if goal == Condition::TRUE {
+    if !constraints.is_empty() {
+        require(&mut domain, ":constraints");
+    }
+    if goal == Condition::TRUE && preferences.is_empty() {
         return Err(Failure::bad_input("this run has no goal to export"));
     }
     let objects = declare_constants(&mut domain, objects);
@@ -62,7 +81,43 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
             timed.at_start = both(&action.precondition, &timed.at_start);
         }
     }
-    Ok((timing.domain_text(&domain), timing.problem_text(&problem)))
+    Ok((timing.domain_text(&domain), with_constraints(timing.problem_text(&problem), &constraints)))
+}
+
+/// What `within` counts in the exported task.
+#[derive(Clone, Copy)]
+enum Clock {
+    /// The time of the run.
+    Time,
+    /// The actions of all robots, which in the run may be taken side by side.
+    Actions { robots: usize, confirmations: usize },
+    /// Actions, whose durations in the run PDDL does not have.
+    Unknown,
+}
+
+/// A deadline as a line of `:constraints` that every plan keeps which is in time.
+fn deadline(constraint: &Constraint, clock: Clock) -> Option<String> {
+    let Constraint::Within(time, goal) = constraint else { return None };
+    Some(match clock {
+        Clock::Time | Clock::Actions { robots: 1, confirmations: 0 } => constraint.to_string(),
+        Clock::Actions { robots, confirmations } => {
+            let actions =
+                Constraint::Within(time.floor() * robots as f64 + confirmations as f64, goal.clone());
+            format!("{actions} ; by time {time}, with {robots} robots acting side by side")
+        }
+        Clock::Unknown => format!("; not stated, since this task has no time: {constraint}"),
+    })
+}
+
+/// Adds the section before the metric, where PDDL's grammar has it.
+fn with_constraints(mut problem: String, constraints: &[String]) -> String {
+    if let Some(at) =
+        problem.rfind("(:metric").or_else(|| problem.rfind(')')).filter(|_| !constraints.is_empty())
+    {
+        problem
+            .insert_str(at, &format!("\n  (:constraints (and\n    {}\n  ))\n  ", constraints.join("\n    ")));
+    }
+    problem
 }
 
 /// A flat conjunction.
