@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares lamma with Kairos on generated PDDL 3 tasks: `pddl3.py LAMMA KAIROS [--seeds FROM TO]`.
+"""Compares lamma with Kairos on generated PDDL 3 tasks: `pddl3.py LAMMA KAIROS [--durative] [--seeds FROM TO]`.
 
 Each task has random constraints and preferences. Both validators judge a random walk, and Kairos judges the plans of
 `lamma plan` and of `lamma solve`. They must agree on validity and on the metric. Where lamma proves that there is no
@@ -30,6 +30,22 @@ DOMAIN = """(define (domain rounds)
   (:action light :parameters (?r - robot ?x - room) :precondition (in ?r ?x)
     :effect (and (forall (?y - room) (when (door ?x ?y) (not (lit ?y)))) (lit ?x) (increase (total-cost) 1))))
 """
+DURATIONS = {"enter": 3, "check": 2, "light": 1}
+DURATIVE = """(define (domain rounds)
+  (:requirements :typing :adl :numeric-fluents :durative-actions :constraints :preferences)
+  (:types robot room)
+  (:predicates (in ?r - robot ?x - room) (door ?a ?b - room) (checked ?x - room) (lit ?x - room))
+  (:functions (total-cost) (wear ?r - robot))
+  (:durative-action enter :parameters (?r - robot ?a ?b - room) :duration (= ?duration 3)
+    :condition (at start (and (in ?r ?a) (door ?a ?b)))
+    :effect (and (at start (not (in ?r ?a))) (at end (in ?r ?b)) (at end (increase (total-cost) 2))))
+  (:durative-action check :parameters (?r - robot ?x - room) :duration (= ?duration 2)
+    :condition (and (at start (not (checked ?x))) (over all (in ?r ?x)))
+    :effect (and (at end (checked ?x)) (at start (increase (wear ?r) 1)) (at end (increase (total-cost) 1))))
+  (:durative-action light :parameters (?r - robot ?x - room) :duration (= ?duration 1)
+    :condition (over all (in ?r ?x))
+    :effect (and (at start (lit ?x)) (at end (increase (total-cost) 1)))))
+"""
 ROBOTS, ROOMS = ["r1", "r2"], ["a", "b", "c", "d"]
 DOORS = [(room, ROOMS[(at + way) % len(ROOMS)]) for at, room in enumerate(ROOMS) for way in (1, -1)]
 
@@ -49,7 +65,7 @@ def condition(draw: random.Random) -> str:
     )
 
 
-def constraint(draw: random.Random) -> str:
+def constraint(draw: random.Random, durative: bool) -> str:
     one, other = condition(draw), condition(draw)
     return draw.choice(
         [
@@ -57,7 +73,7 @@ def constraint(draw: random.Random) -> str:
             f"(always (imply {one} {other}))",
             f"(sometime {one})",
             f"(at end {one})",
-            f"(within {draw.randint(1, 5)} {one})",
+            f"(within {draw.randint(2, 12) + 0.5 if durative else draw.randint(1, 5)} {one})",
             f"(sometime-before {one} {other})",
             f"(sometime-after {one} {other})",
             f"(at-most-once {one})",
@@ -66,9 +82,9 @@ def constraint(draw: random.Random) -> str:
     )
 
 
-def problem(draw: random.Random, goal: str) -> str:
-    hard = " ".join(constraint(draw) for _ in range(draw.randint(0, 2)))
-    soft = " ".join(f"(preference p{n} {constraint(draw)})" for n in (1, 2))
+def problem(draw: random.Random, goal: str, durative: bool) -> str:
+    hard = " ".join(constraint(draw, durative) for _ in range(draw.randint(0, 2)))
+    soft = " ".join(f"(preference p{n} {constraint(draw, durative)})" for n in (1, 2))
     penalties = " ".join(f"(* {draw.randint(1, 9)} (is-violated p{n}))" for n in (0, 1, 2))
     return f"""(define (problem p) (:domain rounds) (:objects r1 r2 - robot {" ".join(ROOMS)} - room)
   (:init (in r1 a) (in r2 a) {" ".join(f"(door {x} {y})" for x, y in DOORS)}
@@ -94,15 +110,26 @@ def walk(draw: random.Random) -> tuple[list[str], str]:
     return plan, f"(checked {checked[-1]})"
 
 
+def timed(plan: list[str]) -> list[str]:
+    """Each robot's steps one after the other, beside those of the other robot."""
+    free, steps = {robot: 0.001 + 0.004 * at for at, robot in enumerate(ROBOTS)}, list[tuple[float, str]]()
+    for step in plan:
+        action, robot, *_ = step.strip("()").split()
+        steps.append((free[robot], f"{step} [{DURATIONS[action]}]"))
+        free[robot] += DURATIONS[action] + 0.01
+    return [f"{start:.3f}: {step}" for start, step in sorted(steps)]
+
+
 def run(folder: Path, *command: object) -> subprocess.CompletedProcess[str]:
     return subprocess.run(list(map(str, command)), cwd=folder, capture_output=True, text=True, check=False)
 
 
-def compare(lamma: Path, kairos: Path, seed: int, folder: Path) -> list[str]:
+def compare(lamma: Path, kairos: Path, seed: int, durative: bool, folder: Path) -> list[str]:
     """What happened, with "DISAGREE" before each difference."""
     draw, task = random.Random(seed), ["d.pddl", "p.pddl"]
     plan, goal = walk(draw)
-    for name, content in ("d.pddl", DOMAIN), ("p.pddl", problem(draw, goal)), ("walk", "\n".join(plan)):
+    domain, plan = (DURATIVE, timed(plan)) if durative else (DOMAIN, plan)
+    for name, content in ("d.pddl", domain), ("p.pddl", problem(draw, goal, durative)), ("walk", "\n".join(plan)):
         (folder / name).write_text(content)
 
     def judged(name: str, claimed: float | None = None) -> str:
@@ -133,11 +160,12 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("lamma", type=Path)
     parser.add_argument("kairos", type=Path)
+    parser.add_argument("--durative", action="store_true", help="the actions have durations")
     parser.add_argument("--seeds", type=int, nargs=2, default=[0, 200], metavar=("FROM", "TO"))
     given, counts = parser.parse_args(), Counter[str]()
     for seed in range(*given.seeds):
         with tempfile.TemporaryDirectory() as folder:
-            found = compare(given.lamma.resolve(), given.kairos.resolve(), seed, Path(folder))
+            found = compare(given.lamma.resolve(), given.kairos.resolve(), seed, given.durative, Path(folder))
         counts.update(found)
         for line in (line for line in found if line.startswith("DISAGREE")):
             print(f"seed {seed}: {line}")
