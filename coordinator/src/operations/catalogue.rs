@@ -83,10 +83,21 @@ impl<'a> Catalogue<'a> {
         self.groups[robot]
     }
 
-    /// The robots that have a part in some recipe of a job.
+    /// The robots that have a part in some recipe of a job, and can get there.
     pub fn able(&self, job: usize) -> BTreeSet<usize> {
+        let map = &self.analysis.map;
         let modes = self.recipes[job].iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
-        modes.flat_map(|mode| &mode.robots).copied().collect()
+        let able = modes.flat_map(|mode| {
+            // Kinds of robot may have different facts for one place.
+            let has_places = |&robot: &usize| {
+                let mut places = mode.operations.iter().filter_map(|operation| operation.demands.place);
+                places.all(|place| {
+                    map.starts[robot] == Some(place) || !map.graph(robot).incoming[place].is_empty()
+                })
+            };
+            mode.robots.iter().copied().filter(has_places)
+        });
+        able.collect()
     }
 
     /// What some robots are shown of a job.

@@ -1,9 +1,9 @@
-//! The moves between the stops, where places or lanes hold only so many robots.
+//! The moves between the stops, where places, lanes or zones hold only so many robots.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_schedule::NEVER;
-use lamma_structure::{Edge, Place};
+use lamma_structure::{Edge, Place, Zone};
 use lamma_traffic as traffic;
 
 use super::analysis::Analysis;
@@ -100,8 +100,13 @@ pub(super) fn in_traffic<'s>(
         true => traffic::Objective::Arrivals,
         false => traffic::Objective::Cost,
     };
+    let zone = |zone: &Zone| traffic::Zone {
+        places: Vec::from_iter(BTreeSet::from_iter(zone.places.iter().map(|&place| cell(Some(place))))),
+        capacity: zone.room + map.robots_in(zone),
+    };
     let mut problem = traffic::Problem {
         capacity,
+        zones: map.zones.iter().map(zone).collect(),
         graphs,
         robots: robots.iter().enumerate().map(robot).collect(),
         objective,

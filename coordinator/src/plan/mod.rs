@@ -7,6 +7,8 @@ pub(crate) mod access;
 pub(crate) mod allocation;
 pub(crate) mod award;
 mod causal;
+mod counters;
+mod derived;
 pub(crate) mod draft;
 pub(crate) mod eliminate;
 pub(crate) mod focus;

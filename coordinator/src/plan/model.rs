@@ -11,6 +11,7 @@ use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
 use lamma_structure::{Objective, Statics};
 
+use super::derived::inline_in_moves;
 use super::request::Request;
 use crate::mission::bans::{Ban, restrict};
 use crate::team::Team;
@@ -35,6 +36,8 @@ pub(crate) struct Model {
     pub moves: BTreeSet<Name>,
     /// Whether a robot among another's parameters is busy meanwhile.
     pub partners_are_busy: bool,
+    /// Whether some robots are not available. They may be in the way.
+    pub has_absent: bool,
     /// What is minimised, and why the metric is not, if there is one.
     pub objective: Objective,
     pub unused_metric: Option<String>,
@@ -47,9 +50,7 @@ impl Model {
         let given = &request.team;
         let plain = given.interpreter()?;
         let bans = [request.bans.clone(), absent_partners(request, &plain)].concat();
-        let team =
-            Team { domain: Arc::new(restrict(&given.domain, &bans)), ..given.with_numbers(&request.state) };
-        let domain = &team.domain;
+        let mut domain = restrict(&given.domain, &bans);
         let mut required = Vec::new();
         for (action, before) in domain.actions.iter().zip(&given.domain.actions) {
             let known = conjuncts(&before.precondition);
@@ -61,6 +62,9 @@ impl Model {
             let added = required.iter().filter(|(name, _)| *name == action.name).map(|(_, c)| c.clone());
             action.at_start = Condition::And(added.chain([action.at_start.clone()]).collect());
         }
+        let is_rewritten = inline_in_moves(&mut domain, &mut timing) || !bans.is_empty();
+        let team = Team { domain: Arc::new(domain), ..given.with_numbers(&request.state) };
+        let domain = &team.domain;
         let derived: BTreeSet<Name> = domain.axioms.iter().map(|axiom| axiom.head.name.clone()).collect();
         let premises = domain.axioms.iter().flat_map(|axiom| atoms(&axiom.body));
         let mut premises: BTreeSet<Name> = premises.map(|atom| atom.predicate.clone()).collect();
@@ -94,10 +98,11 @@ impl Model {
             .map_or(Ok(Objective::default()), |metric| Objective::of(metric, fixed, effects));
         let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
         Ok(Model {
-            interpreter: if bans.is_empty() { plain } else { team.interpreter()? },
+            interpreter: if is_rewritten { team.interpreter()? } else { plain },
             moves: moves.map(|action| action.name.clone()).collect(),
             members: team.members.iter().enumerate().map(|(at, m)| (m.name.clone(), at)).collect(),
             partners_are_busy: !request.ma_pddl,
+            has_absent: request.available.len() < team.members.len(),
             actions: Mutex::default(),
             unused_metric: objective.as_ref().err().cloned(),
             objective: objective.unwrap_or_default(),

@@ -11,6 +11,7 @@ use lamma_planner::{GroundCondition, Literal, WorldState};
 
 use super::access::{Accesses, Mode, Resource};
 use super::causal::{Explanation, Links};
+use super::counters::counters;
 use super::model::Model;
 
 /// Up to so many steps times robots, constraints that follow from others are removed.
@@ -40,7 +41,14 @@ pub(crate) fn order(
     for (fact, links) in &explanation.links {
         protect(steps, links, explanation.threats.get(fact).map_or(&[], Vec::as_slice), &mut before);
     }
-    keep_conflicts_in_order(steps, &explanation.accesses, &mut before);
+    let counters = counters(model, start, steps, &explanation.accesses);
+    counters.values().flatten().for_each(|&(earlier, later)| before[later].extend([earlier]));
+    keep_conflicts_in_order(
+        steps,
+        &explanation.accesses,
+        |resource| counters.contains_key(resource),
+        &mut before,
+    );
     for &(earlier, later) in demands.orderings.iter().filter(|(earlier, later)| earlier < later) {
         before[later].insert(earlier);
     }
@@ -82,11 +90,16 @@ struct Users {
     previous: BTreeMap<usize, usize>,
 }
 
-/// Steps that use a robot, a number or derived facts in conflicting ways keep their order.
-fn keep_conflicts_in_order(steps: &[TeamStep], accesses: &[Accesses], before: &mut Precedence) {
+/// Steps that use a robot, derived facts or a number other than a counter in conflicting ways keep their order.
+fn keep_conflicts_in_order(
+    steps: &[TeamStep],
+    accesses: &[Accesses],
+    is_counter: impl Fn(&Resource) -> bool,
+    before: &mut Precedence,
+) {
     let mut users: BTreeMap<&Resource, Users> = BTreeMap::new();
     for (at, (step, accesses)) in steps.iter().zip(accesses).enumerate() {
-        for (resource, mode) in accesses {
+        for (resource, mode) in accesses.iter().filter(|(resource, _)| !is_counter(resource)) {
             let users = users.entry(resource).or_default();
             if users.mode.replace(*mode).is_some_and(|last| last.conflicts(*mode)) {
                 users.previous = std::mem::take(&mut users.current);
@@ -129,21 +142,21 @@ mod tests {
     use crate::plan::request::Request;
     use crate::team::{Member, Team};
 
-    /// Conditional effects of both kinds, a disjunction, a number and a derived fact.
+    /// Conditional effects of both kinds, a disjunction, a number, a counter and a derived fact.
     const DOMAIN: &str = "(define (domain d) (:requirements :adl :numeric-fluents :derived-predicates)
       (:types bot spot) (:predicates (at ?r - bot ?s - spot) (lit ?s - spot) (wet ?s - spot) (shiny ?s - spot))
-      (:functions (water))
+      (:functions (water) (rags))
       (:derived (shiny ?s - spot) (and (wet ?s) (not (lit ?s))))
       (:action go :parameters (?r - bot ?s - spot)
         :effect (and (forall (?o - spot) (and (not (at ?r ?o)) (when (and (lit ?o) (lit ?s)) (at ?r ?o)))) (at ?r ?s)))
-      (:action flip :parameters (?r - bot ?s - spot) :precondition (at ?r ?s)
-        :effect (and (when (lit ?s) (not (lit ?s))) (when (not (lit ?s)) (lit ?s))))
+      (:action flip :parameters (?r - bot ?s - spot) :precondition (and (at ?r ?s) (< (rags) 3))
+        :effect (and (increase (rags) 1) (when (lit ?s) (not (lit ?s))) (when (not (lit ?s)) (lit ?s))))
       (:action pour :parameters (?r - bot ?s - spot) :precondition (or (at ?r ?s) (lit ?s) (> (water) 2))
         :effect (and (when (> (water) 0) (and (wet ?s) (decrease (water) 1))) (when (< (water) 1) (not (at ?r ?s)))))
-      (:action mop :parameters (?r - bot ?s - spot) :precondition (shiny ?s)
-        :effect (and (not (wet ?s)) (increase (water) 2))))";
+      (:action mop :parameters (?r - bot ?s - spot) :precondition (and (shiny ?s) (>= (rags) 2))
+        :effect (and (decrease (rags) 1.5) (not (wet ?s)) (increase (water) 2))))";
     const PROBLEM: &str = "(define (problem p) (:domain d) (:objects a b c - bot x y z - spot)
-      (:init (at a x) (lit y) (= (water) 3)) (:goal (and)))";
+      (:init (at a x) (lit y) (= (water) 3) (= (rags) 1)) (:goal (and)))";
 
     #[test]
     fn every_interleaving_of_a_random_walk_is_valid_and_reaches_its_goal() {
@@ -154,7 +167,7 @@ mod tests {
         };
         // Without the axiom, `lit` and `wet` are linked only.
         let plain = DOMAIN.replace("(:derived (shiny ?s - spot) (and (wet ?s) (not (lit ?s))))", "");
-        let plain = plain.replace(":precondition (shiny ?s)", ":precondition (wet ?s)");
+        let plain = plain.replace("(and (shiny ?s)", "(and (wet ?s)");
         let (mut parallel, mut all) = (0.0, 0.0);
         for text in [DOMAIN, &plain] {
             let domain = Arc::new(parse_domain(&Source::new("d", text)).unwrap().value);

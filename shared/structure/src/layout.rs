@@ -66,7 +66,7 @@ pub fn layout(
         edges.map(|edge| ((number[edge.from], number[edge.to]), edge.time - separation)).collect();
     layout.lanes = lanes.into_iter().map(|((from, to), time)| (from, to, time as f64 / TICKS)).collect();
     layout.exclusive = map.room.keys().map(|&place| number[place]).collect();
-    for schema in domain.actions.iter().map(Schema::new) {
+    for schema in domain.actions.iter().map(|action| Schema::new(action, &changing)) {
         let shared = schema.holds.iter().filter(|atom| !schema.is_own(&atom.args));
         layout.resources.extend(shared.map(|atom| atom.predicate.clone()));
     }

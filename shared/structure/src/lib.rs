@@ -19,6 +19,7 @@ mod roles;
 mod schema;
 mod windows;
 mod world;
+mod zones;
 
 pub use battery::{Battery, Refill};
 pub use enablers::Enablers;
@@ -32,3 +33,4 @@ pub use paths::{Paths, Way};
 pub use roles::Roles;
 pub use windows::{Interval, Windows};
 pub use world::{Robot, Statics, TICKS, Time, World, anonymous, personal, requirements};
+pub use zones::Zone;

@@ -14,6 +14,7 @@ use crate::enablers::Enablers;
 use crate::roles::Roles;
 use crate::windows::Interval;
 use crate::world::Time;
+use crate::zones::Zone;
 
 /// An index into [`Map::places`].
 pub type Place = usize;
@@ -28,6 +29,8 @@ pub struct Map {
     pub(crate) numbers: BTreeMap<GroundAtom, Place>,
     /// For each place with limited room: what counts the room, and for how many more robots there is some now.
     pub room: BTreeMap<Place, (GroundAtom, u32)>,
+    /// Sets of places with limited room.
+    pub zones: Vec<Zone>,
     /// One for all robots that move and recharge alike.
     pub graphs: Vec<Graph>,
     /// For each robot: its graph, and its place if it has one.
@@ -139,7 +142,13 @@ impl Map {
         let occupied: BTreeSet<&GroundAtom> =
             self.starts.iter().filter_map(|start| Some(&self.room.get(&(*start)?)?.0)).collect();
         let full = self.room.iter().filter(|(_, (counter, room))| *room == 0 && !occupied.contains(counter));
-        full.map(|(&place, _)| place).collect()
+        let closed = self.zones.iter().filter(|zone| zone.room == 0 && self.robots_in(zone) == 0);
+        full.map(|(place, _)| place).chain(closed.flat_map(|zone| &zone.places)).copied().collect()
+    }
+
+    /// How many robots start in a zone.
+    pub fn robots_in(&self, zone: &Zone) -> u32 {
+        self.starts.iter().flatten().filter(|start| zone.places.contains(start)).count() as u32
     }
 
     /// The map without some edges.
@@ -167,6 +176,7 @@ impl Map {
     /// Whether robots can be in each other's way.
     pub fn has_traffic(&self) -> bool {
         !self.room.is_empty()
+            || !self.zones.is_empty()
             || self.graphs.iter().flat_map(|graph| &graph.edges).any(|edge| edge.lane.is_some())
     }
 }

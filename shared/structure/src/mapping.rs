@@ -12,12 +12,13 @@ use lamma_planner::{GroundAction, Interpreter, Literal};
 use crate::battery::{Battery, reserves};
 use crate::enablers::Enablers;
 use crate::join::Join;
-use crate::linear::{margins, shift};
+use crate::linear::{Linear, margins, shift};
 use crate::map::{Edge, Graph, Map, Place, Ride, Vehicle};
 use crate::objective::Objective;
 use crate::roles::Roles;
 use crate::windows::{Interval, Windows};
 use crate::world::{Robot, Time, World, anonymous, personal, requirements};
+use crate::zones::{Borders, Change};
 
 /// The most instances of one move action.
 const MOST_EDGES: usize = 2_000_000;
@@ -49,6 +50,9 @@ struct Mapper<'a> {
     lanes: BTreeMap<BTreeSet<Name>, u32>,
     /// Each vehicle's number, by its predicate and the arguments that stay the same.
     vehicles: BTreeMap<GroundAtom, usize>,
+    /// Where a counter is made of objects: for each of its facts, the one that an entering robot replaces it by.
+    levels: BTreeMap<Place, BTreeMap<GroundAtom, GroundAtom>>,
+    borders: Borders,
 }
 
 /// An edge with the changing literals that it requires beside position, room and vehicle.
@@ -57,7 +61,8 @@ type Gated = (Edge, Vec<Literal>);
 impl<'a> Mapper<'a> {
     fn new(world: &'a World<'a>, windows: &'a Windows, objective: &'a Objective, roles: Roles) -> Self {
         let map = Map { roles, ..Map::default() };
-        Mapper { world, windows, objective, map, lanes: BTreeMap::new(), vehicles: BTreeMap::new() }
+        let (lanes, vehicles, levels, borders) = Default::default();
+        Mapper { world, windows, objective, map, lanes, vehicles, levels, borders }
     }
 
     fn map(mut self) -> Option<Map> {
@@ -84,6 +89,13 @@ impl<'a> Mapper<'a> {
             self.map.graphs.push(graph);
             everywhere.push(gates);
         }
+        for (&place, levels) in &self.levels {
+            let Some(mut counter) = levels.keys().next().cloned() else { continue };
+            counter.args.retain(|arg| self.map.places[place].args.contains(arg));
+            let now = levels.keys().find(|level| world.state.facts.contains(level));
+            let higher = std::iter::successors(now, |level| levels.get(level)).skip(1).take(levels.len());
+            self.map.room.insert(place, (counter, higher.count() as u32));
+        }
         let robots: BTreeMap<&Name, usize> =
             world.robots.iter().enumerate().map(|(at, robot)| (&robot.name, at)).collect();
         self.map.starts = vec![None; robots.len()];
@@ -108,6 +120,7 @@ impl<'a> Mapper<'a> {
                 battery.reserves = reserves;
             }
         }
+        self.map.zones = self.borders.zones(&self.map);
         let shift = |(robot, &graph): (&Robot, &usize)| {
             let gates = everywhere[graph]
                 .iter()
@@ -241,7 +254,10 @@ impl<'a> Mapper<'a> {
         let is_reversed = |literal: &Literal| {
             made.iter().any(|other| other.atom == literal.atom && other.holds != literal.holds)
         };
-        let (mut gates, mut lane, mut room, mut boarded) = (Vec::new(), BTreeSet::new(), None, None);
+        let names_target =
+            |atom: &GroundAtom| atom.args.iter().any(|arg| to.args.contains(arg) && !from.args.contains(arg));
+        let (mut gates, mut lane, mut boarded) = (Vec::new(), BTreeSet::new(), None);
+        let (mut room, mut level) = (None, None);
         for &literal in required.iter().filter(|literal| !roles.locates(&literal.atom, robot)) {
             let predicate = &literal.atom.predicate;
             if made.contains(&literal)
@@ -250,24 +266,31 @@ impl<'a> Mapper<'a> {
             {
                 lane.extend(literal.atom.args.iter().chain([predicate]).cloned());
             } else if roles.occupancy.contains(predicate) {
-                let is_free = self.world.state.facts.contains(&literal.atom) == literal.holds;
-                let names_target =
-                    literal.atom.args.iter().any(|arg| to.args.contains(arg) && !from.args.contains(arg));
-                room = room.or((is_reversed(literal) && names_target)
-                    .then(|| (literal.atom.clone(), u32::from(is_free))));
+                if is_reversed(literal) && names_target(&literal.atom) && room.is_none() {
+                    let is_free = self.world.state.facts.contains(&literal.atom) == literal.holds;
+                    room = Some((literal.atom.clone(), u32::from(is_free)));
+                    let is_next = |other: &&&Literal| {
+                        literal.holds
+                            && other.holds
+                            && other.atom.predicate == *predicate
+                            && names_target(&other.atom)
+                    };
+                    level = made.iter().find(is_next).map(|next| (literal.atom.clone(), next.atom.clone()));
+                }
             } else if roles.vehicles.contains(predicate) && is_reversed(literal) {
                 let arrives = made
                     .iter()
                     .find(|other| other.atom.predicate == *predicate && other.holds == literal.holds);
                 boarded = Some((literal.clone(), (*arrives?).clone()));
-            } else {
+            } else if !roles.zones.contains(predicate) {
                 gates.push(Literal { atom: anonymous(&literal.atom, robot), holds: literal.holds });
             }
         }
         for effect in &action.effects {
             let Outcome::Assign(op, counter, _) = &effect.outcome else { continue };
             if roles.occupancy.contains(&counter.predicate) {
-                room = room.or_else(|| Some((counter.clone(), self.room_left(action, counter)?)));
+                let left = names_target(counter).then(|| self.room_left(action, counter)).flatten();
+                room = room.or(left.map(|left| (counter.clone(), left)));
             } else if *op == AssignOp::Decrease
                 && !counter.args.contains(robot)
                 && shift(action, counter)?.constant == 0.0
@@ -275,8 +298,13 @@ impl<'a> Mapper<'a> {
                 lane.extend(counter.args.iter().chain([&counter.predicate]).cloned());
             }
         }
+        let changes = self.zone_changes(action, &required);
         let (from, to) = (self.place(from), self.place(to));
+        changes.into_iter().for_each(|(change, limit)| self.borders.add((from, to), change, limit));
         self.map.room.extend(room.map(|room| (to, room)));
+        if let Some((level, next)) = level {
+            self.levels.entry(to).or_default().insert(level, next);
+        }
         let next = self.lanes.len() as u32;
         let edge = Edge {
             from,
@@ -293,13 +321,40 @@ impl<'a> Mapper<'a> {
         Some((edge, gates))
     }
 
+    /// What a move changes that may count the robots in a zone, each with how often it could be done now.
+    fn zone_changes(&self, action: &GroundAction, required: &[&Literal]) -> Vec<(Change, Option<u32>)> {
+        let (roles, robot) = (&self.map.roles, &action.act.args[0]);
+        let changes = action.effects.iter().filter_map(|effect| match &effect.outcome {
+            Outcome::Literal(Literal { atom, holds }) if roles.zones.contains(&atom.predicate) => {
+                let is_taken = required.iter().any(|needed| needed.atom == *atom && needed.holds != *holds);
+                let limit = is_taken.then(|| u32::from(self.world.state.facts.contains(atom) != *holds));
+                Some(((atom.clone(), *holds), limit))
+            }
+            Outcome::Assign(_, counter, _) if !counter.args.contains(robot) => {
+                let is_other =
+                    [&roles.occupancy, &roles.tallies].iter().any(|own| own.contains(&counter.predicate));
+                let amount = (!is_other).then(|| shift(action, counter))??.constant;
+                (amount != 0.0).then(|| ((counter.clone(), amount > 0.0), self.room_left(action, counter)))
+            }
+            Outcome::Literal(_) | Outcome::Assign(..) => None,
+        });
+        changes.collect()
+    }
+
     /// How many more robots a counter lets in; `None` if the move does not ask it.
     fn room_left(&self, action: &GroundAction, counter: &GroundAtom) -> Option<u32> {
-        let change = shift(action, counter)?.value(&self.world.state.values)?;
-        let bounds =
-            margins(&action.precondition).into_iter().filter(|margin| margin.factor(counter) * change < 0.0);
+        let (change, values) = (shift(action, counter)?, &self.world.state.values);
+        let mut bounds = margins(&action.precondition);
+        bounds.retain(|margin| margin.factor(counter) != 0.0);
+        if change.factor(counter) != 0.0 {
+            // A number that is assigned is a flag.
+            let is_kept = |margin: &Linear| margin.value(values).is_some_and(|value| value > -1e-9);
+            return (!bounds.is_empty()).then(|| u32::from(bounds.iter().all(is_kept)));
+        }
+        let change = change.value(values)?;
+        let bounds = bounds.into_iter().filter(|margin| margin.factor(counter) * change < 0.0);
         let counts = bounds.filter_map(|margin| {
-            let entries = margin.value(&self.world.state.values)? / (margin.factor(counter) * change).abs();
+            let entries = margin.value(values)? / (margin.factor(counter) * change).abs();
             Some((entries + 1e-9).floor() + 1.0)
         });
         counts.min_by(f64::total_cmp).map(|count| count.clamp(0.0, 1e6) as u32)

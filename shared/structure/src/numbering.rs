@@ -22,6 +22,9 @@ impl Map {
         }
         self.room =
             std::mem::take(&mut self.room).into_iter().map(|(old, room)| (number[old], room)).collect();
+        for zone in &mut self.zones {
+            zone.places = zone.places.iter().map(|&old| number[old]).collect();
+        }
         for graph in &mut self.graphs {
             graph
                 .edges

@@ -19,6 +19,8 @@ pub struct Roles {
     pub moves: BTreeSet<Name>,
     /// Predicates and functions that a move takes of its target and gives back to its origin.
     pub occupancy: BTreeSet<Name>,
+    /// Predicates that only moves take and give back, about something other than their origin or target.
+    pub(crate) zones: BTreeSet<Name>,
     /// Predicates that say where a shared vehicle is.
     pub vehicles: BTreeSet<Name>,
     /// Actions that only prepare moves: opening a door, calling a lift.
@@ -29,6 +31,8 @@ pub struct Roles {
     pub refills: BTreeSet<Name>,
     /// Functions that actions change and nothing reads.
     pub tallies: BTreeSet<Name>,
+    /// Predicates that conditions and axioms read.
+    read: BTreeSet<Name>,
     /// Predicates that actions make true, and those that they make false.
     added: BTreeSet<Name>,
     deleted: BTreeSet<Name>,
@@ -45,13 +49,20 @@ struct Transition<'a> {
 impl Roles {
     /// The roles in a world, where the `excluded` predicates are no positions.
     pub fn new(world: &World<'_>, excluded: &BTreeSet<Name>) -> Roles {
-        let schemas: Vec<Schema<'_>> = world.domain.actions.iter().map(Schema::new).collect();
+        let schemas: Vec<Schema<'_>> =
+            world.domain.actions.iter().map(|action| Schema::new(action, world.statics.changing)).collect();
         let written = |value: bool| {
             let writes = schemas.iter().flat_map(|schema| &schema.writes);
             writes.filter(|write| write.1 == value).map(|write| write.0.predicate.clone()).collect()
         };
-        let mut roles = Roles { added: written(true), deleted: written(false), ..Roles::default() };
+        let actions = world.domain.actions.iter();
+        let conditions =
+            actions.flat_map(|action| action.effect.conditions().into_iter().chain([&action.precondition]));
+        let read = conditions.chain(world.domain.axioms.iter().map(|axiom| &axiom.body)).flat_map(atoms);
+        let read = read.map(|atom| atom.predicate.clone()).collect();
+        let mut roles = Roles { read, added: written(true), deleted: written(false), ..Roles::default() };
         roles.find_tallies(&schemas);
+        roles.find_zones(&schemas);
         let plain = schemas.iter().filter(|schema| schema.is_plain);
         let transitions = plain.flat_map(|schema| {
             schema.transitions().into_iter().map(move |(from, to)| Transition { schema, from, to })
@@ -112,6 +123,25 @@ impl Roles {
         self.tallies = assigned.filter(|function| !read.contains(function)).cloned().collect();
     }
 
+    fn find_zones(&mut self, schemas: &[Schema<'_>]) {
+        let (mut taken, mut others) = (BTreeSet::new(), BTreeSet::new());
+        for schema in schemas {
+            let way = schema.transitions().into_iter().find(|(from, to)| from.predicate == to.predicate);
+            for &(atom, value) in &schema.writes {
+                let is_apart = |(from, to): (&Atom, &Atom)| {
+                    atom.args.iter().all(|term| !from.args.contains(term) && !to.args.contains(term))
+                };
+                if !way.is_some_and(is_apart) {
+                    others.insert(&atom.predicate);
+                } else if schema.requires.contains(&(atom, !value)) {
+                    taken.insert(&atom.predicate);
+                }
+            }
+        }
+        let zones = taken.difference(&others).filter(|predicate| !self.is_monotone(predicate));
+        self.zones = zones.map(|&predicate| predicate.clone()).collect();
+    }
+
     /// Whether all else that a transition changes goes with moving.
     fn is_pure(&self, transition: &Transition<'_>, schemas: &[Schema<'_>]) -> bool {
         let Transition { schema, from, to } = *transition;
@@ -135,11 +165,15 @@ impl Roles {
                             .any(|t| t.0.predicate == atom.predicate && t.1 != value)
                     })
             };
-            let is_room = transition.takes().any(|taken| taken == (atom, value))
-                || atom.args.iter().any(|term| from.args.contains(term)) && is_given_back();
+            let names = |own: &Atom| atom.args.iter().any(|term| own.args.contains(term));
+            // A counter of objects replaces one fact by another, at both ends.
+            let is_counted = transition.takes().any(|taken| taken.0.predicate == atom.predicate);
+            let is_room = is_counted && (names(to) || names(from)) || names(from) && is_given_back();
+            let is_mirror = !self.read.contains(&atom.predicate) && self.read.contains(&to.predicate);
             atom == from
                 || atom == to
-                || self.is_monotone(&atom.predicate) && is_about_the_way(atom)
+                || self.zones.contains(&atom.predicate)
+                || (self.is_monotone(&atom.predicate) || is_mirror) && is_about_the_way(atom)
                 || is_shared && (is_room || ridden.contains(&&atom.predicate))
         };
         from != to && schema.writes.iter().all(goes_with_it)

@@ -1,5 +1,7 @@
 //! What a flat action requires and changes.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Effect, FunctionTerm, Term};
 
@@ -8,20 +10,39 @@ pub(crate) type Valued<'a> = (&'a Atom, bool);
 
 pub(crate) struct Schema<'a> {
     pub action: &'a Action,
+    /// What it requires, if only where static facts say so.
     pub requires: Vec<Valued<'a>>,
     /// The changes that last.
     pub writes: Vec<Valued<'a>>,
     /// What it takes at its start and gives back at its end.
     pub holds: Vec<&'a Atom>,
     pub assigns: Vec<(&'a FunctionTerm, AssignOp)>,
-    /// Whether it has no conditional or quantified effects.
+    /// Whether it has no quantified effects, and none with a condition that may change.
     pub is_plain: bool,
 }
 
 impl<'a> Schema<'a> {
-    pub fn new(action: &'a Action) -> Self {
+    pub fn new(action: &'a Action, changing: &BTreeSet<Name>) -> Self {
+        let is_static = |condition: &Condition| {
+            condition.leaves().into_iter().all(|leaf| match leaf {
+                Condition::Atom(atom) => !changing.contains(&atom.predicate),
+                Condition::Compare(_, left, right) => [left, right]
+                    .iter()
+                    .flat_map(|side| side.functions())
+                    .all(|f| !changing.contains(&f.function)),
+                _ => true,
+            })
+        };
+        let required = |conjunct: &'a Condition| match conjunct {
+            Condition::Or(parts) => {
+                let mut changing = parts.iter().filter(|part| !is_static(part));
+                changing.next().filter(|_| changing.next().is_none()).and_then(literal)
+            }
+            Condition::Imply(left, right) if is_static(left) => literal(right),
+            _ => literal(conjunct),
+        };
         let requires: Vec<Valued<'a>> =
-            action.precondition.conjuncts().into_iter().filter_map(literal).collect();
+            action.precondition.conjuncts().into_iter().filter_map(required).collect();
         let (mut all, mut assigns) = (Vec::new(), Vec::new());
         for effect in action.effect.leaves() {
             match effect {
@@ -35,11 +56,11 @@ impl<'a> Schema<'a> {
         let is_hold =
             |&(atom, value): &Valued<'a>| all.contains(&(atom, !value)) || requires.contains(&(atom, value));
         let (holds, writes): (Vec<Valued<'a>>, _) = all.iter().partition(|write| is_hold(write));
-        let is_plain = !action
-            .effect
-            .conjuncts()
-            .iter()
-            .any(|effect| matches!(effect, Effect::Forall(..) | Effect::When(..)));
+        let is_simple = |effect: &&Effect| !matches!(effect, Effect::Forall(..) | Effect::When(..));
+        let is_plain = action.effect.conjuncts().iter().all(|effect| match effect {
+            Effect::When(condition, inner) => is_static(condition) && inner.conjuncts().iter().all(is_simple),
+            _ => is_simple(effect),
+        });
         Schema {
             action,
             requires,

@@ -83,5 +83,5 @@ fn read_scenario(file: &Path) -> Result<Problem> {
         let (start, end) = (cell(4)?, Some(cell(6)?));
         robots.push(Robot { graph: 0, start, ready: 0, stops: Vec::new(), end, charge: f64::INFINITY });
     }
-    Ok(Problem { capacity, graphs, robots, objective: Objective::Makespan })
+    Ok(Problem { capacity, zones: Vec::new(), graphs, robots, objective: Objective::Makespan })
 }

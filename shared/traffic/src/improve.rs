@@ -152,7 +152,7 @@ impl<'m, 'w> Improver<'m, 'w> {
             spare_cost = costs.map(|(cost, least)| cost * (1.0 + 1e-12) - least).sum();
         }
 
-        let departure = |robot: usize| [Hold::departure(model, robot, &model.start(robot))];
+        let departure = |robot: usize| Hold::departure(model, robot, &model.start(robot));
         let old: Vec<Route> = group.iter().map(|&robot| self.take(robot)).collect();
         group.iter().for_each(|&robot| self.reserved.add(robot, &departure(robot)));
         let mut planned = 0;
@@ -206,12 +206,13 @@ impl<'m, 'w> Improver<'m, 'w> {
     }
 
     fn take(&mut self, robot: usize) -> Route<'m> {
-        self.reserved.remove(robot, &holds(&self.model.start(robot), &self.routes[robot], FOREVER));
+        self.reserved
+            .remove(robot, &holds(self.model, &self.model.start(robot), &self.routes[robot], FOREVER));
         std::mem::take(&mut self.routes[robot])
     }
 
     fn put(&mut self, robot: usize, route: Route<'m>) {
-        self.reserved.add(robot, &holds(&self.model.start(robot), &route, FOREVER));
+        self.reserved.add(robot, &holds(self.model, &self.model.start(robot), &route, FOREVER));
         let start = |action: &Action| action.stop().map(|_| action.start);
         self.stop_starts[robot] = route.iter().filter_map(start).collect();
         self.routes[robot] = route;

@@ -8,6 +8,7 @@
 //!   So a robot never enters a place at the moment another starts to leave it: no following, swaps or rotations.
 //! - A robot occupies its start from time 0 and its last place for ever. Robots with nothing left to do make way,
 //!   and return to their [`Robot::end`].
+//! - A move into or out of a [`Zone`] takes and frees room there in the same way.
 //! - Nobody enters a place where more robots start than it holds.
 //! - Charge never falls below 0.
 //!
@@ -39,6 +40,7 @@ mod work;
 
 pub use problem::{
     Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
+    Zone,
 };
 
 use lamma_schedule::Random;

@@ -12,8 +12,10 @@ use crate::work::Work;
 pub(crate) struct Model<'p> {
     pub robots: &'p [Robot],
     pub objective: Objective,
-    /// The places, then the lanes. What holds all robots at once is [`UNLIMITED`].
+    /// The places, the lanes, then the zones. What holds all robots at once is [`UNLIMITED`].
     pub capacity: Vec<u32>,
+    /// By place: its zone, as an index into `capacity`.
+    pub zones: Vec<Option<usize>>,
     /// By graph and origin.
     graphs: Vec<Vec<Vec<Link>>>,
     /// By robot: one more than it has stops.
@@ -36,6 +38,12 @@ impl<'p> Model<'p> {
         };
         let mut capacity: Vec<u32> = problem.capacity.iter().zip(&starters).map(limited).collect();
         capacity.resize(places + lanes, 1);
+        let mut zones = vec![None; places];
+        for zone in &problem.zones {
+            let inside = zone.places.iter().map(|&place| starters[place as usize]).sum();
+            zone.places.iter().for_each(|&place| zones[place as usize] = Some(capacity.len()));
+            capacity.push(limited((&zone.capacity, &inside)));
+        }
 
         let mut distances = Distances::new(&graphs, places);
         let mut legs = Vec::new();
@@ -61,7 +69,15 @@ impl<'p> Model<'p> {
         if enders.iter().zip(&capacity).any(|(enders, capacity)| enders > capacity) {
             return Err(NoRoutes::GaveUp);
         }
-        Ok(Model { robots: &problem.robots, objective: problem.objective, capacity, graphs, legs, timing })
+        Ok(Model {
+            robots: &problem.robots,
+            objective: problem.objective,
+            capacity,
+            zones,
+            graphs,
+            legs,
+            timing,
+        })
     }
 
     pub fn start(&self, robot: usize) -> State {
@@ -70,6 +86,12 @@ impl<'p> Model<'p> {
 
     pub fn moves(&self, robot: usize, place: usize) -> &[Link] {
         &self.graphs[self.robots[robot].graph][place]
+    }
+
+    /// The zone that a link leaves and the one that it enters, where those differ.
+    pub fn crossing(&self, link: &Link) -> (Option<usize>, Option<usize>) {
+        let (from, to) = (self.zones[link.from], self.zones[link.to]);
+        if from == to { (None, None) } else { (from, to) }
     }
 
     pub fn leg_count(&self) -> usize {

@@ -71,5 +71,5 @@ fn direct_route(
         state = state.after(&action);
         route.push(action);
     }
-    holds(&from, &route, FOREVER)
+    holds(model, &from, &route, FOREVER)
 }

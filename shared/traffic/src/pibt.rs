@@ -125,6 +125,12 @@ impl<'m> Round<'m> {
                 return false;
             }
         }
+        if let (_, Some(zone)) = self.model.crossing(link) {
+            let inside = self.states.iter().filter(|state| self.model.zones[state.place] == Some(zone));
+            if inside.count() >= self.model.capacity[zone] as usize {
+                return false;
+            }
+        }
         self.occupants[link.from].retain(|&other| other != robot);
         self.occupants[link.to].push(robot);
         self.states[robot] = self.states[robot].after(&Action { link, start: 0 });

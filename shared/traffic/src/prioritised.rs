@@ -79,8 +79,8 @@ impl<'m, 'w> Planner<'m, 'w> {
         let mut progress = Vec::new();
         for robot in 0..model.robots.len() {
             let state = model.start(robot);
-            committed.add(robot, &[Hold::departure(model, robot, &state)]);
-            all.add(robot, &holds(&state, &[], FOREVER));
+            committed.add(robot, &Hold::departure(model, robot, &state));
+            all.add(robot, &holds(model, &state, &[], FOREVER));
             progress.push(Progress {
                 committed: Vec::new(),
                 state,
@@ -142,7 +142,7 @@ impl<'m, 'w> Planner<'m, 'w> {
     /// A route that disturbs nobody, for a robot whose escape is taken.
     fn search_among_all(&mut self, robot: usize, goal: Goal) -> Option<Route<'m>> {
         let query = self.query(robot, &[], goal);
-        let departure = [Hold::departure(self.model, robot, &query.from)];
+        let departure = Hold::departure(self.model, robot, &query.from);
         self.all.remove(robot, &departure);
         let found = self.search.run(&self.all, &query);
         self.all.add(robot, &departure);
@@ -153,7 +153,7 @@ impl<'m, 'w> Planner<'m, 'w> {
     fn advance(&mut self, robot: usize, windows: &[Window], goal: Goal, depth: usize) -> bool {
         for _ in 0..RETRIES {
             let query = self.query(robot, windows, goal);
-            let departure = [Hold::departure(self.model, robot, &query.from)];
+            let departure = Hold::departure(self.model, robot, &query.from);
             self.committed.remove(robot, &departure);
             let found = self.search.run(&self.committed, &query);
             self.committed.add(robot, &departure);
@@ -176,7 +176,7 @@ impl<'m, 'w> Planner<'m, 'w> {
     /// Sends `robot` to `goal`, out of the way of `other`: if possible without displacing that one in turn.
     fn make_way(&mut self, robot: usize, other: usize, goal: Goal, depth: usize) -> bool {
         let Progress { state, escape, .. } = &self.progress[other];
-        let escape = holds(state, escape, FOREVER);
+        let escape = holds(self.model, state, escape, FOREVER);
         // Under a name of its own, so that removing it leaves the robot's other holds.
         let name = self.progress.len() + depth;
         self.committed.add(name, &escape);
@@ -216,7 +216,7 @@ impl<'m, 'w> Planner<'m, 'w> {
     fn replace_escape(&mut self, robot: usize, route: Route<'m>, goal: Goal) -> Result<(), usize> {
         let mut replaced = vec![(robot, self.take_escape(robot))];
         let mut displaced = Vec::new();
-        for hold in holds(&self.progress[robot].state, &route, FOREVER) {
+        for hold in holds(self.model, &self.progress[robot].state, &route, FOREVER) {
             for other in self.all.blockers(&hold) {
                 if other != robot && !displaced.contains(&other) {
                     displaced.push(other);
@@ -241,15 +241,15 @@ impl<'m, 'w> Planner<'m, 'w> {
     /// Leaves only the robot's departure in its place.
     fn take_escape(&mut self, robot: usize) -> Route<'m> {
         let Progress { state, escape, .. } = &mut self.progress[robot];
-        self.all.remove(robot, &holds(state, escape, FOREVER));
-        self.all.add(robot, &[Hold::departure(self.model, robot, state)]);
+        self.all.remove(robot, &holds(self.model, state, escape, FOREVER));
+        self.all.add(robot, &Hold::departure(self.model, robot, state));
         std::mem::take(escape)
     }
 
     fn put_escape(&mut self, robot: usize, escape: Route<'m>) {
         let state = &self.progress[robot].state;
-        self.all.remove(robot, &[Hold::departure(self.model, robot, state)]);
-        self.all.add(robot, &holds(state, &escape, FOREVER));
+        self.all.remove(robot, &Hold::departure(self.model, robot, state));
+        self.all.add(robot, &holds(self.model, state, &escape, FOREVER));
         self.progress[robot].escape = escape;
     }
 
@@ -263,9 +263,9 @@ impl<'m, 'w> Planner<'m, 'w> {
         progress.state = route.iter().fold(before, |state, action| state.after(action));
         progress.stop_ends.extend(stop.map(|_| action::finish(&route)));
         for reservations in [&mut self.committed, &mut self.all] {
-            reservations.remove(robot, &[Hold::departure(self.model, robot, &before)]);
-            reservations.add(robot, &holds(&before, &route, progress.state.time));
-            reservations.add(robot, &[Hold::departure(self.model, robot, &progress.state)]);
+            reservations.remove(robot, &Hold::departure(self.model, robot, &before));
+            reservations.add(robot, &holds(self.model, &before, &route, progress.state.time));
+            reservations.add(robot, &Hold::departure(self.model, robot, &progress.state));
         }
         progress.committed.extend(route);
         self.put_escape(robot, escape);

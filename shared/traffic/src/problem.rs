@@ -14,12 +14,23 @@ const LONGEST: Time = 1 << 50;
 pub struct Problem {
     /// How many robots each place holds: 0 for an obstacle, or up to [`UNLIMITED`].
     pub capacity: Vec<u32>,
+    /// No place is in two.
+    pub zones: Vec<Zone>,
     /// One graph for each kind of robot, all over the same places.
     pub graphs: Vec<Graph>,
     /// The robots.
     pub robots: Vec<Robot>,
     /// What to minimise.
     pub objective: Objective,
+}
+
+/// Places that together hold only so many robots, such as an aisle.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Zone {
+    /// Its places.
+    pub places: Vec<Place>,
+    /// How many robots it holds.
+    pub capacity: u32,
 }
 
 /// What to minimise.
@@ -175,6 +186,8 @@ impl Problem {
                 && robot.ready <= LONGEST
                 && robot.stops.iter().all(is_stop)
         };
-        self.graphs.iter().all(is_graph) && self.robots.iter().all(is_robot)
+        self.zones.iter().flat_map(|zone| &zone.places).all(|&place| is_place(place))
+            && self.graphs.iter().all(is_graph)
+            && self.robots.iter().all(is_robot)
     }
 }

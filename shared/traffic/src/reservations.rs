@@ -1,4 +1,4 @@
-//! Who holds which place or lane when, and the safe intervals that this leaves.
+//! Who holds which place, lane or zone when, and the safe intervals that this leaves.
 
 use crate::action::{Action, FOREVER, State};
 use crate::model::Model;
@@ -14,7 +14,7 @@ pub(crate) struct Interval {
 
 const ALWAYS: Interval = Interval { from: 0, until: FOREVER };
 
-/// A place or a lane for an interval.
+/// A place, a lane or a zone for an interval.
 #[derive(Clone, Copy)]
 pub(crate) struct Hold {
     pub resource: usize,
@@ -27,23 +27,27 @@ impl Hold {
     }
 
     /// The least that any route from `state` holds.
-    pub fn departure(model: &Model, robot: usize, state: &State) -> Self {
+    pub fn departure(model: &Model, robot: usize, state: &State) -> Vec<Self> {
         let ride = model.legs[robot][state.leg].stop.iter().filter(|stop| stop.from == state.place);
         let vacates = model.moves(robot, state.place).iter().chain(ride).map(|link| link.vacates).min();
-        Hold::new(state.place, state.time, vacates.map_or(FOREVER, |vacates| state.time + vacates))
+        holds(model, state, &[], vacates.map_or(FOREVER, |vacates| state.time + vacates))
     }
 }
 
 /// What a robot holds that does `actions` from `state` and then stays `until` the given time.
-pub(crate) fn holds(state: &State, actions: &[Action], until: Time) -> Vec<Hold> {
+pub(crate) fn holds(model: &Model, state: &State, actions: &[Action], until: Time) -> Vec<Hold> {
     let mut holds = Vec::with_capacity(actions.len() + 1);
-    let (mut place, mut since) = (state.place, state.time);
+    let (mut place, mut since, mut in_zone_since) = (state.place, state.time, state.time);
     for action in actions.iter().filter(|action| action.link.to != action.link.from) {
         holds.push(Hold::new(place, since, action.start + action.link.vacates));
         holds.extend(action.link.lane.map(|lane| Hold::new(lane, action.start, action.end())));
+        let (left, entered) = model.crossing(action.link);
+        holds.extend(left.map(|zone| Hold::new(zone, in_zone_since, action.start + action.link.vacates)));
+        in_zone_since = entered.map_or(in_zone_since, |_| action.start);
         (place, since) = (action.link.to, action.start);
     }
     holds.push(Hold::new(place, since, until));
+    holds.extend(model.zones[place].map(|zone| Hold::new(zone, in_zone_since, until)));
     holds
 }
 
@@ -52,8 +56,11 @@ struct Timeline {
     capacity: u32,
     /// Each with its robot, sorted by start.
     held: Vec<(Interval, usize)>,
-    /// The maximal intervals with room for one more robot.
+    /// The maximal intervals with room for one more robot, in a place's zone too.
     safe: Vec<Interval>,
+    /// The zone of a place, and the places of a zone.
+    zone: Option<usize>,
+    places: Vec<usize>,
 }
 
 impl Timeline {
@@ -90,12 +97,24 @@ impl<'w> Reservations<'w> {
     /// Each robot holds its start until it is ready.
     pub fn new(model: &Model, work: &'w Work<'w>) -> Self {
         work.spend(model.capacity.len());
-        let timeline = |&capacity| Timeline { capacity, held: Vec::new(), safe: vec![ALWAYS] };
-        let timelines = model.capacity.iter().map(timeline).collect();
+        let timeline = |&capacity| Timeline {
+            capacity,
+            held: Vec::new(),
+            safe: vec![ALWAYS],
+            zone: None,
+            places: Vec::new(),
+        };
+        let mut timelines: Vec<Timeline> = model.capacity.iter().map(timeline).collect();
+        for (place, zone) in
+            model.zones.iter().enumerate().filter_map(|(place, zone)| Some((place, (*zone)?)))
+        {
+            timelines[place].zone = Some(zone);
+            timelines[zone].places.push(place);
+        }
         let mut reservations = Reservations { timelines, scratch: Vec::new(), work };
         for robot in 0..model.robots.len() {
             let start = model.start(robot);
-            reservations.add(robot, &[Hold::new(start.place, 0, start.time)]);
+            reservations.add(robot, &holds(model, &State { time: 0, ..start }, &[], start.time));
         }
         reservations
     }
@@ -115,9 +134,25 @@ impl<'w> Reservations<'w> {
             let timeline = &mut self.timelines[hold.resource];
             if timeline.capacity != UNLIMITED && hold.during.from < hold.during.until {
                 change(&mut timeline.held, hold.during);
-                timeline.update(&mut self.scratch);
-                self.work.spend(1 + timeline.held.len() / 16);
+                self.update(hold.resource);
             }
+        }
+    }
+
+    fn update(&mut self, resource: usize) {
+        let timeline = &mut self.timelines[resource];
+        timeline.update(&mut self.scratch);
+        self.work.spend(1 + timeline.held.len() / 16);
+        if let Some(zone) = timeline.zone {
+            let pairs = self
+                .safe(resource)
+                .iter()
+                .flat_map(|own| self.safe(zone).iter().map(move |other| (own, other)));
+            let both = pairs.map(|(a, b)| Interval { from: a.from.max(b.from), until: a.until.min(b.until) });
+            self.timelines[resource].safe = both.filter(|both| both.from < both.until).collect();
+        }
+        for at in 0..self.timelines[resource].places.len() {
+            self.update(self.timelines[resource].places[at]);
         }
     }
 

@@ -23,11 +23,14 @@ pub(crate) fn schedule<'m>(
     sequence: impl Iterator<Item = (usize, &'m Link)>,
 ) -> Option<Vec<Route<'m>>> {
     let robots = model.robots.len();
-    // For each place and lane: since when each of its vacant slots has been vacant.
+    // For each place, lane and zone: since when each of its vacant slots has been vacant.
     let slots = |&capacity: &u32| (capacity != UNLIMITED).then(|| vec![Reverse(0); capacity as usize].into());
     let mut vacant: Vec<Option<BinaryHeap<Reverse<Time>>>> = model.capacity.iter().map(slots).collect();
     for robot in 0..robots {
-        vacant[model.start(robot).place].as_mut().map(BinaryHeap::pop);
+        let place = model.start(robot).place;
+        for resource in model.zones[place].into_iter().chain([place]) {
+            vacant[resource].as_mut().map(BinaryHeap::pop);
+        }
     }
     let mut routes: Vec<Route> = vec![Vec::new(); robots];
     let mut stop_ends: Vec<Vec<Time>> = vec![Vec::new(); robots];
@@ -35,7 +38,8 @@ pub(crate) fn schedule<'m>(
         let mut action =
             Action { link, start: routes[robot].last().map_or(model.start(robot).time, Action::end) };
         let moves = link.to != link.from;
-        for resource in moves.then_some(link.to).into_iter().chain(link.lane) {
+        let (left, entered) = model.crossing(link);
+        for resource in moves.then_some(link.to).into_iter().chain(link.lane).chain(entered) {
             if let Some(slots) = &mut vacant[resource] {
                 action.start = action.start.max(slots.pop()?.0);
             }
@@ -51,8 +55,9 @@ pub(crate) fn schedule<'m>(
         if action.end() >= FOREVER {
             return None;
         }
-        let origin = moves.then_some((link.from, action.start + link.vacates));
-        for (resource, time) in origin.into_iter().chain(link.lane.map(|lane| (lane, action.end()))) {
+        let origin = moves.then_some(link.from).into_iter().chain(left);
+        let origin = origin.map(|resource| (resource, action.start + link.vacates));
+        for (resource, time) in origin.chain(link.lane.map(|lane| (lane, action.end()))) {
             if let Some(slots) = &mut vacant[resource] {
                 slots.push(Reverse(time));
             }

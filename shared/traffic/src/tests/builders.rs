@@ -44,6 +44,7 @@ pub fn undirected(pairs: &[(Place, Place)], robots: Vec<Robot>) -> Problem {
         capacity: vec![1; places],
         graphs: vec![Graph { edges }],
         robots,
+        zones: Vec::new(),
         objective: Objective::Makespan,
     }
 }

@@ -8,6 +8,7 @@ use crate::{Problem, Routes, Step, Time};
 enum Resource {
     Place(u32),
     Lane(u32),
+    Zone(usize),
 }
 
 /// Panics at the first broken rule. Returns the sum of the edges' costs.
@@ -17,11 +18,14 @@ pub fn check(problem: &Problem, routes: &Routes) -> f64 {
     let mut events: Vec<(Time, i64, Resource)> = Vec::new();
     let mut stop_times: Vec<Vec<(Time, Time)>> = Vec::new();
     let mut load: BTreeMap<Resource, i64> = BTreeMap::new();
+    let zone = |place| problem.zones.iter().position(|zone| zone.places.contains(&place)).map(Resource::Zone);
     let (mut makespan, mut cost) = (0, 0.0);
     for (robot, steps) in problem.robots.iter().zip(&routes.steps) {
         let (mut place, mut free_at, mut charge) = (robot.start, robot.ready.max(0), robot.charge);
         let mut times = Vec::new();
-        *load.entry(Resource::Place(place)).or_default() += 1;
+        for resource in zone(place).into_iter().chain([Resource::Place(place)]) {
+            *load.entry(resource).or_default() += 1;
+        }
         for step in steps {
             let (start, to, duration, vacates, refill) = match *step {
                 Step::Move { from, edge, start } => {
@@ -49,6 +53,10 @@ pub fn check(problem: &Problem, routes: &Routes) -> f64 {
                 events
                     .extend([(start, 1, Resource::Place(to)), (start + vacates, -1, Resource::Place(place))]);
             }
+            if zone(to) != zone(place) {
+                events.extend(zone(to).map(|entered| (start, 1, entered)));
+                events.extend(zone(place).map(|left| (start + vacates, -1, left)));
+            }
             (place, free_at, charge) = (to, start + duration, refill.unwrap_or(charge));
             makespan = makespan.max(free_at);
         }
@@ -70,6 +78,7 @@ pub fn check(problem: &Problem, routes: &Routes) -> f64 {
         let capacity = match resource {
             Resource::Place(place) => i64::from(problem.capacity[place as usize]),
             Resource::Lane(_) => 1,
+            Resource::Zone(zone) => i64::from(problem.zones[zone].capacity),
         };
         assert!(change < 0 || *load <= capacity, "{resource:?} is overfull at {time}");
     }

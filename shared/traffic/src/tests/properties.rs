@@ -94,6 +94,18 @@ fn solvable_problems_get_valid_routes() {
     }
 }
 
+/// A zone may leave a problem without a solution, so only some are solved.
+#[test]
+fn routes_keep_to_zones() {
+    let solved = (0..100).filter(|&seed| {
+        let mut problem = solvable(seed);
+        let inside = problem.robots.iter().filter(|robot| (1..=3).contains(&robot.start)).count();
+        problem.zones.push(crate::Zone { places: vec![1, 2, 3], capacity: inside.max(2) as u32 });
+        problem.robots.len() > 2 && problem.robots.len() < 6 && solve(&problem, 20_000).is_ok()
+    });
+    assert!(solved.count() >= 10);
+}
+
 #[test]
 fn effort_never_makes_routes_worse() {
     let mut gains = 0;

@@ -1,0 +1,63 @@
+//! Several places that together hold only so many robots: an aisle, a room, a bridge.
+//!
+//! Moves into a zone take a shared fact or a unit of a counter, and moves out of it give that back.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::ast::GroundAtom;
+
+use crate::map::{Map, Place};
+
+/// A set of places with limited room.
+#[derive(Clone, Debug)]
+pub struct Zone {
+    /// Its places.
+    pub places: BTreeSet<Place>,
+    /// For how many more robots there is room now.
+    pub room: u32,
+}
+
+/// A fact or a counter, and whether a move makes it true or greater.
+pub(crate) type Change = (GroundAtom, bool);
+
+/// The moves that change something which may count the robots in a zone.
+#[derive(Default)]
+pub(crate) struct Borders {
+    /// The origin and target of each.
+    moves: BTreeMap<Change, BTreeSet<(Place, Place)>>,
+    /// How often a change is possible from now on, if it has a limit.
+    limits: BTreeMap<Change, u32>,
+}
+
+impl Borders {
+    pub fn add(&mut self, way: (Place, Place), change: Change, limit: Option<u32>) {
+        self.limits.extend(limit.map(|limit| (change.clone(), limit)));
+        self.moves.entry(change).or_default().insert(way);
+    }
+
+    /// The zones of a map. Of two that overlap, the smaller one counts.
+    pub fn zones(&self, map: &Map) -> Vec<Zone> {
+        let mut leaving = vec![Vec::new(); if self.limits.is_empty() { 0 } else { map.places.len() }];
+        let edges = map.graphs.iter().flat_map(|graph| &graph.edges).filter(|_| !self.limits.is_empty());
+        edges.for_each(|edge| leaving[edge.from].push(edge.to));
+        let zone = |(change, &room): (&Change, &u32)| {
+            let (entries, exits) = (&self.moves[change], self.moves.get(&(change.0.clone(), !change.1))?);
+            let (mut places, mut open) = (BTreeSet::new(), Vec::from_iter(entries.iter().map(|way| way.1)));
+            while let Some(place) = open.pop() {
+                if places.insert(place) {
+                    open.extend(leaving[place].iter().filter(|&&to| !exits.contains(&(place, to))));
+                }
+            }
+            entries.iter().all(|(from, _)| !places.contains(from)).then_some(Zone { places, room })
+        };
+        let mut zones: Vec<Zone> = self.limits.iter().filter_map(zone).collect();
+        zones.sort_by_key(|zone| zone.places.len());
+        let mut taken = BTreeSet::new();
+        zones.retain(|zone| {
+            let is_apart = zone.places.is_disjoint(&taken);
+            taken.extend(zone.places.iter().filter(|_| is_apart));
+            is_apart
+        });
+        zones
+    }
+}
