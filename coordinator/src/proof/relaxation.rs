@@ -3,29 +3,69 @@
 //! The task is relaxed: deletes, changing numbers and time are ignored, and a negative condition counts as true unless
 //! it is static. Robots that look alike are merged into one, and so are objects that the goal has nothing to do with.
 //! Every plan maps to a plan of the relaxed task, so what is unreachable there is unreachable.
+//!
+//! A lost robot may block a way. For that, a second relaxation keeps the map and negative conditions on single objects.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_bidding::schema::{conjuncts, effects, functions, named_objects, objects_in, tests};
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
+use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Init, Signature, Term, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_planner::{GroundLimits, ground, hmax_unit};
 
 use crate::plan::focus::{Focus, problem};
-use crate::plan::model::Model;
+use crate::plan::model::{Model, fillers};
 
 /// The largest relaxed task that is grounded, in instances of actions and effects.
 const INSTANCES: usize = 1_000_000;
+const INSTANCES_WITH_MAP: usize = 200_000;
+
+/// What the relaxed task keeps.
+#[derive(Clone, Copy, PartialEq)]
+enum Detail {
+    Goal,
+    Map,
+}
 
 /// True proves that no plan in which only the `acting` members act reaches the goal. False proves nothing.
 pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, acting: &[usize]) -> bool {
-    let relax = Relax(model);
+    let has_no_plan = |detail| has_no_relaxed_plan(model, focus, goal, acting, detail);
+    has_no_plan(Detail::Goal)
+        || conjuncts(goal).iter().any(|c| stays(model, c, acting))
+        || model.has_absent && has_no_plan(Detail::Map)
+}
+
+fn has_no_relaxed_plan(
+    model: &Model,
+    focus: &Focus,
+    goal: &Condition,
+    acting: &[usize],
+    detail: Detail,
+) -> bool {
     let (mut domain, skills) = model.team.joint(acting);
+    let is_complemented = |predicate: &&Signature| {
+        detail == Detail::Map
+            && predicate.params.len() == 1
+            && model.changing.contains(&predicate.name)
+            && !model.derived.contains(&predicate.name)
+            && model.timing.literals.iter().all(|literal| literal.atom.predicate != predicate.name)
+    };
+    let complemented: Vec<Signature> = domain.predicates.iter().filter(is_complemented).cloned().collect();
+    let relax = Relax { model, complemented: complemented.iter().map(|own| own.name.clone()).collect() };
     domain.actions = domain.actions.iter().flat_map(|action| relax.action(action)).collect();
     domain.axioms.iter_mut().for_each(|axiom| axiom.body = relax.condition(&axiom.body, true));
     let mut problem = problem(model, &model.start, &relax.condition(goal, true), &BTreeSet::new());
     problem.init.extend(skills.into_iter().map(Init::Fact));
+    for predicate in complemented {
+        let any = TypedName::new("x", "object");
+        let objects = fillers(&model.interpreter, &any).into_iter();
+        let lacking = objects
+            .filter(|it| !model.start.facts.contains(&GroundAtom::new(predicate.name.clone(), [it.clone()])));
+        let name = complement(&predicate.name);
+        problem.init.extend(lacking.map(|object| Init::Fact(GroundAtom::new(name.clone(), [object]))));
+        domain.predicates.push(Signature { name, params: vec![any], private_to: None });
+    }
     // Only objects are merged that agree in all that the relaxed task tests exactly.
     let mut compared = BTreeSet::new();
     let conditions =
@@ -59,7 +99,11 @@ pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, act
     }
     let objects = named_objects(goal);
     let named = &objects_in(&domain) | &objects;
-    let unrelated = focus.unrelated(model, &model.start, &objects, &[]);
+    let mut unrelated = focus.unrelated(model, &model.start, &objects, &[]);
+    if detail == Detail::Map {
+        let links = model.statics.facts.iter().filter(|fact| fact.args.len() > 1);
+        unrelated = &unrelated - &links.flat_map(|fact| &fact.args).collect();
+    }
     let (mut first, mut merged) = (BTreeMap::new(), BTreeMap::new());
     for name in problem.objects.iter().map(|object| &object.name).filter(|name| !named.contains(*name)) {
         if unrelated.contains(name) || model.member(name).is_some() {
@@ -70,9 +114,14 @@ pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, act
     for Init::Fact(atom) | Init::Value(atom, _) in &mut problem.init {
         atom.args.iter_mut().for_each(|arg| *arg = merged.get(arg).unwrap_or(arg).clone());
     }
-    let task = ground(&domain, &problem, &GroundLimits { instances: INSTANCES, ..GroundLimits::default() });
+    let instances = if detail == Detail::Map { INSTANCES_WITH_MAP } else { INSTANCES };
+    let task = ground(&domain, &problem, &GroundLimits { instances, ..GroundLimits::default() });
     task.is_ok_and(|task| hmax_unit(&task).is_none())
-        || conjuncts(goal).iter().any(|c| stays(model, c, acting))
+}
+
+/// The predicate that says that another's fact does not hold.
+fn complement(predicate: &Name) -> Name {
+    Name::new(format!("not {predicate}"))
 }
 
 /// Whether the condition asks that a fact ceases to hold which nothing deletes.
@@ -88,7 +137,11 @@ fn stays(model: &Model, condition: &Condition, acting: &[usize]) -> bool {
         && !all.any(|effect| matches!(effect, Effect::Delete(deleted) if deleted.predicate == atom.predicate))
 }
 
-struct Relax<'a>(&'a Model);
+struct Relax<'a> {
+    model: &'a Model,
+    /// The predicates that have a [`complement`].
+    complemented: BTreeSet<Name>,
+}
 
 impl Relax<'_> {
     /// A durative action becomes its start and its end: others may use what holds only while it runs.
@@ -101,7 +154,8 @@ impl Relax<'_> {
             effect: self.effect(effect),
             duration: None,
         };
-        let Some(durative) = self.0.timing.durative.iter().find(|durative| durative.name == flat.name) else {
+        let Some(durative) = self.model.timing.durative.iter().find(|durative| durative.name == flat.name)
+        else {
             return vec![relaxed(flat.name.clone(), &flat.precondition, &flat.effect)];
         };
         // `Team::joint` has put the skill first.
@@ -128,6 +182,9 @@ impl Relax<'_> {
                 Effect::When(self.condition(condition, true), Box::new(self.effect(inner)))
             }
             Effect::Add(_) => effect.clone(),
+            Effect::Delete(atom) if self.complemented.contains(&atom.predicate) => {
+                Effect::Add(Atom { predicate: complement(&atom.predicate), args: atom.args.clone() })
+            }
             Effect::Delete(_) | Effect::Assign(..) => Effect::And(Vec::new()),
         }
     }
@@ -136,7 +193,9 @@ impl Relax<'_> {
     fn condition(&self, condition: &Condition, holds: bool) -> Condition {
         use Condition as C;
         let is_exact = |symbol: &Name, args: &[Term]| {
-            args.len() <= 1 && !self.0.changing.contains(symbol) && !symbol.as_str().starts_with(['?', '#'])
+            args.len() <= 1
+                && !self.model.changing.contains(symbol)
+                && !symbol.as_str().starts_with(['?', '#'])
         };
         let kept = match condition {
             C::And(parts) | C::Or(parts) => {
@@ -151,6 +210,9 @@ impl Relax<'_> {
             C::Not(inner) => return self.condition(inner, !holds),
             C::Imply(left, right) => {
                 return self.condition(&C::Or(vec![C::Not(left.clone()), C::clone(right)]), holds);
+            }
+            C::Atom(atom) if !holds && self.complemented.contains(&atom.predicate) => {
+                return C::Atom(Atom { predicate: complement(&atom.predicate), args: atom.args.clone() });
             }
             C::Atom(atom) => holds || is_exact(&atom.predicate, &atom.args),
             C::Equal(left, right) => {

@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::bans::restrict;
+use lamma_coordinator::auction::reach::Reachability;
+use lamma_coordinator::bans::{Ban, restrict};
 use lamma_coordinator::{Team, Understanding, house};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
@@ -67,6 +68,7 @@ pub struct Remaining {
     sufficient: Option<Vec<Deadline>>,
     /// The same, such that every plan which is in time keeps them.
     necessary: Vec<Deadline>,
+    survivors: Survivors,
 }
 
 /// A task for the planner.
@@ -74,6 +76,23 @@ struct Task {
     domain: Domain,
     problem: Problem,
     timing: Timing,
+}
+
+/// The task as the relaxation for large teams takes it.
+struct Survivors {
+    team: Arc<Team>,
+    timing: Timing,
+    members: Vec<usize>,
+    bans: Vec<Ban>,
+    goal: Condition,
+}
+
+impl Survivors {
+    fn cannot_reach(&self, goal: &Condition, from: &Snapshot) -> bool {
+        let Survivors { team, timing, members, bans, .. } = self;
+        let relaxed = Reachability::new(team.clone(), timing, from.state.clone(), members, bans);
+        relaxed.is_ok_and(|relaxed| relaxed.is_unreachable(goal, members))
+    }
 }
 
 fn reached(milestone: usize) -> Atom {
@@ -103,6 +122,13 @@ impl Remaining {
         };
         let is_gone = |name: &Name| situation.gone.iter().any(|gone| *name == gone.as_str());
         let left: Vec<usize> = (0..team.members.len()).filter(|m| !is_gone(&team.members[*m].name)).collect();
+        let survivors = Survivors {
+            team: Arc::new(team.clone()),
+            timing: timing.clone(),
+            members: left.clone(),
+            bans: mission.bans.clone(),
+            goal: mission.goal.joint(),
+        };
         // Packed, the durative actions get the conditions that are added below.
         let (mut packed, mut literals) = (Domain::clone(&team.domain), Vec::new());
         timing.pack(&mut packed, &mut literals);
@@ -186,12 +212,21 @@ impl Remaining {
         } else {
             (deadlines.is_empty().then(Vec::new), Vec::new())
         };
-        Ok(Remaining { domain, timing, problem, snapshot: snapshot.clone(), sufficient, necessary })
+        Ok(Remaining {
+            domain,
+            timing,
+            problem,
+            snapshot: snapshot.clone(),
+            sufficient,
+            necessary,
+            survivors,
+        })
     }
 
     /// Whether the whole mission can be completed.
     pub fn whole(&self) -> Answer {
-        let (goal, untimed) = (&self.problem.goal, self.answer(&self.problem.goal));
+        let goal = &self.problem.goal;
+        let untimed = self.or_relaxed(self.answer(goal), &self.survivors.goal);
         if matches!(untimed, Answer::Impossible(_)) || self.sufficient.as_ref().is_some_and(Vec::is_empty) {
             return untimed;
         }
@@ -207,7 +242,22 @@ impl Remaining {
 
     /// Whether the condition can hold after these milestones.
     pub fn part(&self, condition: &Condition, milestones: &[usize]) -> Answer {
-        self.answer(&with_milestones(condition, milestones.iter().copied()))
+        self.or_relaxed(self.answer(&with_milestones(condition, milestones.iter().copied())), condition)
+    }
+
+    /// A team that is too large to be grounded may still be shown not to reach a goal.
+    fn or_relaxed(&self, answer: Answer, goal: &Condition) -> Answer {
+        let cannot_reach = |from: &Snapshot| self.survivors.cannot_reach(goal, from);
+        match answer {
+            Answer::Open(_)
+                if cannot_reach(&self.snapshot)
+                    && (self.timing.literals.is_empty()
+                        || cannot_reach(&self.snapshot.without_waiting())) =>
+            {
+                Answer::Impossible("not even the relaxed task has a plan".into())
+            }
+            answer => answer,
+        }
     }
 
     fn answer(&self, goal: &Condition) -> Answer {
