@@ -14,13 +14,9 @@ impl Arbiter {
     /// Whether all has happened that the begin of this step waits for beyond its gates.
     pub(super) fn may_begin(&self, request: &Request, slot: Slot) -> bool {
         let waits = request.act.waits();
-        // Nothing holds a real step once it runs, so one that must end after a literal keeps its planned time.
-        let ends_after_literal = waits
-            .end
-            .iter()
-            .any(|&awaited| matches!(awaited, Awaited::Literal(_)) && !self.has_happened(awaited));
+        // Nothing holds a real step once it runs, so one whose end must follow something keeps its planned time.
         waits.begin.iter().all(|&awaited| self.has_happened(awaited))
-            && !(ends_after_literal && self.wall_time() < Some(slot.start))
+            && (waits.end.iter().all(|&awaited| self.has_happened(awaited)) || !self.is_early(slot))
     }
 
     fn has_happened(&self, awaited: Awaited) -> bool {

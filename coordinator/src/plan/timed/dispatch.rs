@@ -162,9 +162,18 @@ impl Precedence {
                 || (at, moment) == (Moment::End, Moment::Start)
                 || before < rank && other.end <= own.start
             {
-                let done = all.gates.entry(gate.agent).or_default();
-                *done = gate.done.max(*done);
+                all.follow(gate);
                 continue;
+            }
+            if before > rank {
+                // It cannot end before the other begins, so it does not set out while that one is held up.
+                let earlier = other.after.iter().filter_map(|after| match *after {
+                    (Moment::Start, Source::Step(earlier, _)) if earlier < rank => Some(&placed[earlier]),
+                    _ => None,
+                });
+                let ended =
+                    earlier.filter(|earlier| earlier.member != own.member && earlier.end <= own.start);
+                ended.for_each(|earlier| all.follow(earlier.gate()));
             }
             all.needs_clock |= is_continuous(own) || is_continuous(other);
             all.wait(if before < rank { Moment::Start } else { Moment::End }, Awaited::Begin(gate));
@@ -173,6 +182,11 @@ impl Precedence {
             }
         }
         all
+    }
+
+    fn follow(&mut self, gate: Gate) {
+        let done = self.gates.entry(gate.agent).or_default();
+        *done = gate.done.max(*done);
     }
 
     fn wait(&mut self, moment: Moment, awaited: Awaited) {
