@@ -3,16 +3,17 @@
 use std::sync::Arc;
 
 use lamma_coordinator::{
-    AllocationRule, Coordinator, CoordinatorConfig, GoalGroup, GoalItem, Member, Method, Mission, Patience,
-    ScoreGoal, Subgoal, Team, Understanding,
+    AllocationRule, Coordinator, CoordinatorConfig, GoalGroup, GoalItem, Member, Method, Mission, Options,
+    Patience, ScoreGoal, Subgoal, Team, Understanding,
 };
 use lamma_pddl::ast::{Condition, Domain, Effect, Init, TypedName};
-use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_ground_atom};
+use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_ground_atom, parse_problem};
 use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
 use lamma_planner::{GroundAct, MakespanLimits};
 use lamma_protocol::{AgentId, Tick};
 use lamma_robot::{Robot, RobotConfig};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
+use lamma_world::internal::traffic_texts;
 
 use crate::bugs::Bug;
 
@@ -25,6 +26,10 @@ pub struct Scenario {
     pub team: Arc<Team>,
     world: Domain,
     init: Vec<Init>,
+    /// What happens to a lost robot.
+    pub(crate) on_lost: Name,
+    /// Whether the coordinator searches for shorter plans.
+    improves: bool,
     understanding: Understanding,
     interpreter: Interpreter,
     goal: GroundCondition,
@@ -41,13 +46,32 @@ fn own_facts(robots: &[(&str, &[&str])], places: &[&str]) -> Vec<String> {
 }
 
 impl Scenario {
-    /// All of them: two worlds, with two to eight robots. A seed draws one.
+    /// All of them: three worlds, with two to eight robots. A seed draws one.
     pub fn all() -> Vec<Scenario> {
         let workshops = [2, 3, 5, 8].map(Scenario::workshop);
         [Scenario::hand_over(), Scenario::chain(), Scenario::cupboard(6)]
             .into_iter()
             .chain(workshops)
+            .chain([Scenario::traffic()])
             .collect()
+    }
+
+    /// The shipped world with exclusive cells: five robots and two totes between shelves.
+    fn traffic() -> Self {
+        let (domain, problem) = traffic_texts(5, 2, 0);
+        let problem = parse_problem(&Source::new("traffic", problem)).expect("the problem parses").value;
+        let typed = problem.objects.iter().map(|object| (object.name.as_str(), object.types[0].as_str()));
+        let (robots, objects): (Vec<_>, Vec<_>) = typed.partition(|(_, kind)| *kind == "robot");
+        let robots = Vec::from_iter(robots.iter().map(|(name, _)| (*name, &["drive", "load", "unload"][..])));
+        let goals = Vec::from_iter(problem.goal.conjuncts().iter().map(ToString::to_string));
+        let subgoals = Vec::from_iter(goals.iter().map(|goal| (goal.as_str(), goal.as_str(), Vec::new())));
+        Scenario {
+            init: problem.init.clone(),
+            on_lost: Name::new("clear-away"),
+            // On a map that would take ten times as long as the rest of a run.
+            improves: false,
+            ..Scenario::build(domain, &robots, &objects, &[], &subgoals, "(or)")
+        }
     }
 
     /// Carts and painters take turns in the roster. Two parts are painted in the booth and brought to the dock, and then
@@ -223,7 +247,17 @@ impl Scenario {
         let interpreter = Interpreter::new(&world, &objects).expect("the domain makes sense");
         let ground = |condition: &Condition| interpreter.ground_condition(condition).expect("it makes sense");
         let (goal, forbidden) = (ground(&understanding.goal.joint()), ground(&condition(forbidden)));
-        Scenario { team, world, init, understanding, interpreter, goal, forbidden }
+        Scenario {
+            team,
+            world,
+            init,
+            on_lost: Name::new("Lost"),
+            improves: true,
+            understanding,
+            interpreter,
+            goal,
+            forbidden,
+        }
     }
 
     pub(crate) fn robot(&self, index: usize) -> Robot {
@@ -262,7 +296,7 @@ impl Scenario {
             objects: self.team.objects.clone(),
             init: self.init.clone(),
             agents: agents.collect(),
-            on_lost: (bug != Some(Bug::LostHandsHold)).then(|| Name::new("Lost")),
+            on_lost: (bug != Some(Bug::LostHandsHold)).then(|| self.on_lost.clone()),
             step_ms: 0,
             events: Vec::new(),
             travel: None,
@@ -271,8 +305,11 @@ impl Scenario {
 
     /// The coordinator that has kept these records.
     pub(crate) fn coordinator(&self, bug: Option<Bug>, records: &[String], now: Tick) -> Coordinator {
+        let mut options = Options::default();
+        options.improve = self.improves;
         Coordinator::resume(self.config(bug), records.iter().map(String::as_str), now)
             .expect("the team makes sense")
+            .with_options(options)
     }
 
     /// A coordinator that keeps no journal of its own.
@@ -319,10 +356,14 @@ impl Scenario {
     }
 
     /// Whether the team without these could reach the goal from the start: then "infeasible" is a lie. Judged by what the
-    /// skills allow, not by a planner: each skill that is needed must be left.
-    pub(crate) fn is_feasible_without(&self, lost: &[AgentId]) -> bool {
+    /// skills allow, not by a planner: each skill that is needed must be left. A robot that was cleared away, and is in no
+    /// fact with a place any more, is of no use when it returns.
+    pub(crate) fn is_feasible_without(&self, lost: &[AgentId], state: &WorldState) -> bool {
+        let is_placed = |member: &&Member| {
+            state.facts.iter().any(|fact| fact.args.len() == 2 && fact.args[0] == member.name)
+        };
         let left = (0..).map(AgentId).zip(&self.team.members).filter(|(agent, _)| !lost.contains(agent));
-        let left: Vec<&Member> = left.map(|(_, member)| member).collect();
+        let left: Vec<&Member> = left.map(|(_, member)| member).filter(is_placed).collect();
         self.team.domain.actions.iter().all(|action| left.iter().any(|member| member.can(&action.name)))
     }
 }

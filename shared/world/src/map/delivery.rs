@@ -34,12 +34,17 @@ impl Deliveries {
                 format!("a map of {places} places takes 1 to {most} robots and up to {MAX_JOBS} goals");
             return Err(WorldError::invalid(folder, message));
         }
+        let (settings, (domain, problem)) = (settings(map), self.texts(map));
+        write_new(folder, &[("world.toml", &settings), ("domain.pddl", domain), ("problem.pddl", &problem)])
+    }
+
+    /// The domain and the problem.
+    pub(crate) fn texts(self, map: &Map) -> (&'static str, String) {
         let domain = match map.travel {
             Travel::OneStep => STEP_DOMAIN,
             Travel::Length => TIMED_DOMAIN,
         };
-        let (settings, problem) = (settings(map), self.problem(map));
-        write_new(folder, &[("world.toml", &settings), ("domain.pddl", domain), ("problem.pddl", &problem)])
+        (domain, self.problem(map))
     }
 
     fn problem(self, map: &Map) -> String {

@@ -251,7 +251,7 @@ impl<'a> Checker<'a> {
                 self.must(reached, "TRUTHFUL", || "success is claimed and the goal does not hold".into());
             }
             OutcomeKind::Infeasible => {
-                let feasible = self.scenario.is_feasible_without(&lost);
+                let feasible = self.scenario.is_feasible_without(&lost, self.world.state());
                 self.must(!feasible, "TRUTHFUL", || format!("called infeasible without {lost:?}: {reason}"));
             }
             OutcomeKind::GaveUp => self.violated("ENDS", format!("given up: {reason}")),

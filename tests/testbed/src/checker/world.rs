@@ -47,7 +47,7 @@ impl<'a> World<'a> {
         for agent in self.lost.difference(&before) {
             let name = self.scenario.team.members[agent.index()].name.clone();
             self.scenario
-                .apply(&mut self.state, &GroundAct::new("Lost", [name]))
+                .apply(&mut self.state, &GroundAct::new(self.scenario.on_lost.clone(), [name]))
                 .map_err(|e| ("PRE-HOLDS", e))?;
         }
         self.epoch = epoch;
@@ -85,8 +85,11 @@ impl<'a> World<'a> {
         let (mut things, mut hands) = (BTreeSet::new(), BTreeSet::new());
         for fact in &self.state.facts {
             let (thing, hand) = match (fact.predicate.as_str(), &fact.args[..]) {
-                ("in", [thing, _]) => (Some(thing), None),
-                ("holding", [hand, thing]) => (Some(thing), Some(hand)),
+                ("in" | "tote-at", [thing, _]) => (Some(thing), None),
+                // A cell holds one robot as a hand holds one thing.
+                ("holding" | "carries", [hand, thing]) | ("robot-at", [thing, hand]) => {
+                    (Some(thing), Some(hand))
+                }
                 _ => (None, None),
             };
             if thing.is_some_and(|thing| !things.insert(thing))
