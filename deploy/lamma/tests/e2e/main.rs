@@ -42,6 +42,7 @@ mod temporal;
 mod timed_property;
 mod timed_teams;
 mod tools;
+mod traffic;
 mod verdicts;
 mod watching;
 mod world_faults;
