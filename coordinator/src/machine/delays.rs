@@ -1,7 +1,7 @@
 //! Slow and hanging robots in traffic: when the team plans anew to let others pass, and what that plan allows for.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_protocol::internal::{OperatorInput, Pace, StepId};
 use lamma_protocol::record::Entry;
@@ -23,30 +23,56 @@ const SLOWEST: f64 = 64.0;
 const LONG_STEPS: f64 = 5.0;
 const LONG_SHARE: f64 = 0.1;
 
+/// The multiples of their durations that a robot's steps take.
+#[derive(Clone, Copy)]
+struct Paces {
+    /// From now on.
+    expected: f64,
+    /// In the last plan.
+    allowed: f64,
+}
+
+impl Paces {
+    fn has_slowed(self) -> bool {
+        self.expected >= SLOWER * self.allowed
+    }
+}
+
 impl Coordinator {
     fn repairs_delays(&self) -> bool {
         self.mission.allowance.has_traffic
             && matches!(self.options.recovery, Recovery::Repair | Recovery::Replan)
     }
 
-    /// The multiple of their durations that a robot's next steps are expected to take.
-    fn pace(&self, agent: AgentId) -> f64 {
+    /// The paces of all members. Where three quarters of the robots that have moved are slow, and more than one, the
+    /// others are expected to be so too: a new plan would gain nothing.
+    fn paces(&self) -> Vec<Paces> {
         let status = self.fleet.view.status();
-        let is_known =
-            |pace: &&Pace| pace.agent == agent && status.paused_at.is_none_or(|now| pace.known_at <= now);
-        let pace =
-            status.paces.iter().rfind(is_known).map_or(self.fleet.tempo.pace(agent), |pace| pace.factor);
-        if pace < SLOWER { 1.0 } else { pace.min(SLOWEST) }
-    }
-
-    /// The pace that the last plan was made for.
-    fn allowed_pace(&self, agent: AgentId) -> f64 {
-        let own = self.mission.allowance.paces.iter().find(|(member, _)| *member == agent.index());
-        own.map_or(1.0, |(_, pace)| *pace)
-    }
-
-    fn has_slowed(&self, agent: AgentId) -> bool {
-        self.pace(agent) >= SLOWER * self.allowed_pace(agent)
+        let measured = |agent: AgentId, by: Option<Time>| {
+            let is_known = |pace: &&Pace| pace.agent == agent && by.is_none_or(|now| pace.known_at <= now);
+            let last = status.paces.iter().rfind(is_known);
+            let pace = last.map_or(self.fleet.tempo.pace(agent), |pace| pace.factor);
+            if pace < SLOWER { 1.0 } else { pace.min(SLOWEST) }
+        };
+        let earlier = BTreeSet::from_iter(self.mission.history.iter().map(|step| step.robot.as_str()));
+        let has_moved = |&agent: &AgentId| {
+            self.fleet.view.progress(agent) > StepIndex(0)
+                || self.fleet.standing
+                || measured(agent, None) > 1.0
+                || earlier.contains(self.name_of(agent).as_str())
+        };
+        let mut all =
+            Vec::from_iter(self.fleet.roster.alive().filter(has_moved).map(|agent| measured(agent, None)));
+        all.sort_by(f64::total_cmp);
+        let common = if all.len() > 1 { all[all.len() / 4] } else { 1.0 };
+        let paces = |member: usize| {
+            let allowed = self.mission.allowance.paces.iter().find(|(other, _)| *other == member);
+            Paces {
+                expected: measured(AgentId(member as u16), status.paused_at).max(common),
+                allowed: allowed.map_or(common, |(_, pace)| pace.max(common)),
+            }
+        };
+        (0..self.outbox.directives.agents()).map(paces).collect()
     }
 
     /// The delays for the plan that is being made.
@@ -57,10 +83,12 @@ impl Coordinator {
         }
         let outlasting: Vec<AgentId> = self.fleet.tempo.outlasting(self.now).map(|late| late.agent).collect();
         let mut overdue = self.fleet.tempo.allow_for_overdue(self.now);
+        let paces = self.paces();
         for agent in self.fleet.roster.alive() {
-            let (pace, overdue) = (self.pace(agent), overdue.remove(&agent));
+            let Some(&own) = paces.get(agent.index()) else { continue };
+            let (pace, overdue) = (own.expected, overdue.remove(&agent));
             if pace > 1.0 || overdue.is_some() {
-                let is_new = self.has_slowed(agent) || outlasting.contains(&agent);
+                let is_new = own.has_slowed() || outlasting.contains(&agent);
                 delays.insert(agent.index(), Delay { pace, overdue, is_new });
             }
         }
@@ -97,19 +125,16 @@ impl Coordinator {
     /// The robots that have become slow, if that makes any robot finish much later. A new plan must gain more than it
     /// costs to wait for the steps that are running.
     fn slow(&self, Following { plan, told, .. }: &Following) -> Option<String> {
-        let slowed: Vec<AgentId> =
-            self.fleet.roster.alive().filter(|&agent| self.has_slowed(agent)).collect();
+        let (paces, status) = (self.paces(), self.fleet.view.status());
+        let has_slowed = |agent: &AgentId| paces.get(agent.index()).is_some_and(|own| own.has_slowed());
+        let slowed: Vec<AgentId> = self.fleet.roster.alive().filter(has_slowed).collect();
         let first = *slowed.first()?;
-        let status = self.fleet.view.status();
-        let timeline =
-            |pace: fn(&Self, AgentId) -> f64| {
-                let paces: Vec<f64> =
-                    (0..told.len() as u16).map(|agent| pace(self, AgentId(agent))).collect();
-                retimed(plan, |step @ (agent, index)| {
-                    if index < told[agent.index()] { self.pace_of(step) } else { paces[agent.index()] }
-                })
-            };
-        let (expected, projected) = (timeline(Self::allowed_pace), timeline(Self::pace));
+        let timeline = |pace: fn(Paces) -> f64| {
+            retimed(plan, |step @ (agent, index)| {
+                if index < told[agent.index()] { self.pace_of(step) } else { pace(paces[agent.index()]) }
+            })
+        };
+        let (expected, projected) = (timeline(|own| own.allowed), timeline(|own| own.expected));
         let end = |step: &TimedStep| step.start + step.duration;
         let is_last = |step: &TimedStep| step.index.next() == StepIndex(plan.steps[step.member].len() as u32);
         let lasts = projected.iter().zip(&expected).filter(|(step, _)| is_last(step));
@@ -126,7 +151,11 @@ impl Coordinator {
                 0 => String::new(),
                 more => format!(", and {more} more are slow"),
             };
-            format!("{} takes {} times as long as planned{others}", self.name_of(first), self.pace(first))
+            format!(
+                "{} takes {} times as long as planned{others}",
+                self.name_of(first),
+                paces[first.index()].expected
+            )
         })
     }
 

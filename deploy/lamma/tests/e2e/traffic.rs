@@ -73,7 +73,7 @@ fn grid(test: &str, encoding: Encoding, [width, height]: [i32; 2], trips: &[[(i3
         "problem.pddl",
         &format!(
             "(define (problem p) (:domain floor) (:objects {objects} none one - level)
-              (:init {facts} (above one none) (hub c2-2)) (:goal (and {goal})))"
+              (:init {facts} (above one none) (hub c2-0)) (:goal (and {goal})))"
         ),
     );
     folder
@@ -149,7 +149,7 @@ fn robots_pass_a_slow_one_and_the_result_has_the_real_times() {
     for example in ["traffic", "hospital"] {
         let folder = shipped(&format!("pass-{example}"), example, 6, 6);
         let [waiting, passing] = ["retry", "repair"].map(|policy| {
-            let options = ["--bus", "inproc", "--fault", "slow 50% at time 0 by 5", "--recovery", policy];
+            let options = ["--bus", "inproc", "--fault", "slow r1 at time 0 by 5", "--recovery", policy];
             let (code, result) = in_world(&folder, "run", &options);
             assert_eq!(code, 0, "{result}");
             let times = |steps: &[Value], end: fn(&Value) -> f64| {
