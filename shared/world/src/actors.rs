@@ -6,6 +6,7 @@ use lamma_pddl::ast::{Action, Condition, Init, Term, TypedName};
 use lamma_pddl::multi_agent::{TeamAgent, variant_name};
 use lamma_pddl::{DurativeAction, Name};
 
+use crate::agent_types::changed;
 use crate::files::DomainFile;
 use crate::hierarchy::Hierarchy;
 
@@ -16,6 +17,8 @@ pub(crate) struct Roster<'a> {
     robots: Vec<&'a TypedName>,
     /// The types of everything else.
     other_types: BTreeSet<&'a [Name]>,
+    /// The static predicates of one argument that hold of robots only, such as `forklift` in untyped PDDL.
+    robot_kinds: Vec<Name>,
 }
 
 /// An action of the team, with its parameters as the user wrote them.
@@ -46,7 +49,9 @@ impl<'a> Roster<'a> {
             objects.iter().filter(|o| seen.insert(&o.name)).partition(|o| {
                 named.contains(&o.name) || !agent_types.is_empty() && hierarchy.fits(&o.types, agent_types)
             });
-        Roster { hierarchy, agent_types, robots, other_types: others.iter().map(|o| &o.types[..]).collect() }
+        let robot_kinds = robot_kinds(&robots, init, files);
+        let other_types = others.iter().map(|o| &o.types[..]).collect();
+        Roster { hierarchy, agent_types, robots, other_types, robot_kinds }
     }
 
     /// All actions, and the robots that have any. `on_lost` is nobody's if its only parameter is the robot.
@@ -120,26 +125,41 @@ impl<'a> Roster<'a> {
             let fits = |types: &[Name]| self.hierarchy.fits(types, &param.types);
             let only_robots =
                 self.robots.iter().any(|r| fits(&r.types)) && !self.other_types.iter().any(|t| fits(t));
-            only_robots || self.demands_robot(&action.precondition, &param.name)
+            only_robots || demands(action, param, self.agent_types)
         });
         robots.clone().find(|&at| owner_fills(at)).or_else(|| robots.next()).or_else(|| {
             // Of a robot type that has no objects: nobody's.
             let typed = |param: &TypedName| {
                 self.agent_types.iter().any(|t| self.hierarchy.above(&param.types).contains(t))
             };
-            action.params.iter().position(typed)
+            let guarded = |param: &TypedName| demands(action, param, &self.robot_kinds);
+            action.params.iter().position(typed).or_else(|| action.params.iter().position(guarded))
         })
     }
+}
 
-    fn demands_robot(&self, condition: &Condition, variable: &Name) -> bool {
-        match condition {
-            Condition::And(parts) => parts.iter().any(|part| self.demands_robot(part, variable)),
-            Condition::Atom(atom) => {
-                self.agent_types.contains(&atom.predicate) && atom.args == [Term::Variable(variable.clone())]
-            }
-            _ => false,
+/// Whether an action's precondition demands one of these predicates of a parameter.
+fn demands(action: &Action, param: &TypedName, predicates: &[Name]) -> bool {
+    action.precondition.conjuncts().into_iter().any(|condition| {
+        matches!(condition, Condition::Atom(atom)
+            if predicates.contains(&atom.predicate) && atom.args == [Term::Variable(param.name.clone())])
+    })
+}
+
+fn robot_kinds(robots: &[&TypedName], init: &[Init], files: &[DomainFile]) -> Vec<Name> {
+    let robots: BTreeSet<&Name> = robots.iter().map(|robot| &robot.name).collect();
+    let mut kinds: BTreeMap<&Name, bool> = BTreeMap::new();
+    for item in init {
+        if let Init::Fact(fact) = item
+            && let [object] = &fact.args[..]
+        {
+            *kinds.entry(&fact.predicate).or_insert(true) &= robots.contains(object);
         }
     }
+    for atom in files.iter().flat_map(|file| &file.timed.domain.actions).flat_map(changed) {
+        kinds.remove(&atom.predicate);
+    }
+    kinds.into_iter().filter(|(_, only_robots)| *only_robots).map(|(kind, _)| kind.clone()).collect()
 }
 
 impl Skill {

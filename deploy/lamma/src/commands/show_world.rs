@@ -6,7 +6,8 @@ use std::sync::Arc;
 use lamma_bidding::schema::{conjuncts, effects};
 use lamma_coordinator::Team;
 use lamma_coordinator::auction::reach::Reachability;
-use lamma_pddl::ast::{Condition, Effect};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::multi_agent::own_name;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -58,21 +59,16 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     let classes = reach.classes();
     let group = |members: &Vec<usize>| {
         let first = &team.members[members[0]];
-        let changed =
-            first.domain.actions.iter().flat_map(|a| effects(&a.effect)).filter_map(|effect| match effect {
-                Effect::Add(atom) => Some(atom.predicate.to_string()),
-                Effect::Assign(_, term, _) => Some(term.function.to_string()),
-                _ => None,
-            });
+        let own = || first.domain.actions.iter().filter(|action| is_open_to(world, action, &first.name));
+        let changed = own().flat_map(|a| effects(&a.effect)).filter_map(|effect| match effect {
+            Effect::Add(atom) => Some(atom.predicate.to_string()),
+            Effect::Assign(_, term, _) => Some(term.function.to_string()),
+            _ => None,
+        });
         let beyond = open.iter().filter(|goal| classes.len() > 1 && reach.is_unreachable(goal, members));
         Group {
             names: members.iter().map(|&member| team.members[member].name.to_string()).collect(),
-            actions: first
-                .domain
-                .actions
-                .iter()
-                .map(|a| own_name(a.name.as_str(), first.name.as_str()).into())
-                .collect(),
+            actions: own().map(|a| own_name(a.name.as_str(), first.name.as_str()).into()).collect(),
             achieves: changed.collect(),
             needs_others_for: (classes.len() * open.len() <= MOST_CHECKS).then(|| texts(beyond)),
         }
@@ -105,6 +101,28 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     table([("nobody can achieve", nobody), ("any robot may do", texts(&task.agentless))]);
     table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);
     Ok(exit::SUCCESS)
+}
+
+/// False if the action demands a fact of its actor that this robot lacks and never gets, such as `(forklift ?r)`.
+fn is_open_to(world: &World, action: &Action, robot: &Name) -> bool {
+    let domain = &world.task.domain;
+    let can_change = |predicate: &Name| {
+        let mut all = domain.actions.iter().flat_map(|action| action.effect.leaves());
+        all.any(|effect| matches!(effect, Effect::Add(atom) if atom.predicate == *predicate))
+            || domain.axioms.iter().any(|axiom| axiom.head.name == *predicate)
+            || world.timing.literals.iter().any(|literal| literal.atom.predicate == *predicate)
+    };
+    let is_actor = |term: &Term| match term {
+        Term::Variable(name) => action.params.first().is_some_and(|actor| actor.name == *name),
+        Term::Constant(name) => name == robot,
+    };
+    action.precondition.conjuncts().into_iter().all(|condition| match condition {
+        Condition::Atom(atom) if matches!(&atom.args[..], [term] if is_actor(term)) => {
+            let fact = Init::Fact(GroundAtom::new(atom.predicate.clone(), [robot.clone()]));
+            can_change(&atom.predicate) || world.task.init.contains(&fact)
+        }
+        _ => true,
+    })
 }
 
 fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
