@@ -21,8 +21,6 @@ pub struct Vocabulary {
     pub(super) abilities: BTreeMap<Name, Vec<Name>>,
     /// The current numbers, where they are known.
     pub(super) values: BTreeMap<GroundAtom, f64>,
-    /// Whether the time is 0, so that a deadline can be read.
-    pub(super) at_start: bool,
     pub(super) time_unit: Option<Duration>,
     pub(super) comments: BTreeMap<Name, String>,
     pub(super) aliases: BTreeMap<Name, Vec<String>>,
@@ -38,7 +36,7 @@ impl Vocabulary {
             robots: robots.iter().cloned().collect(),
             abilities: BTreeMap::new(),
             values: BTreeMap::new(),
-            at_start: false,
+
             time_unit: None,
             comments: BTreeMap::new(),
             aliases: BTreeMap::new(),
@@ -54,7 +52,8 @@ impl Vocabulary {
         for line in pddl.lines() {
             let (code, comment) = line.split_once(';').unwrap_or((line, ""));
             let (code, comment) = (code.to_lowercase(), comment.trim_matches([';', '-', ' ', '\t']));
-            let is_action = code.contains(":action") || code.contains(":durative-action");
+            let is_action =
+                code.split(['(', ')', ' ', '\t']).any(|word| word == ":action" || word == ":durative-action");
             in_body |= is_action || code.contains(":init");
             let name =
                 code.split(['(', ')', ' ', '\t']).find(|word| !word.is_empty() && !word.starts_with(':'));
@@ -113,11 +112,11 @@ impl Vocabulary {
         Self { values, ..self }
     }
 
-    /// For a run that starts now, at time 0, and whose unit of time may be known.
+    /// Adds the unit of time, in which deadlines are counted from the start of the job.
     #[doc(hidden)]
     #[must_use]
     pub fn at_start(self, time_unit: Option<Duration>) -> Self {
-        Self { at_start: true, time_unit, ..self }
+        Self { time_unit, ..self }
     }
 
     /// Adds the actions of each robot.

@@ -1,33 +1,42 @@
 //! Splits names and sentences into comparable words.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::LazyLock;
 
 const NUMBERS: &str = "zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen \
                        sixteen seventeen eighteen nineteen";
 const TENS: &str = "twenty thirty forty fifty sixty seventy eighty ninety hundred";
-const IRREGULAR: [(&str, &str); 21] = [
-    ("shelves", "shelf"),
-    ("knives", "knife"),
-    ("people", "person"),
-    ("taken", "take"),
-    ("brought", "bring"),
-    ("sent", "send"),
-    ("held", "hold"),
-    ("fed", "feed"),
-    ("swept", "sweep"),
-    ("built", "build"),
-    ("lit", "light"),
-    ("dug", "dig"),
-    ("made", "make"),
-    ("frozen", "freeze"),
-    ("icing", "ice"),
-    ("iced", "ice"),
-    ("hung", "hang"),
-    ("mown", "mow"),
-    ("sown", "sow"),
-    ("driven", "drive"),
-    ("flown", "fly"),
+/// Signs, and the words for them.
+const SIGNS: [(&str, &str); 19] = [
+    ("->", "to"),
+    ("=>", "to"),
+    ("→", "to"),
+    (">=", "atleast"),
+    ("≥", "atleast"),
+    ("<=", "atmost"),
+    ("≤", "atmost"),
+    (">", "above"),
+    ("<", "below"),
+    ("=", "exactly"),
+    ("%", "percent"),
+    ("°", "degrees"),
+    ("@", "at"),
+    ("+", "plus"),
+    ("(", ","),
+    (")", ","),
+    ("…", ","),
+    ("w/o", "without"),
+    ("w/", "with"),
 ];
+const CONTRACTIONS: [(&str, &str); 6] =
+    [("t", "not"), ("ve", "have"), ("re", "are"), ("ll", "will"), ("d", "would"), ("m", "am")];
+const IRREGULAR: &str = "shelves:shelf knives:knife loaves:loaf calves:calf people:person geese:goose mice:mouse icing:ice \
+    iced:ice beaten:beat bent:bend blown:blow brought:bring built:build burnt:burn caught:catch drawn:draw driven:drive \
+    dug:dig fed:feed flown:fly frozen:freeze given:give grown:grow held:hold hidden:hide hung:hang laid:lay led:lead \
+    lit:light made:make mown:mow rung:ring sawn:saw sent:send sewn:sew shaken:shake shod:shoe shorn:shear sown:sow \
+    spun:spin struck:strike strung:string swept:sweep taken:take thrown:throw torn:tear woken:wake wound:wind \
+    woven:weave written:write wrung:wring";
 
 /// A word, a number or a punctuation mark.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,6 +72,12 @@ impl Word {
         value.flatten().filter(|value: &f64| value.is_finite())
     }
 
+    pub fn is_participle(&self) -> bool {
+        let is_regular =
+            self.text.ends_with("ing") || self.text.ends_with("ed") && !self.text.ends_with("eed");
+        is_regular && !self.stem.starts_with(&self.text)
+    }
+
     pub fn is_plural(&self) -> bool {
         self.text.ends_with('s') && !self.text.ends_with("ss") && self.text != self.stem || self.is("people")
     }
@@ -77,6 +92,16 @@ pub fn listed(list: &str, word: &str) -> bool {
 pub fn words(text: &str) -> Vec<Word> {
     let (mut spans, mut last): (Vec<Range<usize>>, char) = (Vec::new(), ' ');
     for (at, c) in text.char_indices() {
+        if spans.last().is_some_and(|span| span.end > at) {
+            continue;
+        }
+        let is_here =
+            |(sign, _): &&(&str, &str)| text[at..].starts_with(sign) && !(c == 'w' && last.is_alphabetic());
+        if let Some((sign, _)) = SIGNS.iter().find(is_here) {
+            spans.push(at..at + sign.len());
+            last = ' ';
+            continue;
+        }
         let before_digit = text[at + c.len_utf8()..].starts_with(|next: char| next.is_ascii_digit());
         let letters = last.is_alphabetic() && c.is_alphabetic() && !(last.is_lowercase() && c.is_uppercase());
         let is_point = c == '.' && last.is_numeric() && before_digit;
@@ -86,7 +111,7 @@ pub fn words(text: &str) -> Vec<Word> {
             Some(span) if letters || is_point || last.is_numeric() && c.is_numeric() => {
                 span.end += c.len_utf8()
             }
-            _ if c.is_alphanumeric() || is_sign || is_dash || ",.;:!?&%\n—–".contains(c) => {
+            _ if c.is_alphanumeric() || is_sign || is_dash || ",.;:!?&\n—–".contains(c) => {
                 spans.push(at..at + c.len_utf8())
             }
             _ => {}
@@ -96,13 +121,35 @@ pub fn words(text: &str) -> Vec<Word> {
     let mut found: Vec<Word> = Vec::new();
     for span in spans {
         let said = text[span.clone()].to_lowercase();
+        let contraction = CONTRACTIONS
+            .iter()
+            .find(|(short, _)| *short == said && text[..span.start].ends_with(['\'', '’']));
+        if let Some(((short, long), verb)) = contraction.zip(found.last_mut()) {
+            let base = match verb.text.as_str() {
+                "won" => "will",
+                "can" | "shan" => "can",
+                other => other.strip_suffix('n').filter(|_| *short == "t").unwrap_or(other),
+            };
+            *verb = Word::new(base, verb.span.clone());
+            found.push(Word::new(long, span));
+            continue;
+        }
         let position = |list: &str| list.split(' ').position(|number| number == said);
         let spelt = position(NUMBERS).or(position(TENS).map(|at| 10 * (at + 2)));
+        // "A hundred and twenty"
+        if spelt.is_some_and(|rest| rest < 100)
+            && matches!(&found[..], [.., all, and] if and.is("and") && text[all.span.clone()].ends_with("hundred"))
+        {
+            found.pop();
+        }
         let is_spelt = |word: &&mut Word| text[word.span.clone()].starts_with(char::is_alphabetic);
         let earlier = found.last_mut().filter(is_spelt).and_then(|word| Some((word.number()?, word)));
         match (earlier, spelt) {
             (Some((tens @ 20.., word)), Some(ones @ 1..10)) if tens % 10 == 0 => {
                 *word = Word::new(&(tens + ones).to_string(), word.span.start..span.end);
+            }
+            (Some((hundreds @ 100.., word)), Some(rest @ 1..100)) if hundreds % 100 == 0 => {
+                *word = Word::new(&(hundreds + rest).to_string(), word.span.start..span.end);
             }
             (Some((times @ 1..10, word)), Some(100)) => {
                 *word = Word::new(&(times * 100).to_string(), word.span.start..span.end);
@@ -110,18 +157,40 @@ pub fn words(text: &str) -> Vec<Word> {
             _ => {
                 let plain = match (spelt.or_else(|| said.parse().ok()), said.as_str()) {
                     (Some(number), _) => number.to_string(),
-                    (None, "%") => "percent".to_owned(),
+
                     (None, "—" | "–") if last_is_number(&found) && !text[..span.start].ends_with(' ') => {
                         continue;
                     }
                     (None, "—" | "–" | "-") => ",".to_owned(),
-                    (None, _) => said,
+                    (None, _) => SIGNS
+                        .iter()
+                        .find(|(sign, _)| *sign == said)
+                        .map_or(said, |(_, word)| (*word).to_owned()),
                 };
                 found.push(Word::new(&plain, span));
             }
         }
     }
+    for at in 1..found.len() {
+        if found[at].is("s")
+            && text[..found[at].span.start].ends_with(['\'', '’'])
+            && is_copula(&found[at - 1], found.get(at + 1))
+        {
+            found[at] = Word::new("is", found[at].span.clone());
+        }
+    }
     found
+}
+
+/// Whether an "'s" between these words is a verb, not a possessive.
+fn is_copula(before: &Word, after: Option<&Word>) -> bool {
+    let is_predicate = |word: &Word| {
+        word.is("been got a an the not in at on down off out up just still already to due too very so being gone for all")
+            || word.is_participle() && word.text.ends_with("ed")
+    };
+    before
+        .is("it that there here he she what who where whatever whoever whichever everything anything nothing")
+        || after.is_some_and(is_predicate)
 }
 
 fn last_is_number(words: &[Word]) -> bool {
@@ -134,7 +203,9 @@ pub fn stems(text: &str) -> Vec<String> {
 
 /// Strips inflection only. A derivational stemmer would confuse the charger with charging.
 pub fn stem(word: &str) -> String {
-    let word = IRREGULAR.iter().find(|(form, _)| *form == word).map_or(word, |(_, base)| base);
+    static BASES: LazyLock<BTreeMap<&str, &str>> =
+        LazyLock::new(|| IRREGULAR.split(' ').filter_map(|pair| pair.split_once(':')).collect());
+    let word = BASES.get(word).copied().unwrap_or(word);
     if word.len() <= 3 || !word.bytes().all(|byte| byte.is_ascii_alphabetic()) {
         return word.replace('y', "i");
     }

@@ -221,6 +221,44 @@ fn a_chat_model_allocates_in_any_world_and_its_draft_is_not_executed() {
 }
 
 #[test]
+fn a_chat_models_robots_bind_where_the_instruction_only_describes_them() {
+    let folder = shipped("described", "warehouse", 4, 4);
+    for robot in ["r2", "r3"] {
+        let goal = json!([{"predicate": "tote-at", "args": {"1": "tote1", "2": "bay3"}, "value": true}]);
+        let answer = json!({"steps": [{"text": "bring it", "goal": goal, "robots": [robot]}]}).to_string();
+        let url = model(move |_, _| answer.clone());
+        let (code, result) =
+            solve(&folder, "let the newest one bring it", &["--lm-url", &url, "--lm-model", "tiny"]);
+        assert_eq!(
+            (code, steps(&result).pop()),
+            (0, Some(format!("unload {robot} tote1 bay3"))),
+            "{result:#}"
+        );
+    }
+}
+
+#[test]
+fn static_predicates_serve_as_types_in_an_untyped_world() {
+    let folder = Folder::new("untyped");
+    let world = concat!(env!("CARGO_MANIFEST_DIR"), "/../../coordinator/lm/tests/data/worlds/recycling");
+    let run =
+        |args: &[&str]| json(&output(&folder, &[args, &["--world", world, "--format", "json"]].concat()));
+    let (_, shown) = run(&["show"]);
+    for group in shown["robots"].as_array().unwrap() {
+        let has = |action: &str| group["actions"].to_string().to_lowercase().contains(action);
+        let is_sweeper = group["names"].to_string().to_lowercase().contains("brushy");
+        assert_eq!((has("sweep"), has("lift-bin")), (is_sweeper, !is_sweeper), "{shown:#}");
+    }
+    let examples = shown["examples"].as_array().unwrap().iter().map(|example| example.as_str().unwrap());
+    for said in examples.chain(["move everything in the shed to the gate", "go to the north bay"]) {
+        let (code, result) = run(&["solve", said, "--bus", "inproc", "--no-improve"]);
+        assert_eq!(code, 0, "{said}: {result:#}");
+    }
+    let (_, result) = run(&["solve", "sweep the apron", "--bus", "inproc", "--no-improve"]);
+    assert_eq!(steps(&result).concat().to_lowercase(), "sweep brushy apron");
+}
+
+#[test]
 fn a_cassette_of_the_last_release_replays() {
     let folder = shipped("cassette", "warehouse", 4, 4);
     let cassette = concat!("replay:", env!("CARGO_MANIFEST_DIR"), "/tests/released/world-cassette.jsonl");

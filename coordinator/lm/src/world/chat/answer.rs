@@ -168,9 +168,6 @@ impl Prompt<'_> {
         }
         let robots = self.bound(self.robots(&step.robots)?);
         let allocated = if self.allocates { self.robots(&step.allocated)? } else { Vec::new() };
-        if step.within.is_some() && !vocabulary.at_start {
-            draft.gaps.push(format!("\"{text}\" (give a standing team its deadline with --deadline)"));
-        }
         if step.goal.is_empty() && step.never.is_empty() {
             draft.meaning.assumptions.push(format!("\"{text}\" asks for nothing"));
         }
@@ -216,12 +213,11 @@ impl Prompt<'_> {
         names.iter().map(robot).collect()
     }
 
-    /// A robot that only the model has thought of binds nobody.
+    /// Beside a robot that the instruction names, one that only the model has thought of is left out. Other robots stay: the
+    /// instruction may describe them in words that only the model knows.
     fn bound(&self, robots: Vec<Name>) -> Vec<Name> {
         let named = Vec::from_iter(robots.iter().filter(|robot| self.named.objects.contains(robot)).cloned());
-        let names_others =
-            self.named.objects.iter().any(|name| self.request.vocabulary.robots.contains(name));
-        if self.named.describes_robots || named.is_empty() && names_others { robots } else { named }
+        if self.named.describes_robots || named.is_empty() { robots } else { named }
     }
 
     fn never(&self, never: &Never, draft: &mut Draft) -> Result<(), String> {

@@ -9,7 +9,9 @@ use lamma_pddl::suggest::nearest;
 use super::context::Matcher;
 use super::frames::{Frame, Source};
 use super::lexicon::is_motion;
+use super::paraphrases::plainer;
 use super::spelling::Speller;
+use crate::world::effects::{is_feasible, literals};
 use crate::world::meaning::Step;
 use crate::world::words::{Word, words};
 
@@ -18,11 +20,13 @@ const LONGEST: usize = 400;
 const MOST_TERMS: usize = 40;
 
 impl Matcher<'_> {
-    pub fn advice(&self, text: &str) -> String {
+    /// `gaps` quotes what was not understood.
+    pub fn advice(&self, text: &str, gaps: &str) -> String {
         let speller = Speller::new(self);
         let mut said = words(text);
         speller.correct(&mut said);
-        let lesson = said.iter().find(|word| speller.is_unknown(word)).map(|word| self.lesson(text, word));
+        let is_open = |word: &&Word| speller.is_unknown(word) && gaps.contains(&word.text);
+        let lesson = plainer(said, self).iter().find(is_open).map(|word| self.lesson(text, word));
         let examples = match self.examples().as_slice() {
             [] => " Give a PDDL goal with --goal.".to_owned(),
             examples => format!(" Sentences that work in this world: \"{}\".", examples.join("\", \"")),
@@ -99,13 +103,18 @@ impl Matcher<'_> {
     /// One sentence for each of the first frames, checked by reading it.
     pub fn examples(&self) -> Vec<String> {
         let is_closed = |step: &Step| !matches!(step.goal, Condition::Exists(..));
-        let works = |text: &String| matches!(&self.read(text).meaning.steps[..], [step] if is_closed(step));
+        let can_be = |step: &Step| {
+            literals(&step.goal).into_iter().all(|it| is_feasible(self.vocabulary, self.facts, it, None))
+        };
+        let works = |text: &String| matches!(&self.read(text).meaning.steps[..], [step] if is_closed(step) && can_be(step));
         let example = |frame: &Frame| {
             let value = |param| self.vocabulary.values(param).last();
             let values: Vec<&Name> = frame.params.iter().map(value).collect::<Option<_>>()?;
             let verb = Vec::from_iter(frame.keys.iter().map(|word| word.text.as_str())).join(" ");
             match (frame.source, values.as_slice()) {
-                (Source::Location, [what, place]) => Some(format!("move {what} to {place}")).filter(works),
+                (Source::Location, [what, place]) => {
+                    Some(format!("move {what} to {place}")).filter(|text| what != place && works(text))
+                }
                 (Source::Action, [actor, rest @ ..]) if !frame.words.iter().any(is_motion) => {
                     rest.iter().chain([actor]).map(|object| format!("{verb} {object}")).find(works)
                 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::items::{Amount, Item, Kind, Mention, Quantity, Unread, span};
-use super::lexicon::{CARRYING, JOINTS, NEGATIONS, PREPOSITIONS, PRONOUNS, is_content, is_motion};
+use super::lexicon::{CARRYING, JOINTS, NEGATIONS, PREPOSITIONS, PRONOUNS, is_common, is_content, is_motion};
 use crate::world::words::Word;
 
 /// A mention and the preposition before it.
@@ -23,12 +23,16 @@ pub struct Clause {
     pub arguments: Vec<Argument>,
     pub amount: Option<Amount>,
     pub deadline: Option<f64>,
+    /// It stands before the objects, and so may be meant for the clauses that follow.
+    pub deadline_leads: bool,
     /// The robots that are told to do it.
     pub robots: Option<Mention>,
     /// They stand at its beginning, not after "with".
     pub robots_lead: bool,
     /// "Only" stands before them.
     pub robots_only: bool,
+    /// "Only" stands somewhere in it.
+    pub is_exclusive: bool,
     pub negated: bool,
     /// It describes a state and names no deed.
     pub declarative: bool,
@@ -60,7 +64,7 @@ pub fn segments(items: &[Item]) -> Vec<Segment> {
     for (at, item) in items.iter().enumerate() {
         let Some(last) = found.last_mut() else { break };
         let rest = || items[at + 1..].iter().take_while(|next| !next.is(JOINTS));
-        let in_condition = last.follows("if unless") && !last.items.is_empty() && item.is("and or");
+        let in_condition = last.follows("if unless whether") && !last.items.is_empty() && item.is("and or");
         let is_target =
             item.is("until") && rest().any(Item::is_amount) && !last.has("not") && !last.items.is_empty();
         if !item.is(JOINTS) || in_condition || is_target {
@@ -75,7 +79,12 @@ pub fn segments(items: &[Item]) -> Vec<Segment> {
     for at in (1..found.len()).rev() {
         let ends =
             found[at].items.is_empty() || found[at].joints.last().is_some_and(|joint| joint.is(", and"));
-        if ends && found[at].joints.first().is_some_and(|joint| joint.is("then earlier finally meanwhile")) {
+        if ends
+            && found[at].joints.first().is_some_and(|joint| {
+                joint.is("then earlier finally meanwhile otherwise ifso")
+                    && (!joint.is("otherwise ifso") || found[at].items.is_empty())
+            })
+        {
             let joint = found[at].joints.remove(0);
             found[at - 1].joints.push(joint);
         }
@@ -97,7 +106,11 @@ impl Clause {
         topic: &mut Vec<Argument>,
         are_robots: &dyn Fn(&Mention) -> bool,
     ) -> Result<Self, Unread> {
-        let mut clause = Clause { span: span(items), ..Clause::default() };
+        let mut clause = Clause {
+            span: span(items),
+            is_exclusive: items.iter().any(|item| item.is("only")),
+            ..Clause::default()
+        };
         for (at, Item { word, kind }) in items.iter().enumerate() {
             let mut earlier = items[..at].iter().rev();
             let before =
@@ -127,7 +140,12 @@ impl Clause {
                     }
                 }
                 Kind::Amount(amount) if clause.amount.is_none() => clause.amount = Some(amount.clone()),
-                Kind::Deadline(time) if clause.deadline.is_none() => clause.deadline = Some(*time),
+                Kind::Deadline(time) if clause.deadline.is_none() => {
+                    clause.deadline = Some(*time);
+                    clause.deadline_leads =
+                        clause.arguments.is_empty() && !clause.words.iter().any(is_content);
+                }
+                Kind::Remark(_) => {}
                 Kind::Amount(_) | Kind::Deadline(_) => return Err("it has too many numbers".to_owned()),
                 Kind::Word if word.is(NEGATIONS) => {
                     clause.negate()?;
@@ -140,14 +158,13 @@ impl Clause {
                             || (word.is("its their") || clause.amount.is_some())
                                 && clause.is_about_something()) => {}
                 Kind::Word => {
-                    let referent = match word.text.as_str() {
-                        "there" if items.get(at + 1).is_some_and(|next| next.is("is are should must")) => {
-                            continue;
-                        }
-                        "there" => topic.last().map(|argument| (argument, "to".to_owned())),
-                        _ if word.is(PRONOUNS) => topic.first().map(|argument| (argument, preposition)),
-                        _ => None,
-                    };
+                    if word.is("there")
+                        && items.get(at + 1).is_some_and(|next| next.is("is are should must be"))
+                    {
+                        continue;
+                    }
+                    let referent =
+                        topic.first().filter(|_| word.is(PRONOUNS)).map(|argument| (argument, preposition));
                     match referent {
                         // "… and have it bring tote 1"
                         Some((argument, _))
@@ -210,7 +227,10 @@ impl Clause {
         let moves = self.arguments.first().is_none_or(|first| first.preposition == "to") && !self.has("go");
         let robot = self.robots.clone().filter(|_| moves && self.robots_lead).map(Argument::plain);
         let names = self.arguments.first().is_some_and(|first| first.preposition != "to" || topic.is_empty());
-        if robot.is_some() || names {
+        // "Tote 1 to bay 2, avoid bay 3, and don't weigh it"
+        let is_detour =
+            self.negated && self.has("avoid enter entering cross crossing through") && !topic.is_empty();
+        if (robot.is_some() || names) && !is_detour {
             *topic = robot.into_iter().chain(self.arguments.iter().cloned()).collect();
         }
     }
@@ -228,7 +248,10 @@ impl Clause {
             (&self.arguments[..], last.map(|last| (last, &last.arguments[..])))
         {
             let is_passive = |word: &Word| {
-                is_motion(word) && (word.text.ends_with("ed") || word.is("taken brought sent put"))
+                is_motion(word)
+                    && (word.is_participle() && self.robots.is_none()
+                        || word.text.ends_with("ed")
+                        || word.is("taken brought sent put"))
             };
             let carries = self.words.iter().any(|word| is_passive(word) || word.is(CARRYING));
             let is_state = !self.has_verb()
@@ -258,8 +281,9 @@ impl Clause {
         };
         found.extend(other.map(|other| Clause { arguments: vec![other.clone()], ..self.clone() }));
         // "Bring tote 1 and a heavy tote to bay 3"
-        if let ([own], Some([_, place])) =
+        if let ([own], Some([other, place])) =
             (&self.arguments[..], next.filter(|next| !next.has_verb()).map(|next| &next.arguments[..]))
+            && (other.head != "1" || place.preposition == "to")
         {
             found.push(Clause { arguments: vec![own.clone(), place.clone()], ..self.clone() });
         }
@@ -269,16 +293,62 @@ impl Clause {
             && thing.preposition.is_empty()
             && (self.has("need needs want wants get gets has have requires") || self.has_verb())
         {
-            let arguments = vec![thing.clone(), Argument { preposition: "to".to_owned(), ..place.clone() }];
+            let mut arguments =
+                vec![thing.clone(), Argument { preposition: "to".to_owned(), ..place.clone() }];
+            arguments[1].mention.distributive |= self.has("each");
             found.push(Clause { arguments, ..self.without("contain receive hold") });
+        }
+        // "Tote 1's place is bay 2"
+        if let [thing, place] = &self.arguments[..]
+            && thing.preposition.is_empty()
+            && place.preposition.is_empty()
+            && !thing.mention.by_type
+            && (self.has("must") && !self.has_verb() || self.has("want") && self.has("is"))
+        {
+            let arguments = vec![thing.clone(), Argument { preposition: "to".to_owned(), ..place.clone() }];
+            found.push(Clause { arguments, ..self.clone() });
         }
         // "Leave gate A open"
         found.extend((self.has("leave") && self.arguments.len() == 1).then(|| self.without("leave")));
         found
     }
 
+    /// Its words, with the nouns that stand for objects and name something else too: "thermostat" in "every thermostat".
+    pub fn words_and_nouns(&self, is_own: impl Fn(&Word) -> bool) -> Vec<Word> {
+        let nouns = self
+            .arguments
+            .iter()
+            .filter(|it| it.mention.generic)
+            .map(|it| Word::new(&it.head, self.span.clone()));
+        self.words.iter().cloned().chain(nouns.filter(is_own)).collect()
+    }
+
+    /// "If the lights in bay 1 are on, switch them off", "it is hot in bay 1, lower the thermostat to 18".
+    pub fn in_context(&self, subject: Option<&Argument>, nouns: &[Word]) -> Vec<Clause> {
+        let mut clause = self.clone();
+        let mut found = Vec::new();
+        if let Some(subject) = subject.filter(|_| self.arguments.is_empty() && !self.negated) {
+            clause.arguments.push(subject.again(String::new()));
+            found.push(clause.clone());
+        }
+        // "If the main gate is open, close it", where the gate is no object
+        if self.arguments.is_empty() && self.has(PRONOUNS) && !nouns.is_empty() {
+            let mut named = self.without(PRONOUNS);
+            named.words.extend_from_slice(nouns);
+            found.push(named);
+        }
+        let has_pronoun = clause.arguments.first().is_some_and(|it| it.head.is_empty());
+        let has_particle =
+            self.has("on off") && self.words.iter().all(|word| is_common(word) || word.is("off"));
+        if has_pronoun && (self.amount.is_some() || has_particle) {
+            clause.words.extend_from_slice(nouns);
+            found.push(clause);
+        }
+        found
+    }
+
     /// "… and tote 2 to bay 3", "…, then to bay 4", "… before tote 2".
-    fn ellipses(&self, last: &Clause) -> Vec<Clause> {
+    pub fn ellipses(&self, last: &Clause) -> Vec<Clause> {
         let same_robots =
             self.robots.as_ref().map(|m| &m.objects) == last.robots.as_ref().map(|m| &m.objects);
         let lacks_subject = self.arguments.len() < last.arguments.len()
@@ -288,13 +358,20 @@ impl Clause {
         {
             return Vec::new();
         }
+        // "Don't enter bay 1, tote 2 to bay 3" forbids one thing only.
+        let is_contrast = self.has("just only instead")
+            || self.arguments.len() > last.arguments.len()
+            || self.arguments.iter().any(|it| it.preposition == "to") && self.arguments.len() > 1;
         let directed = |clause: &Clause| clause.arguments.iter().any(|argument| argument.preposition == "to");
         let words = if directed(self) && !directed(last) { self } else { last }.words.clone();
+        if last.negated && is_contrast && !self.negated && !self.has("just only instead") {
+            return Vec::new();
+        }
         let with = |arguments: Vec<Argument>| Clause {
             words: words.clone(),
             arguments,
             amount: self.amount.clone().or_else(|| last.amount.clone()),
-            negated: self.negated || last.negated,
+            negated: self.negated || last.negated && !is_contrast,
             declarative: last.declarative,
             ..self.clone()
         };
@@ -309,25 +386,6 @@ impl Clause {
         }
         found
     }
-
-    /// "Pick any tote and weigh it": this clause only introduces what the next is about.
-    pub fn chooses_for(&self, next: &Clause) -> bool {
-        let is_choice =
-            matches!(&self.arguments[..], [one] if matches!(one.mention.quantity, Quantity::Any(_)));
-        let chooses = self.has_verb()
-            && self.words.iter().all(|word| !is_content(word) || word.is("pick choose select"));
-        is_choice && chooses && !self.negated && next.arguments.first().is_some_and(|it| it.head.is_empty())
-    }
-
-    /// Whether this clause and the next are one errand: "fetch tote 1 and leave it in bay 7".
-    pub fn fetches_for(&self, next: &Clause) -> bool {
-        let takes = self.words.iter().filter(|word| is_content(word)).all(|word| word.is("take fetch find"));
-        let has_place = self.arguments.iter().any(|argument| !argument.preposition.is_empty());
-        let places =
-            matches!(&next.arguments[..], [it, _] if it.head.is_empty()) && next.words.iter().any(is_motion);
-        let is_plain = self.arguments.len() == 1 && !self.negated && !next.negated && self.deadline.is_none();
-        takes && self.has_verb() && !has_place && places && is_plain && next.robots.is_none()
-    }
 }
 
 impl Argument {
@@ -336,15 +394,7 @@ impl Argument {
     }
 
     /// What a pronoun for it stands for.
-    fn again(&self, preposition: String) -> Argument {
-        let quantity = match self.mention.quantity {
-            Quantity::Any(count) => Quantity::Same(count),
-            Quantity::Each if self.mention.by_type => Quantity::Same(usize::MAX),
-            definite => definite,
-        };
-        Argument {
-            preposition,
-            ..Argument::plain(Mention { quantity, other: false, ..self.mention.clone() })
-        }
+    pub fn again(&self, preposition: String) -> Argument {
+        Argument { preposition, ..Argument::plain(self.mention.again()) }
     }
 }

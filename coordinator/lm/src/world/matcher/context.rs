@@ -6,9 +6,14 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::internal::State;
 
+use super::choices::Choices;
 use super::frames::{Frame, frames};
-use super::items::Mention;
+use super::items::{Item, Mention};
+use super::lexicon::{DETERMINERS, JOINTS, LOGIC, NEGATIONS, OPERATORS, PRONOUNS, is_common, is_motion};
+use super::measures::direction;
 use super::mentions::Index;
+use super::paraphrases::Glossary;
+use crate::world::effects::is_static;
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::Word;
 
@@ -34,6 +39,42 @@ impl<'a> Matcher<'a> {
         self.frames.iter().any(|frame| !frame.is_place() && frame.knows(word))
     }
 
+    /// Whether a word names an action, or something that actions change.
+    pub fn is_deed(&self, word: &Word) -> bool {
+        let changes = |frame: &&Frame| !frame.is_place() && !is_static(&self.vocabulary.domain, &frame.name);
+        !word.is("on off") && self.frames.iter().filter(changes).any(|frame| frame.knows(word))
+    }
+
+    /// Whether a word means nothing to the world or to the grammar.
+    pub fn is_foreign(&self, word: &Word) -> bool {
+        let is_grammar =
+            [DETERMINERS, JOINTS, LOGIC, NEGATIONS, PRONOUNS, OPERATORS].iter().any(|list| word.is(list));
+        word.text.starts_with(char::is_alphabetic)
+            && !(is_grammar
+                || is_common(word)
+                || direction(word).is_some()
+                || self.index.is_own(word)
+                || self.is_verb(word))
+    }
+
+    /// The words with the names of objects read.
+    pub fn names(&self, said: &[Word], choices: &mut Choices) -> Vec<Item> {
+        self.index.items(
+            said,
+            |word| {
+                self.is_verb(word)
+                    || is_motion(word)
+                    || self.index.is_own(word) && !self.index.is_type(&word.stem)
+                    || direction(word).is_some()
+            },
+            choices,
+        )
+    }
+
+    pub fn are_places(&self, mention: &Mention) -> bool {
+        !mention.objects.is_empty() && mention.objects.iter().all(|it| self.index.places.contains(it))
+    }
+
     pub fn are_robots(&self, mention: &Mention) -> bool {
         !mention.objects.is_empty() && mention.objects.iter().all(|it| self.vocabulary.robots.contains(it))
     }
@@ -55,5 +96,19 @@ impl<'a> Matcher<'a> {
     pub fn facts_of(&self, predicate: &Name) -> impl Iterator<Item = &'a GroundAtom> {
         let first = GroundAtom { predicate: predicate.clone(), args: Vec::new() };
         self.facts.range(first..).take_while(move |fact| fact.predicate == *predicate)
+    }
+}
+
+impl Glossary for Matcher<'_> {
+    fn is_name(&self, word: &Word) -> bool {
+        self.index.is_name(word)
+    }
+
+    fn is_verb(&self, word: &Word) -> bool {
+        self.is_deed(word)
+    }
+
+    fn is_own(&self, word: &Word) -> bool {
+        Glossary::is_own(&self.index, word)
     }
 }

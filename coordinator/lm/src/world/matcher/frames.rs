@@ -6,10 +6,11 @@ use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
 use super::clauses::{Argument, Clause};
 use super::lexicon::{
     CARRYING, NEGATIONS, SPECIFIC_MOTION, TRANSPORT, agreement, is_akin, is_common, is_content, is_motion,
-    is_opposite, plainer,
+    is_opposite,
 };
 use super::mentions::Index;
-use crate::world::effects::{achievable, effects};
+use super::paraphrases::terms;
+use crate::world::effects::{achievable, effects, is_position, is_static};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, listed, stems, words};
 
@@ -54,10 +55,8 @@ pub struct Fit<'a> {
 pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
     let domain = &vocabulary.domain;
     let frame = |source, name: &Name, text: &str, params: &[TypedName], literals| {
-        let words: Vec<Word> = plainer(words(text), &|stem| index.has(stem))
-            .into_iter()
-            .filter(|word| word.number().is_none())
-            .collect();
+        let words: Vec<Word> =
+            terms(text, index).into_iter().filter(|word| word.number().is_none()).collect();
         let is_key = |(at, word): &(usize, &Word)| {
             let verb = *at == 0 && source != Source::Predicate || word.text.ends_with("ed");
             let particle = word.is("on")
@@ -65,7 +64,9 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
             particle
                 || (is_content(word) || source == Source::Predicate && word.is("next"))
                     && !word.is("turn switch switched turned up not no")
-                    && (verb || !index.is_type(&word.stem))
+                    && (verb
+                        || !index.is_type(&word.stem)
+                        || domain.types.is_empty() && params.len() == 1 && is_static(domain, name))
         };
         let keys = words.iter().enumerate().filter(is_key).map(|(_, word)| word.clone()).collect();
         let context = stems(&format!("{text} {}", vocabulary.comments.get(name).map_or("", String::as_str)));
@@ -103,7 +104,17 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
         let comment = vocabulary.comments.get(&predicate.name).filter(is_plain);
         let comment = comment.filter(|_| !achievable(domain, &predicate.name, false));
         all.extend(comment.map(|comment| of_predicate(Source::Comment, predicate, comment)));
-        let locates = words(name).iter().any(|word| word.is(LOCATION));
+        // Of something that can be moved, a fixed place such as `belongs-in` is not where it is.
+        let is_location = |it: &Signature| {
+            it.params.len() == 2 && words(it.name.as_str()).iter().any(|word| word.is(LOCATION))
+        };
+        let moves_it = |other: &Signature| {
+            is_location(other)
+                && !is_static(domain, &other.name)
+                && vocabulary.values(&predicate.params[0]).all(|it| vocabulary.fits(it, &other.params[0]))
+        };
+        let locates = is_location(predicate)
+            && !(is_static(domain, &predicate.name) && domain.predicates.iter().any(moves_it));
         // Otherwise it is a place only if reaching it takes the object from somewhere.
         let moves = domain.actions.iter().map(|action| effects(&action.effect)).any(|all| {
             let added = all.iter().filter(|(new, set)| *set && new.predicate == predicate.name);
@@ -134,6 +145,19 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
         }
         all.push(frame(Source::Action, &action.name, action.name.as_str(), &action.params, literals));
     }
+    // A verb that takes hold of something, or moves its actor, can also say how it gets to a place: "tow it to the quay".
+    let is_carried = |frame: &&Frame| {
+        frame.source == Source::Relation
+            || frame.source == Source::Action
+                && frame.literals.iter().any(|(atom, set)| *set && is_position(domain, &atom.predicate))
+    };
+    let ways = Vec::from_iter(
+        all.iter().filter(is_carried).filter_map(|frame| Some(frame.keys.first()?.stem.clone())),
+    );
+    all.iter_mut()
+        .filter(|frame| frame.source == Source::Location)
+        .for_each(|frame| frame.context.clone_from(&ways));
+    all.iter_mut().filter(|frame| frame.source == Source::Relation).for_each(|frame| frame.context.clear());
     all
 }
 
@@ -155,7 +179,13 @@ impl Frame {
         }
         let (is_predicate, is_action) = (self.source == Source::Predicate, self.source == Source::Action);
         // "Remove the snow" ends a property, and "remove the camera" a relation.
-        let removes = is_predicate && has("remove removing");
+        let is_noun = |two: &[Word]| {
+            (two[0].is("the s any its her his their all") || two[1].is_plural()) && self.knows(&two[1])
+        };
+        let takes_off = has("off from")
+            && !self.words.iter().any(|own| own.is("on off"))
+            && (clause.words.windows(2).any(is_noun) || clause.words[0].is_plural());
+        let removes = is_predicate && (has("remove removing removed") || takes_off);
         let denies = is_predicate && self.words.iter().any(|word| word.is("not no needs need"));
         let ends = removes && self.params.len() == 2 && clause.arguments.len() == 1;
         let (mut loose, mut wanted, mut matched) = (usize::from(removes), denies == removes, ends);
@@ -186,14 +216,43 @@ impl Frame {
             let is_logical = word.is("if when unless until or except only no not out off");
             let described = self.context.contains(&word.stem) && !is_verb(word) && !is_logical;
             let particle = word.is("up down") && !self.words.iter().any(|own| own.is("up down"))
-                || word.is("off") && is_action && clause.words.len() > 2 && !has("turn switch take");
-            let is_light = listed("turn switch power tak giv", &word.stem) || removes && word.stem == "remov";
+                || word.is("off")
+                    && !is_predicate
+                    && clause.words.len() > 2
+                    && !has("turn switch take get")
+                    && !takes_off
+                || removes
+                    && takes_off
+                    && word.is_form_of("off strip pull lift clear wipe wash clean scrape come");
+            // "Put a cover on it", "run the vacuum round the lounge"
+            let is_applied = word.is_form_of("put pop throw slap stick") && has("on over")
+                || word.is_form_of("run apply flick flip");
+            let is_light = listed("turn switch power tak giv", &word.stem)
+                || removes && word.stem == "remov"
+                || is_applied && (!has("to into") || has("apply"));
+            // "Repair the hole": what the action ends.
+            let ends =
+                |(atom, set): &(Atom, bool)| !set && stems(atom.predicate.as_str()).contains(&word.stem);
+            let described = described
+                || matched
+                    && self.source != Source::Predicate
+                    && !word.is_participle()
+                    && has("the")
+                    && self.literals.iter().any(ends);
             // "Send the lift to lobby 2" for `lift-at`
             let moves =
                 is_predicate && is_motion(word) && self.words.last().is_some_and(|own| own.is(LOCATION));
             described || particle || is_light || moves || self.words.iter().any(|own| own.stem == word.stem)
         };
-        let fits = (matched || verbatim) && content.all(|word| self.knows(word) || accompanies(word));
+        // "Rinse out the bin"
+        let is_out = |word: &Word| {
+            word.is("out")
+                && is_action
+                && !clause.words.iter().any(|word| is_motion(word) || word.is("turn switch get"))
+        };
+        let fits = (matched || verbatim)
+            && content.all(|word| self.knows(word) || accompanies(word) || is_out(word));
+        loose += usize::from(has("out") && !self.words.iter().any(|own| own.is("out")));
         fits.then_some(Fit { frame: self, loose, wanted })
     }
 
@@ -214,13 +273,24 @@ impl Frame {
             .last()
             .is_some_and(|last| towards(last) || enters && last.preposition.is_empty());
         let loads = |word: &Word| clause.arguments.len() > 1 && word.is_form_of("load unload");
-        let moves = |word: &Word| is_motion(word) || word.is("up down out off avoid") || loads(word);
+        let moves = |word: &Word| {
+            is_motion(word)
+                || word.is("up down out off avoid")
+                || loads(word)
+                || has("to into onto") && self.context.contains(&word.stem)
+        };
         let has_verb = clause.words.iter().any(is_motion) || !has("off");
-        let is_specific = |word: &Word| word.is_form_of(SPECIFIC_MOTION) && is_verb(word);
+        let is_specific = |word: &Word| {
+            (word.is_form_of(SPECIFIC_MOTION) || !is_motion(word) && self.context.contains(&word.stem))
+                && is_verb(word)
+        };
         let loose = usize::from(self.keys.iter().any(|key| !key.is(LOCATION)))
             + usize::from(clause.words.iter().any(is_specific));
-        let lacks_load =
-            clause.arguments.len() == 1 && !clause.negated && clause.robots.is_none() && has(CARRYING);
+        let lacks_load = clause.arguments.len() == 1
+            && !clause.negated
+            && clause.robots.is_none()
+            && (has(CARRYING)
+                || !clause.has_verb() && !clause.arguments.iter().any(|it| it.preposition == "to"));
         let fits = directed
             && has_verb
             && !lacks_load

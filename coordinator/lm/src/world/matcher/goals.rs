@@ -10,7 +10,7 @@ use super::clauses::{Argument, Clause};
 use super::context::Matcher;
 use super::frames::{Fit, Frame, Source};
 use super::items::{Mention, Quantity, Unread};
-use super::lexicon::{is_akin, is_common};
+use super::lexicon::{is_akin, is_common, is_motion};
 use crate::world::effects::{is_feasible, literals, mentions};
 use crate::world::meaning::MOST_GOALS;
 use crate::world::words::{Word, listed};
@@ -103,7 +103,13 @@ impl Matcher<'_> {
         }
         let team = self.vocabulary.robots.len();
         let is_anyone = |m: &&Mention| {
-            m.objects.len() == team && !m.other && (m.quantity == Quantity::Any(1) || clause.negated)
+            // "A robot in the lounge" is about one of them.
+            let is_moved = clause.arguments.len() == 1
+                && !clause.arguments[0].preposition.is_empty()
+                && clause.words.iter().all(|word| is_common(word) || word.is("only"));
+            m.objects.len() == team
+                && !m.other
+                && (m.quantity == Quantity::Any(1) && !is_moved || clause.negated)
         };
         let robots =
             clause.robots.as_ref().filter(|m| !is_anyone(m) || clause.amount.is_some() && clause.negated);
@@ -180,12 +186,24 @@ impl Reader<'_> {
         (0..count).map(goal).collect()
     }
 
+    /// "A towel in every room": each gets its own.
+    fn is_shared_out(&self) -> bool {
+        matches!(&self.clause.arguments[..], [some, each] if matches!(some.mention.quantity, Quantity::Any(_)) && each.mention.distributive)
+            && !self.clause.negated
+    }
+
     /// A goal for each object of the one list that has several, with a choice made for the other arguments.
     fn crossed(&self) -> Result<Vec<Goal>, Unread> {
         let is_several = |list: &Candidates| list.count.unwrap_or(list.objects.len()) > 1;
-        let several = Vec::from_iter((0..self.lists.len()).filter(|at| is_several(&self.lists[*at])));
+        let mut several = Vec::from_iter((0..self.lists.len()).filter(|at| is_several(&self.lists[*at])));
+        if self.is_shared_out() {
+            several = vec![1];
+        }
         let places = self.fits.iter().any(|fit| fit.frame.is_place());
-        let two_places = places && several == [1] && self.clause.arguments[1].preposition != "with";
+        let two_places = places
+            && !self.is_shared_out()
+            && several == [1]
+            && self.clause.arguments[1].preposition != "with";
         if !self.clause.negated && (several.len() > 1 || two_places) {
             return Err("say which object goes with which".to_owned());
         }
@@ -202,6 +220,13 @@ impl Reader<'_> {
                 Err(error) => return Err(error),
             }
         }
+        // "Everything" is not what is fixed to the ground.
+        if self.clause.arguments[main].mention.generic
+            && !self.clause.negated
+            && groups.iter().any(|goals| self.can_be(goals))
+        {
+            groups.retain(|goals| self.can_be(goals));
+        }
         match self.choose(groups, list.count) {
             Some(goals) if !goals.is_empty() => Ok(goals),
             _ => Err(why.unwrap_or_else(|| "there are too few such objects".to_owned())),
@@ -211,7 +236,8 @@ impl Reader<'_> {
     fn for_object(&self, main: usize, object: &Name, taken: &BTreeSet<Name>) -> Result<Vec<Goal>, Unread> {
         let mut tuples: Vec<Vec<Name>> = vec![Vec::new()];
         for (at, list) in self.lists.iter().enumerate() {
-            let is_different = is_different(&self.clause.arguments[at].mention) && at != main;
+            let is_different =
+                (is_different(&self.clause.arguments[at].mention) || self.is_shared_out()) && at != main;
             let values = if at == main { std::slice::from_ref(object) } else { &list.objects[..] };
             let own_by = self.clause.arguments[at].mention.own_by.as_ref();
             let is_own = |it: &Name| {
@@ -231,7 +257,10 @@ impl Reader<'_> {
         match errors.into_iter().next() {
             Some(error) if found.is_empty() || self.lists.iter().all(|list| !list.lenient) => error,
             _ => self
-                .choose(found.into_iter().flatten().collect(), is_choice.then_some(1))
+                .choose(
+                    found.into_iter().flatten().collect(),
+                    if self.is_shared_out() { self.lists[0].count } else { is_choice.then_some(1) },
+                )
                 .ok_or("there are too few such objects".to_owned()),
         }
     }
@@ -255,21 +284,30 @@ impl Reader<'_> {
         }
     }
 
+    /// Whether goals hold, or may be reached.
+    fn can_be(&self, goals: &[Goal]) -> bool {
+        let Matcher { vocabulary, facts, .. } = self.matcher;
+        goals.iter().all(|goal| {
+            let robot = goal.robots.first().filter(|_| goal.robots.len() == 1);
+            self.matcher.state().holds(&goal.condition)
+                || literals(&goal.condition).into_iter().all(|it| is_feasible(vocabulary, facts, it, robot))
+        })
+    }
+
     /// So many groups: those that can be reached, and of these what is not so yet for a command, or is for a state.
     fn choose(&self, mut groups: Vec<Vec<Goal>>, count: Option<usize>) -> Option<Vec<Goal>> {
         if let Some(count) = count {
-            let Matcher { vocabulary, facts, .. } = self.matcher;
             let is_so = |goal: &Goal| self.matcher.state().holds(&goal.condition);
-            let can_be = |goal: &Goal| {
-                let robot = goal.robots.first().filter(|_| goal.robots.len() == 1);
-                is_so(goal)
-                    || literals(&goal.condition)
-                        .into_iter()
-                        .all(|it| is_feasible(vocabulary, facts, it, robot))
-            };
-            groups.sort_by_cached_key(|goals| {
-                (!goals.iter().all(can_be), goals.iter().all(is_so) != self.clause.declarative)
-            });
+            let mentions = || self.clause.arguments.iter().map(|it| &it.mention).chain(&self.clause.robots);
+            let is_exact = mentions().any(|it| it.exact);
+            let is_wished = self.clause.has("want need like have")
+                && self.clause.words.iter().all(|word| !is_motion(word) || self.matcher.is_verb(word));
+            let is_state = (self.clause.declarative || is_wished || is_exact && !self.clause.has_verb())
+                && !mentions().any(|it| it.other);
+            if is_exact && is_state && groups.iter().filter(|goals| goals.iter().all(is_so)).count() > count {
+                return None;
+            }
+            groups.sort_by_cached_key(|goals| (!self.can_be(goals), goals.iter().all(is_so) != is_state));
             groups = groups.get(..count)?.to_vec();
         }
         Some(groups.concat())

@@ -39,8 +39,12 @@ pub struct Mention {
     pub other: bool,
     /// It was said with "any".
     pub free_choice: bool,
-    /// Some were taken out by an exception.
-    pub excepted: bool,
+    /// Those that an exception took out.
+    pub excepted: Vec<Name>,
+    /// It was said with "each" or "every".
+    pub distributive: bool,
+    /// It was said with "exactly".
+    pub exact: bool,
     /// "Its destination": the one that this predicate gives the object of the clause.
     pub own_by: Option<Name>,
     /// The words of a superlative, which is applied after all other descriptions.
@@ -56,7 +60,9 @@ impl Mention {
             generic: false,
             other: false,
             free_choice: false,
-            excepted: false,
+            excepted: Vec::new(),
+            distributive: false,
+            exact: false,
             own_by: None,
             superlative: Vec::new(),
         }
@@ -64,6 +70,16 @@ impl Mention {
 
     pub fn of_type(objects: Vec<Name>, quantity: Quantity) -> Self {
         Mention { by_type: true, ..Mention::new(objects, quantity) }
+    }
+
+    /// What a pronoun for it stands for.
+    pub fn again(&self) -> Self {
+        let quantity = match self.quantity {
+            Quantity::Any(count) => Quantity::Same(count),
+            Quantity::Each if self.by_type => Quantity::Same(usize::MAX),
+            definite => definite,
+        };
+        Mention { quantity, other: false, ..self.clone() }
     }
 }
 
@@ -74,6 +90,32 @@ pub struct Amount {
     pub bounds: Vec<(Option<Comparison>, f64)>,
     /// Its unit and its comparative, which hint at the function.
     pub hints: Vec<Word>,
+    /// The word before it: "to" marks a target and "by" a change.
+    pub preposition: String,
+}
+
+impl Amount {
+    /// The number, if it may count objects.
+    pub fn count(&self) -> Option<usize> {
+        let [(None | Some(Comparison::Equal | Comparison::GreaterEqual), count)] = self.bounds[..] else {
+            return None;
+        };
+        (self.hints.is_empty() && count.fract() == 0.0 && count >= 1.0).then_some(count as usize)
+    }
+}
+
+/// A statement that asks for nothing.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Remark {
+    pub mentions: Vec<Mention>,
+    /// Those that the world has too.
+    pub words: Vec<Word>,
+    /// "So" or "because" ties it to a command.
+    pub is_reason: bool,
+    /// It says that something is blocked or broken.
+    pub warns: bool,
+    /// "The ferry leaves in 90 seconds"
+    pub time: Option<f64>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -83,6 +125,7 @@ pub enum Kind {
     Amount(Amount),
     /// In the world's unit of time.
     Deadline(f64),
+    Remark(Remark),
 }
 
 /// A word, or a phrase with its span, its first stem and no text.
@@ -130,5 +173,6 @@ pub fn is_at(items: &[Item], at: usize, list: &str) -> bool {
 
 /// Where some items stand in the text.
 pub fn span(items: &[Item]) -> Range<usize> {
-    items.first().zip(items.last()).map_or(0..0, |(first, last)| first.word.span.start..last.word.span.end)
+    let spans = || items.iter().map(|item| &item.word.span);
+    spans().map(|span| span.start).min().unwrap_or(0)..spans().map(|span| span.end).max().unwrap_or(0)
 }

@@ -1,10 +1,11 @@
-//! The English that is the same in every world: function words, paraphrases, synonyms and opposites.
+//! The English that is the same in every world: function words, synonyms and opposites.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use crate::world::words::{Word, stem, words};
+use crate::world::words::{Word, stem};
 
+pub const ENDS: &str = ". ; ! ? \n";
 pub const PREPOSITIONS: &str = "to into onto in on at inside from of with using by for through aboard";
 pub const DETERMINERS: &str = "the a an any all every each both another other no these those some";
 pub const MOTION: &str = "move take bring carry deliver put place send drive fly transport transfer return haul fetch drop \
@@ -12,141 +13,58 @@ pub const MOTION: &str = "move take bring carry deliver put place send drive fly
     lay hang deposit proceed going reach arrive belong end pass cross";
 /// Verbs of motion unless the world has a meaning of its own for them.
 pub const SPECIFIC_MOTION: &str = "ship shuttle cart tow pull roll drag dispatch route stack position station lug stash \
-    gather swing report wait sit stand locate finish";
+    gather swing report wait sit stand locate finish pop nip scoot dash hurry rush lead guide steer stick plonk shove slide tuck dump shunt \
+    trundle whisk escort truck tote berth moor live assemble meet regroup muster retreat withdraw forward land";
 /// They need "to": in "move the totes in bay 1" the bay is where the totes are.
 pub const TRANSPORT: &str =
     "move take bring carry send transport transfer haul fetch shift relocate ferry ship load unload";
 /// They need something that is moved.
 pub const CARRYING: &str = "take bring carry deliver put place haul fetch transport";
 pub const JOINTS: &str = ", : and & but or while meanwhile plus then finally earlier before after once when until \
-    without if unless otherwise so";
+    without if unless otherwise so whether ifso";
 pub const NEGATIONS: &str = "not no avoid non";
-pub const COPULAS: &str = "is are am been has";
+/// A statement with one of these may be about the order, the extent or the time of the work.
+pub const LOGIC: &str = "first last next then finally earlier meanwhile inorder only alone priority urgent exception \
+    exempt excepted excluded optional deadline limit instead enough same always untouched later sooner different both either necessary unnecessary joking kidding mistake wrong cancelled canceled \
+    keep keeps keeping kept stay stays staying remain remains maintain";
+/// The grammar reads them in amounts, noun phrases and prohibitions.
+pub const OPERATORS: &str = "atleast atmost ormore orless above below under between exactly than half halve double per \
+    adjacent respectively bythen bothways except everything nothing everywhere anywhere wherever whichever separate rest \
+    ones others remaining none neither idle touch handle disturb";
+/// They say no more than "is".
+pub const STATIVE: &str = "which who whose where already yet presently moment there located sitting sits sit standing stands \
+    stand lying lies lie parked waiting stored kept placed left marked flagged considered itself tagged classed rated \
+    moored lives live living happens happen";
+pub const COPULAS: &str = "is are am been has was were had";
 pub const MODALS: &str = "should must shall will may can could would";
 /// They turn a statement into a request.
 pub const WISHES: &str = "want wants need needs needed require requires required like expect sure ensure goal aim \
-    objective please should must shall may";
+    objective wanted please should must shall may";
 pub const PRONOUNS: &str = "it its them their they him her he she his";
 /// Words that add nothing to a command.
 pub const FILLERS: &str = "please kindly now first last next also too again back over the a an be should must shall can \
-    could would will may you i we me us my our d s t ll ve re any like want wants need needs needed require requires required \
+    could would will may you i we me us my our s re any like want wants need needs needed require requires required \
     expect have has let tell ask make sure ensure that is are am been do does done thanks thank hi hello hey ok okay just \
     both either each all as well straight right asap immediately quickly promptly go goes get gets use goal aim objective \
-    fully completely properly instead ever today tonight team job task currently still its their itself able";
-
-/// Phrases, and what they come to. Earlier entries are applied first.
-const PARAPHRASES: &[(&str, &str)] = &[
-    (
-        "",
-        "don t forget to|do not forget to|remember to|be sure to|go ahead and|for me|for us|number|from now|at the latest|\
-          in any order|as soon as possible|right away|in total|at all costs|whatever you do|no matter what",
-    ),
-    (
-        "atleast",
-        "at least|no less than|not less than|no fewer than|no lower than|a minimum of|minimum of|at minimum",
-    ),
-    ("atmost", "at most|no more than|not more than|no higher than|no longer than|a maximum of|maximum of"),
-    ("by", "no later than|not later than"),
-    ("by step", "by the end of step"),
-    ("in", "left in"),
-    ("at", "left at"),
-    ("be", "be left"),
-    ("not in", "outside of|outside"),
-    ("ormore", "or more|or higher|or above|or better|or greater|or over"),
-    ("orless", "or less|or lower|or below|or fewer|or under"),
-    ("above", "more than|greater than|higher than|in excess of|exceed|exceeds|exceeding"),
-    ("below", "less than|fewer than|lower than"),
-    ("percent", "per cent"),
-    ("30 seconds", "half a minute"),
-    ("60 seconds", "a minute"),
-    ("", "on the way there|on the way|along the way|en route|be the 1 to"),
-    ("2", "a couple of|a pair of"),
-    (
-        "then",
-        "once that s finished|once that is finished|when that s finished|only after that|when you are done|when you re finished|after that|after this|after which|only then|once done|once that is done|once that s done|\
-              when done|when that is done|when that s done|when you re done|when finished|followed by|afterwards|afterward|\
-              subsequently",
-    ),
-    (
-        "first",
-        "before anything else|before everything else|before doing anything else|before you do anything else|\
-               first of all|first thing|to start with|to begin with|start by|begin by|starting with|beginning with|start with|begin with",
-    ),
-    ("earlier", "before doing that|before doing so|before that|before this|prior to that|beforehand"),
-    ("finally", "last of all|lastly|after everything else"),
-    (
-        "after",
-        "but only after|but only once|but not before|but not until|only after|only once|only when|as soon as",
-    ),
-    ("before", "prior to|ahead of"),
-    ("meanwhile", "at the same time|in parallel|in the meantime|separately|independently|simultaneously"),
-    ("inorder", "in that order|in this order|in that sequence|1 after the other|1 after another"),
-    (
-        "if",
-        "but only if|only if|provided that|provided|in case|as long as|so long as|assuming|in the event that",
-    ),
-    ("other everything", "everything else|anything else"),
-    ("no other robot", "nobody else|no 1 else"),
-    ("every other robot", "everybody else|everyone else"),
-    ("otherwise", "or else|if not ,|if it isn t ,|if it is not ,|if it s not ,|else"),
-    ("no robot", "nobody|no 1"),
-    ("any robot", "anybody|anyone|somebody|someone|whoever"),
-    ("every robot", "everybody|everyone|the whole team|the whole fleet"),
-    ("everything that is", "whatever is|whatever s|whatever are"),
-    ("everything", "anything|whatever"),
-    (
-        "except",
-        "except for|apart from|other than|but not|excluding|with the exception of|aside from|save for|besides|\
-                rather than|instead of|not including|not counting|leave out|leaving out|skip|skipping|ignore|ignoring",
-    ),
-    ("not", "don t|doesn t|dont|never|neither|under no circumstances|at no time|at no point"),
-    ("must not", "isn t to|aren t to|is not to|are not to|mustn t|shouldn t|can t|cannot|won t"),
-    ("is not", "isn t|aren t|hasn t|haven t"),
-    ("or", "nor"),
-    (
-        "must idle",
-        "is out of service|is unavailable|is not available|is off duty|stay put|stays put|stay idle|stays idle|\
-                   remain idle|remains idle|sit this 1 out|sits this 1 out|stay out of it|stays out of it|out of it|out of this",
-    ),
-    (
-        "must avoid",
-        "is forbidden to|is forbidden from|are forbidden to|are forbidden from|is forbidden|is off limits|\
-                    are off limits|is out of bounds|is barred from|are barred from|is banned from|are banned from",
-    ),
-    (
-        "avoid",
-        "stay out of|stays out of|staying out of|keep out of|keeping out of|stay away from|stays away from|\
-               keep away from|steer clear of|stay off|keep off|stay clear of|keep clear of|avoiding|avoids",
-    ),
-    ("may", "allowed to|permitted to|allowed|permitted"),
-    ("must", "has to|have to|needs to|need to|is to|are to|ought to|ve got to|is supposed to"),
-    ("untouched", "where it is|where they are|as it is|as they are|as is|in place"),
-    ("always", "at all times|the whole time|throughout|at any time|at any point"),
-    ("adjacent", "next to|adjacent to|beside|connected to|linked to"),
-    ("and", "as well as|along with|together with"),
-    ("from", "out of|away from"),
-    ("turn off", "shut down|shut off|power down|power off"),
-    ("turn on", "power up"),
-    ("on", "on top of|atop"),
-    ("through", "via|by way of"),
-    (
-        "want",
-        "see to it|see that|make it so|arrange for|arrange that|by the end of the shift|by the end of the day|\
-              at the end of the shift|at the end of the day|at the end of the run|by the end of the run|in the end|by the end|\
-              end state|final state|desired state|target state|end result|the result|the outcome|the target|wanted",
-    ),
-    ("want last", "at the end"),
-    ("last", "ending with|finishing with"),
-    ("", "at all"),
-];
+    fully completely properly instead ever today tonight team job task currently still its their itself able anytime anyhow your was were had being did making getting letting ensuring";
 
 /// Synonyms, and their opposites.
-const SENSES: [(&str, &str); 21] = [
+const SENSES: &[(&str, &str)] = &[
+    ("vacuum hoover", ""),
+    ("label tag", ""),
+    ("wrap bundle", "unwrap"),
+    ("pack box package", ""),
+    ("cover sheet tarp", ""),
+    ("trim prune clip", ""),
+    ("polish buff shine", ""),
+    ("water irrigate", ""),
+    ("harvest reap", ""),
+    ("sow plant", ""),
     ("open", "close shut"),
-    ("on start activate active enable running powered", "off stop deactivate disable"),
-    ("clean wash scrub wipe rinse", "dirty soiled"),
+    ("on start activate active enable running powered", "off stop deactivate disable kill halt extinguish"),
+    ("clean wash scrub wipe rinse", "dirty soiled filthy grubby mucky"),
     ("fill full refill", "empty drain"),
-    ("repair fix mend", "broken faulty damaged"),
+    ("repair fix mend", "broken faulty damaged defective torn cracked chipped holed leaking punctured"),
     ("inspect check examine", ""),
     ("pick pickup grab collect hold carry carrying carries lift", ""),
     ("photograph photo picture image", ""),
@@ -165,37 +83,19 @@ const SENSES: [(&str, &str); 21] = [
     ("hazardous dangerous", "safe"),
 ];
 
-fn paraphrases() -> impl Iterator<Item = (&'static str, &'static str)> {
-    PARAPHRASES.iter().flat_map(|(plain, phrases)| phrases.split('|').map(move |phrase| (*plain, phrase)))
-}
-
-/// Replaces phrases by the plainest words for them. A word that `is_name` in the world stays what it is there.
-pub fn plainer(mut said: Vec<Word>, is_name: &dyn Fn(&str) -> bool) -> Vec<Word> {
-    for (plain, phrase) in paraphrases().filter(|(_, phrase)| phrase.contains(' ') || !is_name(&stem(phrase)))
-    {
-        let (length, mut at) = (phrase.split(' ').count(), 0);
-        while at + length <= said.len() {
-            if !said[at..at + length].iter().map(|word| word.text.as_str()).eq(phrase.split(' ')) {
-                at += 1;
-                continue;
-            }
-            let span = said[at].span.start..said[at + length - 1].span.end;
-            let new =
-                Vec::from_iter(words(plain).into_iter().map(|word| Word { span: span.clone(), ..word }));
-            let count = new.len();
-            said.splice(at..at + length, new);
-            at += count;
-        }
-    }
-    said
-}
-
 /// Every word of this file.
 pub fn general_words() -> impl Iterator<Item = &'static str> {
     let lists = [PREPOSITIONS, DETERMINERS, MOTION, SPECIFIC_MOTION, JOINTS, NEGATIONS, PRONOUNS, FILLERS];
-    let phrases = paraphrases().flat_map(|(plain, phrase)| [plain, phrase]);
+
     let senses = SENSES.iter().flat_map(|(same, opposite)| [*same, *opposite]);
-    lists.into_iter().chain(phrases).chain(senses).flat_map(str::split_whitespace)
+    lists.into_iter().chain([LOGIC, STATIVE]).chain(senses).flat_map(str::split_whitespace)
+}
+
+/// Whether a word is a form of one of the grammar's own.
+pub fn is_function_word(word: &Word) -> bool {
+    [PREPOSITIONS, DETERMINERS, MOTION, JOINTS, PRONOUNS, FILLERS, LOGIC, STATIVE]
+        .iter()
+        .any(|list| word.is_form_of(list))
 }
 
 pub fn is_motion(word: &Word) -> bool {
@@ -214,7 +114,7 @@ pub fn is_common(word: &Word) -> bool {
 /// The classes of each word of [`SENSES`], with false for an opposite. A participle stands for itself only.
 static CLASSES: LazyLock<BTreeMap<String, Vec<(&str, bool)>>> = LazyLock::new(|| {
     let mut classes: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (same, opposite) in SENSES {
+    for &(same, opposite) in SENSES {
         for (list, sign) in [(same, true), (opposite, false)] {
             for word in list.split_whitespace() {
                 let is_inflected = word.ends_with("ing") || word.ends_with("ed");
@@ -234,10 +134,16 @@ fn senses(word: &Word) -> Vec<(&str, bool)> {
     let without = |prefix| word.stem.strip_prefix(prefix).filter(|rest| rest.len() > 2 && *rest != "mov");
     let opposite = without("un").or(without("dis"));
     let root = opposite.or(without("re")).unwrap_or(&word.stem);
+    // An inspection is inspecting.
+    let verbs = ["ion", "ation", "ment"]
+        .into_iter()
+        .filter_map(|ending| root.strip_suffix(ending))
+        .filter(|verb| verb.len() > 4);
     let inverted = opposite.into_iter().flat_map(classes).map(|(class, sign)| (class, !sign));
     classes(&word.text)
         .chain(classes(&word.stem))
         .chain([(root, opposite.is_none())])
+        .chain(verbs.map(|verb| (verb, opposite.is_none())))
         .chain(inverted)
         .collect()
 }

@@ -1,7 +1,5 @@
 //! Lists of noun phrases, counts over them, and exceptions from them.
 
-use lamma_pddl::ast::Comparison;
-
 use super::context::Matcher;
 use super::items::{Item, Kind, Mention, Quantity, is_at, span};
 use super::lexicon::{COPULAS, JOINTS, MODALS, PREPOSITIONS, is_content};
@@ -66,8 +64,18 @@ impl Matcher<'_> {
                 let is_ready = !names_only || !old.by_type && !new.by_type && self.are_alike(old, new);
                 // "…, tote 2 first" says more about one of the list.
                 let is_repeated = new.objects.iter().all(|it| old.objects.contains(it));
-                let is_mixed =
-                    is_repeated || is_choice && has_and || self.are_robots(old) != self.are_robots(new);
+                // "Apart from tote 1, the totes go to bay 2"
+                let has_more = is_at(items, at + 1, ", and & or")
+                    && items.get(at + 2).is_some_and(|next| next.mention().is_some() || next.is("and"));
+                let ends_exception =
+                    own.first().is_some_and(|last| last.is("except")) && !is_and && !is_choice && !has_more;
+                let is_ranked = is_at(items, at + 1, "first last")
+                    && items[..at].iter().rev().take(2).any(|item| item.is(","));
+                let is_mixed = is_ranked
+                    || ends_exception
+                    || is_repeated
+                    || is_choice && has_and
+                    || self.are_robots(old) != self.are_robots(new);
                 if is_plain(old) && is_plain(new) && is_ready && !opens_clause && !is_mixed {
                     old.objects.extend(
                         new.objects
@@ -99,51 +107,85 @@ pub fn count_lists(items: &mut Vec<Item>) {
         let Some([Item { kind: Kind::Amount(amount), .. }, of, list]) = items.get(at..at + 3) else {
             continue;
         };
-        let ([(None | Some(Comparison::Equal | Comparison::GreaterEqual), count)], true) =
-            (&amount.bounds[..], of.is("of") && amount.hints.is_empty())
-        else {
+        let Some((count, list)) = amount.count().zip(list.mention()).filter(|_| of.is("of from")) else {
             continue;
         };
-        let Some(list) = list
-            .mention()
-            .filter(|list| count.fract() == 0.0 && (1.0..list.objects.len() as f64).contains(count))
-        else {
+        if count >= list.objects.len()
+            || !(list.quantity == Quantity::Each || list.quantity == Quantity::The(list.objects.len()))
+        {
             continue;
-        };
-        let mention = Mention::of_type(list.objects.clone(), Quantity::Any(*count as usize));
+        }
+        let mention = Mention::of_type(list.objects.clone(), Quantity::Any(count));
         let item = Item::new(Kind::Objects(mention), &items[at + 2].word.stem, span(&items[at..at + 3]));
         items.splice(at..at + 3, [item]);
     }
 }
 
-/// Takes the objects after "except" or "but" out of the last mention that has them. Any other "except" is "but not".
+/// Takes the objects after "except" or "but" out of the nearest mention that has them. Any other "except" is "but not".
 pub fn subtract(items: &mut Vec<Item>) {
     for at in (0..items.len()).rev() {
-        let Some((earlier, rest)) = items.split_at_mut_checked(at) else { continue };
-        let [joint, rest @ ..] = rest else { continue };
-        let some = rest.first().and_then(Item::mention).filter(|some| match some.quantity {
-            Quantity::The(count) => count == some.objects.len(),
-            quantity => quantity == Quantity::Each,
-        });
-        // "…, but tote 2 first" excepts nothing.
-        let follows_noun = earlier.last().is_some_and(|last| last.mention().is_some());
-        let ends = rest.get(1).is_none_or(|next| next.is(JOINTS) || follows_noun && !next.is("first last"));
-        let has = |all: &&mut Mention| {
-            all.by_type && some.is_some_and(|some| some.objects.iter().any(|it| all.objects.contains(it)))
-        };
-        let all = earlier.iter_mut().filter_map(Item::mention_mut).rfind(has);
-        if let Some((all, some)) = all.zip(some).filter(|_| joint.is("except") || joint.is("but") && ends) {
-            all.objects.retain(|object| !some.objects.contains(object));
-            all.excepted = true;
-            // The commas around it divide no clauses.
-            let is_set_off = at > 1 && items[at - 1].is(",") && items[at - 2].mention().is_some();
-            let goes_on = is_at(items, at + 2, ",")
-                && (is_at(items, at + 3, PREPOSITIONS) || is_at(items, at + 3, MODALS));
-            let commas = usize::from(is_set_off && goes_on);
-            items.drain(at - commas..at + 2 + commas);
-        } else if joint.is("except") {
-            let words = [joint.as_word("but"), joint.as_word("not")];
-            items.splice(at..=at, words);
+        if !is_at(items, at, "except but not") {
+            continue;
         }
+        // "Everywhere except in the lobby"
+        let mut hosts = items[..at].iter().filter_map(Item::mention).filter(|it| it.by_type);
+        if is_at(items, at, "except")
+            && is_at(items, at + 1, "in at on")
+            && items
+                .get(at + 2)
+                .and_then(Item::mention)
+                .is_some_and(|some| hosts.any(|all| some.objects.iter().all(|it| all.objects.contains(it))))
+        {
+            items.remove(at + 1);
+        }
+        let follows = |list: &str| at > 0 && items[at - 1].is(list);
+        let noun = at.checked_sub(1 + usize::from(follows(","))).filter(|at| items[*at].mention().is_some());
+        let ends = items.get(at + 2).is_none_or(|next| next.is(JOINTS) || next.is("please"));
+        let is_exception = match items[at].word.text.as_str() {
+            // "…, but tote 2 first" excepts nothing.
+            "but" => ends || noun == at.checked_sub(1) && !is_at(items, at + 2, "first last"),
+            "not" => ends && follows(", but") && !items[..at].iter().any(|item| item.is("not avoid without")),
+            _ => true,
+        };
+        let some = items.get(at + 1).and_then(Item::mention).filter(|_| is_exception).cloned();
+        let shares = |all: &Mention| {
+            let Some(some) = &some else { return false };
+            let shared = some.objects.iter().filter(|it| all.objects.contains(it)).count();
+            let is_definite = some.quantity == Quantity::Each
+                || some.quantity == Quantity::The(shared)
+                || some.quantity == Quantity::The(some.objects.len());
+            all.by_type && shared > 0 && is_definite
+        };
+        let has = |at: &usize| items[*at].mention().is_some_and(shares);
+        let is_fronted = items[..at].iter().all(|item| item.mention().is_none()) && is_at(items, at + 2, ",");
+        let host = (0..at).rfind(has).or_else(|| (at + 2..items.len()).find(has).filter(|_| is_fronted));
+        // "To the lounge rather than the lobby"
+        let is_set_off = items[at].is("not")
+            && is_at(items, at + 2, ",")
+            && is_at(items, at + 3, "to into onto")
+            && !is_at(items, at + 4, "be")
+            && items.get(at + 4).is_some_and(|next| next.mention().is_some());
+        let is_contrast = (items[at].is("except") || is_set_off)
+            && some.as_ref().is_some_and(|some| !some.by_type)
+            && noun
+                .and_then(|at| items[at].mention())
+                .is_some_and(|named| !named.by_type && named.objects.len() == 1);
+        if let Some((all, some)) = host.and_then(|at| items[at].mention_mut()).zip(some) {
+            all.objects.retain(|object| !some.objects.contains(object));
+            all.excepted.extend(some.objects);
+        } else if !is_contrast {
+            if items[at].is("except") {
+                let words = [items[at].as_word("but"), items[at].as_word("not")];
+                items.splice(at..=at, words);
+            }
+            continue;
+        }
+        // The commas around it divide no clauses.
+        let goes_on = is_at(items, at + 2, ",")
+            && [PREPOSITIONS, MODALS, "go goes need needs get gets belong"]
+                .iter()
+                .any(|list| is_at(items, at + 3, list));
+        let commas = usize::from(noun.is_some_and(|noun| noun + 2 == at) && goes_on);
+        items.drain(at - commas..at + 2 + commas);
     }
 }

@@ -5,13 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
+use super::choices::Choices;
 use super::items::{Item, Kind, Mention, Quantity};
-use super::lexicon::{DETERMINERS, PREPOSITIONS};
-use crate::world::effects::is_static;
+use super::lexicon::{DETERMINERS, PREPOSITIONS, is_content, is_function_word};
+use super::paraphrases::Glossary;
+use crate::world::effects::{is_position, is_static};
 use crate::world::vocabulary::Vocabulary;
-use crate::world::words::{Word, listed, stems};
+use crate::world::words::{Word, listed, stems, words};
 
 const PLACES: &str = "zone area station room point spot site bay";
+/// In any world, they name the places at which a robot can be, and the other objects.
+const ANY_PLACE: &str = "area place room location spot zone";
+const ANY_THING: &str = "thing item stuff";
 /// The longest name, in words.
 const LONGEST: usize = 6;
 
@@ -20,6 +25,13 @@ const LONGEST: usize = 6;
 pub struct Index {
     /// With a rank: a full name hides a type, which hides a derived name, which hides a part of a name.
     names: BTreeMap<String, (Rank, Vec<Name>)>,
+    /// The stems in the names of objects and types, and in those of predicates, functions and actions.
+    nouns: BTreeSet<String>,
+    verbs: BTreeSet<String>,
+    /// The latter as they are spelt.
+    spelt: BTreeSet<String>,
+    /// The objects at which a robot can be.
+    pub places: Vec<Name>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,6 +40,7 @@ enum Rank {
     Type,
     Derived,
     Part,
+    General,
 }
 
 /// Spaces count only between numbers: "fork lift" is `forklift`, but bay 1 2 is not bay 12.
@@ -38,8 +51,18 @@ fn key<'a>(stems: impl IntoIterator<Item = &'a String>) -> String {
 
 impl Index {
     pub fn new(vocabulary: &Vocabulary, facts: &BTreeSet<GroundAtom>) -> Self {
-        let mut index = Self::default();
-        // Without types, static predicates say what an object is. With them, only one such as `quiet-zone` does.
+        let (mut index, domain) = (Self::default(), &vocabulary.domain);
+        let signatures = domain.predicates.iter().chain(&domain.functions).map(|it| &it.name);
+        let own =
+            signatures.chain(domain.actions.iter().map(|it| &it.name)).flat_map(|name| words(name.as_str()));
+        (index.verbs, index.spelt) = own.filter(is_content).map(|word| (word.stem, word.text)).unzip();
+        let positions = Vec::from_iter(domain.predicates.iter().filter_map(|predicate| {
+            let [who, place] = &predicate.params[..] else { return None };
+            let moves = vocabulary.robots.iter().any(|robot| vocabulary.fits(robot, who))
+                && is_position(domain, &predicate.name);
+            moves.then_some(place)
+        }));
+        // A static predicate such as `quiet-zone` says what an object is.
         let is_noun = |predicate: &Name| {
             let own = stems(predicate.as_str());
             let is_type = |stem: &String| {
@@ -48,7 +71,7 @@ impl Index {
             let names_place = own.len() > 1
                 && own.last().is_some_and(|last| stems(PLACES).contains(last))
                 && !own.iter().any(is_type);
-            vocabulary.domain.types.is_empty() || names_place && !listed("is has", &own[0])
+            names_place && !listed("is has", &own[0])
         };
         let mut sorts: BTreeMap<&Name, Vec<&Name>> = BTreeMap::new();
         for fact in facts.iter().filter(|fact| fact.args.len() == 1 && is_noun(&fact.predicate)) {
@@ -62,6 +85,12 @@ impl Index {
             let kinds = vocabulary.objects.types[object]
                 .iter()
                 .chain(sorts.get(object).into_iter().flatten().copied());
+            // Without declared types, `has-charger` is one of an object's types, but no noun for it.
+            let kinds = kinds.filter(|kind| {
+                !words(kind.as_str()).first().is_some_and(|word| {
+                    word.is("has can for needs") || word.is_participle() && domain.types.is_empty()
+                })
+            });
             let kinds = kinds.flat_map(|kind| vocabulary.spellings(kind));
             let kinds = kinds.chain(vocabulary.robots.contains(object).then_some("robot")).map(stems);
             // A floor scrubber is also a scrubber, and a trolley bot a trolley.
@@ -71,6 +100,19 @@ impl Index {
             let kinds = kinds
                 .flat_map(|kind| [Vec::from_iter(head(&kind)), Vec::from_iter(kind.last().cloned()), kind]);
             let kinds = Vec::from_iter(kinds);
+            let is_robot = vocabulary.robots.contains(object);
+            let is_place = !is_robot && positions.iter().any(|place| vocabulary.fits(object, place));
+            index.places.extend(is_place.then(|| object.clone()));
+            index
+                .nouns
+                .extend(kinds.iter().flatten().cloned().chain(vocabulary.spellings(object).flat_map(stems)));
+            let general = stems(if is_robot {
+                "bot"
+            } else if is_place {
+                ANY_PLACE
+            } else {
+                ANY_THING
+            });
             let mut add = |rank: Rank, a: &[String], b: &[String]| {
                 let entry = index.names.entry(key(a.iter().chain(b))).or_insert((rank, Vec::new()));
                 if rank < entry.0 {
@@ -86,6 +128,11 @@ impl Index {
                     part.first().is_some_and(|stem| stem.len() > 2 && !stem.starts_with(char::is_numeric))
                 };
                 add(Rank::Name, &name, &[]);
+                // "The lobby area"
+                general
+                    .chunks(1)
+                    .filter(|_| is_place || is_robot)
+                    .for_each(|noun| add(Rank::Part, &name, noun));
                 for part in [head, tail].into_iter().filter(|part| is_word(part)) {
                     add(Rank::Part, part, &[]);
                 }
@@ -99,6 +146,7 @@ impl Index {
                 }
             }
             kinds.iter().for_each(|kind| add(Rank::Type, kind, &[]));
+            general.chunks(1).for_each(|noun| add(Rank::General, noun, &[]));
         }
         index
     }
@@ -113,6 +161,11 @@ impl Index {
         self.names.contains_key(stem)
     }
 
+    /// Whether a word is part of the name of a predicate, a function or an action.
+    pub fn is_own(&self, word: &Word) -> bool {
+        self.verbs.contains(&word.stem)
+    }
+
     /// The longest name that is `prefix` followed by the first of `words`.
     fn longest(&self, prefix: &[Word], words: &[Word]) -> Option<(usize, &(Rank, Vec<Name>))> {
         let named = |length: usize| {
@@ -122,19 +175,20 @@ impl Index {
     }
 
     /// The object that a name and a number stand for.
-    pub fn numbered(&self, prefix: &[Word], number: usize) -> Option<Name> {
+    pub fn numbered(&self, prefix: &[Word], number: impl ToString) -> Option<Name> {
         let name = key(prefix.iter().map(|word| &word.stem).chain([&number.to_string()]));
         self.names.get(&name).filter(|(_, objects)| objects.len() == 1).map(|(_, objects)| objects[0].clone())
     }
 
     /// Replaces names by mentions. `is_verb` settles words that are both, as in "dock r1" and "r1 to the dock".
-    pub fn items(&self, words: &[Word], is_verb: impl Fn(&Word) -> bool) -> Vec<Item> {
+    pub fn items(&self, words: &[Word], is_verb: impl Fn(&Word) -> bool, choices: &mut Choices) -> Vec<Item> {
         let (mut items, mut at): (Vec<Item>, usize) = (Vec::new(), 0);
         while let Some(word) = words.get(at) {
             let nominal = words[..at].last().is_some_and(|last| {
                 last.is(DETERMINERS)
                     || last.is(PREPOSITIONS) && !last.is("to")
                     || is_verb(last)
+                    || last.is("same different separate")
                     || last.number().is_some() && word.is_plural()
             });
             let next = self.longest(&[], &words[at + 1..]);
@@ -144,8 +198,16 @@ impl Index {
                 || word.is("a") && next.is_some();
             // The cargo hatch is not the cargo shed.
             let modifies = words.get(at + 1).is_some_and(|next| is_verb(next) && !next.is("on off"));
-            let found = self.longest(&[], &words[at..]).filter(|(length, (rank, _))| {
-                (!verbal || *length > 1 && *rank == Rank::Name) && !(modifies && *rank == Rank::Part)
+            let follows = |list: &str| words[..at].last().is_some_and(|last| last.is(list));
+            let found = self.longest(&[], &words[at..]).filter(|(length, (rank, objects))| match rank {
+                Rank::Part if (modifies || word.is_plural() && objects.len() == 1) && *length == 1 => false,
+                Rank::Part if *length == 1 && is_function_word(word) && !follows("the") => false,
+                _ if *length > 1 => !verbal || *rank == Rank::Name,
+                _ if !is_verb(word) => !verbal,
+                // "Paint" is the paint shed in "to the paint", and nowhere else.
+                Rank::Part => follows("the to in at") && !verbal && !word.is_participle() && !choices.next(),
+                Rank::General => !verbal && (nominal || word.is_plural()),
+                _ => verbal == (!word.text.ends_with("ed") && choices.next()),
             });
             // "The north and south fields" share their last word.
             let shared =
@@ -157,10 +219,14 @@ impl Index {
                 continue;
             };
             let name = &words[at..at + length];
-            let by_type = *rank == Rank::Type || objects.len() > 1;
+            let by_type = matches!(rank, Rank::Type | Rank::General) || objects.len() > 1;
             let quantity =
                 if by_type && !name[length - 1].is_plural() { Quantity::The(1) } else { Quantity::Each };
-            let mut mention = Mention { by_type, ..Mention::new(objects.clone(), quantity) };
+            let mut mention = Mention {
+                by_type,
+                generic: *rank == Rank::General,
+                ..Mention::new(objects.clone(), quantity)
+            };
             at += length;
             at += if by_type { 0 } else { self.list(name, &words[at..], &mut mention.objects) };
             let span = word.span.start..words[at - 1].span.end;
@@ -198,5 +264,15 @@ impl Index {
                 _ => return used,
             }
         }
+    }
+}
+
+impl Glossary for Index {
+    fn is_name(&self, word: &Word) -> bool {
+        self.nouns.contains(&word.stem)
+    }
+
+    fn is_own(&self, word: &Word) -> bool {
+        self.spelt.contains(&word.text)
     }
 }

@@ -8,11 +8,17 @@
 //! description = ["that"] [negation] words [[preposition] phrase | amount]                      descriptions, properties
 //! ```
 //!
+//! Before that, `paraphrases` puts fixed phrases plainly, `remarks` and `asides` take out what asks for nothing, and
+//! `word_order` moves phrases into their clauses. Where a sentence can be read in two ways, `choices` tries the likelier
+//! first.
+//!
 //! Descriptions and conditions are evaluated on the current state. `frames`, `binding` and `numbers` match a clause's
 //! words with the world's predicates, actions and functions; `goals`, `prohibitions` and `reading` build the meaning.
 
 mod advice;
+mod asides;
 mod binding;
+mod choices;
 mod clauses;
 mod context;
 mod descriptions;
@@ -25,14 +31,19 @@ mod measures;
 mod mentions;
 mod numbers;
 mod order;
+mod paraphrases;
 mod parts;
 mod phrases;
 mod places;
 mod prohibitions;
 mod properties;
 mod reading;
+mod references;
+mod remarks;
 mod sentences;
+mod sorts;
 mod spelling;
+mod word_order;
 
 use std::collections::BTreeSet;
 
@@ -49,8 +60,14 @@ pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
     if let Some(refusal) = too_long(request.instruction) {
         return Interpretation::Clarify(refusal);
     }
-    let matcher = Matcher::new(request.vocabulary, request.facts);
-    matcher.read(request.instruction).finish(request.assume, || matcher.advice(request.instruction))
+    let vocabulary = sorts::typed(request.vocabulary, request.facts);
+    let matcher = Matcher::new(&vocabulary, request.facts);
+    let mut draft = matcher.read(request.instruction);
+    if vocabulary.domain.types.is_empty() {
+        draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
+    }
+    let gaps = draft.gaps.join(" ").to_lowercase();
+    draft.finish(request.assume, || matcher.advice(request.instruction, &gaps))
 }
 
 /// What an instruction speaks of, as far as names tell.
@@ -62,9 +79,9 @@ pub struct Named {
 }
 
 pub fn named(request: &WorldRequest<'_>) -> Named {
-    let index = mentions::Index::new(request.vocabulary, request.facts);
-    let items =
-        index.items(&lexicon::plainer(words(request.instruction), &|stem| index.has(stem)), |_| false);
+    let index = mentions::Index::new(&sorts::typed(request.vocabulary, request.facts), request.facts);
+    let said = paraphrases::plainer(words(request.instruction), &index);
+    let items = index.items(&said, |_| false, &mut choices::Choices::default());
     let (types, names): (Vec<_>, Vec<_>) =
         items.iter().filter_map(items::Item::mention).partition(|m| m.by_type && m.objects.len() > 1);
     Named {
@@ -79,6 +96,6 @@ pub fn named(request: &WorldRequest<'_>) -> Named {
 impl Vocabulary {
     /// A few commands that are understood in this world without a chat model.
     pub fn examples(&self, facts: &BTreeSet<GroundAtom>) -> Vec<String> {
-        Matcher::new(self, facts).examples()
+        Matcher::new(&sorts::typed(self, facts), facts).examples()
     }
 }

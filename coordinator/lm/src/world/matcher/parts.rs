@@ -1,14 +1,20 @@
 //! The syntax of a sentence: its clauses, each with its role, its place in the order and its condition.
 
+use std::ops::Range;
+
 use super::clauses::{Argument, Clause, Segment, segments};
 use super::context::Matcher;
-use super::items::{Item, Kind, Unread, span};
-use super::lexicon::{COPULAS, FILLERS, MODALS, WISHES, is_content, is_motion};
+use super::frames::Source;
+use super::items::{Item, Kind, Remark, Unread, span};
+use super::lexicon::{COPULAS, FILLERS, MODALS, NEGATIONS, PRONOUNS, STATIVE, WISHES, is_content, is_motion};
+use super::measures::is_measure;
 use super::order::{Link, Node, Subordinate};
+use super::references::Antecedents;
+use crate::world::words::Word;
 
 /// Beside robots or a deadline, they stand for the rest of the instruction.
 pub const WHOLE: &str = "it this them whole mission work handle finish finished complete completed happen take takes part \
-    involve involved used help idle alone leave keep only not avoid with using by for of from in any";
+    involve involved give used help idle alone leave keep only not avoid with using by for of from in any";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
@@ -32,27 +38,53 @@ pub struct Part {
     pub is_without: bool,
     /// It follows "but", "while" or "meanwhile".
     pub is_apart: bool,
+    /// What the clause, condition or remark before it was about, in case it leaves that unsaid.
+    pub context: Context,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Context {
+    pub subject: Option<Argument>,
+    /// The names of functions, and nouns from the names of predicates: "thermostat", "lights".
+    pub nouns: Vec<Word>,
 }
 
 /// What a sentence takes over from those before it.
 #[derive(Clone, Debug, Default)]
 pub struct Discourse {
-    /// What "it" and "there" refer to.
+    pub antecedents: Antecedents,
+    context: Context,
+    /// What "it" refers to.
     pub topic: Vec<Argument>,
     /// Whether the last condition held, for "otherwise".
     held: Option<bool>,
+    /// Whether what it said was true, for "if so". After "unless" that is the opposite.
+    was_true: Option<bool>,
+    /// A question whose answer no clause has used yet.
+    pub question: Option<Range<usize>>,
+    pub remarks: Vec<(Range<usize>, Remark)>,
     /// What the conditions came to.
     pub notes: Vec<String>,
 }
 
 /// A piece of the text that is not understood, and why.
-pub type Gap = (std::ops::Range<usize>, Unread);
+pub type Gap = (Range<usize>, Unread);
 
 impl Matcher<'_> {
     pub fn parts(&self, items: &[Item], text: &str, discourse: &mut Discourse) -> Result<Vec<Part>, Gap> {
         let (mut segments, mut parts) = (segments(items), Vec::<Part>::new());
         let (mut applies, mut wishes, mut at) = (true, false, 0);
         let mut pending = Vec::new();
+        // "Unless it is sealed, seal keg 1"
+        if discourse.topic.is_empty()
+            && items.first().is_some_and(|first| first.is("if unless before after once"))
+        {
+            let first = items.iter().skip_while(|item| !item.is(",")).find_map(Item::mention);
+            discourse.topic.extend(first.cloned().map(Argument::plain));
+        }
+        let is_request = items.iter().any(|item| {
+            item.is("please get have keep leave then first") || matches!(item.kind, Kind::Deadline(_))
+        });
         while let Some(segment) = segments.get(at) {
             let mut segment = Segment {
                 joints: [std::mem::take(&mut pending), segment.joints.clone()].concat(),
@@ -61,6 +93,26 @@ impl Matcher<'_> {
             let place = if segment.items.is_empty() { span(items) } else { span(&segment.items) };
             let gap = |why: Unread| (place.clone(), why);
             at += 1;
+            if let [Item { kind: Kind::Remark(remark), .. }] = &segment.items[..] {
+                let topic = Vec::from_iter(remark.mentions.iter().cloned().map(Argument::plain));
+                if !topic.is_empty() {
+                    discourse.context =
+                        Context { subject: topic.first().cloned(), nouns: self.nouns(&remark.words) };
+                    discourse.topic = topic;
+                }
+                discourse.remarks.push((place, remark.clone()));
+                pending = segment.joints;
+                continue;
+            }
+            if segment.follows("ifso") {
+                applies =
+                    discourse.was_true.ok_or_else(|| gap("no condition comes before \"if so\"".into()))?;
+                segment.joints.retain(|joint| !joint.is("then"));
+            }
+            if segment.follows("ifso otherwise") {
+                discourse.question = None;
+            }
+            applies |= segment.has("anyhow");
             let is_otherwise = segment.follows("otherwise");
             let otherwise = if is_otherwise {
                 !discourse.held.ok_or_else(|| gap("no condition comes before \"otherwise\"".into()))?
@@ -68,26 +120,37 @@ impl Matcher<'_> {
                 true
             };
             applies = if is_otherwise { otherwise } else { applies };
+            if segment.follows("whether") {
+                let holds = self
+                    .condition(&segment.items, text, discourse)
+                    .map_err(|_| gap("a question, not a command".into()))?;
+                (discourse.held, discourse.question) = (Some(holds), Some(place));
+                continue;
+            }
             if segment.follows("if unless") {
-                let leads_on = segments.get(at).is_some_and(|next| !next.follows("and but otherwise"));
+                let leads_on = segments.get(at).is_some_and(|next| !next.follows("and but otherwise ifso"));
                 let is_fronted = parts.is_empty()
                     || is_otherwise
-                    || segment.follows("and but then meanwhile")
+                    || segment.follows("and but then meanwhile") && at < segments.len()
                     || segment.follows(",") && leads_on;
-                let (holds, rest) = self
-                    .condition(&segment.items, is_fronted && at == segments.len(), discourse)
-                    .map_err(gap)?;
-                let said = &text[span(&segment.items[..segment.items.len() - rest.len()])];
-                discourse.notes.push(format!("\"{said}\" is {holds} now"));
-                let holds = holds != segment.follows("unless");
+                let holds = self.condition(&segment.items, text, discourse).map_err(gap)?
+                    != segment.follows("unless");
                 discourse.held = Some(holds || !otherwise);
-                if !rest.is_empty() {
-                    segments.insert(at, Segment { joints: Vec::new(), items: rest });
-                }
                 if is_fronted && at < segments.len() {
                     applies = holds && otherwise;
                     // The "then" of "if …, then" is no order.
                     segments[at].joints.retain(|joint| !joint.is("then"));
+                    // "Unless it has been sealed, do it now"
+                    if segments[at].has("do")
+                        && segments[at].items.iter().all(|item| item.is(FILLERS) || item.is("it"))
+                    {
+                        let is_deed = |item: &&Item| {
+                            ![COPULAS, NEGATIONS, STATIVE, WISHES].iter().any(|list| item.is(list))
+                        };
+                        let get = segments[at].items[0].as_word("get");
+                        segments[at].items =
+                            [get].into_iter().chain(segment.items.iter().filter(is_deed).cloned()).collect();
+                    }
                     pending =
                         segment.joints.into_iter().filter(|joint| !joint.is("if unless otherwise")).collect();
                 } else if parts.is_empty() {
@@ -105,16 +168,35 @@ impl Matcher<'_> {
                 }
                 continue;
             }
+            if matches!(&segment.items[..], [only] if only.is("back")) {
+                return Err(gap("say where to".into()));
+            }
             wishes |= segment.has(WISHES);
+            if segment.has("anytime")
+                && segment.items.iter().all(|item| item.is(FILLERS))
+                && let Some(last) = parts.last_mut()
+                && !segment.follows("and but")
+            {
+                last.clause.words.extend(
+                    segment.items.iter().filter(|item| item.is("anytime")).map(|item| item.word.clone()),
+                );
+            }
             if segment.items.iter().all(|item| item.is(FILLERS) && !item.is(COPULAS)) && at < segments.len() {
                 // "First, …", "Next, …" and "please" belong to the next clause.
-                let marks = segment.items.iter().filter(|item| item.is("first last next want")).cloned();
+                let marks = segment
+                    .items
+                    .iter()
+                    .filter(|item| {
+                        item.is("first last next want anyhow")
+                            || item.is("anytime") && segment.follows("and but")
+                    })
+                    .cloned();
                 segments[at].items.splice(0..0, marks);
                 pending = segment.joints;
                 continue;
             }
             if segment.items.iter().all(|item| item.is(FILLERS) && !item.is("first last"))
-                && segment.joints.iter().all(|joint| joint.is(", and"))
+                && segment.joints.iter().all(|joint| joint.is(", and but so"))
             {
                 continue;
             }
@@ -122,53 +204,51 @@ impl Matcher<'_> {
             let waits = |last: &Part| {
                 last.node.subordinate.is_some() && segment.follows("and") && !segment.follows(",")
             };
-            if is_statement(&segment, &part, wishes || parts.last().is_some_and(waits)) {
+            if is_statement(&segment, &part, is_request) && !wishes && !parts.last().is_some_and(waits) {
                 return Err(gap("a statement, not a command".into()));
             }
-            parts.pop_if(|last| last.clause.chooses_for(&part.clause) && last.clause.robots.is_none());
-            match parts
-                .last_mut()
-                .filter(|last| last.role == Role::Request && last.clause.fetches_for(&part.clause))
-            {
-                Some(last) => {
-                    last.clause.arguments.extend(part.clause.arguments.last().cloned());
-                    (last.clause.words, last.clause.span.end) = (part.clause.words, part.clause.span.end);
-                    last.clause.deadline = part.clause.deadline;
-                }
-                None => parts.push(Part { applies, ..part }),
-            }
+            parts.push(Part { applies, ..part });
         }
         Ok(parts)
     }
 
-    /// The truth of a condition. Without a comma, the command that `follows` begins where the condition ends.
-    fn condition(
-        &self,
-        items: &[Item],
-        follows: bool,
-        discourse: &mut Discourse,
-    ) -> Result<(bool, Vec<Item>), Unread> {
-        let begins = |at: &usize| {
-            let item = &items[*at];
-            item.mention().is_some_and(|mention| self.are_robots(mention))
-                || is_content(&item.word) && (is_motion(&item.word) || self.is_verb(&item.word))
+    /// The truth of a condition, which becomes the topic.
+    fn condition(&self, items: &[Item], text: &str, discourse: &mut Discourse) -> Result<bool, Unread> {
+        let mut topic = discourse.topic.first().map(|argument| argument.mention.clone());
+        let holds = self.truth(items, &mut topic)?;
+        let has_subject = items.iter().any(|item| item.mention().is_some() || item.is(PRONOUNS));
+        discourse.topic = topic.into_iter().filter(|_| has_subject).map(Argument::plain).collect();
+        let hints = items
+            .iter()
+            .flat_map(|item| if let Kind::Amount(amount) = &item.kind { &amount.hints[..] } else { &[] });
+        let nouns = self
+            .nouns(&Vec::from_iter(items.iter().map(|item| item.word.clone())))
+            .into_iter()
+            .chain(hints.cloned())
+            .collect();
+        discourse.context = Context { subject: discourse.topic.first().cloned(), nouns };
+        discourse.was_true = Some(holds);
+        discourse.notes.push(format!("\"{}\" is {holds} now", &text[span(items)]));
+        Ok(holds)
+    }
+
+    fn nouns(&self, words: &[Word]) -> Vec<Word> {
+        let is_noun = |word: &&Word| {
+            is_content(word)
+                && (self.index.is_own(word) || is_measure(word))
+                && !word.is_participle()
+                && !word.is("on off up down")
         };
-        let ends =
-            if follows { Vec::from_iter((2..items.len().min(16)).filter(begins)) } else { vec![items.len()] };
-        let mut why = "say with a comma where the condition ends".to_owned();
-        for end in ends {
-            let mut topic = discourse.topic.first().map(|argument| argument.mention.clone());
-            match self.truth(&items[..end], &mut topic) {
-                Ok(holds) => {
-                    let place = items[..end].iter().filter_map(Item::mention).skip(1).last().cloned();
-                    discourse.topic = topic.into_iter().chain(place).map(Argument::plain).collect();
-                    return Ok((holds, items[end..].to_vec()));
-                }
-                Err(error) if !follows => why = error,
-                Err(_) => {}
-            }
-        }
-        Err(why)
+        // Neither the verb of a command nor the state after "is".
+        let is_verb = |word: &Word| {
+            self.frames.iter().any(|frame| {
+                frame.source == Source::Action
+                    && frame.words.first().is_some_and(|verb| verb.stem == word.stem)
+            })
+        };
+        let start = usize::from(words.first().is_some_and(is_verb));
+        let is_state = matches!(words, [.., copula, _] if copula.is("is are be not"));
+        words[start..words.len() - usize::from(is_state)].iter().filter(is_noun).cloned().collect()
     }
 
     fn part(
@@ -188,10 +268,21 @@ impl Matcher<'_> {
             Role::Request => Clause::read(&segment.items, &mut discourse.topic, &|m| self.are_robots(m))?,
             _ => Clause::read(&segment.items, &mut Vec::new(), &|m| self.are_robots(m))?,
         };
+        // "Running" is a state where the world has it.
+        clause.declarative |= clause.has("be is are")
+            && clause.words.iter().all(|word| {
+                !is_content(word) || !is_motion(word) || self.is_deed(word) && word.text.ends_with("ing")
+            })
+            && !clause.has("go goes get");
         if role == Role::Robots {
             clause.robots = clause.robots.or(clause.arguments.pop().map(|argument| argument.mention));
             clause.negated |= clause.has("idle") || clause.has("leave keep") && clause.has("alone");
             clause.robots_only |= segment.has("only") && !clause.negated;
+        }
+        let context = discourse.context.clone();
+        let nouns = self.nouns(&clause.words);
+        if role == Role::Request && !(nouns.is_empty() && segment.has(PRONOUNS)) {
+            discourse.context = Context { subject: None, nouns };
         }
         let is_without = segment.follows("without");
         let last = earlier
@@ -207,7 +298,7 @@ impl Matcher<'_> {
             {
                 (last.clause.negated, comes_first) = (false, true);
             }
-            _ if segment.follows("or until so") => {
+            _ if segment.follows("or until") => {
                 return Err("its conjunction is not understood here".to_owned());
             }
             _ => {}
@@ -216,8 +307,8 @@ impl Matcher<'_> {
             return Err("it has two negations".to_owned());
         }
         if segment.follows("when")
-            && (clause.amount.is_some()
-                || clause.declarative && !clause.words.iter().any(|word| word.text.ends_with("ed")))
+            && clause.amount.is_some()
+            && !clause.words.iter().any(|word| word.text.ends_with("ed"))
         {
             return Err(
                 "nothing is waited for: say \"if\" for the state now, or \"after\" for an order".to_owned()
@@ -248,6 +339,7 @@ impl Matcher<'_> {
             clause,
             node,
             applies: true,
+            context,
             is_without,
             is_apart: segment.follows("but while meanwhile"),
         })
@@ -262,7 +354,9 @@ impl Matcher<'_> {
         let has = |list: &str| items.iter().any(|item| item.is(list));
         match &Vec::from_iter(items.iter().filter(|item| !is_empty(item)))[..] {
             [Item { kind: Kind::Deadline(_), .. }] if !has("not avoid") => Role::Deadline,
-            [Item { kind: Kind::Objects(mention), .. }] if self.are_robots(mention) && !has("take takes") => {
+            [Item { kind: Kind::Objects(mention), .. }]
+                if self.are_robots(mention) && !has("take takes") && (has("idle") || !has("give")) =>
+            {
                 let is_idle = has("idle alone not avoid");
                 if has("leave keep") && !is_idle || has("not") && has("leave") {
                     Role::Request
@@ -276,7 +370,7 @@ impl Matcher<'_> {
 }
 
 /// "Tote 1 is in bay 3", "I have tote 1 in bay 3", "r1 moved tote 1".
-fn is_statement(segment: &Segment, part: &Part, wishes: bool) -> bool {
+fn is_statement(segment: &Segment, part: &Part, is_request: bool) -> bool {
     let items = Vec::from_iter(segment.items.iter().take_while(|item| !item.is("until")));
     let has = |list: &str| items.iter().any(|item| item.is(list));
     let is_past = |item: &&Item| {
@@ -285,6 +379,12 @@ fn is_statement(segment: &Segment, part: &Part, wishes: bool) -> bool {
     };
     let tells = has(COPULAS)
         || has("i we") && !has("let")
-        || items.iter().any(is_past) && !has("get have keep leave be keeping stay stays remain remains");
-    tells && !wishes && !has(MODALS) && part.node.subordinate.is_none() && part.role != Role::Deadline
+        || items.iter().any(is_past)
+            && !has("get have keep leave be keeping stay stays remain remains")
+            && (!is_request
+                || part.clause.robots_lead
+                    && !part.clause.arguments.is_empty()
+                    && part.clause.arguments[0].preposition.is_empty());
+    let promises = items.windows(2).any(|two| two[0].is("i") && two[1].is("will can shall")) && !has("have");
+    (promises || tells && !has(MODALS)) && part.node.subordinate.is_none() && part.role != Role::Deadline
 }

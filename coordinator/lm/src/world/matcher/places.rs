@@ -4,8 +4,8 @@ use super::binding::only;
 use super::context::Matcher;
 use super::frames::{Frame, Source};
 use super::items::{Item, Kind, Mention, Quantity, Unread, is_at, span};
-use super::lexicon::{COPULAS, JOINTS, PREPOSITIONS, PRONOUNS, is_content};
-use super::properties::STATIVE;
+use super::lexicon::{COPULAS, JOINTS, PREPOSITIONS, PRONOUNS, STATIVE, is_content};
+
 use crate::world::effects::is_static;
 use crate::world::words::Word;
 
@@ -17,7 +17,8 @@ impl Matcher<'_> {
     pub fn locate(&self, items: &mut Vec<Item>) -> Result<(), Unread> {
         for at in (0..items.len()).rev() {
             let is_where = is_at(items, at, "where wherever");
-            let is_same = is_at(items, at, "same") && is_at(items, at + 2, "as");
+            let is_same =
+                is_at(items, at, "same") && is_at(items, at + 2, "as") && items[at + 1].mention().is_some();
             let position = at + if is_same { 3 } else { 1 };
             let Some(mention) = items.get(position).and_then(Item::mention).filter(|_| is_where || is_same)
             else {
@@ -64,14 +65,17 @@ impl Matcher<'_> {
             };
             let phrase = &rest[..rest.iter().take_while(is_own).count()];
             let nouns = Vec::from_iter(phrase.iter().filter_map(Item::mention));
-            let refers = is_at(phrase, 0, "its their")
-                || nouns.len() == 1 && phrase.iter().skip(1).any(|item| item.is("it they"));
+            let refers = is_at(phrase, 0, "its their her his")
+                || nouns.len() == 1 && phrase.iter().skip(1).any(|item| item.is("it they she he"));
             let is_plain = |word: &&Word| is_content(word) && !word.is(PRONOUNS) && !word.is(OWN);
             let said = Vec::from_iter(phrase.iter().map(|item| &item.word).filter(is_plain));
             let fits = |frame: &&Frame| {
                 let [one, other] = &frame.params[..] else { return false };
                 let is_place =
                     nouns.iter().all(|noun| noun.objects.iter().any(|it| self.vocabulary.fits(it, other)));
+                let thing = items[..at].iter().filter_map(Item::mention).rfind(|it| !self.are_robots(it));
+                let is_place = is_place
+                    && thing.is_none_or(|thing| thing.objects.iter().any(|it| self.vocabulary.fits(it, one)));
                 let is_fixed =
                     frame.source == Source::Predicate && is_static(&self.vocabulary.domain, &frame.name);
                 is_fixed

@@ -6,19 +6,23 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Comparison, Condition, Term};
 use lamma_pddl::internal::not;
 
-use super::clauses::Clause;
+use super::clauses::{Argument, Clause};
 use super::context::Matcher;
-use super::frames::Source;
+use super::frames::{Frame, Source};
 use super::goals::{Goal, candidates};
-use super::items::Unread;
+use super::items::{Mention, Quantity, Unread};
 use super::lexicon::{agreement, is_content, is_motion};
 use crate::world::effects::{effects, literals};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};
-use crate::world::words::{Word, words};
+use crate::world::meaning::MOST_GOALS;
+use crate::world::words::{Word, listed, words};
 
 pub const KEEPING: &str = "keep stay remain maintain always";
 pub const USING: &str =
     "use using touch handle disturb involve avoid alone untouched leave keep stay remain take";
+
+pub const WAYS: &str =
+    "between bothways door doorway gate track path route road lane link passage way shortcut direct";
 
 /// What a negated clause, or one about keeping something, comes to.
 #[derive(Clone, Debug, Default)]
@@ -42,12 +46,29 @@ pub fn restricts(clause: &Clause) -> bool {
 
 impl Matcher<'_> {
     pub fn prohibition(&self, clause: &Clause, named: &BTreeSet<Name>) -> Result<Prohibition, Unread> {
+        if let Some(routes) = self.routes(clause, named)? {
+            return Ok(routes);
+        }
         let mut clause = clause.clone();
         if let Some(place) = clause.arguments.last_mut().filter(|last| last.preposition == "from") {
             // "Keep r1 out of bay 2", "r1 is banned from bay 2"
             (place.preposition, clause.negated) = ("in".to_owned(), true);
             clause = clause.without(KEEPING);
             clause.words.push(Word::new("avoid", clause.span.clone()));
+        }
+        let only_leaves = clause.has("leave leaves leaving")
+            && !clause.has("on off")
+            && clause.words.iter().all(|word| !is_content(word) || word.is_form_of("leave"));
+        if let Some(place) = clause
+            .arguments
+            .last_mut()
+            .filter(|last| only_leaves && last.preposition.is_empty() && self.are_places(&last.mention))
+            && clause.negated
+        {
+            // "R1 must not leave bay 2"
+            (place.preposition, clause.negated) = ("in".to_owned(), false);
+            clause = clause.without("leave");
+            clause.words.extend(["always", "be", "in"].map(|word| Word::new(word, 0..0)));
         }
         let content = || clause.words.iter().filter(|word| is_content(word));
         let stays = clause.has("alone untouched");
@@ -80,6 +101,80 @@ impl Matcher<'_> {
         })
     }
 
+    /// "Don't drive from bay 1 to bay 2", "never use the door between the hall and the yard".
+    fn routes(&self, clause: &Clause, named: &BTreeSet<Name>) -> Result<Option<Prohibition>, Unread> {
+        let objects =
+            |argument: &Argument| candidates(&argument.mention, named, true).map(|found| found.objects);
+        let (from, to) = match &clause.arguments[..] {
+            [from, to] if from.preposition == "from" && listed("to into onto", &to.preposition) => {
+                (objects(from)?, objects(to)?)
+            }
+            [both] if clause.has("between") && both.mention.objects.len() == 2 => {
+                (objects(both)?, objects(both)?)
+            }
+            _ => return Ok(None),
+        };
+        let is_plain = |word: &Word| {
+            let is_link = |frame: &Frame| {
+                frame.knows(word) && frame.params.len() == 2 && frame.params[0].types == frame.params[1].types
+            };
+            !is_content(word)
+                || is_motion(word)
+                || word.is_form_of(USING)
+                || word.is(WAYS)
+                || self.frames.iter().any(is_link)
+        };
+        if !clause.negated || !clause.words.iter().all(is_plain) {
+            return Ok(None);
+        }
+        let pairs =
+            from.iter().flat_map(|from| to.iter().map(move |to| (from, to))).filter(|(from, to)| from != to);
+        let pairs = Vec::from_iter(
+            pairs
+                .flat_map(|(from, to)| [Some((from, to)), clause.has("bothways").then_some((to, from))])
+                .flatten(),
+        );
+        let (robots, mut found) = (self.robots_of(clause, named)?, Prohibition::default());
+        for action in &self.vocabulary.domain.actions {
+            let Some((start, end)) = ends(action) else { continue };
+            for (from, to) in &pairs {
+                let mut args = vec![None; action.params.len()];
+                (args[start], args[end]) = (Some((*from).clone()), Some((*to).clone()));
+                found.forbidden.extend(for_robots(Forbidden { action: action.name.clone(), args }, &robots));
+            }
+        }
+        Ok(Some(found).filter(|found| !found.forbidden.is_empty()))
+    }
+
+    /// "Scrub it at the quay", "recharge only in the laundry": the action is forbidden everywhere else.
+    pub fn confined(&self, clause: &Clause, named: &BTreeSet<Name>) -> Result<Prohibition, Unread> {
+        let is_site = |last: &&Argument| {
+            listed("in at on", &last.preposition) && self.are_places(&last.mention) && !clause.negated
+        };
+        let site = clause.arguments.last().filter(is_site).ok_or("it names no place")?;
+        let allowed = candidates(&site.mention, named, true)?.objects;
+        let others = self.index.places.iter().filter(|place| !allowed.contains(place)).cloned().collect();
+        let mut work = clause.clone();
+        work.arguments.pop();
+        // In "label the kegs in the yard", the yard is where they are.
+        if work.arguments.iter().any(|it| it.mention.by_type && !it.head.is_empty()) {
+            return Err("it is not clear which are meant".to_owned());
+        }
+        let is_rule = work.arguments.is_empty() && (work.amount.is_none() || clause.is_exclusive);
+        let goals = if is_rule { Vec::new() } else { self.goals(&work, named)? };
+        let mut ban =
+            Clause { amount: None, robots: work.robots.clone().filter(|_| is_rule), ..work.without(KEEPING) };
+        ban.words.retain(|word| self.is_verb(word) && !is_motion(word));
+        if is_rule
+            && (!clause.is_exclusive
+                || ban.words.len() < work.words.iter().filter(|word| is_content(word)).count())
+        {
+            return Err("it names no object".to_owned());
+        }
+        ban.arguments.push(Argument::plain(Mention::new(others, Quantity::Each)));
+        Ok(Prohibition { goals, ..self.by_action(&ban, named)? })
+    }
+
     /// "Keep gate A closed", "r1's charge must stay above 20".
     fn kept(&self, clause: &Clause, named: &BTreeSet<Name>) -> Result<Prohibition, Unread> {
         let state = Clause { declarative: true, ..clause.without(KEEPING) };
@@ -102,6 +197,7 @@ impl Matcher<'_> {
     /// "Don't enter bay 2", "tote 1 must not be in bay 3", "never let the charge drop below 20".
     fn by_effect(&self, clause: &Clause, named: &BTreeSet<Name>) -> Result<Prohibition, Unread> {
         let is_state = clause.declarative
+            || clause.has("remain stay")
             || !clause.has_verb()
             || clause.has("leave")
                 && clause
@@ -215,7 +311,9 @@ impl Matcher<'_> {
             clause.words.iter().filter(|word| is_content(word) && !word.is_form_of(USING) && !word.is("any")),
         );
         let robots = self.robots_of(clause, named)?;
-        let objects = if clause.arguments.is_empty() { Vec::new() } else { Self::objects_of(clause, named)? };
+        let lists =
+            clause.arguments.iter().map(|it| candidates(&it.mention, named, true).map(|found| found.objects));
+        let lists: Vec<Vec<Name>> = lists.collect::<Result<_, _>>()?;
         let is_use = clause.words.iter().any(|word| word.is_form_of(USING) || word.is("the"));
         let is_named = |action: &&Action| {
             let own = words(action.name.as_str());
@@ -231,16 +329,25 @@ impl Matcher<'_> {
         let mut found = Prohibition::default();
         for action in self.vocabulary.domain.actions.iter().filter(is_named) {
             let any = Forbidden { action: action.name.clone(), args: vec![None; action.params.len()] };
-            let mut patterns = Vec::from_iter(objects.is_empty().then(|| any.clone()));
-            for object in &objects {
-                let Some(at) = super::binding::only(
-                    (0..action.params.len()).filter(|at| self.vocabulary.fits(object, &action.params[*at])),
-                ) else {
-                    continue;
+            let mut patterns = vec![any];
+            for objects in &lists {
+                let with = |pattern: &Forbidden, object: &Name| {
+                    let fits = |at: &usize| {
+                        pattern.args[*at].is_none() && self.vocabulary.fits(object, &action.params[*at])
+                    };
+                    let (at, mut pattern) =
+                        (super::binding::only((0..action.params.len()).filter(fits))?, pattern.clone());
+                    pattern.args[at] = Some(object.clone());
+                    Some(pattern)
                 };
-                let mut pattern = any.clone();
-                pattern.args[at] = Some(object.clone());
-                patterns.push(pattern);
+                patterns = patterns
+                    .iter()
+                    .flat_map(|pattern| objects.iter().filter_map(|it| with(pattern, it)))
+                    .take(MOST_GOALS + 1)
+                    .collect();
+            }
+            if patterns.len() > MOST_GOALS {
+                return Err("it is about too many objects".to_owned());
             }
             found.forbidden.extend(patterns.into_iter().flat_map(|pattern| for_robots(pattern, &robots)));
         }
@@ -273,4 +380,16 @@ fn leaves(action: &Action, at: usize) -> bool {
     let is_replaced = |old: &Atom| all.iter().any(|(new, set)| *set && new.predicate == old.predicate);
     let is_required = |old: &Atom| literals(&action.precondition).contains(&(old, true));
     all.iter().any(|(old, set)| !set && old.args == pair && is_replaced(old) && is_required(old))
+}
+
+/// The parameters from which and to which an action moves its actor.
+fn ends(action: &Action) -> Option<(usize, usize)> {
+    let start = (1..action.params.len()).find(|at| leaves(action, *at))?;
+    let pair = |at: usize| [0, at].map(|at| Term::Variable(action.params[at].name.clone()));
+    let all = effects(&action.effect);
+    let is_end = |at: &usize| {
+        action.params[*at].types == action.params[start].types
+            && all.iter().any(|(atom, set)| *set && atom.args == pair(*at))
+    };
+    Some((start, (1..action.params.len()).find(is_end)?))
 }

@@ -8,23 +8,20 @@ use super::clauses::Clause;
 use super::context::Matcher;
 use super::frames::{Fit, Frame, Source};
 use super::items::{Item, Mention, Quantity, Unread, is_at};
-use super::lexicon::{PRONOUNS, is_akin, is_content};
+use super::lexicon::{PRONOUNS, STATIVE, is_akin, is_content};
 use super::measures::direction;
 use crate::world::words::{Word, words};
 
-/// They say no more than "is".
-pub const STATIVE: &str = "which who whose where already yet presently moment there located sitting sits sit standing stands \
-    stand lying lies lie parked waiting stored kept placed left marked flagged considered itself";
 /// The subject is the place, not the thing in it.
 const CONTAINING: &str = "with has have contain hold house";
 
 impl Matcher<'_> {
     /// The objects of which a phrase is true.
     pub fn select(&self, objects: &[Name], phrase: &[Item]) -> Result<Vec<Name>, Unread> {
-        if let Some(at) = phrase.iter().position(|item| item.is("and or")) {
+        if let Some(at) = phrase.iter().position(|item| item.is("and or but")) {
             let (one, other) =
                 (self.select(objects, &phrase[..at])?, self.select(objects, &phrase[at + 1..])?);
-            let both = phrase[at].is("and");
+            let both = phrase[at].is("and but");
             if phrase[at + 1..].iter().any(|item| item.is(if both { "or" } else { "and" })) {
                 return Err("it has both \"and\" and \"or\"".to_owned());
             }
@@ -51,6 +48,17 @@ impl Matcher<'_> {
             .collect())
     }
 
+    /// The same for objects that `noun` names. In "the gates that are open", it may be a word of the predicate.
+    pub fn select_as(&self, objects: &[Name], phrase: &[Item], noun: &Item) -> Result<Vec<Name>, Unread> {
+        let noun = noun.as_word(&noun.word.stem);
+        self.select(objects, phrase).or_else(|why| {
+            match self.index.is_own(&noun.word) && !self.index.has(&noun.word.stem) {
+                true => self.select(objects, &[std::slice::from_ref(&noun), phrase].concat()),
+                false => Err(why),
+            }
+        })
+    }
+
     /// Whether a condition holds. `topic` is what a pronoun stands for, and becomes what the condition is about.
     pub fn truth(&self, items: &[Item], topic: &mut Option<Mention>) -> Result<bool, Unread> {
         if let Some(at) = items.iter().rposition(|item| item.is("and or")) {
@@ -75,8 +83,11 @@ impl Matcher<'_> {
         let is_bare = !phrase
             .iter()
             .any(|item| item.word.text.is_empty() || is_content(&item.word) && !item.is(STATIVE));
-        let such =
-            if exists && is_bare { subject.objects.clone() } else { self.select(&subject.objects, &phrase)? };
+        let such = if exists && is_bare {
+            subject.objects.clone()
+        } else {
+            self.select_as(&subject.objects, &phrase, &items[at])?
+        };
         let (count, all) = (such.len(), subject.objects.len());
         let holds = match subject.quantity {
             Quantity::No => count == 0,
@@ -123,13 +134,18 @@ impl<'m> Property<'m> {
     fn new(matcher: &'m Matcher<'m>, phrase: &[Item]) -> Result<Self, Unread> {
         // "That has a tote in it"
         let ends_in_pronoun = phrase.len() > 2
-            && is_at(phrase, phrase.len() - 1, "it them")
+            && is_at(phrase, phrase.len() - 1, "it them her him")
             && is_at(phrase, phrase.len() - 2, "in on inside");
         let mut clause = Clause::of(&phrase[..phrase.len() - 2 * usize::from(ends_in_pronoun)])?;
+        // "Where there is a tote"
+        if clause.has("where that") && phrase.windows(2).any(|two| two[0].is("there") && two[1].is("is are"))
+        {
+            clause.words.push(Word::new("has", clause.span.clone()));
+        }
         let is_idle = |word: &Word| word.is(STATIVE) && !matcher.is_verb(word);
         clause.words.retain(|word| !is_idle(word));
         // What needs washing is not washed.
-        clause.negated ^= clause.has("need needs must require requires");
+        clause.negated ^= clause.has("need needs must require requires") && clause.amount.is_none();
         if clause.arguments.len() > 1 || clause.deadline.is_some() {
             return Err("the description names too much".to_owned());
         }
@@ -194,7 +210,7 @@ impl<'m> Property<'m> {
                 Err(format!("it may be about `{}` or `{}`", one.1, other.1))
             }
             [(_, predicate, pattern, wanted), ..] => Ok(self.matches(predicate, pattern)? == *wanted),
-            [] => self.relation(objects),
+            [] => self.relation(objects).or_else(|why| matcher.has_some(clause, objects).ok_or(why)),
         }
     }
 

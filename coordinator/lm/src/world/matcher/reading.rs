@@ -1,21 +1,22 @@
 //! The meaning of an instruction, sentence by sentence: how far robots, deadlines and exclusions reach.
 
+mod conclusion;
+mod robots;
+
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
 
 use super::clauses::Clause;
 use super::context::Matcher;
 use super::goals::{Goal, candidates, is_different, listing};
 use super::items::{Mention, Quantity, Unread};
-use super::lexicon::{MODALS, is_content};
+use super::lexicon::is_content;
 use super::order::{Link, Node, Order};
 use super::parts::{Discourse, Gap, Part, Role};
 use super::prohibitions::{Prohibition, restricts};
-use crate::world::effects::{is_feasible, literals};
-use crate::world::forbidden::against_robots;
-use crate::world::meaning::{Draft, Wanted};
+use crate::world::effects::{self, literals};
 
 /// With only these words, a clause points to the goals of an earlier one: "tote 2 must arrive first".
 pub const POINTING: &str = "arrive come finish complete happen handle deliver";
@@ -25,8 +26,26 @@ struct Entry {
     text: String,
     goal: Goal,
     deadline: Option<f64>,
-    /// Its object was not named, but is one of a plural or a description.
-    is_selected: bool,
+    span: Range<usize>,
+    origin: Origin,
+    /// It was said with "whenever you can", and shares no other clause's deadline.
+    is_unhurried: bool,
+}
+
+/// How a goal came by its objects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Origin {
+    Named,
+    /// They are of a plural or a description.
+    Selected,
+    /// A count left a choice.
+    Chosen,
+}
+
+/// An object that a count in a clause must not choose.
+pub struct Avoided {
+    pub clause: Range<usize>,
+    pub object: Name,
 }
 
 /// Robots that are not to work on some goals, or on any.
@@ -48,6 +67,11 @@ pub struct Reading {
     robots: Option<Mention>,
     /// The objects that clauses have been about.
     named: BTreeSet<Name>,
+    /// Those that clauses have named one by one, in goals, prohibitions or as robots.
+    singled: BTreeSet<Name>,
+    /// The last request, and whether its condition did not hold.
+    last: Option<Clause>,
+    was_skipped: bool,
     /// Whether a clause was left out because its condition does not hold.
     skipped: bool,
     pub discourse: Discourse,
@@ -79,9 +103,22 @@ impl Reading {
         let (mut link, mut in_order) = (Link::And, None);
         for (at, part) in parts.iter().enumerate() {
             link = if part.node.link == Link::And { link } else { part.node.link };
+            let mentions =
+                part.clause.arguments.iter().map(|argument| &argument.mention).chain(&part.clause.robots);
+            let is_single = |mention: &&Mention| {
+                !mention.by_type || mention.objects.len() == 1 || restricts(&part.clause)
+            };
+            self.singled.extend(mentions.filter(is_single).flat_map(|mention| mention.objects.clone()));
             let read = match part.role {
                 Role::Request => self.request(matcher, parts, at, &mut scope, text),
                 _ if !part.applies => Ok(Vec::new()),
+                // "If it is heavy, have r1 move it, otherwise let r2 do it"
+                Role::Robots if self.is_handed_over(part) => {
+                    let again =
+                        self.last.clone().map(|last| Clause { robots: part.clause.robots.clone(), ..last });
+                    let part = Part { clause: again.unwrap_or_default(), ..part.clone() };
+                    self.request(matcher, &[part], 0, &mut scope, text)
+                }
                 Role::Robots => self.about_robots(matcher, parts, at, &mut scope).map(|()| Vec::new()),
                 Role::Deadline => Ok(self.about_deadline(parts, at, &mut scope)),
             };
@@ -117,6 +154,14 @@ impl Reading {
         }
     }
 
+    /// Whether a clause gives other robots the work of the one before it, whose condition did not hold.
+    fn is_handed_over(&self, part: &Part) -> bool {
+        self.was_skipped
+            && part.clause.has("do does")
+            && !part.clause.negated
+            && self.last.as_ref().is_some_and(|last| !last.negated)
+    }
+
     /// Returns the goals that the clause stands for.
     fn request(
         &mut self,
@@ -138,26 +183,52 @@ impl Reading {
             scope.last = None;
             return Ok(goals);
         }
+        if let Some(untouched) = self.excepted(part) {
+            self.prohibitions.push(Prohibition { untouched, ..Prohibition::default() });
+            return Ok(Vec::new());
+        }
         let clause = self.with_robots(matcher, part, scope)?;
         let later = parts[at + 1..].iter().map(|part| &part.clause);
-        let mut readings = clause
+        // "Vacuum the lobby. The lounge too."
+        let is_elliptic = at == 0
+            && !clause.has_verb()
+            && !clause.arguments.is_empty()
+            && (clause.has("too also well") || clause.arguments.iter().all(|it| !it.preposition.is_empty()));
+        let earlier = self.last.iter().filter(|last| is_elliptic && !last.negated);
+        let completions = clause
             .completions(scope.last.as_ref().filter(|_| !part.is_without), later)
             .into_iter()
-            .map(|clause| {
-                let read = match restricts(&clause) {
-                    true => matcher.prohibition(&clause, &self.named),
-                    false => matcher
-                        .goals(&clause, &self.named)
-                        .map(|goals| Prohibition { goals, ..Prohibition::default() }),
-                };
-                read.map(|read| (read, clause))
-            });
+            .chain(clause.in_context(part.context.subject.as_ref(), &part.context.nouns))
+            .chain(earlier.flat_map(|last| clause.ellipses(last)));
+        let completions = Vec::from_iter(completions);
+        let confined = completions
+            .iter()
+            .map(|clause| matcher.confined(clause, &self.named).map(|read| (read, clause.clone())));
+        let mut readings = completions.iter().map(|clause| {
+            let read = match restricts(clause) {
+                true => matcher.prohibition(clause, &self.named),
+                false => matcher
+                    .goals(clause, &self.named)
+                    .map(|goals| Prohibition { goals, ..Prohibition::default() }),
+            };
+            read.map(|read| (read, clause.clone()))
+        });
         let first = readings.next().ok_or("it says nothing")?;
-        let (mut read, clause) = first.or_else(|why| readings.find_map(Result::ok).ok_or(why))?;
+        let (mut read, clause) =
+            first.or_else(|why| readings.chain(confined).find_map(Result::ok).ok_or(why))?;
         if clause.deadline.is_some() && read.goals.is_empty() && scope.goals.is_empty() {
             return Err("a prohibition cannot have a deadline".to_owned());
         }
+        self.singled.extend(
+            clause
+                .arguments
+                .iter()
+                .filter(|it| !it.mention.by_type)
+                .flat_map(|it| it.mention.objects.clone()),
+        );
         scope.last = Some(clause.clone());
+        self.last.clone_from(&scope.last);
+        self.was_skipped = !part.applies;
         if !part.applies {
             self.skipped = true;
             return Ok(Vec::new());
@@ -170,9 +241,16 @@ impl Reading {
         scope.goals.extend(&goals);
         // At the end of a sentence, a deadline or a robot may be meant for all of it. That is the stricter reading.
         let shared = if is_last { scope.goals.clone() } else { goals.clone() };
-        goals.iter().for_each(|goal| self.limit(*goal, clause.deadline.or(scope.deadline)));
-        for goal in
-            shared.iter().filter(|goal| self.entries[**goal].deadline.is_none()).copied().collect::<Vec<_>>()
+        if clause.deadline_leads {
+            scope.deadline = clause.deadline;
+        }
+        let inherited = scope.deadline.filter(|_| !clause.has("anytime"));
+        goals.iter().for_each(|goal| self.limit(*goal, clause.deadline.or(inherited)));
+        for goal in shared
+            .iter()
+            .filter(|goal| self.entries[**goal].deadline.is_none() && !self.entries[**goal].is_unhurried)
+            .copied()
+            .collect::<Vec<_>>()
         {
             self.limit(goal, clause.deadline);
         }
@@ -182,47 +260,33 @@ impl Reading {
             } else if !clause.robots_lead {
                 self.assign(&shared, &robots.objects);
             }
-            if clause.robots_only || robots.excepted {
+            if clause.robots_only || !robots.excepted.is_empty() {
                 let goals = if clause.robots_lead { goals.clone() } else { shared };
-                self.exclusions.push(Exclusion { robots: matcher.other_robots(&robots.objects), goals });
+                let robots = if clause.robots_only {
+                    matcher.other_robots(&robots.objects)
+                } else {
+                    robots.excepted.clone()
+                };
+                self.exclusions.push(Exclusion { robots, goals });
             }
         }
         Ok(goals)
     }
 
-    /// The clause with the robots that it inherits. "Only r1 may …" becomes a prohibition for the others.
-    fn with_robots(&self, matcher: &Matcher<'_>, part: &Part, scope: &mut Scope) -> Result<Clause, Unread> {
-        let mut clause = part.clause.clone();
-        let permits = clause.has("may can");
-        let limits = clause.words.iter().skip_while(|word| !word.is(MODALS)).any(|word| word.is("only"));
-        if limits || clause.has("may") && !clause.robots_only && !clause.negated {
-            return Err("say what is forbidden, not what is allowed".to_owned());
-        }
-        clause = clause.without("only");
-        match &clause.robots {
-            Some(robots) if clause.robots_only && permits && !clause.negated => {
-                let others = Mention::of_type(matcher.other_robots(&robots.objects), Quantity::Each);
-                (clause.robots, clause.negated) = (Some(others), true);
-            }
-            // They are given out when the goals are known.
-            Some(robots)
-                if is_different(robots)
-                    && clause.arguments.first().is_some_and(|it| it.preposition.is_empty()) =>
-            {
-                clause.robots = None
-            }
-            Some(robots) if clause.robots_lead => {
-                scope.subjects += usize::from(scope.robots.as_ref() != Some(robots));
-                // "R1's charge" and "r1 should be in bay 2" give no work to r1, and "nobody" ends with its clause.
-                let is_worker = !(clause.has("s be is are") || clause.negated && robots.by_type);
-                scope.robots = Some(robots.clone()).filter(|_| is_worker);
-            }
-            Some(_) => {}
-            None if clause.negated && scope.subjects > 1 && !part.is_without && part.node.follows_comma => {}
-            None if clause.declarative => {}
-            None => clause.robots.clone_from(&scope.robots),
-        }
-        Ok(clause)
+    /// "Skip keg 4": the objects that a clause only takes out of an earlier plural.
+    fn excepted(&self, part: &Part) -> Option<Vec<Name>> {
+        let (clause, [argument]) = (&part.clause, &part.clause.arguments[..]) else { return None };
+        let is_selected = |object: &Name| {
+            self.entries
+                .iter()
+                .any(|it| it.origin == Origin::Selected && it.goal.objects.first() == Some(object))
+        };
+        let is_bare = (clause.negated && !clause.has_verb() || clause.has("excepted"))
+            && clause.amount.is_none()
+            && clause.robots.is_none()
+            && argument.preposition.is_empty();
+        let objects = candidates(&argument.mention, &self.named, true).ok()?.objects;
+        (is_bare && part.applies && !part.is_without && objects.iter().any(is_selected)).then_some(objects)
     }
 
     /// The goals of earlier clauses that this one only puts in order or gives a deadline.
@@ -262,7 +326,16 @@ impl Reading {
         self.named.extend(objects);
         self.named
             .extend(goals.iter().filter(|goal| goal.robots.len() == 1).map(|goal| goal.robots[0].clone()));
-        let (is_selected, earlier) = (mentions().any(|mention| mention.by_type), self.entries.len());
+        let origin = |mention: &Mention| match mention.quantity {
+            Quantity::Any(_) | Quantity::Different(_) if mention.own_by.is_none() => Origin::Chosen,
+            _ if mention.by_type => Origin::Selected,
+            _ => Origin::Named,
+        };
+        let is_about_robots =
+            goals.iter().all(|goal| goal.robots.iter().any(|it| effects::mentions(&goal.condition, it)));
+        let robots = clause.robots.iter().filter(|_| is_about_robots);
+        let (origin, earlier) =
+            (mentions().chain(robots).map(origin).max().unwrap_or(Origin::Named), self.entries.len());
         let add = |goal: Goal| {
             // A goal that is said again is the same goal, unless its object has had another since.
             let subject = |goal: &Goal| {
@@ -272,14 +345,21 @@ impl Reading {
                 self.entries[..earlier].iter().rposition(|entry| subject(&entry.goal) == subject(&goal));
             if let Some(at) = latest.filter(|at| self.entries[*at].goal.condition == goal.condition) {
                 let known = &mut self.entries[at];
-                known.is_selected &= is_selected;
+                known.origin = known.origin.min(origin);
                 if !goal.robots.is_empty() {
                     known.goal.robots = goal.robots;
                 }
                 return at;
             }
             self.order.add_goal();
-            self.entries.push(Entry { text: said.to_owned(), goal, deadline: None, is_selected });
+            self.entries.push(Entry {
+                text: said.to_owned(),
+                goal,
+                deadline: None,
+                span: clause.span.clone(),
+                origin,
+                is_unhurried: clause.has("anytime"),
+            });
             self.entries.len() - 1
         };
         goals.into_iter().map(add).collect()
@@ -288,80 +368,6 @@ impl Reading {
     fn limit(&mut self, goal: usize, deadline: Option<f64>) {
         let known = &mut self.entries[goal].deadline;
         *known = known.iter().copied().chain(deadline).reduce(f64::min);
-    }
-
-    fn assign(&mut self, goals: &[usize], robots: &[Name]) {
-        for goal in goals {
-            let own = &mut self.entries[*goal].goal.robots;
-            if own.is_empty() {
-                own.extend_from_slice(robots);
-            }
-        }
-    }
-
-    /// Gives each goal a robot of its own that may be able to reach it.
-    fn distribute(&mut self, matcher: &Matcher<'_>, goals: &[usize], robots: &[Name]) -> Result<(), Unread> {
-        let is_able = |goal: &Goal, robot: &Name| {
-            let mut all = literals(&goal.condition).into_iter();
-            (goal.robots.is_empty() || goal.robots.contains(robot))
-                && all.all(|it| is_feasible(matcher.vocabulary, matcher.facts, it, Some(robot)))
-        };
-        let able = |at: &usize| {
-            Vec::from_iter(robots.iter().filter(|robot| is_able(&self.entries[*at].goal, robot)))
-        };
-        let mut options = Vec::from_iter(goals.iter().map(|at| (able(at), *at)));
-        options.sort_by_key(|(able, _)| able.len());
-        let mut taken = BTreeSet::new();
-        for (able, at) in options {
-            let robot = able.into_iter().find(|robot| taken.insert(*robot)).filter(|_| goals.len() > 1);
-            self.entries[at].goal.robots =
-                vec![robot.ok_or("it is not clear which robot is to do what")?.clone()];
-        }
-        if taken.is_empty() { Err("it is not clear what the robots are to do".to_owned()) } else { Ok(()) }
-    }
-
-    /// "R1,", "use only r2", "but not with r1".
-    fn about_robots(
-        &mut self,
-        matcher: &Matcher<'_>,
-        parts: &[Part],
-        at: usize,
-        scope: &mut Scope,
-    ) -> Result<(), Unread> {
-        let clause = &parts[at].clause;
-        let mention = clause.robots.as_ref().ok_or("it names no robot")?;
-        let robots = if is_different(mention) {
-            mention.objects.clone()
-        } else {
-            candidates(mention, &self.named, true)?.objects
-        };
-        if clause.negated {
-            self.exclusions.push(Exclusion { robots, goals: scope.goals.clone() });
-            return Ok(());
-        }
-        let next = parts[at + 1..].iter().find(|next| next.role == Role::Request);
-        let leads = next.is_some_and(|next| !next.is_without && !next.is_apart);
-        self.named.extend(robots.iter().filter(|_| !mention.by_type).cloned());
-        let earlier =
-            if scope.goals.is_empty() { (0..self.entries.len()).collect() } else { scope.goals.clone() };
-        if leads
-            && !is_different(mention)
-            && (scope.goals.is_empty() || !clause.has("use using with do handle"))
-        {
-            scope.subjects += 1;
-            scope.robots = Some(mention.clone());
-        } else if is_different(mention) {
-            self.distribute(matcher, &earlier, &robots)?;
-        } else if earlier.is_empty() {
-            self.robots = Some(mention.clone());
-        } else {
-            self.assign(&earlier, &robots);
-        }
-        if clause.robots_only || mention.excepted {
-            let goals = if leads { Vec::new() } else { scope.goals.clone() };
-            self.exclusions.push(Exclusion { robots: matcher.other_robots(&robots), goals });
-        }
-        Ok(())
     }
 
     /// "Within 60 seconds, …", "…, all by time 40", "You have 2 minutes."
@@ -373,70 +379,15 @@ impl Reading {
         } else if scope.goals.is_empty() || clause.has("all whole") {
             self.deadline = self.deadline.into_iter().chain(clause.deadline).reduce(f64::min);
         } else {
-            let open = scope.goals.iter().copied().filter(|goal| self.entries[*goal].deadline.is_none());
+            let open =
+                scope.goals.iter().copied().filter(|goal| {
+                    self.entries[*goal].deadline.is_none() && !self.entries[*goal].is_unhurried
+                });
             let open = Vec::from_iter(open);
             if open.is_empty() { &scope.goals } else { &open }
                 .iter()
                 .for_each(|goal| self.limit(*goal, clause.deadline));
         }
         Vec::new()
-    }
-
-    pub fn into_draft(mut self, matcher: &Matcher<'_>, text: &str) -> Draft {
-        let mut draft = Draft::default();
-        draft
-            .gaps
-            .extend(self.gaps.iter().map(|(span, why)| format!("\"{}\" ({why})", text[span.clone()].trim())));
-        draft.meaning.assumptions = std::mem::take(&mut self.discourse.notes);
-        for Exclusion { robots, goals } in std::mem::take(&mut self.exclusions) {
-            if goals.is_empty() || goals.len() >= self.entries.len() {
-                draft.meaning.forbidden.extend(against_robots(&robots, matcher.vocabulary));
-            }
-            let is_whole = goals.is_empty();
-            for (_, entry) in
-                self.entries.iter_mut().enumerate().filter(|(at, _)| is_whole || goals.contains(at))
-            {
-                let own = &mut entry.goal.robots;
-                let was_named = !own.is_empty();
-                own.retain(|robot| !robots.contains(robot));
-                if was_named && own.is_empty() {
-                    draft.gaps.push(format!("\"{}\" (its robot is excluded)", entry.text));
-                } else if !was_named && !is_whole {
-                    *own = matcher.other_robots(&robots);
-                }
-            }
-        }
-        let Some(sorted) = self.order.sorted() else {
-            draft.gaps.push("the order (its goals wait for each other in a circle)".to_owned());
-            return draft;
-        };
-        let is_unwanted = |Goal { condition, objects, .. }: &Goal| {
-            self.prohibitions.iter().any(|it| {
-                it.unwanted.contains(condition)
-                    || objects.first().is_some_and(|object| it.untouched.contains(object))
-            })
-        };
-        // The steps that stand for each goal. One that is left out passes on what it waits for.
-        let mut steps: Vec<Vec<usize>> = vec![Vec::new(); self.entries.len()];
-        for (at, after) in sorted {
-            let Entry { text, goal, deadline, is_selected } = &self.entries[at];
-            let after: Vec<usize> = after.iter().flat_map(|earlier| steps[*earlier].clone()).collect();
-            let deadline = deadline.iter().copied().chain(self.deadline).reduce(f64::min);
-            let wanted = Wanted { text, robots: &goal.robots, after: &after, deadline, ..Wanted::default() };
-            steps[at] = if *is_selected && is_unwanted(goal) {
-                after.clone()
-            } else {
-                draft.want(goal.condition.clone(), &wanted, matcher.vocabulary).collect()
-            };
-        }
-        if self.skipped && draft.meaning.steps.is_empty() && draft.gaps.is_empty() {
-            let wanted = Wanted { text: "nothing, as the condition does not hold", ..Wanted::default() };
-            draft.want(Condition::TRUE, &wanted, matcher.vocabulary);
-        }
-        for prohibition in self.prohibitions {
-            draft.meaning.forbidden.extend(prohibition.forbidden);
-            draft.meaning.invariants.extend(prohibition.invariants);
-        }
-        draft
     }
 }

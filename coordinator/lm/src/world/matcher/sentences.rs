@@ -1,81 +1,112 @@
-//! Reads a text sentence by sentence. Of the ways to attach its descriptions, the first that is understood counts.
+//! Reads a text sentence by sentence. Of the ways to read a sentence, the likeliest that is understood counts.
 
-use lamma_pddl::Name;
-
+use super::choices::{Choices, search};
 use super::context::Matcher;
-use super::descriptions::Attachments;
-use super::items::Item;
-use super::lexicon::plainer;
-use super::reading::Reading;
+use super::items::{Item, Quantity};
+use super::lexicon::ENDS;
+use super::paraphrases::plainer;
+use super::reading::{Avoided, Reading};
 use super::spelling::Speller;
 use crate::world::meaning::{Draft, MOST_GOALS};
 use crate::world::words::{Word, words};
 
-const ENDS: &str = ". ; ! ? \n";
-/// So many descriptions of one sentence are tried both ways. Further ones belong to their verbs.
-const MOST_ATTACHMENTS: u32 = 5;
+/// A sentence is read in at most so many ways, and a long one in fewer.
+const MOST_READINGS: usize = 64;
+const MOST_WORDS_READ: usize = 4096;
+/// So often a count may be read again because it chose an object that another clause rules out.
+const MOST_ROUNDS: usize = 8;
+const ASKING: &str = "is are has does was were did";
 
 impl Matcher<'_> {
     pub fn read(&self, text: &str) -> Draft {
-        let (mut said, mut reading, mut kind) = (words(text), Reading::default(), Vec::new());
-        reading.discourse.notes = Speller::new(self).correct(&mut said);
-        for sentence in plainer(said, &|stem| self.index.has(stem)).split_inclusive(|word| word.is(ENDS)) {
-            if reading.size() <= MOST_GOALS {
-                reading = self.sentence(sentence, text, reading, &mut kind);
-            }
-        }
-        reading.into_draft(self, text)
+        let mut said = words(text);
+        let notes = Speller::new(self).correct(&mut said);
+        let corrected = self.read_words(said, text, &notes);
+        // A word of a remark may only look like a slip.
+        let literal = (!corrected.gaps.is_empty() && !notes.is_empty())
+            .then(|| self.read_words(words(text), text, &[]));
+        literal.filter(|draft| draft.gaps.is_empty()).unwrap_or(corrected)
     }
 
-    fn sentence(&self, said: &[Word], text: &str, mut before: Reading, kind: &mut Vec<Name>) -> Reading {
+    fn read_words(&self, said: Vec<Word>, text: &str, notes: &[String]) -> Draft {
+        let said = plainer(said, self);
+        let (mut avoided, mut round, mut best) = (Vec::new(), 1, None::<Draft>);
+        loop {
+            let mut reading = Reading::default();
+            reading.discourse.notes = notes.to_vec();
+            for sentence in said.split_inclusive(|word| word.is(ENDS)) {
+                if reading.size() <= MOST_GOALS {
+                    reading = self.sentence(sentence, text, reading, &avoided);
+                }
+            }
+            let more = reading.ill_chosen();
+            let draft = reading.into_draft(self, text);
+            let draft = match best {
+                Some(earlier) if earlier.gaps.is_empty() && !draft.gaps.is_empty() => return earlier,
+                _ if more.is_empty() || round == MOST_ROUNDS => return draft,
+                _ => draft,
+            };
+            best = Some(draft);
+            avoided.extend(more);
+            round += 1;
+        }
+    }
+
+    fn sentence(&self, said: &[Word], text: &str, mut before: Reading, avoided: &[Avoided]) -> Reading {
         let has = |list: &str| said.iter().any(|word| word.is(list));
-        let is_question = has("?") && !has("you please can could");
-        let said = said.strip_suffix(&said[said.len() - 1..]).filter(|_| has(ENDS)).unwrap_or(said);
-        let Some((first, last)) = said.first().zip(said.last()) else { return before };
-        // "Should vat 1 be open, close it."
-        let mut said = said.to_vec();
-        if first.is("should") && has(",") {
-            said[0] = Word::new("if", first.span.clone());
+        let mut said = Vec::from_iter(said.iter().skip_while(|word| word.is(",")).cloned());
+        let is_request = !said.first().is_some_and(|it| it.is("which what where how why who have do did"))
+            && has("you please can could would will");
+        let is_question = has("?") && !is_request && !has("whether");
+        said.pop_if(|word| word.is(ENDS));
+        let (Some(first), Some(last)) = (said.first().cloned(), said.last()) else { return before };
+        let span = first.span.start..last.span.end;
+        if (first.is("should") || first.is("were") && said.iter().any(|word| word.is(","))) && !is_question {
+            // "Should vat 1 be open, close it."
+            said[0] = Word::new("if", first.span);
+        } else if first.is(ASKING) || is_question && first.is("have do") {
+            // "Is vat 1 open? If so, close it."
+            said.insert(0, Word::new("whether", first.span));
+        } else if is_question {
+            before.gaps.push((span, "a question, not a command".to_owned()));
+            return before;
         }
-        let items = match is_question || first.is("is are has does") {
-            true => Err("a question, not a command".to_owned()),
-            false => self.phrases(&said, kind),
+        let attempt = |choices: &mut Choices| {
+            let mut reading = before.clone();
+            let items = self.items(&said, &mut reading, choices, avoided).map_err(|why| (span.clone(), why));
+            match items.and_then(|items| self.parts(&items, text, &mut reading.discourse)) {
+                Ok(parts) => reading.add_sentence(self, &parts, text),
+                Err(gap) => reading.gaps.push(gap),
+            }
+            reading
         };
-        let items = match items {
-            Ok(items) => items,
-            Err(why) => {
-                before.gaps.push((first.span.start..last.span.end, why));
-                return before;
-            }
-        };
-        let mut attachments = Attachments::default();
-        let mut best = self.attempt(&items, text, before.clone(), &mut attachments);
-        let mut ways = Vec::from_iter(1..1_u32 << attachments.met.min(MOST_ATTACHMENTS));
-        ways.sort_by_key(|way| way.count_ones());
-        for chosen in ways {
-            if best.gaps.len() == before.gaps.len() {
-                break;
-            }
-            let other = self.attempt(&items, text, before.clone(), &mut Attachments { chosen, met: 0 });
-            if other.gaps.len() == before.gaps.len() {
-                best = other;
-            }
-        }
-        best
+        let most = (MOST_WORDS_READ / said.len()).clamp(2, MOST_READINGS);
+        search(most, attempt, |reading| reading.gaps.len() == before.gaps.len())
     }
 
-    fn attempt(
+    /// The words of a sentence with its noun phrases, numbers and remarks read, in the plainest word order.
+    fn items(
         &self,
-        items: &[Item],
-        text: &str,
-        mut reading: Reading,
-        attachments: &mut Attachments,
-    ) -> Reading {
-        let completed = self.complete(items, attachments).map_err(|why| (super::items::span(items), why));
-        match completed.and_then(|items| self.parts(&items, text, &mut reading.discourse)) {
-            Ok(parts) => reading.add_sentence(self, &parts, text),
-            Err(gap) => reading.gaps.push(gap),
+        said: &[Word],
+        reading: &mut Reading,
+        choices: &mut Choices,
+        avoided: &[Avoided],
+    ) -> Result<Vec<Item>, String> {
+        let discourse = &mut reading.discourse;
+        let mut items = self.names(said, choices);
+        self.take_remarks(&mut items, choices);
+        self.take_asides(&mut items, &mut discourse.notes);
+        let items = self.phrases(&items, &mut discourse.antecedents, choices)?;
+        let mut items = self.complete(&items, choices)?;
+        self.straighten(&mut items, choices);
+        for Avoided { clause, object } in avoided {
+            let within = items.iter_mut().filter(|item| clause.contains(&item.word.span.start));
+            for mention in within.filter_map(Item::mention_mut) {
+                if matches!(mention.quantity, Quantity::Any(_) | Quantity::Different(_)) {
+                    mention.objects.retain(|it| it != object);
+                }
+            }
         }
-        reading
+        Ok(items)
     }
 }

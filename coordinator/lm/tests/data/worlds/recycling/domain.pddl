@@ -1,0 +1,25 @@
+; A recycling yard in untyped PDDL: static predicates say what an object is.
+(define (domain RECYCLING)
+ (:requirements :strips :negative-preconditions :fluents)
+ (:predicates (ROBOT ?R) (FORKLIFT ?R) (SWEEPER ?R) (ZONE ?Z) (BIN ?B) (PALLET ?P) (COMPACTOR ?C) (AT ?X ?Z) (ROAD ?A ?B) (LIFTING ?R ?X) (FORKS-FREE ?R)
+  (HAZARDOUS ?X) (GLASS ?B) (ROOFED ?Z) (HAS-SCALES ?Z) (WEIGHED ?X) (STRAPPED ?P) (RINSED ?B) (LID-CLOSED ?B) (LITTERED ?Z) (SWITCHED-ON ?C))
+ (:functions (FILL-LEVEL ?B) ; percent
+  (MASS ?X) ; kg
+  (PRESSURE ?C) ; bar
+  (FUEL ?R))
+ (:action DRIVE :parameters (?R ?A ?B) :precondition (and (ROBOT ?R) (AT ?R ?A) (ROAD ?A ?B) (>= (FUEL ?R) 1)) :effect (and (not (AT ?R ?A)) (AT ?R ?B) (decrease (FUEL ?R) 1)))
+ (:action LIFT-BIN :parameters (?R ?X ?Z) :precondition (and (FORKLIFT ?R) (BIN ?X) (AT ?R ?Z) (AT ?X ?Z) (FORKS-FREE ?R)) :effect (and (not (AT ?X ?Z)) (not (FORKS-FREE ?R)) (LIFTING ?R ?X)))
+ (:action LIFT-PALLET :parameters (?R ?X ?Z) :precondition (and (FORKLIFT ?R) (PALLET ?X) (AT ?R ?Z) (AT ?X ?Z) (FORKS-FREE ?R)) :effect (and (not (AT ?X ?Z)) (not (FORKS-FREE ?R)) (LIFTING ?R ?X)))
+ (:action SET-DOWN :parameters (?R ?X ?Z) :precondition (and (FORKLIFT ?R) (AT ?R ?Z) (LIFTING ?R ?X)) :effect (and (AT ?X ?Z) (FORKS-FREE ?R) (not (LIFTING ?R ?X))))
+ (:action WEIGH :parameters (?R ?X ?Z) :precondition (and (FORKLIFT ?R) (AT ?R ?Z) (LIFTING ?R ?X) (HAS-SCALES ?Z)) :effect (WEIGHED ?X))
+ (:action STRAP :parameters (?R ?P ?Z) :precondition (and (ROBOT ?R) (PALLET ?P) (AT ?R ?Z) (AT ?P ?Z)) :effect (STRAPPED ?P))
+ (:action RINSE :parameters (?R ?B ?Z) :precondition (and (SWEEPER ?R) (BIN ?B) (AT ?R ?Z) (AT ?B ?Z)) :effect (RINSED ?B))
+ (:action CLOSE-LID :parameters (?R ?B ?Z) :precondition (and (ROBOT ?R) (BIN ?B) (AT ?R ?Z) (AT ?B ?Z)) :effect (LID-CLOSED ?B))
+ (:action OPEN-LID :parameters (?R ?B ?Z) :precondition (and (ROBOT ?R) (BIN ?B) (AT ?R ?Z) (AT ?B ?Z)) :effect (not (LID-CLOSED ?B)))
+ (:action SWEEP :parameters (?R ?Z) :precondition (and (SWEEPER ?R) (AT ?R ?Z)) :effect (not (LITTERED ?Z)))
+ (:action SCOOP-OUT :parameters (?R ?B ?Z) :precondition (and (ROBOT ?R) (BIN ?B) (AT ?R ?Z) (AT ?B ?Z) (>= (FILL-LEVEL ?B) 10)) :effect (decrease (FILL-LEVEL ?B) 10))
+ (:action SWITCH-ON :parameters (?R ?C ?Z) :precondition (and (ROBOT ?R) (COMPACTOR ?C) (AT ?R ?Z) (AT ?C ?Z)) :effect (SWITCHED-ON ?C))
+ (:action SWITCH-OFF :parameters (?R ?C ?Z) :precondition (and (ROBOT ?R) (COMPACTOR ?C) (AT ?R ?Z) (AT ?C ?Z)) :effect (not (SWITCHED-ON ?C)))
+ (:action PRESSURISE :parameters (?R ?C ?Z) :precondition (and (ROBOT ?R) (COMPACTOR ?C) (AT ?R ?Z) (AT ?C ?Z)) :effect (increase (PRESSURE ?C) 1))
+ (:action VENT :parameters (?R ?C ?Z) :precondition (and (ROBOT ?R) (COMPACTOR ?C) (AT ?R ?Z) (AT ?C ?Z)) :effect (decrease (PRESSURE ?C) 1))
+ (:action REFUEL :parameters (?R) :precondition (and (ROBOT ?R) (<= (FUEL ?R) 40)) :effect (increase (FUEL ?R) 10)))
