@@ -250,7 +250,7 @@ fn static_predicates_serve_as_types_in_an_untyped_world() {
         assert_eq!((has("sweep"), has("lift-bin")), (is_sweeper, !is_sweeper), "{shown:#}");
     }
     let examples = shown["examples"].as_array().unwrap().iter().map(|example| example.as_str().unwrap());
-    for said in examples.chain(["move everything in the shed to the gate", "go to the north bay"]) {
+    for said in examples.chain(["move everything in the shed to the gate", "pick up p3"]) {
         let (code, result) = run(&["solve", said, "--bus", "inproc", "--no-improve"]);
         assert_eq!(code, 0, "{said}: {result:#}");
     }

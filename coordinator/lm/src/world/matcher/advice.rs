@@ -18,6 +18,8 @@ use crate::world::words::{Word, words};
 /// Terms are tried in the place of an unknown word only in an instruction of up to so many bytes.
 const LONGEST: usize = 400;
 const MOST_TERMS: usize = 40;
+/// Objects that are tried for an example.
+const MOST_TRIED: usize = 8;
 
 impl Matcher<'_> {
     /// `gaps` quotes what was not understood.
@@ -112,8 +114,18 @@ impl Matcher<'_> {
             let values: Vec<&Name> = frame.params.iter().map(value).collect::<Option<_>>()?;
             let verb = Vec::from_iter(frame.keys.iter().map(|word| word.text.as_str())).join(" ");
             match (frame.source, values.as_slice()) {
-                (Source::Location, [what, place]) => {
-                    Some(format!("move {what} to {place}")).filter(|text| what != place && works(text))
+                (Source::Location, [_, place]) => {
+                    {
+                        // The last of them may be fixed to the ground.
+                        let things =
+                            Vec::from_iter(self.vocabulary.values(&frame.params[0]).filter(|it| it != place));
+                        things
+                            .iter()
+                            .rev()
+                            .take(MOST_TRIED)
+                            .map(|what| format!("move {what} to {place}"))
+                            .find(works)
+                    }
                 }
                 (Source::Action, [actor, rest @ ..]) if !frame.words.iter().any(is_motion) => {
                     rest.iter().chain([actor]).map(|object| format!("{verb} {object}")).find(works)
