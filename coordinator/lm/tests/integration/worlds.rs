@@ -321,7 +321,7 @@ fn held_out(model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {
 }
 
 #[test]
-fn held_out_commands_score_no_worse_than_documented() {
+fn plain_commands_in_a_mine_and_a_theatre_are_read() {
     let [right, _, wrong] = held_out(&mut offline(), 1);
     assert!(right >= 91 && wrong == 0);
 }
