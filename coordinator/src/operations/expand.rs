@@ -160,10 +160,9 @@ impl Replay<'_> {
                     .iter()
                     .map(|&other| &graph.edges[other])
                     .filter(|other| other.from == edge.from);
-                [*edge]
-                    .into_iter()
-                    .chain(parallel)
-                    .find_map(|edge| self.prepare_and_do(&edge.act, robot, Some(edge.from)))
+                [*edge].into_iter().chain(parallel).find_map(|edge| {
+                    edge.acts().try_for_each(|act| self.prepare_and_do(act, robot, Some(edge.from)))
+                })
             }
             Doing::Stop(stop) => stop.acts.iter().try_for_each(|act| {
                 let goal = stop.job.map(|job| &self.goals[job]);
@@ -182,12 +181,16 @@ impl Replay<'_> {
     fn prepare_and_do(&mut self, act: &GroundAct, robot: usize, place: Option<Place>) -> Option<()> {
         let analysis = self.analysis;
         self.apply(act, robot).or_else(|| {
-            let (step, place) =
-                (analysis.model.step(&analysis.by(act, robot))?, &analysis.map.places[place?]);
+            let step = analysis.model.step(&analysis.by(act, robot))?;
+            let required = requirements(&step.action.precondition);
+            // The step says where the robot is, which may be a cabin that it has just boarded.
+            let mut positions = required.iter().filter(|literal| literal.holds);
+            let here =
+                positions.find_map(|literal| analysis.map.place_of(&literal.atom, analysis.name(robot)));
+            let place = &analysis.map.places[here.or(place)?];
             let holds =
                 |literal: &lamma_planner::Literal| self.state.facts.contains(&literal.atom) == literal.holds;
-            let missing =
-                requirements(&step.action.precondition).into_iter().filter(|literal| !holds(literal));
+            let missing = required.into_iter().filter(|literal| !holds(literal));
             let enabling =
                 missing.map(|literal| analysis.map.graph(robot).enablers.steps(place, literal, holds));
             let enabling: Vec<GroundAct> =

@@ -110,7 +110,7 @@ pub(super) fn stops(
                 Stop {
                     place: Some(edge.from),
                     exit: Some(edge.to),
-                    acts: vec![edge.act.clone()],
+                    acts: edge.acts().cloned().collect(),
                     energy: edge.energy,
                     ..idle
                 }

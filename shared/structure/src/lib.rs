@@ -6,6 +6,7 @@
 #![doc(hidden)]
 
 mod battery;
+mod cabins;
 mod enablers;
 mod join;
 mod layout;

@@ -65,6 +65,8 @@ pub struct Edge {
     pub to: Place,
     /// With any robot of the graph as its actor.
     pub act: GroundAct,
+    /// Where `act` boards a cabin: the step that leaves it after the ride.
+    pub leaving: Option<GroundAct>,
     /// The ticks of the move itself.
     pub time: Time,
     /// The ticks that opening a door or calling a vehicle is expected to take before it.
@@ -79,6 +81,13 @@ pub struct Edge {
     pub lane: Option<u32>,
     /// The shared vehicle that it uses.
     pub ride: Option<Ride>,
+}
+
+impl Edge {
+    /// Its steps, without those that prepare them.
+    pub fn acts(&self) -> impl Iterator<Item = &GroundAct> {
+        [&self.act].into_iter().chain(&self.leaving)
+    }
 }
 
 /// The use of a vehicle by a move.

@@ -10,6 +10,7 @@ use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAction, Interpreter, Literal};
 
 use crate::battery::{Battery, reserves};
+use crate::cabins::{Gated, Trip, trips};
 use crate::enablers::Enablers;
 use crate::join::Join;
 use crate::linear::{Linear, margins, shift};
@@ -54,9 +55,6 @@ struct Mapper<'a> {
     levels: BTreeMap<Place, BTreeMap<GroundAtom, GroundAtom>>,
     borders: Borders,
 }
-
-/// An edge with the changing literals that it requires beside position, room and vehicle.
-type Gated = (Edge, Vec<Literal>);
 
 impl<'a> Mapper<'a> {
     fn new(world: &'a World<'a>, windows: &'a Windows, objective: &'a Objective, roles: Roles) -> Self {
@@ -223,9 +221,27 @@ impl<'a> Mapper<'a> {
             .for_each(|battery| battery.floor = 0.0);
         let mut everywhere = gated.first().map(|first| first.1.clone()).unwrap_or_default();
         everywhere.retain(|gate| gated.iter().all(|(_, gates)| gates.contains(gate)));
+        self.ride_through_cabins(&mut gated, &enablers);
         let mut edges = self.passable(gated, &enablers);
         self.time_setups(&mut edges, &enablers);
         Some((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
+    }
+
+    /// Replaces the moves into each cabin by trips through it. One with a robot in it stays a place.
+    fn ride_through_cabins(&mut self, gated: &mut Vec<Gated>, enablers: &Enablers) {
+        let mut trips = trips(gated, &self.map.places, enablers);
+        let (state, robots) = (self.world.state, &self.world.robots);
+        trips.retain(|Trip { cabin, .. }| {
+            let is_inside =
+                |robot: &Robot| state.facts.contains(&personal(&self.map.places[*cabin], &robot.name));
+            self.map.room.get(cabin).is_none_or(|(_, room)| *room > 0) && !robots.iter().any(is_inside)
+        });
+        let cabins: BTreeSet<Place> = trips.iter().map(|trip| trip.cabin).collect();
+        gated.retain(|(edge, _)| !cabins.contains(&edge.to));
+        self.map.room.retain(|place, _| !cabins.contains(place));
+        for Trip { edge: (edge, gates), from, to, .. } in trips {
+            gated.push((Edge { ride: Some(self.ride(from, to)), ..edge }, gates));
+        }
     }
 
     fn vacates_at_start(&self, action: &Action) -> bool {
@@ -310,6 +326,7 @@ impl<'a> Mapper<'a> {
             from,
             to,
             act: action.act.clone(),
+            leaving: None,
             time,
             preparation: 0,
             vacates_at_start: false,

@@ -50,6 +50,13 @@ fn no_battery_is_drained_to_allow_a_recharge() {
 }
 
 #[test]
+fn a_lift_that_robots_board_and_leave_is_shared_well() {
+    // If the lift is only a place in the way, all sixteen robots queue for it, which takes 88 steps.
+    let plan = valid_plan(&case("boarded-lift", "boarded-lift"), &[]);
+    assert!(makespan(&plan) <= 50.0, "{plan}");
+}
+
+#[test]
 fn robots_carry_as_much_as_they_have_room_for() {
     // Each robot stows ten bags, drives once and hands them in.
     let plan = valid_plan(&case("capacity-unused", "capacity"), &[]);
