@@ -1,6 +1,6 @@
 """Writes what was learned as the file that the program reads: `python export.py --project ../../.. reader.pt ../reader.bin`.
 
-Weights become whole numbers of 8 bits, with one factor for each row; `src/offline/weights.rs` reads them in the same order.
+Weights become whole numbers of 8 bits, with one factor for each row; `lamma-network` reads them in the same order.
 """
 
 from __future__ import annotations

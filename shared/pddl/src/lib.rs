@@ -1,5 +1,8 @@
 //! PDDL text to a spanned abstract syntax tree, with diagnostics a person or a language model can act on.
 //!
+//! For users: [`parse_domain`] and [`parse_problem`] on a [`Source`], [`check_domain`], and the types of [`ast`], which
+//! print as PDDL. The rest serves lamma's other crates.
+//!
 //! ```
 //! use lamma_pddl::{Source, check_domain, parse_domain};
 //!

@@ -2,6 +2,9 @@
 //!
 //! Knows no planner and no transport: PDDL names cross the wire, never indices.
 //!
+//! For users: the [`Machine`] trait with its [`Input`] and [`Output`], a [`Message`] in its [`Envelope`], the [`codec`], and
+//! the entries of the [`record`]. The rest serves lamma's other crates.
+//!
 //! ```
 //! use lamma_protocol::message::Grant;
 //! use lamma_protocol::{Envelope, Epoch, Message, Revision, codec};

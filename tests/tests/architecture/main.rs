@@ -17,7 +17,8 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-protocol", &[]),
     ("lamma-bus", &["lamma-protocol"]),
     ("lamma-domains", &["lamma-pddl"]),
-    ("lamma-lm", &["lamma-pddl", "lamma-domains"]),
+    ("lamma-network", &[]),
+    ("lamma-lm", &["lamma-pddl", "lamma-domains", "lamma-network"]),
     ("lamma-world", &["lamma-pddl"]),
     ("lamma-bidding", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
     ("lamma-structure", &["lamma-pddl", "lamma-planner", "lamma-bidding"]),
@@ -174,7 +175,7 @@ fn transports_and_threads_are_named_only_where_they_belong() {
 fn unsafe_code_is_only_in_the_bus_and_in_the_readers_arithmetic() {
     for (file, text) in TOP.iter().flat_map(|top| sources(top)) {
         let own = file.starts_with("shared/bus/src")
-            || file == "coordinator/lm/src/offline/algebra.rs"
+            || file == "coordinator/network/src/algebra.rs"
             || file == "tests/tests/architecture/main.rs";
         let has = code(&text)
             .lines()

@@ -6,7 +6,6 @@
 //! compares the result with what the `tagger` says was requested. `subtasks` makes goals of it, and `answer` acts or asks.
 //! The programs in `training/` make the weights. Everything is deterministic.
 
-mod algebra;
 pub(crate) mod answer;
 mod clauses;
 pub(crate) mod commands;
@@ -18,7 +17,6 @@ mod gloss;
 mod instances;
 pub(crate) mod instruments;
 mod lexicon;
-mod network;
 mod nouns;
 mod pipeline;
 pub(crate) mod reading;
@@ -30,8 +28,6 @@ pub(crate) mod states;
 mod subtasks;
 mod tagger;
 mod text;
-mod tokens;
-mod weights;
 mod windows;
 
 use std::path::Path;
@@ -40,12 +36,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::{Answer, LanguageModel, LmError, Request, language};
 pub use gloss::{Clues, Gloss, LooseNoun};
+use lamma_network::tokens::is_invisible;
+use lamma_network::weights::Weights;
 use lexicon::Lexicon;
 use reading::Reading;
 use room::{Room, spaced};
 use states::Label;
 pub use text::squash;
-use weights::Weights;
 
 /// What was learned.
 static LEARNED: &[u8] = include_bytes!("../../reader.bin");
@@ -112,9 +109,9 @@ impl Offline {
 
     /// What it makes of an instruction.
     pub fn read(&self, request: &Request) -> Answer {
-        if request.instruction.contains(text::is_invisible) {
+        if request.instruction.contains(is_invisible) {
             return self.read(&Request {
-                instruction: request.instruction.replace(text::is_invisible, ""),
+                instruction: request.instruction.replace(is_invisible, ""),
                 ..request.clone()
             });
         }

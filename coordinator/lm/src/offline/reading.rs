@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::algebra::{exp, sigmoid};
-use super::network::Scores;
 use super::room::Room;
 use super::states::{Label, States};
 use crate::Ban;
+use lamma_network::algebra::{exp, sigmoid};
+use lamma_network::network::Scores;
 
 /// What is less likely than this is not done.
 const LIKELY: f32 = 0.5;

@@ -3,10 +3,10 @@
 
 use std::ops::Range;
 
-use super::algebra::softmax;
-use super::network::MOST_TOKENS;
-use super::weights::{Matrix, Parts, WIDTH, Weights};
 use super::windows::windows;
+use lamma_network::algebra::softmax;
+use lamma_network::network::MOST_TOKENS;
+use lamma_network::weights::{Matrix, Parts, WIDTH, Weights};
 
 const HIDDEN: usize = 96;
 /// The convolution sees this many tokens on each side.

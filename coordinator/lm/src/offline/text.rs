@@ -89,8 +89,3 @@ pub fn follows(text: &str, at: usize, list: &str) -> bool {
 pub fn blank(text: &mut String, span: &std::ops::Range<usize>) {
     text.replace_range(span.clone(), &" ".repeat(span.len()));
 }
-
-/// Format characters and combining accents, which BERT's tokenizer removes.
-pub fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{ad}' | '\u{300}'..='\u{36f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' | '\u{fffd}')
-}

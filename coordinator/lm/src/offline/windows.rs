@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::network::MOST_TOKENS;
 use super::text::words;
-use super::tokens::Vocabulary;
+use lamma_network::network::MOST_TOKENS;
+use lamma_network::tokens::Vocabulary;
 
 /// Words that mean something said before.
 const REFERRING: [&str; 30] = [

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::*;
 use crate::{ObjectView, RobotView};
-use network::Scores;
+use lamma_network::network::Scores;
 
 const LINES: &str = include_str!("../data/household.txt");
 

@@ -2,8 +2,6 @@
 
 use std::ops::Range;
 
-use super::text::is_invisible;
-
 /// A token and the letters of the text that it stands for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
@@ -34,7 +32,7 @@ impl<'v> Vocabulary<'v> {
     }
 
     /// How many are known.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.known.len()
     }
 
@@ -117,6 +115,11 @@ fn plain(c: char) -> char {
         '\u{d9}'..='\u{dc}' | '\u{f9}'..='\u{fc}' => 'u',
         c => c,
     }
+}
+
+/// Format characters and combining accents, which BERT's tokenizer removes.
+pub fn is_invisible(c: char) -> bool {
+    matches!(c, '\u{ad}' | '\u{300}'..='\u{36f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' | '\u{fffd}')
 }
 
 #[cfg(test)]

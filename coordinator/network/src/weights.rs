@@ -1,4 +1,4 @@
-//! What the network has learned, as it lies in the file that `training/export.py` writes.
+//! What the network has learned, as it lies in the file that `coordinator/lm/training/export.py` writes.
 //!
 //! Weights are whole numbers of 8 bits, with one factor for each row. The file begins with a line of JSON and ends with
 //! a sum of all that stands before.
