@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAction, WorldState};
-use lamma_structure::{Interval, Place, Time, anonymous, margins, requirements};
+use lamma_structure::{Interval, Place, Time, anonymous, margins, requirements, units};
 
 use super::analysis::{Analysis, Goal};
 use super::sandbox::{Delta, Sandbox};
@@ -47,6 +47,8 @@ pub(super) struct Demands {
     /// Shared facts and numbers.
     pub takes: Vec<GroundAtom>,
     pub gives: Vec<GroundAtom>,
+    /// Shared numbers that have room for several steps like it at once, and for how many.
+    pub pools: Vec<(GroundAtom, usize)>,
 }
 
 impl Demands {
@@ -64,6 +66,7 @@ impl Demands {
             limits: Vec::new(),
             takes: Vec::new(),
             gives: Vec::new(),
+            pools: Vec::new(),
         }
     }
 }
@@ -109,7 +112,12 @@ impl Meter<'_> {
         }
         let windows = analysis.windows.starts(&analysis.world, action, duration);
         let cost = analysis.model.objective.cost(action);
+        let compared =
+            margins(&action.precondition).into_iter().flat_map(|margin| margin.factors.into_keys());
+        let pool = |counter: GroundAtom| Some((units(action, &counter, &state.values)?, counter));
+        let pools = compared.filter(|counter| analysis.is_shared(counter)).filter_map(pool);
         let demands = Demands {
+            pools: pools.map(|(units, counter)| (counter, units)).collect(),
             duration,
             cost,
             windows,

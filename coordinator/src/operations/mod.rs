@@ -13,6 +13,7 @@ mod modes;
 mod outline;
 mod problem;
 mod reserve;
+mod resources;
 mod sandbox;
 mod stops;
 mod traffic;

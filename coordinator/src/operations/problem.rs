@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 
-use lamma_pddl::ast::GroundAtom;
 use lamma_schedule as schedule;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
 use lamma_structure::{Edge, Interval, Paths, Place, TICKS, Time, personal};
@@ -12,6 +11,7 @@ use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
 use super::modes::{Mode, Recipe, Task};
 use super::reserve::Reserves;
+use super::resources::Resources;
 
 /// What a unit of makespan counts for where the metric does not count time, relative to a typical cost.
 const TIE_BREAK: f64 = 1e-6;
@@ -65,8 +65,7 @@ struct Translator<'a> {
     settings: Settings,
     /// The place of each site but the first.
     sites: BTreeMap<Place, Site>,
-    /// Resources are numbered after the vehicles.
-    resources: BTreeMap<&'a GroundAtom, usize>,
+    resources: Resources<'a>,
     /// Each counter, and whether it is negated.
     dimensions: Vec<(&'a Counter, bool)>,
     groups: BTreeMap<&'a [usize], usize>,
@@ -115,7 +114,7 @@ pub(super) fn translate<'a>(
     });
     let problem = &mut translation.problem;
     problem.resources =
-        vehicles.chain(translator.resources.keys().map(|_| schedule::Resource::default())).collect();
+        vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
     translator.groups.into_iter().for_each(|(robots, group)| problem.groups[group] = robots.to_vec());
     problem.makespan_weight = analysis.model.objective.time.max(TIE_BREAK) / TICKS;
@@ -129,27 +128,23 @@ impl<'a> Translator<'a> {
         let mobile = (0..map.starts.len()).filter(|&robot| map.is_mobile(robot));
         let mut places: BTreeSet<Place> =
             mobile.flat_map(|robot| [map.starts[robot], frame.ends[robot]]).flatten().collect();
-        let mut users: BTreeMap<&GroundAtom, BTreeSet<usize>> = BTreeMap::new();
         let mut limited: BTreeMap<(&Counter, bool), usize> = BTreeMap::new();
-        for (job, recipes) in jobs.iter().enumerate() {
+        for recipes in jobs {
             let modes = recipes.iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
             for demands in modes.flat_map(|mode| &mode.operations).map(|operation| &operation.demands) {
                 places.extend(demands.place.iter().chain(&demands.exit));
-                for resource in &demands.takes {
-                    users.entry(resource).or_default().insert(job);
-                }
+
                 demands
                     .limits
                     .iter()
                     .for_each(|limit| *limited.entry((&limit.counter, limit.is_lower)).or_default() += 1);
             }
         }
-        users.retain(|_, jobs| jobs.len() > 1);
+
         for refill in
             map.graphs.iter().filter_map(|graph| graph.battery.as_ref()).flat_map(|battery| &battery.refills)
         {
             places.extend(refill.place.as_ref().and_then(|fact| map.place(fact)));
-            users.extend(refill.holds.iter().map(|resource| (resource, BTreeSet::new())));
         }
         let mut dimensions: Vec<_> = limited.keys().copied().collect();
         dimensions.sort_by_key(|dimension| std::cmp::Reverse(limited[dimension]));
@@ -159,7 +154,7 @@ impl<'a> Translator<'a> {
             analysis,
             settings: Settings { interleaves, ..settings },
             sites: places.into_iter().zip(1..).collect(),
-            resources: users.into_keys().zip(map.vehicles.len()..).collect(),
+            resources: Resources::new(map, jobs),
             dimensions,
             groups: BTreeMap::new(),
         }
@@ -169,10 +164,6 @@ impl<'a> Translator<'a> {
         place.and_then(|place| self.sites.get(&place).copied()).unwrap_or(ANYWHERE)
     }
 
-    fn resources(&self, atoms: &[GroundAtom]) -> Vec<usize> {
-        atoms.iter().filter_map(|atom| self.resources.get(atom).copied()).collect()
-    }
-
     fn load(&self, amount: impl Fn(&Counter) -> f64) -> Load {
         let signed = |&(counter, is_negated): &(&Counter, bool)| {
             if is_negated { -amount(counter) } else { amount(counter) }
@@ -180,15 +171,19 @@ impl<'a> Translator<'a> {
         Load(std::array::from_fn(|at| self.dimensions.get(at).map_or(0.0, signed)))
     }
 
-    /// A task with a mode for each combination of its operations' windows.
+    /// A task with a mode for each unit of its resources and each combination of its operations' windows.
     fn task(&mut self, task: &'a Task, deadline: Option<Time>) -> (schedule::Task, Vec<&'a Mode>) {
         let (mut modes, mut origins) = (Vec::new(), Vec::new());
-        for mode in &task.modes {
+        let choices = task
+            .modes
+            .iter()
+            .flat_map(|mode| (0..self.resources.choices(mode)).map(move |choice| (mode, choice)));
+        for (mode, choice) in choices {
             let next = self.groups.len();
             let group = *self.groups.entry(&mode.robots).or_insert(next);
             let (mut timed, mut held) = (vec![Vec::<schedule::Operation>::new()], 0);
             for (at, operation) in mode.operations.iter().enumerate() {
-                let mut plain = self.operation(mode, at);
+                let mut plain = self.operation(mode, at, choice);
                 held += plain.takes.len() as isize - plain.gives.len() as isize;
                 plain.tied = at + 1 < mode.operations.len()
                     && (held > 0 || task.is_joint || !self.settings.interleaves);
@@ -223,7 +218,7 @@ impl<'a> Translator<'a> {
         (schedule::Task { modes, after: task.after.clone(), apart: task.apart.clone() }, origins)
     }
 
-    fn operation(&self, mode: &Mode, at: usize) -> schedule::Operation {
+    fn operation(&self, mode: &Mode, at: usize, choice: usize) -> schedule::Operation {
         let Demands { duration, cost, energy, least_level, loads, limits, takes, gives, exit, .. } =
             &mode.operations[at].demands;
         // A step that needs no place is done where the task's previous or next one is.
@@ -246,8 +241,8 @@ impl<'a> Translator<'a> {
             most_load: Load(std::array::from_fn(most)),
             energy: *energy,
             least_charge: (least_level - floor).max(0.0),
-            takes: self.resources(takes),
-            gives: self.resources(gives),
+            takes: self.resources.of(takes, choice),
+            gives: self.resources.of(gives, choice),
             ..schedule::Operation::at(self.site(place), *duration)
         }
     }
@@ -328,7 +323,7 @@ impl<'a> Translator<'a> {
                 charge: from_floor(refill.level, battery.floor),
                 duration: from_floor(refill.duration, 0.0),
                 cost: refill.cost,
-                holds: self.resources(&refill.holds),
+                holds: self.resources.of(&refill.holds, 0),
             });
         }
         network

@@ -26,7 +26,7 @@ pub use battery::{Battery, Refill};
 pub use enablers::Enablers;
 pub use join::{Binding, Join};
 pub use layout::{Layout, layout};
-pub use linear::{Linear, margins, shift};
+pub use linear::{Linear, margins, shift, units};
 pub use map::{Edge, Graph, Map, Place, Ride, Vehicle};
 pub use mapping::symbols;
 pub use objective::Objective;

@@ -114,3 +114,23 @@ pub fn shift(action: &GroundAction, function: &GroundAtom) -> Option<Linear> {
         Outcome::Assign(..) | Outcome::Literal(_) => Some(sum),
     })
 }
+
+/// How many such steps can hold their share of a counter at once, by the action's first change of it.
+pub fn units(
+    action: &GroundAction,
+    counter: &GroundAtom,
+    values: &BTreeMap<GroundAtom, f64>,
+) -> Option<usize> {
+    let change = action.effects.iter().find_map(|effect| match &effect.outcome {
+        Outcome::Assign(AssignOp::Increase, target, value) if target == counter => value.value(values).ok(),
+        Outcome::Assign(AssignOp::Decrease, target, value) if target == counter => {
+            Some(-value.value(values).ok()?)
+        }
+        _ => None,
+    })?;
+    let bounds =
+        margins(&action.precondition).into_iter().filter(|margin| margin.factor(counter) * change < 0.0);
+    let counts =
+        bounds.filter_map(|margin| Some(margin.value(values)? / (margin.factor(counter) * change).abs()));
+    counts.min_by(f64::total_cmp).map(|more| (more + 1e-9).clamp(0.0, 1e6) as usize + 1)
+}

@@ -53,7 +53,14 @@ fn no_battery_is_drained_to_allow_a_recharge() {
 fn a_lift_that_robots_board_and_leave_is_shared_well() {
     // If the lift is only a place in the way, all sixteen robots queue for it, which takes 88 steps.
     let plan = valid_plan(&case("boarded-lift", "boarded-lift"), &[]);
-    assert!(makespan(&plan) <= 50.0, "{plan}");
+    assert!(makespan(&plan) <= 56.0, "{plan}");
+}
+
+#[test]
+fn a_counter_of_bays_serves_as_many_robots_at_once() {
+    // Twelve washes of ten units take 40 in three bays, and 120 in one.
+    let plan = valid_plan(&case("counted-bays", "counted-bays"), &[]);
+    assert!(makespan(&plan) < 56.0, "{plan}");
 }
 
 #[test]

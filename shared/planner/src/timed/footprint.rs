@@ -165,7 +165,7 @@ fn writes(outcome: &Outcome, operands: Use, into: &mut Footprint) {
     }
 }
 
-fn reads(condition: &GroundCondition, how: Use, into: &mut Footprint) {
+pub(super) fn reads(condition: &GroundCondition, how: Use, into: &mut Footprint) {
     match condition {
         GroundCondition::And(parts) | GroundCondition::Or(parts) => {
             parts.iter().for_each(|part| reads(part, how, into));
@@ -180,7 +180,7 @@ fn reads(condition: &GroundCondition, how: Use, into: &mut Footprint) {
     }
 }
 
-fn reads_number(value: &GroundExpr, how: Use, into: &mut Footprint) {
+pub(super) fn reads_number(value: &GroundExpr, how: Use, into: &mut Footprint) {
     match value {
         GroundExpr::Number(_) => {}
         GroundExpr::Value(function) if function.predicate == DURATION || function.predicate == ELAPSED => {}

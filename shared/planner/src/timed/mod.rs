@@ -12,6 +12,7 @@ mod halves;
 mod happenings;
 mod overlap;
 mod planner;
+mod pool;
 mod schedule;
 mod validate;
 mod verdict;

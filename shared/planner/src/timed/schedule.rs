@@ -1,5 +1,6 @@
-//! Earliest start times for a sequential plan. Happenings that use the same fact or number keep their order; all others
-//! may overlap. One pass over the plan is enough, because each step depends only on those before it.
+//! Earliest start times for a sequential plan. Happenings that use the same fact or number keep their order, except
+//! that steps may borrow from one number together; all others may overlap.
+//! One pass over the plan is enough, because each step depends only on those before it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +11,7 @@ use lamma_pddl::{Name, TimedDomain, TimedLiteral, Timing};
 use super::action::{TimedAction, TimedInterpreter, set_fact};
 use super::clock::{SEPARATION, Ticks, seconds, ticks, ticks_above, ticks_below};
 use super::footprint::{DERIVED, Footprint, Release, Target, Use};
+use super::pool::{Loan, Pools};
 use super::verdict::{Fault, Phase, StepFault};
 use crate::interpreter::{InterpretError, Violation, WorldState};
 use crate::plan::{GroundAct, TimedStep};
@@ -118,8 +120,16 @@ impl TimedInterpreter {
             let length = scheduler.length(&action, *chosen, rounded_down.contains(&step)).map_err(fault)?;
             let actors: Footprint = constraints.occupied(act).collect();
             let after = predecessors[step].iter().filter_map(|&before| ends.get(before)).map(|end| end + 1);
-            let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors)), Ticks::max);
-            let (start, [at_start, at_end]) = scheduler.place(&action, earliest, length).map_err(fault)?;
+            let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors, None)), Ticks::max);
+            let loan = Loan::of(self, &scheduler.state, &action);
+            let (start, [mut at_start, mut at_end]) =
+                scheduler.place(&action, loan.as_ref(), earliest, length).map_err(fault)?;
+            if let Some(loan) = loan {
+                scheduler.pools.entry(loan.pool.clone()).or_default().lend(&loan, start, start + length);
+                for uses in [&mut at_start, &mut at_end] {
+                    uses.retain(|(target, _)| target.atom() != loan.pool);
+                }
+            }
             let delay = if action.is_durative() { 0 } else { constraints.delay() };
             scheduler.record(at_start, start + delay);
             scheduler.record(at_end.into_iter().chain(actors), start + length + delay);
@@ -135,7 +145,9 @@ struct Scheduler<'a> {
     timed: &'a TimedInterpreter,
     /// The state after the steps so far, without any timed literal.
     state: WorldState,
+    /// Loans are recorded in `pools` instead.
     releases: BTreeMap<Target, Release>,
+    pools: Pools,
     /// The indices of the timed literals that write each target.
     literals: BTreeMap<Target, Vec<usize>>,
     /// When a step last wrote such a target. Earlier literals are overridden.
@@ -154,6 +166,7 @@ impl<'a> Scheduler<'a> {
             timed,
             state: state.clone(),
             releases: BTreeMap::new(),
+            pools: Pools::new(),
             literals,
             written: BTreeMap::new(),
         }
@@ -173,10 +186,14 @@ impl<'a> Scheduler<'a> {
         Ok(length.max(1))
     }
 
-    fn earliest(&self, uses: &Footprint) -> Ticks {
-        uses.iter()
-            .filter_map(|(target, how)| Some(self.releases.get(target)?.earliest(*how)))
-            .fold(0, Ticks::max)
+    fn earliest(&self, uses: &Footprint, loan: Option<&Loan<'_>>) -> Ticks {
+        let wait = |(target, how): &(Target, Use)| {
+            let pool =
+                self.pools.get(target.atom()).filter(|_| loan.is_none_or(|loan| loan.pool != target.atom()));
+            let releases = self.releases.get(target).into_iter().chain(pool.map(|pool| &pool.release));
+            releases.map(|release| release.earliest(*how)).max()
+        };
+        uses.iter().filter_map(wait).fold(0, Ticks::max)
     }
 
     fn record(&mut self, uses: impl IntoIterator<Item = (Target, Use)>, time: Ticks) {
@@ -193,9 +210,13 @@ impl<'a> Scheduler<'a> {
     fn place(
         &mut self,
         action: &TimedAction,
+        loan: Option<&Loan<'_>>,
         mut start: Ticks,
         length: Ticks,
     ) -> Result<(Ticks, [Footprint; 2]), Fault> {
+        if let Some((loan, pool)) = loan.and_then(|loan| Some((loan, self.pools.get(loan.pool)?))) {
+            start = start.max(pool.earliest(self.timed, &mut self.state, loan));
+        }
         let halves = [Moment::Start, Moment::End].into_iter().filter(|_| !self.literals.is_empty());
         let possible: Footprint = halves.flat_map(|at| self.timed.footprint_in(None, action, at)).collect();
         let relevant: BTreeSet<&usize> =
@@ -214,7 +235,10 @@ impl<'a> Scheduler<'a> {
         loop {
             match self.simulate(action, start, length, &literals) {
                 Ok(uses) => {
-                    let earliest = start.max(self.earliest(&uses[0])).max(self.earliest(&uses[1]) - length);
+                    let earliest =
+                        start.max(self.earliest(&uses[0], loan)).max(self.earliest(&uses[1], loan) - length);
+                    let pool = loan.and_then(|loan| self.pools.get(loan.pool));
+                    let earliest = pool.map_or(earliest, |pool| pool.clear_of_ends(earliest));
                     let coincides = coincides(&uses[0], start, &literals)
                         || coincides(&uses[1], start + length, &literals);
                     if literals.is_empty() || (earliest == start && !coincides) {

@@ -1,0 +1,60 @@
+//! The scheduler's numbers for what robots share. A counter with room for several robots is that many resources.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use lamma_pddl::ast::GroundAtom;
+use lamma_structure::Map;
+
+use super::modes::{Mode, Recipe};
+
+/// The most resources that one counter becomes.
+const MOST_UNITS: usize = 16;
+
+/// The numbers of each shared fact or counter. They come after those of the vehicles.
+pub(super) struct Resources<'a>(BTreeMap<&'a GroundAtom, Range<usize>>);
+
+impl<'a> Resources<'a> {
+    pub fn new(map: &'a Map, jobs: &'a [Vec<Recipe>]) -> Self {
+        let mut users: BTreeMap<&GroundAtom, (BTreeSet<usize>, usize)> = BTreeMap::new();
+        for (job, recipes) in jobs.iter().enumerate() {
+            for mode in recipes.iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes) {
+                let demands = || mode.operations.iter().map(|operation| &operation.demands);
+                for (taker, resource) in demands().flat_map(|own| own.takes.iter().map(move |it| (own, it))) {
+                    // What another task gives back must be the same unit, so there is only one.
+                    let is_returned = demands().any(|own| own.gives.contains(resource));
+                    let pool = taker.pools.iter().find(|(counter, _)| is_returned && counter == resource);
+                    let (jobs, units) = users.entry(resource).or_insert((BTreeSet::new(), MOST_UNITS));
+                    jobs.insert(job);
+                    *units = pool.map_or(1, |(_, own)| *own).min(*units);
+                }
+            }
+        }
+        users.retain(|_, (jobs, units)| jobs.len() > *units);
+        let batteries = map.graphs.iter().filter_map(|graph| graph.battery.as_ref());
+        let chargers = batteries.flat_map(|battery| &battery.refills).flat_map(|refill| &refill.holds);
+        users.extend(chargers.map(|resource| (resource, (BTreeSet::new(), 1))));
+        let mut next = map.vehicles.len();
+        let numbered = users.into_iter().map(|(resource, (_, units))| {
+            next += units;
+            (resource, next - units..next)
+        });
+        Resources(numbered.collect())
+    }
+
+    pub fn count(&self) -> usize {
+        self.0.values().map(Range::len).sum()
+    }
+
+    /// In how many ways a mode can take its resources.
+    pub fn choices(&self, mode: &Mode) -> usize {
+        let taken = mode.operations.iter().flat_map(|operation| &operation.demands.takes);
+        taken.filter_map(|resource| self.0.get(resource)).map(Range::len).max().unwrap_or(1)
+    }
+
+    /// The resources of these facts and counters in one of these ways.
+    pub fn of(&self, atoms: &[GroundAtom], choice: usize) -> Vec<usize> {
+        let units = atoms.iter().filter_map(|atom| self.0.get(atom));
+        units.map(|units| units.start + choice % units.len()).collect()
+    }
+}
