@@ -2,6 +2,8 @@
 
 `released/` holds the API of each release, and `added.txt` the additions since the last one. A `#[doc(hidden)] pub mod
 internal` is no interface. Any other new `#[doc(hidden)]` item is none either, since a method cannot move to a module.
+`superseded.txt` has the promises of the first release that the second broke, by adding fields and variants:
+both cannot hold.
 """
 
 import argparse
@@ -39,12 +41,14 @@ def main() -> int:
     if args.release:
         write_lines(args.lists / f"released/{args.release}.txt.gz", documented)
     releases = {file.name.split(".")[0]: read_lines(file) for file in sorted(args.lists.glob("released/*.txt.gz"))}
+    superseded = args.lists / "superseded.txt"
+    lapsed = read_lines(superseded) if superseded.exists() else set()
     additions = documented.difference(*releases.values())
     if args.accept or args.release:
         write_lines(args.lists / "added.txt", additions)
     listed = read_lines(args.lists / "added.txt")
 
-    problems = [f"no longer holds: {line}" for line in sorted(set().union(*releases.values()) - reachable)]
+    problems = [f"no longer holds: {line}" for line in sorted(set().union(*releases.values()) - reachable - lapsed)]
     problems += [f"not listed: {line}" for line in sorted(additions - listed)]
     problems += [f"listed, but no addition: {line}" for line in sorted(listed - additions)]
     for problem in problems:
@@ -52,7 +56,8 @@ def main() -> int:
     if additions != listed:
         print("Make new items private or move them to an `internal` module. If they are for users, run with --accept.")
     for name, promises in releases.items():
-        print(f"{name}: {len(promises & reachable)} of {len(promises)} promises hold")
+        rest = f"; {len(promises & lapsed)} were superseded by the next release" if promises & lapsed else ""
+        print(f"{name}: {len(promises & reachable)} of {len(promises)} promises hold{rest}")
     return 1 if problems else 0
 
 
