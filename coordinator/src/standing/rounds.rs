@@ -58,6 +58,12 @@ impl Standing {
         self.store.keys(|mission| mission.is(State::Running))
     }
 
+    /// Whether newcomers that the first choice of robots has failed are about to be offered to all.
+    pub(super) fn is_offering_again(&self) -> bool {
+        self.rounds.offer == Offer::AllRobots
+            && self.rounds.newcomers.iter().any(|key| self.store.is(*key, State::Running))
+    }
+
     pub(super) fn begin(&mut self, key: Key) {
         self.store.set(key, State::Running, None, self.core.now());
         self.rounds.newcomers.insert(key);

@@ -114,6 +114,10 @@ impl Standing {
         for key in self.store.keys(|mission| mission.is(State::Running) && mission.awaits_own_step()) {
             self.store.set(key, State::Queued, None, now);
         }
+        // With a further mission in that round, its failure would never single one out.
+        if self.is_offering_again() && !self.core.roster().available().is_empty() {
+            return self.plan_round();
+        }
         if self.running().is_empty() {
             self.core.clear_task();
             self.lineup = Lineup::default();

@@ -32,6 +32,7 @@ impl Map {
                 .for_each(|edge| (edge.from, edge.to) = (number[edge.from], number[edge.to]));
             graph.edges.sort_by_key(|edge| (edge.from, edge.to, edge.time));
             if let Some(battery) = &mut graph.battery {
+                battery.reserves = order.iter().map(|&old| battery.reserves[old]).collect();
                 battery
                     .refills
                     .sort_by_key(|refill| refill.place.as_ref().and_then(|fact| self.numbers.get(fact)));
