@@ -74,7 +74,9 @@ impl Coordinator {
             return false;
         }
         let total = following.plan.timeline.len() as u32;
-        let done = self.progress();
+        // After a restart, the plan may have robots that were added and that the fact table has not named yet.
+        let members = (0..following.told.len() as u16).map(AgentId);
+        let done = Vec::from_iter(members.map(|agent| self.fleet.view.progress(agent)));
         // A frame may show several new steps. The plan's times are an order that its gates allow.
         let is_new =
             |step: &&TimedStep| (following.told[step.member]..done[step.member]).contains(&step.index);

@@ -118,9 +118,10 @@ fn watched<T>(runs: u64, work: impl FnOnce(&AtomicU64) -> T) -> T {
             }
             bar.finish_and_clear();
         });
-        let summary = work(&done);
+        // After a panic the scope would wait for the bar for ever.
+        let summary = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| work(&done)));
         over.store(true, Ordering::Relaxed);
-        summary
+        summary.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     })
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use super::{Schedules, Totals};
@@ -22,9 +23,11 @@ pub struct Batch {
 pub fn run_batch(seeds: Range<u64>, threads: usize, done: &AtomicU64, stop: &AtomicBool) -> Batch {
     let run = |(schedules, batch): &mut (Schedules, Batch), seed| {
         batch.runs += 1;
-        if let Err((invariant, how)) = schedules.run(seed, None) {
-            batch.violations.insert(seed, format!("{invariant:?}: {how}"));
-        }
+        let violation = match catch_unwind(AssertUnwindSafe(|| schedules.run(seed, None))) {
+            Ok(end) => end.err().map(|(invariant, how)| format!("{invariant:?}: {how}")),
+            Err(_) => Some("a state machine has panicked".to_owned()),
+        };
+        batch.violations.extend(violation.map(|violation| (seed, violation)));
     };
     let mut all = Batch::default();
     for (schedules, batch) in in_threads(seeds, threads, done, stop, Default::default, run) {
