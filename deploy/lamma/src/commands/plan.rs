@@ -168,7 +168,7 @@ impl<'a> Work<'a> {
         let (cancel, mut written) = (AtomicBool::new(false), Ok(()));
         let grounded = |warnings: &[String]| self.told().grounded(warnings);
         let outcome = planner.on_grounded(&grounded).plan_reporting(&self.limits, &cancel, &mut |plan| {
-            if let Err(failure) = self.told().found(Found::timed(plan)) {
+            if let Err(failure) = Found::timed(task, plan).and_then(|found| self.told().found(found)) {
                 written = Err(failure);
                 cancel.store(true, Ordering::Relaxed);
             }

@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use lamma_pddl::ast::Problem;
-use lamma_planner::timed::TimedPlan;
+use lamma_planner::timed::{SEPARATION, TimedInterpreter, TimedPlan, TimedVerdict};
 use lamma_planner::validate::CostKind;
 use lamma_planner::{GroundAct, Plan, TimedStep, Verdict, validate, write_plan, write_timed_plan};
 use lamma_team::error::Failure;
@@ -38,8 +38,24 @@ impl Found {
     }
 
     /// A plan of the temporal planner, which has validated it.
-    pub fn timed(plan: &TimedPlan) -> Found {
-        Found::Timed { steps: plan.steps.clone(), cost: plan.cost, makespan: plan.makespan }
+    pub fn timed(task: &PddlTask, plan: &TimedPlan) -> Result<Found, Failure> {
+        // It too may keep more preferences than were asked of it.
+        let (preferences, mut cost) = (&task.constraints.preferences, plan.cost);
+        if !preferences.all.is_empty() {
+            let timed = TimedInterpreter::new(task.domain(), &task.problem.objects, &task.timing)
+                .map_err(Failure::fault)?;
+            let verdict =
+                |problem: Problem| timed.validate(&problem, &plan.steps, SEPARATION).map(|it| it.verdict);
+            let keeps = |at: usize| {
+                verdict(Problem { goal: preferences.all[at].kept.clone(), ..task.problem.clone() })
+                    .is_ok_and(|it| it.is_valid())
+            };
+            let counted = Problem { metric: preferences.metric(&keeps), ..task.problem.clone() };
+            if let TimedVerdict::Valid { cost: whole, .. } = verdict(counted).map_err(Failure::fault)? {
+                cost = whole;
+            }
+        }
+        Ok(Found::Timed { steps: plan.steps.clone(), cost, makespan: plan.makespan })
     }
 
     pub fn cost(&self) -> f64 {
