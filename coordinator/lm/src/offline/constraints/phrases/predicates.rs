@@ -78,6 +78,14 @@ pub fn description<'a>(
     };
     let is_marked = is_marked || is_negated;
 
+    // "The side table without the laptop"
+    if let Some(thing) = text.past(next, "without").and_then(|at| inner(text, at, depth)) {
+        let things = thing.meant();
+        let others = such(&|place| things.iter().all(|it| !it.parents.contains(&place.name)));
+        let end = text.past(thing.words.end, HAS_TAIL).unwrap_or(thing.words.end);
+        let narrows = !others.is_empty() && others.len() < of.objects.len() && of.head != Head::Any;
+        return found(others, end, true).filter(|_| narrows);
+    }
     if let Some((contents, end)) = contained(text, next, of, depth) {
         let has = |place: &ObjectView| {
             contents.iter().all(|some| some.iter().any(|it| it.parents.contains(&place.name)))
