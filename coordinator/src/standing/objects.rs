@@ -11,6 +11,7 @@ use lamma_protocol::internal::OperatorInput;
 use super::Standing;
 use super::api::{Rejection, Request, State};
 use super::store::{Key, Open, idle_key};
+use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
 
@@ -83,10 +84,15 @@ impl Standing {
     pub(super) fn must_defer(&self, request: &Request) -> bool {
         let is_robot = |name: Name| self.core.team().member(&name).is_some();
         match request {
+            Request::Add { .. } | Request::Remove { .. } if !self.deferred.is_empty() => true,
             Request::Add { .. } => self.generation.is_none() || self.pending_removals().any(is_robot),
-            Request::Submit(_) | Request::Remove { .. } | Request::Leave { .. } | Request::Join { .. } => {
+            // What is carried must be known, also after the last steps of a plan that is being closed.
+            Request::Remove { .. } => {
                 self.generation.is_none()
+                    || !self.core.view().is_readable()
+                    || self.core.activity() == Activity::Granting
             }
+            Request::Submit(_) | Request::Leave { .. } | Request::Join { .. } => self.generation.is_none(),
             _ => false,
         }
     }
@@ -99,7 +105,7 @@ impl Standing {
         })
     }
 
-    /// Refuses to remove what a mission, a planned step or a carrier needs. The arbiter knows the open steps.
+    /// Refuses to remove what a mission, a step or a carrier needs.
     pub(super) fn may_remove(&self, text: &str) -> Result<(), Rejection> {
         let (name, team) = (Name::new(text), self.core.team());
         let refuse = |why: String| Err(Rejection::BadRequest(format!("{text} cannot be removed: {why}")));
@@ -115,6 +121,11 @@ impl Standing {
             return refuse(format!(
                 "the step {step} is planned; wait for it, after `lamma leave` for a robot"
             ));
+        }
+        // It might end before the arbiter has the request, and leave a load that this check has not seen.
+        let mut open = self.core.view().status().attempts.iter().map(|attempt| &attempt.act);
+        if let Some(step) = open.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
+            return refuse(format!("the step {step} is open"));
         }
         let loads = self.loads(&self.core.view().state().unwrap_or_default());
         match loads.iter().find(|(carrier, load)| *load == name || team.members[carrier.index()].name == name)
