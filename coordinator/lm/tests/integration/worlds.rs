@@ -168,6 +168,30 @@ fn constraints_are_read_as_they_are_meant() {
 }
 
 #[test]
+fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_asked_about() {
+    let brewery = World::load("brewery", []);
+    for (said, reason) in [
+        ("Night watchman: seal keg 2", "\"Night watchman\""),
+        ("Night watchman, seal keg 2", "\"Night watchman\""),
+        ("Seal keg 2. Don't enter cellar 1 or cellar 2, but not both", "only together"),
+        ("Seal keg 2. Ada and Bo must not both enter the taproom", "only together"),
+        ("Seal keg 2 and label keg 3 if keg 1 is fragile", "how much the condition covers"),
+    ] {
+        let question = brewery.read(said).expect_err(said);
+        assert!(question.contains(reason), "{said}: {question}");
+    }
+    for (said, wanted) in [
+        ("Team: seal keg 2", "(sealed keg2)"),
+        ("Safety notice: seal keg 2", "(sealed keg2)"),
+        ("Seal keg 2 or keg 3 but not both", "(sealed keg2)"),
+        ("Seal keg 2 and label keg 3 if keg 3 is fragile", "(sealed keg2) (labelled keg3)"),
+        ("Seal keg 2, and label keg 3 if keg 1 is fragile", "(sealed keg2)"),
+    ] {
+        assert_eq!(goals(&brewery.read(said).expect(said)), wanted, "{said}");
+    }
+}
+
+#[test]
 fn a_chat_models_descriptions_and_conditions_are_about_the_current_state() {
     let brewery = World::load("brewery", []);
     let step = |goal: &str| format!(r#"{{"steps": [{{"text": "a", "goal": [{goal}]}}]}}"#);

@@ -164,6 +164,11 @@ impl Matcher<'_> {
                     };
                     let last = parts.iter().rposition(|part| part.role == Role::Request).unwrap_or(0);
                     let start = last - parts[..last].iter().rev().take_while(shares).count();
+                    if !holds && may_share_condition(&parts[..=start]) {
+                        let why = "it is not clear how much the condition covers: put it first if it is for all, \
+                            or a comma before the clause that it is for";
+                        return Err(gap(why.into()));
+                    }
                     parts[start..].iter_mut().for_each(|part| part.applies &= holds);
                 }
                 continue;
@@ -367,6 +372,13 @@ impl Matcher<'_> {
             _ => Role::Request,
         }
     }
+}
+
+/// "A and B if C": whether a condition on the last part may be meant for the one before it too.
+fn may_share_condition(parts: &[Part]) -> bool {
+    let [.., earlier, last] = parts else { return false };
+    let is_separate = last.node.follows_comma || last.node.link == Link::Then || last.is_apart;
+    earlier.role == Role::Request && earlier.applies && !is_separate
 }
 
 /// "Tote 1 is in bay 3", "I have tote 1 in bay 3", "r1 moved tote 1".

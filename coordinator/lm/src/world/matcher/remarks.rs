@@ -20,6 +20,9 @@ const FINITE: &str = "is are am was were has have had does do did will would can
     left fell got made spilt told";
 const SUBORDINATORS: &str =
     "if unless when once after before until whether while otherwise ifso without except";
+/// A heading that ends in one of these names the message. Any other may name somebody for whom the work is meant.
+const HEADINGS: &str = "step item point part plan list note notice message update request order orders instruction \
+    instructions job jobs task tasks thing things round routine aim goal warning alert";
 /// A remark with one of these may stand for a prohibition.
 const WARNINGS: &str = "closed shut blocked jammed broken flooded locked stuck unsafe dangerous faulty slippery forbidden \
     prohibited banned reserved asleep sleeping impassable unusable";
@@ -173,7 +176,9 @@ impl Matcher<'_> {
                     item.mention().is_none() && !self.is_verb(&item.word) && !is_motion(&item.word)
                 };
                 let is_full = said.iter().filter(|item| !item.is(FILLERS)).count() > 1;
-                (is_reason || is_heading) && is_full && said.iter().all(is_foreign)
+                let noun = said.iter().rfind(|item| item.word.number().is_none());
+                let is_title = is_heading && noun.is_some_and(|noun| noun.is(HEADINGS));
+                (is_reason || is_title) && is_full && said.iter().all(is_foreign)
                     || is_dated && is_noun && first.word.is_plural()
                     || is_reason && first.is("i we they")
             }

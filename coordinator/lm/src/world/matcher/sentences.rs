@@ -3,7 +3,7 @@
 use super::choices::{Choices, search};
 use super::context::Matcher;
 use super::items::{Item, Quantity};
-use super::lexicon::ENDS;
+use super::lexicon::{ENDS, JOINTS, NEGATIONS};
 use super::paraphrases::plainer;
 use super::reading::{Avoided, Reading};
 use super::spelling::Speller;
@@ -71,6 +71,13 @@ impl Matcher<'_> {
             before.gaps.push((span, "a question, not a command".to_owned()));
             return before;
         }
+        if forbids_a_pair(&said) {
+            let why =
+                "two things cannot be forbidden only together: say which one is forbidden, or \"neither\"";
+            before.gaps.push((span, why.to_owned()));
+            return before;
+        }
+        said.retain(|word| !word.is("notboth"));
         let attempt = |choices: &mut Choices| {
             let mut reading = before.clone();
             let items = self.items(&said, &mut reading, choices, avoided).map_err(|why| (span.clone(), why));
@@ -109,4 +116,18 @@ impl Matcher<'_> {
         }
         Ok(items)
     }
+}
+
+/// "Don't enter both bays", "… but not both". Only after a choice, as in "weigh tote 1 or tote 2", does it add nothing.
+fn forbids_a_pair(said: &[Word]) -> bool {
+    said.iter().enumerate().filter(|(_, word)| word.is("both notboth")).any(|(at, word)| {
+        let has = |list: &str| said[..at].iter().any(|word| word.is(list));
+        if word.is("notboth") {
+            return !has("or either 1") || has(NEGATIONS) || has("without may keep stay alone untouched");
+        }
+        let start = said[..at].iter().rposition(|word| word.is(JOINTS)).unwrap_or(0);
+        let clause = &said[start..at];
+        clause.iter().any(|word| word.is(NEGATIONS) || word.is("without"))
+            && !clause.iter().any(|word| word.is("if unless whether"))
+    })
 }
