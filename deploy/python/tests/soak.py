@@ -18,7 +18,7 @@ from support import HANG, eventually, kill_at_random, serve
 LAYOUT = Layout(width=8, height=6, chargers=("c1-1", "c1-4", "c6-1", "c6-4"), full=60)
 IDLE = '[idle]\nwhen = "(< (energy ?r) 20)"\ngoal = "(>= (energy ?r) 60)"'
 # How far an item is taken at most.
-REACH = 3
+REACH = 2
 
 
 def remove(team: Team, name: str) -> bool:
@@ -77,6 +77,7 @@ class Soak:
             if index in replacing:
                 self.replace_robot()
             self.finish_oldest()
+            assert not self.floor.stranded and not self.floor.illegal, (self.floor.stranded, self.floor.illegal)
             peak = max(peak, sum(file.stat().st_size for file in self.team.run_dir.glob("journal/*.jsonl")))
             if (ended := index + 1) % max(1, count // 10) == 0:
                 sizes.append((memory_kib(self.team), peak >> 10))
