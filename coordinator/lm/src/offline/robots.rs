@@ -11,6 +11,8 @@ pub const CALLED: [&str; 6] =
 /// What people call a robot before its number.
 const SORTS: [&str; 6] = ["robot", "robots", "bot", "bots", "number", "unit"];
 
+const ORDINALS: [&str; 6] = ["first", "second", "third", "fourth", "fifth", "sixth"];
+
 /// Calls robots by what the network knows, and says who is who: the names as they are in the team, or as they were said.
 pub fn reworded(text: &str, team: &[RobotView]) -> (Reworded, Vec<String>) {
     let (mut new, mut named, mut done) = (Reworded::default(), Vec::new(), 0);
@@ -46,6 +48,13 @@ pub fn robot(words: &[(usize, usize)], text: &str, team: &[RobotView]) -> Option
     let in_team =
         |said: &str| team.iter().find(|robot| squash(&robot.name) == said).map(|robot| robot.name.clone());
     let first = word(0)?;
+    // "The second robot" is the second of the team.
+    let position = ORDINALS.iter().position(|ordinal| word(1).as_deref() == Some(ordinal));
+    if let Some(at) =
+        position.filter(|_| first == "the" && matches!(word(2).as_deref(), Some("robot" | "bot")))
+    {
+        return Some((team.get(at).map_or(format!("robot{}", at + 1), |robot| robot.name.clone()), 3));
+    }
     // "Robot 17", "robot-2", "number three"
     if let (true, Some(number)) = (SORTS.contains(&first.as_str()), word(1).and_then(|next| number(&next))) {
         let name = format!("robot{number}");

@@ -77,7 +77,9 @@ fn who_is_named_for_something_is_told() {
     let robots: Vec<_> =
         told.subtasks.iter().map(|s| (s.goal[0].object.as_str(), s.robots.join(" "))).collect();
     assert_eq!(robots, [("Fridge", "robot1".to_owned()), ("Egg", "robot2".to_owned())]);
-    let absent = understood("robot9, switch off the light");
+    let said = "robot9, switch off the light";
+    assert!(asked(said, "FloorPlan6").question.contains("there is no robot9"));
+    let Answer::Understood(absent) = answer(said, room("FloorPlan6"), true) else { panic!("{said}") };
     assert!(absent.assumptions.iter().any(|a| a.contains("there is no robot9")), "{absent:?}");
     assert!(absent.subtasks[0].robots.is_empty());
 }

@@ -68,13 +68,8 @@ fn who_is_named_for_something_does_it() {
 #[test]
 fn where_others_do_it_the_run_says_why() {
     let folder = Folder::new("not-named");
-    for (instruction, why) in [
-        ("robot24, put the apple in the fridge", "who cannot do PickupObject"),
-        ("robot7, switch off the light", "there is no robot7"),
-    ] {
-        let result = run(&folder, instruction, "robot1,robot24");
-        assert!(notes(&result).contains(why), "{instruction}: {}", notes(&result));
-    }
+    let result = run(&folder, "robot24, put the apple in the fridge", "robot1,robot24");
+    assert!(notes(&result).contains("who cannot do PickupObject"), "{}", notes(&result));
 }
 
 #[test]

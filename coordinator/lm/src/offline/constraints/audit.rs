@@ -312,6 +312,7 @@ fn repeated(text: &Text<'_>, statement: &Words, reading: &Reading) -> Option<Str
     let is_settled = text.has(statement.clone(), "already earlier yesterday ago");
     let has_others = reading.wishes.len() > only_here(text, statement, reading).count() && !reading.hint;
     let is_goal = reading.wishes.iter().any(|wish| is_repeated(&wish))
+        || is_settled && *statement == text.all()
         || (is_settled && !reading.hint || has_others)
             && only_here(text, statement, reading).next().is_some();
     is_goal.then(|| text.question(statement.clone(), "it tells what was done: say what is left to do"))

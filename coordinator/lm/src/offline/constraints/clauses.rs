@@ -90,7 +90,9 @@ impl Text<'_> {
             && !self.ends_in(verb, "ing")
             && self.is(verb + 1, "the my all every both each everything whatever")
             && has_object;
-        (self.is(verb, VERBS) || is_unknown_verb)
+        // "Hand towel" begins with no verb.
+        let is_verb = self.is(verb, VERBS) && self.noun_of(verb).is_none_or(|(noun, _)| noun.len() == 1);
+        (is_verb || is_unknown_verb)
             && !self.is(verb + 1, "not they you we i is s was")
             && !self.is(start, "i we")
     }

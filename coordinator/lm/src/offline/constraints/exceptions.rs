@@ -37,7 +37,8 @@ pub fn subtract(text: &mut Text<'_>, phrases: &mut Vec<Phrase<'_>>, found: &mut 
                 other != set
                     && phrase.quantity == Quantity::All
                     && !within(&item, phrase).is_empty()
-                    && text.sentence(at).contains(&phrase.words.start)
+                    && (text.sentence(at).contains(&phrase.words.start)
+                        || !text.is_request(&text.clause(phrase.words.start)))
             };
             if item.status == Status::Unclear
                 || item.quantity != Quantity::All && objects.len() > 1

@@ -108,7 +108,7 @@ fn marker(text: &Text<'_>, clause: &Words, has_request: bool, continues: bool) -
     let list = |start: usize, mut end: usize| {
         end = text.skip(end, "for");
         while let Some((range, _)) = text.noun_at(text.skip(end, "and or not in on")).filter(|(range, _)| {
-            range.start < clause.end && (!text.is(end, "in on") || text.is(end - 1, "but except not"))
+            range.start < clause.end && (!text.is(end, "in on") || text.follows(end, "but except not"))
         }) {
             end = range.end;
         }
@@ -282,7 +282,7 @@ fn restriction(
     let verb = after.and_then(|end| (end..range.end).find(|at| !text.is(*at, BETWEEN) && !is_robot(*at)));
     // "I don't want the fridge opened"
     let is_wanted = verb.is_some_and(|verb| {
-        text.is(verb - 1, "want") && text.noun_at(verb).is_some_and(|(noun, _)| noun.end + 1 == range.end)
+        text.follows(verb, "want") && text.noun_at(verb).is_some_and(|(noun, _)| noun.end + 1 == range.end)
     });
     let is_passive = is_wanted && text.words[range.end - 1].ends_with("ed");
     let verb = if is_passive { Some(range.end - 1) } else { verb };
@@ -303,7 +303,7 @@ fn restriction(
         // "Don't leave the tap running" and "the tap must not be on" are goals.
         let is_goal = text.has(range.clone(), "forget leave be let is are isn aren want longer should")
             || after.is_some_and(|end| {
-                text.is(end - 1, "no nothing")
+                text.follows(end, "no nothing")
                     && !(end..range.end).all(|at| {
                         text.is_in_list(at)
                             || is_robot(at)

@@ -31,6 +31,10 @@ pub fn read(text: &mut Text<'_>, found: &mut Constraints) {
     let named = Vec::from_iter(text.robots_in(text.all()));
     let requests = text.requests().filter(|request| text.has_noun((*request).clone())).count();
     for (name, words) in &named {
+        if text.team().next().is_some() && text.team().all(|member| member != name) {
+            found.gaps.push(text.question(words.clone(), &format!("there is no {name} in the team")));
+            continue;
+        }
         let clause = text.clause(words.start);
         let is_named_again = named.iter().any(|(other, at)| other == name && at != words);
         let except = (words.start.saturating_sub(2)..words.start)
