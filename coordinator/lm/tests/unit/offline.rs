@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::*;
 use crate::{ObjectView, RobotView};
 use lamma_network::network::Scores;
+use lamma_network::weights::RELATIONS;
 
 const LINES: &str = include_str!("../data/household.txt");
 
@@ -47,7 +48,7 @@ impl Random {
         let tokens = Network::get().expect("it is built in").weights.vocabulary.tokens(text);
         let states = (0..things).map(|_| (0..labels).map(|_| self.score()).collect()).collect();
         let row = |random: &mut Self| (0..things).map(|_| random.score()).collect::<Vec<f32>>();
-        let related = (0..weights::RELATIONS).map(|_| (0..things).map(|_| row(self)).collect()).collect();
+        let related = (0..RELATIONS).map(|_| (0..things).map(|_| row(self)).collect()).collect();
         let words = |random: &mut Self| {
             let word =
                 tokens.get(random.below(tokens.len().max(1))).map(|token| (token.letters.clone(), 0.9));
