@@ -5,7 +5,6 @@ use std::time::Duration;
 use super::Standing;
 use super::api::State;
 use super::store::{Key, Open};
-use super::waiting::missed_deadline;
 use crate::mission::bans::deadlines;
 use crate::mission::understand::Understanding;
 
@@ -19,6 +18,12 @@ const MARGIN: f64 = 1.25;
 pub(super) fn lateness(mission: &Open, ms: f64) -> Option<f64> {
     let late = ms - mission.status.submission.deadline_ms? as f64;
     (late > 0.0).then_some(late / 1e3)
+}
+
+/// Why the mission is expected to miss its deadline, if it is.
+pub(super) fn missed_deadline(mission: &Open) -> Option<String> {
+    let late = lateness(mission, mission.status.expected_ms?)?;
+    Some(format!("its deadline will be missed: the plan ends {late:.1} s after it"))
 }
 
 impl Standing {

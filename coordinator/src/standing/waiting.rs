@@ -4,17 +4,11 @@ use lamma_protocol::status::Attempt;
 
 use super::Standing;
 use super::api::State;
-use super::deadlines::lateness;
+use super::deadlines::missed_deadline;
 use super::store::Open;
 
 /// How often the reasons are renewed. Shorter waits are not worth a line in the record.
 const PAUSE_MS: u64 = 500;
-
-/// Why the mission is expected to miss its deadline, if it is.
-pub(super) fn missed_deadline(mission: &Open) -> Option<String> {
-    let late = lateness(mission, mission.status.expected_ms?)?;
-    Some(format!("its deadline will be missed: the plan ends {late:.1} s after it"))
-}
 
 impl Standing {
     pub(super) fn explain_running(&mut self) {

@@ -2,9 +2,6 @@
 //!
 //! A *level* is the function's value, negated if it counts what is used. So more is always better.
 
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
-
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Outcome;
@@ -12,7 +9,6 @@ use lamma_planner::{GroundAct, GroundAction, WorldState};
 
 use crate::join::Join;
 use crate::linear::{Linear, margins, shift};
-use crate::map::{Graph, Map};
 use crate::objective::Objective;
 use crate::roles::Roles;
 use crate::world::{Robot, TICKS, World, anonymous, personal, requirements};
@@ -156,24 +152,4 @@ impl Battery {
             holds,
         })
     }
-}
-
-/// The values of [`Battery::reserves`] on a graph, by Dijkstra's algorithm.
-pub(crate) fn reserves(map: &Map, graph: &Graph) -> Vec<f64> {
-    let mut least = vec![f64::INFINITY; map.places.len()];
-    // The bits of floats that are not negative are ordered as their values.
-    let mut open = BinaryHeap::new();
-    for refill in graph.battery.iter().flat_map(|battery| &battery.refills) {
-        let Some(fact) = &refill.place else { return vec![0.0; least.len()] };
-        open.extend(map.place(fact).map(|place| Reverse((0, place))));
-    }
-    while let Some(Reverse((bits, place))) = open.pop() {
-        if least[place].is_infinite() {
-            least[place] = f64::from_bits(bits);
-            for edge in graph.incoming[place].iter().map(|&edge| &graph.edges[edge]) {
-                open.push(Reverse(((least[place] + edge.energy.max(0.0)).to_bits(), edge.from)));
-            }
-        }
-    }
-    least.into_iter().map(|energy| if energy.is_finite() { energy } else { 0.0 }).collect()
 }

@@ -14,7 +14,6 @@ use crate::enablers::Enablers;
 use crate::roles::Roles;
 use crate::windows::Interval;
 use crate::world::Time;
-use crate::zones::Zone;
 
 /// An index into [`Map::places`].
 pub type Place = usize;
@@ -41,6 +40,15 @@ pub struct Map {
     pub shifts: Vec<Interval>,
     /// The shared vehicles.
     pub vehicles: Vec<Vehicle>,
+}
+
+/// A set of places with limited room.
+#[derive(Clone, Debug)]
+pub struct Zone {
+    /// Its places.
+    pub places: BTreeSet<Place>,
+    /// For how many more robots there is room now.
+    pub room: u32,
 }
 
 /// The moves of some robots.

@@ -9,13 +9,14 @@ use lamma_pddl::durative::Moment;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAction, Interpreter, Literal};
 
-use crate::battery::{Battery, reserves};
+use crate::battery::Battery;
 use crate::cabins::{Gated, Trip, trips};
 use crate::enablers::Enablers;
 use crate::join::Join;
 use crate::linear::{Linear, margins, shift};
 use crate::map::{Edge, Graph, Map, Place, Ride, Vehicle};
 use crate::objective::Objective;
+use crate::reserves::reserves;
 use crate::roles::Roles;
 use crate::windows::{Interval, Windows};
 use crate::world::{Robot, Time, World, anonymous, personal, requirements};

@@ -6,16 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
 
-use crate::map::{Map, Place};
-
-/// A set of places with limited room.
-#[derive(Clone, Debug)]
-pub struct Zone {
-    /// Its places.
-    pub places: BTreeSet<Place>,
-    /// For how many more robots there is room now.
-    pub room: u32,
-}
+use crate::map::{Map, Place, Zone};
 
 /// A fact or a counter, and whether a move makes it true or greater.
 pub(crate) type Change = (GroundAtom, bool);
