@@ -56,16 +56,21 @@ def table(title: str, counts: dict[str, Counter[str]]) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("lamma", type=Path, help="the binary")
-    parser.add_argument("files", type=Path, nargs="+", help="NAME.jsonl, beside the world NAME/ or for the household")
-    parser.add_argument("--scripted", action="store_true", help="a chat endpoint answers each sentence with its label")
+    parser.add_argument("files", type=Path, nargs="+", help="NAME.jsonl, or a folder of such files")
+    parser.add_argument("--scripted", action="store_true", help="a chat endpoint answers with the label; skips the household")
     parser.add_argument("--details", type=Path, help="write each verdict here")
     given = parser.parse_args()
     server = Server() if given.scripted else None
     tables: dict[str, dict[str, Counter[str]]] = {title: defaultdict(Counter) for title in ("file", "kind", "label")}
     details = []
-    for file in given.files:
+    files = [file for path in given.files for file in (sorted(path.glob("*.jsonl")) if path.is_dir() else [path])]
+    if not files:
+        parser.error("no .jsonl file in the given folders")
+    for file in files:
         world = file.resolve().with_suffix("")
         for row in map(json.loads, filter(str.strip, file.read_text().splitlines())):
+            if server and "scene" in row:
+                continue
             options = ["--scene", row["scene"], "--team", "robot1,robot2"] if "scene" in row else ["--world", str(world)]
             if server:
                 server.row = row
