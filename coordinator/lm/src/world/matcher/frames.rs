@@ -250,7 +250,11 @@ impl Frame {
                 && is_action
                 && !clause.words.iter().any(|word| is_motion(word) || word.is("turn switch get"))
         };
+        // "Powered off" never asks for what is called "on".
+        let is_on = self.words.iter().any(|own| own.is("on")) && !self.words.iter().any(|own| own.is("off"));
+        let opposes = is_on && self.params.len() < 2 && wanted && has("off") && !has("on");
         let fits = (matched || verbatim)
+            && !opposes
             && content.all(|word| self.knows(word) || accompanies(word) || is_out(word));
         loose += usize::from(has("out") && !self.words.iter().any(|own| own.is("out")));
         fits.then_some(Fit { frame: self, loose, wanted })
