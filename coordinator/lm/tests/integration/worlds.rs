@@ -136,6 +136,33 @@ fn no_development_command_is_silently_wrong() {
     );
 }
 
+#[test]
+fn a_particle_decides_whether_a_machine_is_on() {
+    let pddl = text("tests/data/worlds/observatory/domain.pddl");
+    let off = [
+        "X must be powered off",
+        "X should be powered down",
+        "I want X powered off",
+        "the customer wants X powered off",
+        "power off X",
+        "power X off",
+    ];
+    let on = ["X must be powered on", "X should be powered up", "X must not be powered off", "power on X"];
+    for name in ["powered", "poweredOn", "switched-on", "is_on"] {
+        let world = World::with_domain("observatory", &pddl.replace("(powered ", &format!("({name} ")), []);
+        let read = |sentence: &str| world.read(&sentence.replace('X', "telescope A")).map(|it| goals(&it));
+        let fact = format!("({name} telescope-a)");
+        for sentence in off {
+            assert_eq!(read(sentence), Ok(format!("(not {fact})")), "{sentence}");
+        }
+        for sentence in on {
+            assert_eq!(read(sentence), Ok(fact.clone()), "{sentence}");
+        }
+        // This one may be asked about.
+        assert_ne!(read("power X down"), Ok(fact));
+    }
+}
+
 /// In the notation of `brewery/commands.txt`.
 fn shown(meaning: &Meaning) -> String {
     let step = |step: &Step| {

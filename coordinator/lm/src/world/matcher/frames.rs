@@ -191,7 +191,9 @@ impl Frame {
         let (mut loose, mut wanted, mut matched) = (usize::from(removes), denies == removes, ends);
         // Before a second object, "on" is a preposition.
         let is_preposition = clause.arguments.iter().skip(1).any(|a| a.preposition == "on");
-        let said = || clause.words.iter().filter(|word| !(is_preposition && word.is("on")));
+        // "Power it off": the particle says which way.
+        let is_skipped = |word: &Word| is_preposition && word.is("on") || word.is("power") && has("off down");
+        let said = || clause.words.iter().filter(|word| !is_skipped(word));
         for (at, key) in self.keys.iter().enumerate() {
             let is_optional =
                 !is_opposite(key) && !key.is("on down out") && (at > 0 || is_motion(key) || key.is("power"));
@@ -250,11 +252,7 @@ impl Frame {
                 && is_action
                 && !clause.words.iter().any(|word| is_motion(word) || word.is("turn switch get"))
         };
-        // "Powered off" never asks for what is called "on".
-        let is_on = self.words.iter().any(|own| own.is("on")) && !self.words.iter().any(|own| own.is("off"));
-        let opposes = is_on && self.params.len() < 2 && wanted && has("off") && !has("on");
         let fits = (matched || verbatim)
-            && !opposes
             && content.all(|word| self.knows(word) || accompanies(word) || is_out(word));
         loose += usize::from(has("out") && !self.words.iter().any(|own| own.is("out")));
         fits.then_some(Fit { frame: self, loose, wanted })
