@@ -10,10 +10,10 @@ use lamma_schedule::{
 };
 use lamma_structure::TICKS;
 
+use crate::operations::makespan_weight;
+
 /// A share of the scheduler's usual effort: the times are only estimates.
 const EFFORT: f64 = 0.1;
-/// The weight of the makespan under a metric that does not have it.
-const TIE_BREAK: f64 = 1e-6;
 
 /// One bid's way of doing a lot.
 pub(super) struct Estimate {
@@ -138,7 +138,7 @@ impl Assignment {
             groups,
             jobs,
             networks: vec![Network { sites, legs, ..Network::default() }],
-            makespan_weight: self.time_price.max(TIE_BREAK) / TICKS,
+            makespan_weight: makespan_weight(self.time_price),
             ..Problem::default()
         }
     }

@@ -10,8 +10,9 @@ use lamma_bidding::schema::{has_actor, own_changes};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, GroundAtom, NumericExpr, Term};
 use lamma_planner::interpreter::GroundExpr;
+use lamma_structure::fillers;
 
-use crate::plan::model::{Model, fillers};
+use crate::plan::model::Model;
 
 /// Edges of one action, and pairs tried in one join. Beyond that the action counts as possible from anywhere.
 const MOST_EDGES: usize = 100_000;

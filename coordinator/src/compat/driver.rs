@@ -7,8 +7,8 @@ use super::job::{CombineInput, CoordinatorDone, CoordinatorJob};
 use super::shorten::{Combined, Shorten};
 use crate::baselines::combiner::{Combination, Plans};
 use crate::language::question::{Question, Reply};
-use crate::machine::Coordinator;
 use crate::machine::work::{Done, Task, Work, WorkDone};
+use crate::machine::{Coordinator, map_job};
 
 /// Driven directly, a coordinator computes its auctions itself and hands out only [`CoordinatorJob`]s.
 impl Machine for Coordinator {
@@ -31,22 +31,18 @@ impl Machine for Coordinator {
 
     fn poll_output(&mut self) -> Option<Output<CoordinatorJob>> {
         loop {
-            return Some(match self.next_output()? {
-                Output::Spawn(id, Work(Task::Resume(auction, bids))) => {
+            let output = map_job(self.next_output()?, |id, Work(task)| match task {
+                Task::Resume(auction, bids) => {
                     self.input(self.now(), Input::Done(id, WorkDone(Done::Resumed(auction.resume(bids)))));
-                    continue;
+                    None
                 }
-                Output::Spawn(id, Work(Task::Ask(question))) => Output::Spawn(id, job(question)),
+                Task::Ask(question) => Some(job(question)),
                 // Only a standing team asks for it.
-                Output::Spawn(_, Work(Task::Alone(_))) => continue,
-                Output::Publish(topic, message) => Output::Publish(topic, message),
-                Output::PublishFrame(words) => Output::PublishFrame(words),
-                Output::Cancel(id) => Output::Cancel(id),
-                Output::Persist(record) => Output::Persist(record),
-                Output::Log(line) => Output::Log(line),
-                Output::Record(entry) => Output::Record(entry),
-                Output::Finish => Output::Finish,
+                Task::Alone(_) => None,
             });
+            if output.is_some() {
+                return output;
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 //! The coordinator as a state machine.
 
-use lamma_protocol::{Input, Machine, Output, Tick};
+use lamma_protocol::{Input, JobId, Machine, Output, Tick};
 
 use crate::machine::Coordinator;
 use crate::machine::work::{Work, WorkDone};
@@ -34,4 +34,21 @@ impl Coordinator {
     pub(crate) fn now(&self) -> Tick {
         self.now
     }
+}
+
+/// An output for a machine with other jobs. `spawn` says what becomes of a job.
+pub(crate) fn map_job<J>(
+    output: Output<Work>,
+    spawn: impl FnOnce(JobId, Work) -> Option<J>,
+) -> Option<Output<J>> {
+    Some(match output {
+        Output::Spawn(id, work) => Output::Spawn(id, spawn(id, work)?),
+        Output::Publish(topic, message) => Output::Publish(topic, message),
+        Output::PublishFrame(words) => Output::PublishFrame(words),
+        Output::Cancel(id) => Output::Cancel(id),
+        Output::Persist(record) => Output::Persist(record),
+        Output::Log(line) => Output::Log(line),
+        Output::Record(entry) => Output::Record(entry),
+        Output::Finish => Output::Finish,
+    })
 }

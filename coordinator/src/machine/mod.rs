@@ -48,6 +48,7 @@ use crate::mission::understand::{ScoreGoal, Understanding};
 use crate::plan::allocation::AllocationRule;
 use crate::team::Team;
 pub use drive::Responsive;
+pub(crate) use drive::map_job;
 use memory::Journalling;
 pub use options::{Objective, Options, Recovery};
 use publish::Outbox;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, GroundCondition, Literal};
-use lamma_structure::{Paths, Place, requirements};
+use lamma_structure::{Paths, Place, fillers, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::chain::{Chain, Work};
@@ -210,7 +210,7 @@ impl<'a> Catalogue<'a> {
                 .model
                 .skills(analysis.members[robot])
                 .flat_map(|action| action.params.iter().skip(1));
-            others.any(|param| analysis.world.fillers(param).contains(analysis.name(robot)))
+            others.any(|param| fillers(analysis.world.interpreter, param).contains(analysis.name(robot)))
         };
         let mut wanted: BTreeMap<usize, usize> = BTreeMap::new();
         robots.retain(|&robot| {

@@ -24,6 +24,6 @@ pub(crate) use catalogue::{Catalogue, Confirmation};
 pub(crate) use chain::Chain;
 pub(crate) use expand::{Budget, Solution, solve};
 pub(crate) use outline::Excerpt;
-pub(crate) use problem::Frame;
+pub(crate) use problem::{Frame, makespan_weight};
 pub(crate) use reserve::{Reserves, lacks_reserve_in_traffic, stranding};
 pub(crate) use whereabouts::Whereabouts;

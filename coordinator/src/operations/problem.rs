@@ -117,9 +117,14 @@ pub(super) fn translate<'a>(
         vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
     translator.groups.into_iter().for_each(|(robots, group)| problem.groups[group] = robots.to_vec());
-    problem.makespan_weight = analysis.model.objective.time.max(TIE_BREAK) / TICKS;
+    problem.makespan_weight = makespan_weight(analysis.model.objective.time);
     (problem.robots, problem.initial_first) = (robots, frame.kept_first);
     translation
+}
+
+/// The scheduler's cost of a tick of makespan, from the metric's price of a unit of time.
+pub(crate) fn makespan_weight(time_price: f64) -> f64 {
+    time_price.max(TIE_BREAK) / TICKS
 }
 
 impl<'a> Translator<'a> {

@@ -9,8 +9,9 @@ use lamma_bidding::schema::{atoms, destinations, objects_in};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, GroundAtom, Init, Problem, Term};
 use lamma_planner::WorldState;
+use lamma_structure::fillers;
 
-use crate::plan::model::{Model, fillers};
+use crate::plan::model::Model;
 
 /// Objects of a sort are left out only if there are more than so many. An object with more neighbours than this, such
 /// as a colour, does not relate them to each other.

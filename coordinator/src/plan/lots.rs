@@ -6,8 +6,9 @@ use lamma_bidding::schema::{atoms, named_objects};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Axiom, Condition, Term, TypedName};
 use lamma_planner::{GroundCondition, Literal, WorldState};
+use lamma_structure::fillers;
 
-use super::model::{Model, fillers};
+use super::model::Model;
 use crate::mission::parts::{condition_from, independent_parts};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Cut, NoAllocation};

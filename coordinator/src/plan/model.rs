@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use lamma_bidding::schema::{atoms, conjuncts, destinations, fluents};
-use lamma_pddl::ast::{Action, Condition, GroundAtom, TypedName};
+use lamma_pddl::ast::{Action, Condition, GroundAtom};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::InterpretError;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
-use lamma_structure::{Objective, Statics};
+use lamma_structure::{Objective, Statics, fillers};
 
 use super::derived::inline_in_moves;
 use super::request::Request;
@@ -179,13 +179,6 @@ fn negated_only(actions: &[Action]) -> BTreeSet<Name> {
     let uses = uses.into_inner();
     let negated = uses.iter().filter(|(predicate, _)| !uses.contains(&(predicate.clone(), true)));
     negated.map(|(predicate, _)| predicate.clone()).collect()
-}
-
-/// The objects that can be the value of a parameter.
-pub(crate) fn fillers(interpreter: &Interpreter, param: &TypedName) -> Vec<Name> {
-    let any = [Name::new("object")];
-    let types = if param.types.is_empty() { &any[..] } else { &param.types };
-    types.iter().flat_map(|name| interpreter.objects_of(name)).cloned().collect()
 }
 
 /// A robot that is not available takes part in nothing, not as another's parameter either.

@@ -13,9 +13,10 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Init, Signature, Term, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_planner::{GroundLimits, ground, hmax_unit};
+use lamma_structure::fillers;
 
 use crate::plan::focus::{Focus, problem};
-use crate::plan::model::{Model, fillers};
+use crate::plan::model::Model;
 
 /// The largest relaxed task that is grounded, in instances of actions and effects.
 const INSTANCES: usize = 1_000_000;

@@ -31,9 +31,9 @@ use lamma_pddl::Name;
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
 
-use crate::machine::Coordinator;
 use crate::machine::service::Service;
 use crate::machine::work::{Done, WorkDone};
+use crate::machine::{Coordinator, map_job};
 pub use api::{
     Answer, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState, RobotStatus,
     State, Submission, Ticket,
@@ -221,18 +221,9 @@ impl Machine for Standing {
     }
 
     fn poll_output(&mut self) -> Option<Output<StandingJob>> {
-        self.outputs.pop_front().or_else(|| {
-            Some(match self.core.next_output()? {
-                Output::Spawn(id, job) => Output::Spawn(id, StandingJob::Core(job)),
-                Output::Publish(topic, message) => Output::Publish(topic, message),
-                Output::PublishFrame(words) => Output::PublishFrame(words),
-                Output::Cancel(id) => Output::Cancel(id),
-                Output::Persist(record) => Output::Persist(record),
-                Output::Log(line) => Output::Log(line),
-                Output::Record(entry) => Output::Record(entry),
-                Output::Finish => Output::Finish,
-            })
-        })
+        self.outputs
+            .pop_front()
+            .or_else(|| map_job(self.core.next_output()?, |_, work| Some(StandingJob::Core(work))))
     }
 
     fn poll_timeout(&self) -> Option<Tick> {

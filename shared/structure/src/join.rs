@@ -6,7 +6,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Term};
 use lamma_planner::{GroundAct, WorldState};
 
-use crate::world::World;
+use crate::world::{World, fillers};
 
 /// With more bindings than this, the facts are indexed instead of scanned for each.
 const SCANNED: usize = 8;
@@ -46,7 +46,7 @@ impl<'a> Join<'a> {
             if bindings.iter().all(|binding| binding[at].is_some()) {
                 continue;
             }
-            let objects = self.world.fillers(param);
+            let objects = fillers(self.world.interpreter, param);
             let (bound, open): (Vec<_>, Vec<_>) =
                 bindings.into_iter().partition(|binding| binding[at].is_some());
             if open.len() * objects.len() > self.most {

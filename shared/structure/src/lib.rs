@@ -34,4 +34,4 @@ pub use objective::Objective;
 pub use paths::{Paths, Way};
 pub use roles::Roles;
 pub use windows::{Interval, Windows};
-pub use world::{Robot, Statics, TICKS, Time, World, anonymous, personal, requirements};
+pub use world::{Robot, Statics, TICKS, Time, World, anonymous, fillers, personal, requirements};

@@ -128,9 +128,21 @@ pub fn units(
         }
         _ => None,
     })?;
+    repetitions(action, counter, change, values).map(|count| count.max(1) as usize)
+}
+
+/// How often the action's precondition lets it change a counter by this amount; `None` if it sets no limit.
+pub(crate) fn repetitions(
+    action: &GroundAction,
+    counter: &GroundAtom,
+    change: f64,
+    values: &BTreeMap<GroundAtom, f64>,
+) -> Option<u32> {
     let bounds =
         margins(&action.precondition).into_iter().filter(|margin| margin.factor(counter) * change < 0.0);
-    let counts =
-        bounds.filter_map(|margin| Some(margin.value(values)? / (margin.factor(counter) * change).abs()));
-    counts.min_by(f64::total_cmp).map(|more| (more + 1e-9).clamp(0.0, 1e6) as usize + 1)
+    let counts = bounds.filter_map(|margin| {
+        let more = margin.value(values)? / (margin.factor(counter) * change).abs();
+        Some((more + 1e-9).floor() + 1.0)
+    });
+    counts.min_by(f64::total_cmp).map(|count| count.clamp(0.0, 1e6) as u32)
 }

@@ -13,7 +13,7 @@ use crate::battery::Battery;
 use crate::cabins::{Gated, Trip, trips};
 use crate::enablers::Enablers;
 use crate::join::Join;
-use crate::linear::{Linear, margins, shift};
+use crate::linear::{Linear, margins, repetitions, shift};
 use crate::map::{Edge, Graph, Map, Place, Ride, Vehicle};
 use crate::objective::Objective;
 use crate::reserves::reserves;
@@ -362,20 +362,14 @@ impl<'a> Mapper<'a> {
     /// How many more robots a counter lets in; `None` if the move does not ask it.
     fn room_left(&self, action: &GroundAction, counter: &GroundAtom) -> Option<u32> {
         let (change, values) = (shift(action, counter)?, &self.world.state.values);
-        let mut bounds = margins(&action.precondition);
-        bounds.retain(|margin| margin.factor(counter) != 0.0);
         if change.factor(counter) != 0.0 {
             // A number that is assigned is a flag.
+            let mut bounds = margins(&action.precondition);
+            bounds.retain(|margin| margin.factor(counter) != 0.0);
             let is_kept = |margin: &Linear| margin.value(values).is_some_and(|value| value > -1e-9);
             return (!bounds.is_empty()).then(|| u32::from(bounds.iter().all(is_kept)));
         }
-        let change = change.value(values)?;
-        let bounds = bounds.into_iter().filter(|margin| margin.factor(counter) * change < 0.0);
-        let counts = bounds.filter_map(|margin| {
-            let entries = margin.value(values)? / (margin.factor(counter) * change).abs();
-            Some((entries + 1e-9).floor() + 1.0)
-        });
-        counts.min_by(f64::total_cmp).map(|count| count.clamp(0.0, 1e6) as u32)
+        repetitions(action, counter, change.value(values)?, values)
     }
 
     fn ride(&mut self, before: Literal, after: Literal) -> Ride {

@@ -135,13 +135,13 @@ impl<'a> World<'a> {
             (false, false) => 1,
         })
     }
+}
 
-    /// The objects that can be the value of a parameter.
-    pub fn fillers(&self, param: &TypedName) -> Vec<Name> {
-        let any = [Name::new("object")];
-        let types = if param.types.is_empty() { &any[..] } else { &param.types };
-        types.iter().flat_map(|name| self.interpreter.objects_of(name)).cloned().collect()
-    }
+/// The objects that can be the value of a parameter.
+pub fn fillers(interpreter: &Interpreter, param: &TypedName) -> Vec<Name> {
+    let any = [Name::new("object")];
+    let types = if param.types.is_empty() { &any[..] } else { &param.types };
+    types.iter().flat_map(|name| interpreter.objects_of(name)).cloned().collect()
 }
 
 /// The literals that a condition cannot hold without.

@@ -94,7 +94,7 @@ impl Service {
     }
 
     pub fn next_output(&mut self) -> Option<Output<Work>> {
-        self.core.outbox.outputs.pop_front()
+        self.core.next_output()
     }
 
     /// Adds an entry to the run's record.
