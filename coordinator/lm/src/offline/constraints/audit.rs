@@ -20,6 +20,8 @@ const RESTRICTIONS: &str = "avoid|avoiding|refrain|forbid|forbidden|banned|barre
 /// A negation in these is part of a goal, an order or a courtesy.
 const HARMLESS: &str = "forget|why not|t you|t mind|not only|not before|not until|until|no longer|no matter|no wait|no sorry|no actually|\
     or not|if not|if|unless|leave";
+/// After "stay" they name a goal, and forbid nothing.
+const KEPT_STATES: &str = "on off open closed shut cold cool chilled fresh warm hot";
 const NARRATORS: &str = "i we he she they there it that where";
 const PREFERS: &str = "want rather like prefer wish you sure ensure allowed permitted supposed";
 /// They say where things go without a noun.
@@ -76,9 +78,11 @@ impl Constraints {
         }
         let is_narrated = |signal: usize| {
             let before = clause.start..signal + 1;
-            let is_stative = text
-                .has(before.clone(), "is isn are aren s was wasn has hasn doesn does won didn ll")
-                && !text.is(signal + 1, "to");
+            // "Nobody needs it" is "it isn't needed".
+            let is_unneeded = text.is(signal + 1, "needs") && text.noun_at(signal + 2).is_some();
+            let is_stative = is_unneeded
+                || text.has(before.clone(), "is isn are aren s was wasn has hasn doesn does won didn ll")
+                    && !text.is(signal + 1, "to");
             (text.has(before, NARRATORS) || is_stative) && !text.has(clause.clone(), PREFERS) && !has_robot
         };
         let is_signal = |at: &usize| {
@@ -86,7 +90,7 @@ impl Constraints {
                 && !text.ends_clause(at + 1)
                 && text.find(clause.clone(), HARMLESS).is_none();
             let is_kept_state = text.is(*at, "stay stays remain remains")
-                && text.is(at + 1, "on off open closed shut")
+                && text.is(at + 1, KEPT_STATES)
                 && text.noun_at(at + 2).is_none();
             let is_restriction = text.past(*at, RESTRICTIONS).is_some()
                 && !is_kept_state

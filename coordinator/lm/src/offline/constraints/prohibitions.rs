@@ -301,7 +301,7 @@ fn restriction(
             })
         });
         // "Don't leave the tap running" and "the tap must not be on" are goals.
-        let is_goal = text.has(range.clone(), "forget leave be let is are isn aren want longer should")
+        let is_goal = text.has(range.clone(), "forget leave be let is are isn aren want needs longer should")
             || after.is_some_and(|end| {
                 text.follows(end, "no nothing")
                     && !(end..range.end).all(|at| {

@@ -278,7 +278,15 @@ fn apply<'a>(text: &Text<'a>, phrase: &mut Phrase<'a>, said: Description<'a>, de
             noun.candidates(text.room).iter().any(|kind| text.room.has(kind, "isFilledWithLiquid"))
         };
         let is_liquid = phrase.head == Head::Any && text.noun_of(end - 1).is_some_and(holds_liquid);
-        if !is_liquid && (is_marked || !has_noun && (has_destination || is_source || is_part)) {
+        // "A plate containing an egg" may have to be filled first, as may "a plate with an egg".
+        let is_to_be_filled = is_object
+            && phrase.quantity == Quantity::Some(1)
+            && text.is(phrase.words.end, "containing holding")
+            && phrase.objects.iter().all(|it| text.room.affords(&it.kind, "pickupable"));
+        if !is_liquid
+            && !is_to_be_filled
+            && (is_marked || !has_noun && (has_destination || is_source || is_part))
+        {
             (phrase.words.end, phrase.status) = (end, Status::Unclear);
         }
         return false;
