@@ -290,3 +290,35 @@ fn drafted_names_and_phrases_teach_the_matcher() {
     );
     assert_eq!(goals(&solve(&folder, "supply the loading dock with crate 2", &[]).1), "(tote-at tote2 bay1)");
 }
+
+#[test]
+fn an_exported_task_refuses_a_plan_that_misses_the_deadline() {
+    let folder = shipped("exported-deadline", "warehouse", 1, 3);
+    let alone = solve(&folder, "bring tote1 to bay 9", &[]).1["plan"]["makespan"].as_f64().unwrap();
+    let is_valid =
+        |plan: &str| output(&folder, &["validate", "x/domain.pddl", "x/problem.pddl", plan]).status.success();
+    let run = |said: &str, plan: &str| {
+        let (code, result) = in_world(&folder, "run", &[said, "--bus", "inproc", "--plan-file", plan]);
+        assert_eq!(code, 0, "{result:#}");
+    };
+    run("bring tote2 to bay 2, then tote1 to bay 9", "late");
+    for (time, is_late_valid) in [(alone, false), (100.0, true)] {
+        run(&format!("bring tote1 to bay 9 within {time} steps"), "punctual");
+        let _ = std::fs::remove_dir_all(folder.0.join("x"));
+        assert!(output(&folder, &["export", "--to", "mapddl", "--out", "x"]).status.success());
+        assert_eq!((is_valid("punctual"), is_valid("late")), (true, is_late_valid), "within {time}");
+    }
+}
+
+#[test]
+fn a_fault_that_makes_the_team_late_is_no_recovery() {
+    let folder = shipped("late-verdict", "hospital", 1, 1);
+    let alone = solve(&folder, "send r1 to ward 2", &[]).1["plan"]["makespan"].as_f64().unwrap();
+    let verdict = |time: f64| {
+        let said = format!("send r1 to ward 2 within {} seconds", time.ceil());
+        let (_, result) = in_world(&folder, "fault", &[&said, "--fault", "slow r1 at time 0 by 3"]);
+        result["cases"][0]["verdict"].as_str().unwrap_or_else(|| panic!("{result:#}")).to_owned()
+    };
+    assert!(["impossible", "undecided"].contains(&verdict(alone).as_str()));
+    assert!(["unharmed", "recovered"].contains(&verdict(4.0 * alone).as_str()));
+}
