@@ -94,6 +94,20 @@ pub fn is_position(domain: &Domain, predicate: &Name) -> bool {
     })
 }
 
+/// Whether the second argument of a predicate moves from one first argument to another, as in `(holds ?room ?robot)`.
+pub fn has_place_first(domain: &Domain, predicate: &Name) -> bool {
+    let moves = |moved: usize| {
+        domain.actions.iter().map(|action| effects(&action.effect)).any(|all| {
+            let own =
+                |value| all.iter().filter(move |(atom, set)| atom.predicate == *predicate && *set == value);
+            own(true).any(|(new, _)| {
+                own(false).any(|(old, _)| old != new && old.args.get(moved) == new.args.get(moved))
+            })
+        })
+    };
+    moves(1) && !moves(0)
+}
+
 /// Whether nothing changes a predicate or a function.
 pub fn is_static(domain: &Domain, name: &Name) -> bool {
     let changes = |effect: &Effect| match effect {

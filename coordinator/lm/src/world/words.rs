@@ -31,8 +31,9 @@ const SIGNS: [(&str, &str); 19] = [
 ];
 const CONTRACTIONS: [(&str, &str); 6] =
     [("t", "not"), ("ve", "have"), ("re", "are"), ("ll", "will"), ("d", "would"), ("m", "am")];
-const IRREGULAR: &str = "shelves:shelf knives:knife loaves:loaf calves:calf people:person geese:goose mice:mouse icing:ice \
-    iced:ice beaten:beat bent:bend blown:blow brought:bring built:build burnt:burn caught:catch drawn:draw driven:drive \
+const IRREGULAR: &str =
+    "shelves:shelf knives:knife loaves:loaf calves:calf people:person geese:goose mice:mouse icing:ice";
+const IRREGULAR_PAST: &str = "iced:ice beaten:beat bent:bend blown:blow brought:bring built:build burnt:burn caught:catch drawn:draw driven:drive \
     dug:dig fed:feed flown:fly frozen:freeze given:give grown:grow held:hold hidden:hide hung:hang laid:lay led:lead \
     lit:light made:make mown:mow rung:ring sawn:saw sent:send sewn:sew shaken:shake shod:shoe shorn:shear sown:sow \
     spun:spin struck:strike strung:string swept:sweep taken:take thrown:throw torn:tear woken:wake wound:wind \
@@ -66,6 +67,11 @@ impl Word {
         self.text.parse().ok()
     }
 
+    /// Whether it is a number that was written in letters.
+    pub fn is_spelt_number(&self) -> bool {
+        self.number().is_some() && self.span.len() > self.text.len()
+    }
+
     /// A number that may have a sign and a fraction.
     pub fn value(&self) -> Option<f64> {
         let value = self.text.ends_with(|c: char| c.is_ascii_digit()).then(|| self.text.parse().ok());
@@ -78,9 +84,23 @@ impl Word {
         is_regular && !self.stem.starts_with(&self.text)
     }
 
+    /// Whether it is a form in "-ed". "Bed", "shed" and "feed" are not.
+    pub fn is_past(&self) -> bool {
+        let has_root = |root: &str| root.contains(['a', 'e', 'i', 'o', 'u', 'y']) || self.stem != self.text;
+        !self.text.ends_with("eed") && self.text.strip_suffix("ed").is_some_and(has_root)
+    }
+
+    pub fn is_irregular_past(&self) -> bool {
+        pairs(IRREGULAR_PAST).any(|(form, _)| form == self.text)
+    }
+
     pub fn is_plural(&self) -> bool {
         self.text.ends_with('s') && !self.text.ends_with("ss") && self.text != self.stem || self.is("people")
     }
+}
+
+fn pairs(list: &str) -> impl Iterator<Item = (&str, &str)> {
+    list.split(' ').filter_map(|pair| pair.split_once(':'))
 }
 
 /// Whether a word is in a space-separated list.
@@ -204,7 +224,7 @@ pub fn stems(text: &str) -> Vec<String> {
 /// Strips inflection only. A derivational stemmer would confuse the charger with charging.
 pub fn stem(word: &str) -> String {
     static BASES: LazyLock<BTreeMap<&str, &str>> =
-        LazyLock::new(|| IRREGULAR.split(' ').filter_map(|pair| pair.split_once(':')).collect());
+        LazyLock::new(|| pairs(IRREGULAR).chain(pairs(IRREGULAR_PAST)).collect());
     let word = BASES.get(word).copied().unwrap_or(word);
     if word.len() <= 3 || !word.bytes().all(|byte| byte.is_ascii_alphabetic()) {
         return word.replace('y', "i");

@@ -27,7 +27,10 @@ impl Matcher<'_> {
         let speller = Speller::new(self);
         let mut said = words(text);
         speller.correct(&mut said);
-        let is_open = |word: &&Word| speller.is_unknown(word) && gaps.contains(&word.text);
+        let is_written = |word: &Word| text[word.span.clone()].eq_ignore_ascii_case(&word.text);
+        let is_open = |word: &&Word| {
+            speller.is_unknown(word) && self.is_foreign(word) && is_written(word) && gaps.contains(&word.text)
+        };
         let lesson = plainer(said, self).iter().find(is_open).map(|word| self.lesson(text, word));
         let examples = match self.examples().as_slice() {
             [] => " Give a PDDL goal with --goal.".to_owned(),

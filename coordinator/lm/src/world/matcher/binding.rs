@@ -36,7 +36,12 @@ impl Matcher<'_> {
             Some(robot) => vocabulary.fits(robot, &params[*at]),
             None => vocabulary.values(&params[*at]).all(|value| vocabulary.robots.contains(value)),
         };
+        // Where one predicate locates robots and things, it is the robots that go somewhere.
+        let goer = self.robot_type().filter(|_| frame.is_place() && places == [1]);
+        let goer = goer.filter(|_| vocabulary.robots.iter().all(|robot| vocabulary.fits(robot, &params[0])));
         let actor = (0..params.len()).filter(|at| !places.contains(at)).find(takes_robot);
+        let goer = goer.filter(|_| actor.is_none());
+        let actor = actor.or(goer.map(|_| 0));
         let is_open = |term: &Term| place(term).is_some_and(|at| !places.contains(&at));
 
         // An action is asked for because of its effects on what is named, not for its bookkeeping.
@@ -74,7 +79,10 @@ impl Matcher<'_> {
                     {
                         return None;
                     }
-                    None => variables.push(params[at].clone()),
+                    None => variables.push(match goer {
+                        Some(kind) => TypedName::new(params[at].name.clone(), kind.clone()),
+                        None => params[at].clone(),
+                    }),
                 }
             }
             parts.push(match (value, variables.is_empty()) {
@@ -94,6 +102,14 @@ impl Matcher<'_> {
         let refused = swapped && frame.source == Source::Phrase || frame.is_place() && places == [0] || holds;
         let cost = 4 * u8::from(best.2 > 0) + 2 * u8::from(best.1) + u8::from(swapped);
         (!refused).then_some((cost, if parts.len() == 1 { parts.pop()? } else { Condition::And(parts) }))
+    }
+
+    /// A type of all robots and of nothing else.
+    fn robot_type(&self) -> Option<&Name> {
+        let (types, robots) = (&self.vocabulary.objects.types, &self.vocabulary.robots);
+        let is_theirs =
+            |kind: &&Name| types.iter().all(|(it, own)| own.contains(*kind) == robots.contains(it));
+        types.get(robots.first()?)?.iter().find(is_theirs)
     }
 
     /// The one instance of an atom that holds now.

@@ -3,8 +3,10 @@
 use std::ops::Range;
 
 use super::items::{Amount, Item, Kind, Mention, Quantity, Unread, span};
-use super::lexicon::{CARRYING, JOINTS, NEGATIONS, PREPOSITIONS, PRONOUNS, is_common, is_content, is_motion};
-use crate::world::words::Word;
+use super::lexicon::{
+    CARRYING, JOINTS, MODALS, NEGATIONS, PREPOSITIONS, PRONOUNS, is_common, is_content, is_motion,
+};
+use crate::world::words::{Word, listed, words};
 
 /// A mention and the preposition before it.
 #[derive(Clone, Debug)]
@@ -175,6 +177,9 @@ impl Clause {
                             (clause.robots, clause.robots_lead) =
                                 (Some(argument.again(String::new()).mention), true);
                         }
+                        Some((argument, _)) if !argument.agrees_with(word, items) => {
+                            return Err(format!("it is not clear what \"{}\" is", word.text));
+                        }
                         Some((argument, preposition)) => clause.arguments.push(argument.again(preposition)),
                         None => clause.words.push(word.clone()),
                     }
@@ -204,6 +209,12 @@ impl Clause {
     pub fn without(&self, list: &str) -> Clause {
         let words = self.words.iter().filter(|word| !word.is_form_of(list)).cloned().collect();
         Clause { words, ..self.clone() }
+    }
+
+    /// Its "on" or "off", unless that is a preposition.
+    fn particle(&self) -> Option<&Word> {
+        let governs = |word: &Word| self.arguments.iter().any(|it| it.preposition == word.text);
+        self.words.iter().find(|word| word.is("on off") && (self.has("turn switch") || !governs(word)))
     }
 
     fn is_about_something(&self) -> bool {
@@ -243,6 +254,13 @@ impl Clause {
     ) -> Vec<Clause> {
         let next = later.clone().next();
         let mut found = Vec::new();
+        // "Weigh the totes in bay 1 and the totes in bay 2" moves none: this reading has missed a description.
+        if let ([things, place], Some(last)) = (&self.arguments[..], last)
+            && (things.mention.by_type && !self.has_verb() && listed("in at on", &place.preposition))
+            && (last.arguments.len() == 1 && last.arguments[0].preposition.is_empty() && !last.declarative)
+        {
+            return found;
+        }
         // "Tote 1 should be weighed and taken to bay 2"
         if let ([place], Some((last, [thing, ..]))) =
             (&self.arguments[..], last.map(|last| (last, &last.arguments[..])))
@@ -250,13 +268,13 @@ impl Clause {
             let is_passive = |word: &Word| {
                 is_motion(word)
                     && (word.is_participle() && self.robots.is_none()
-                        || word.text.ends_with("ed")
+                        || word.is_past()
                         || word.is("taken brought sent put"))
             };
             let carries = self.words.iter().any(|word| is_passive(word) || word.is(CARRYING));
             let is_state = !self.has_verb()
                 && last.arguments.len() == 1
-                && (last.declarative || last.words.iter().any(|word| word.text.ends_with("ed")));
+                && (last.declarative || last.words.iter().any(|word| word.is_past()));
             if (carries || is_state)
                 && !place.preposition.is_empty()
                 && thing.preposition.is_empty()
@@ -271,12 +289,24 @@ impl Clause {
         {
             found.extend(self.ellipses(last));
         }
+        // "Tote 1 should be weighed but not sealed"
+        if let Some(subject) = last.and_then(|last| last.arguments.first())
+            && (self.negated && self.declarative && !self.is_about_something())
+        {
+            found.push(Clause { arguments: vec![subject.clone()], ..self.clone() });
+        }
         found.push(self.clone());
         let other = match &self.arguments[..] {
             // "take tote 1 to bay 7 and sweep it"
             [pronoun] if pronoun.head.is_empty() => last.and_then(|last| last.arguments.last()),
             // "wash and dry plate 1", "plate 1 needs washing and drying"
-            [] if !self.negated => later.chain(last).find_map(|clause| clause.arguments.first()),
+            [] if !self.negated
+                && (self.amount.is_none()
+                    || self.has_verb()
+                    || last.is_none_or(|it| it.amount.is_some())) =>
+            {
+                later.chain(last).find_map(|clause| clause.arguments.first())
+            }
             _ => None,
         };
         found.extend(other.map(|other| Clause { arguments: vec![other.clone()], ..self.clone() }));
@@ -354,8 +384,10 @@ impl Clause {
         let lacks_subject = self.arguments.len() < last.arguments.len()
             && self.arguments.iter().all(|argument| !argument.preposition.is_empty())
             && (same_robots || !self.robots_lead);
-        if !lacks_subject && self.words.last().is_some_and(|word| word.is("on")) && self.arguments.len() == 1
-        {
+        // "Weigh the totes, only the heavy ones" asks for less, not for more.
+        let narrows = (self.is_exclusive || self.has("just instead")) && !last.negated && same_robots;
+        let particle = self.particle();
+        if narrows || particle.is_some() && last.particle().is_none() {
             return Vec::new();
         }
         // "Don't enter bay 1, tote 2 to bay 3" forbids one thing only.
@@ -363,15 +395,29 @@ impl Clause {
             || self.arguments.len() > last.arguments.len()
             || self.arguments.iter().any(|it| it.preposition == "to") && self.arguments.len() > 1;
         let directed = |clause: &Clause| clause.arguments.iter().any(|argument| argument.preposition == "to");
-        let words = if directed(self) && !directed(last) { self } else { last }.words.clone();
+        let mut words = if directed(self) && !directed(last) { self } else { last }.words.clone();
+        // "Heater off in the barn and on in the shed"
+        if let Some((own, earlier)) =
+            particle.zip(words.iter_mut().find(|word| Some(&**word) == last.particle()))
+        {
+            own.clone_into(earlier);
+        }
         if last.negated && is_contrast && !self.negated && !self.has("just only instead") {
             return Vec::new();
+        }
+        // "Fill tank 1 to 50 and tank 2, 60"
+        let mut amount = self.amount.clone().or_else(|| last.amount.clone());
+        if let Some((own, earlier)) =
+            amount.as_mut().filter(|it| it.preposition.is_empty()).zip(last.amount.as_ref())
+        {
+            own.preposition.clone_from(&earlier.preposition);
         }
         let with = |arguments: Vec<Argument>| Clause {
             words: words.clone(),
             arguments,
-            amount: self.amount.clone().or_else(|| last.amount.clone()),
-            negated: self.negated || last.negated && !is_contrast,
+            amount: amount.clone(),
+            // "Gate A shouldn't be open, gate B should."
+            negated: self.negated || last.negated && !is_contrast && !self.has(MODALS),
             declarative: last.declarative,
             ..self.clone()
         };
@@ -391,6 +437,21 @@ impl Clause {
 impl Argument {
     pub fn plain(mention: Mention) -> Self {
         Argument { mention, preposition: String::new(), head: String::new() }
+    }
+
+    /// Whether a pronoun of this clause can stand for it.
+    fn agrees_with(&self, pronoun: &Word, clause: &[Item]) -> bool {
+        let Mention { objects, by_type, excepted, .. } = &self.mention;
+        match &objects[..] {
+            // In "the lights of bay 1: switch them off", it stands for a word of the predicate.
+            [one] if pronoun.is("them they") && !by_type => {
+                words(one.as_str()).iter().any(Word::is_plural)
+                    || clause.iter().any(|item| item.is("on off") || item.is_amount())
+            }
+            // "All totes but tote 1, which goes to bay 2"
+            [_, _, ..] => !pronoun.is("it") || excepted.is_empty(),
+            _ => true,
+        }
     }
 
     /// What a pronoun for it stands for.

@@ -18,7 +18,7 @@ impl Matcher<'_> {
         let is_relative = next.is("that which who whose where") && mention.by_type;
         let is_place = next.is("in on at inside aboard of");
         let is_participle =
-            is_content(&next.word) && (next.word.text.ends_with("ed") || next.word.text.ends_with("ing"));
+            is_content(&next.word) && (next.word.is_past() || next.word.text.ends_with("ing"));
         let may_describe = is_participle && !next.is("using")
             || next.word.text.is_empty()
             || mention.generic && is_content(&next.word)

@@ -10,7 +10,7 @@ use super::lexicon::{
 };
 use super::mentions::Index;
 use super::paraphrases::terms;
-use crate::world::effects::{achievable, effects, is_position, is_static};
+use crate::world::effects::{achievable, effects, has_place_first, is_position, is_static};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, listed, stems, words};
 
@@ -58,7 +58,7 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
         let words: Vec<Word> =
             terms(text, index).into_iter().filter(|word| word.number().is_none()).collect();
         let is_key = |(at, word): &(usize, &Word)| {
-            let verb = *at == 0 && source != Source::Predicate || word.text.ends_with("ed");
+            let verb = *at == 0 && source != Source::Predicate || word.is_past();
             let particle = word.is("on")
                 && (params.len() < 2 || source == Source::Action && words[0].is("turn switch power"));
             particle
@@ -123,11 +123,13 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
                 .any(|(old, set)| !set && old.args.len() > 1 && old.args.iter().any(|a| moved.contains(&a)))
         });
         if predicate.params.len() == 2 && (locates || moves) {
-            all.push(of_predicate(
-                if locates { Source::Location } else { Source::Relation },
-                predicate,
-                name,
-            ));
+            let is_reversed = has_place_first(domain, &predicate.name);
+            let source = if locates && !is_reversed { Source::Location } else { Source::Relation };
+            let mut frame = of_predicate(source, predicate, name);
+            if is_reversed {
+                frame.params.reverse();
+            }
+            all.push(frame);
         }
     }
     for action in &domain.actions {

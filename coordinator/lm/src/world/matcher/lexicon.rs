@@ -24,7 +24,7 @@ pub const JOINTS: &str = ", : and & but or while meanwhile plus then finally ear
     without if unless otherwise so whether ifso";
 pub const NEGATIONS: &str = "not no avoid non";
 /// A statement with one of these may be about the order, the extent or the time of the work.
-pub const LOGIC: &str = "first last next then finally earlier meanwhile inorder only alone priority urgent exception \
+pub const LOGIC: &str = "first last former latter next then finally earlier meanwhile inorder only alone priority urgent exception \
     exempt excepted excluded optional deadline limit instead enough same always untouched later sooner different both either necessary unnecessary joking kidding mistake wrong cancelled canceled \
     keep keeps keeping kept stay stays staying remain remains maintain";
 /// The grammar reads them in amounts, noun phrases and prohibitions.

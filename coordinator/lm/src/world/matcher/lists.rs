@@ -22,6 +22,7 @@ impl Matcher<'_> {
             let (has_joint, is_choice) =
                 (end < joined.len(), joined.last().is_some_and(|last| last.is("or")));
             let is_and = joined.last().is_some_and(|last| last.is("and &"));
+            let joined_after_comma = is_at(&joined, end, ",");
             let mut rest = items[at..]
                 .windows(2)
                 .skip_while(|two| two[1].mention().is_some() || two[1].is(", and & or"));
@@ -67,11 +68,14 @@ impl Matcher<'_> {
                 // "Apart from tote 1, the totes go to bay 2"
                 let has_more = is_at(items, at + 1, ", and & or")
                     && items.get(at + 2).is_some_and(|next| next.mention().is_some() || next.is("and"));
-                let ends_exception =
-                    own.first().is_some_and(|last| last.is("except")) && !is_and && !is_choice && !has_more;
+                // "The totes, except tote 1, and the bins": a list of two has no comma before its "and".
+                let is_closed = is_and && joined_after_comma && (old.by_type || old.objects.len() == 1);
+                let ends_exception = own.first().is_some_and(|last| last.is("except"))
+                    && (is_closed || !is_and && !is_choice && !has_more);
                 let is_ranked = is_at(items, at + 1, "first last")
                     && items[..at].iter().rev().take(2).any(|item| item.is(","));
                 let is_mixed = is_ranked
+                    || !is_and && !is_choice && ends_in_then(&items[at..])
                     || ends_exception
                     || is_repeated
                     || is_choice && has_and
@@ -99,6 +103,14 @@ impl Matcher<'_> {
         }
         joined
     }
+}
+
+/// Whether a list goes on by commas alone to a last member after "then", as in "tote 1, tote 2, then tote 3".
+fn ends_in_then(items: &[Item]) -> bool {
+    let is_member = |item: &Item| item.mention().is_some();
+    let mut rest =
+        items.iter().skip_while(|item| item.is(",") || is_member(item)).skip_while(|item| item.is("and"));
+    rest.next().is_some_and(|item| item.is("then finally")) && rest.next().is_some_and(is_member)
 }
 
 /// "Two of tote 1, tote 2 and tote 3", "3 of the 4 totes"

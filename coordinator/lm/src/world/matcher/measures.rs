@@ -259,6 +259,17 @@ fn amount(items: &[Item], at: usize, value: f64) -> Found {
         hints.push(items[end + 1].word.clone());
         end += 3;
     }
+    // "Over 6 but under 12"
+    let other =
+        items.get(end + 1).and_then(|item| comparison(&item.word)).filter(|_| is_at(items, end, "and but"));
+    if let ([(Some(_), _)], Some(by), Some(value)) =
+        (&bounds[..], other, items.get(end + 2).and_then(|item| item.word.value()))
+    {
+        bounds.push((Some(by), value));
+        end += 3 + usize::from(
+            items.get(end + 3).is_some_and(|unit| hints.iter().any(|it| it.stem == unit.word.stem)),
+        );
+    }
     let before = items[..start].iter().rev().find(|item| !item.is("just the"));
     let preposition = before.map(|item| item.word.text.clone()).unwrap_or_default();
     (start..end, Kind::Amount(Amount { bounds, hints, preposition }))

@@ -9,7 +9,7 @@ use super::choices::Choices;
 use super::items::{Item, Kind, Mention, Quantity};
 use super::lexicon::{DETERMINERS, PREPOSITIONS, is_content, is_function_word};
 use super::paraphrases::Glossary;
-use crate::world::effects::{is_position, is_static};
+use crate::world::effects::{has_place_first, is_position, is_static};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, listed, stems, words};
 
@@ -57,7 +57,9 @@ impl Index {
             signatures.chain(domain.actions.iter().map(|it| &it.name)).flat_map(|name| words(name.as_str()));
         (index.verbs, index.spelt) = own.filter(is_content).map(|word| (word.stem, word.text)).unzip();
         let positions = Vec::from_iter(domain.predicates.iter().filter_map(|predicate| {
-            let [who, place] = &predicate.params[..] else { return None };
+            let [one, other] = &predicate.params[..] else { return None };
+            let (who, place) =
+                if has_place_first(domain, &predicate.name) { (other, one) } else { (one, other) };
             let moves = vocabulary.robots.iter().any(|robot| vocabulary.fits(robot, who))
                 && is_position(domain, &predicate.name);
             moves.then_some(place)
@@ -194,12 +196,18 @@ impl Index {
             let next = self.longest(&[], &words[at + 1..]);
             let has_object = next.is_some()
                 || words.get(at + 1).is_some_and(|next| next.is(DETERMINERS) || next.is("it them up down"));
-            let verbal = is_verb(word) && (word.text.ends_with("ed") || !nominal && has_object)
-                || word.is("a") && next.is_some();
+            let verbal =
+                is_verb(word) && (word.is_past() || !nominal && has_object) || word.is("a") && next.is_some();
             // The cargo hatch is not the cargo shed.
             let modifies = words.get(at + 1).is_some_and(|next| is_verb(next) && !next.is("on off"));
             let follows = |list: &str| words[..at].last().is_some_and(|last| last.is(list));
-            let found = self.longest(&[], &words[at..]).filter(|(length, (rank, objects))| match rank {
+            // "The organic one" is not bed 1, although that is organic.
+            let is_counted = follows("the") && words.get(at + 1).is_some_and(Word::is_spelt_number);
+            let found = match self.longest(&[], &words[at..]) {
+                Some((2, (Rank::Derived, _))) if is_counted => self.longest(&[], &words[at..=at]),
+                found => found,
+            };
+            let found = found.filter(|(length, (rank, objects))| match rank {
                 Rank::Part if (modifies || word.is_plural() && objects.len() == 1) && *length == 1 => false,
                 Rank::Part if *length == 1 && is_function_word(word) && !follows("the") => false,
                 _ if *length > 1 => !verbal || *rank == Rank::Name,
@@ -207,7 +215,7 @@ impl Index {
                 // "Paint" is the paint shed in "to the paint", and nowhere else.
                 Rank::Part => follows("the to in at") && !verbal && !word.is_participle() && !choices.next(),
                 Rank::General => !verbal && (nominal || word.is_plural()),
-                _ => verbal == (!word.text.ends_with("ed") && choices.next()),
+                _ => verbal == (!word.is_past() && choices.next()),
             });
             // "The north and south fields" share their last word.
             let shared =

@@ -7,6 +7,8 @@ use std::collections::BTreeSet;
 pub enum Link {
     #[default]
     And,
+    /// A comma and no more.
+    Comma,
     Then,
     /// "Before that"
     Earlier,
@@ -52,6 +54,7 @@ impl Order {
 
     /// Adds the order of one sentence. Goals below `start` are from earlier sentences.
     pub fn add_sentence(&mut self, nodes: &[Node], start: usize) {
+        let nodes = &with_commas_read(nodes);
         // The goals of this stage of a sequence, and of the stage before it.
         let (mut stage, mut previous): (Vec<usize>, Vec<usize>) = (Vec::new(), Vec::new());
         let mut at = 0;
@@ -111,6 +114,20 @@ impl Order {
         }
         Some(sorted)
     }
+}
+
+/// A comma stands for the conjunction that ends its list: "A, B, then C" is a sequence, and "A, B and C" is none.
+fn with_commas_read(nodes: &[Node]) -> Vec<Node> {
+    let (mut read, mut next) = (nodes.to_vec(), Link::And);
+    for at in (0..nodes.len()).rev() {
+        // The comma of "After A, B" and "B, once A" joins no list.
+        let is_listed = at > 0 && nodes[at - 1].subordinate.is_none() && nodes[at].subordinate.is_none();
+        if nodes[at].link == Link::Comma {
+            read[at].link = if is_listed && next == Link::Then { Link::Then } else { Link::And };
+        }
+        next = read[at].link;
+    }
+    read
 }
 
 /// The goals of the node at `at` and, if it `extends`, of those joined to it by "and". Moves `at` past them.

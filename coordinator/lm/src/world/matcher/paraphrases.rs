@@ -59,7 +59,7 @@ fn positions(tokens: &[Token], said: &[Word], at: usize, world: &dyn Glossary) -
         said.get(at).is_some_and(|word| match *option {
             "NAME" => world.is_name(word),
             "DET" => word.is(DETERMINERS),
-            "VERB" => world.is_verb(word) && !is_motion(word) && !word.text.ends_with("ed"),
+            "VERB" => world.is_verb(word) && !is_motion(word) && !word.is_past(),
             "VERBING" => (world.is_verb(word) || is_motion(word)) && word.text.ends_with("ing"),
             "MOVE" => is_motion(word) && !world.is_name(word) && !word.is_participle(),
             "NUM" => word.value().is_some(),

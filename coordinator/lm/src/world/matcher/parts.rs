@@ -105,8 +105,8 @@ impl Matcher<'_> {
                 continue;
             }
             if segment.follows("ifso") {
-                applies =
-                    discourse.was_true.ok_or_else(|| gap("no condition comes before \"if so\"".into()))?;
+                let why = "it is not clear which condition that is: say it in full";
+                applies = discourse.was_true.ok_or_else(|| gap(why.into()))?;
                 segment.joints.retain(|joint| !joint.is("then"));
             }
             if segment.follows("ifso otherwise") {
@@ -164,7 +164,10 @@ impl Matcher<'_> {
                     };
                     let last = parts.iter().rposition(|part| part.role == Role::Request).unwrap_or(0);
                     let start = last - parts[..last].iter().rev().take_while(shares).count();
-                    if !holds && may_share_condition(&parts[..=start]) {
+                    // "Weigh tote 1: r1 if it is free, otherwise r2"
+                    let follows_robots =
+                        last + 1 < parts.len() && items.iter().any(|item| item.is("otherwise"));
+                    if !holds && (may_share_condition(&parts[..=start]) || follows_robots) {
                         let why = "it is not clear how much the condition covers: put it first if it is for all, \
                             or a comma before the clause that it is for";
                         return Err(gap(why.into()));
@@ -172,6 +175,9 @@ impl Matcher<'_> {
                     parts[start..].iter_mut().for_each(|part| part.applies &= holds);
                 }
                 continue;
+            }
+            if segment.items.last().is_some_and(|last| last.is("the an")) {
+                return Err(gap("it ends without its noun".into()));
             }
             if matches!(&segment.items[..], [only] if only.is("back")) {
                 return Err(gap("say where to".into()));
@@ -232,7 +238,8 @@ impl Matcher<'_> {
             .chain(hints.cloned())
             .collect();
         discourse.context = Context { subject: discourse.topic.first().cloned(), nouns };
-        discourse.was_true = Some(holds);
+        // After a negation, "if it is" and "if so" mean opposites.
+        discourse.was_true = Some(holds).filter(|_| !items.iter().any(|item| item.is(NEGATIONS)));
         discourse.notes.push(format!("\"{}\" is {holds} now", &text[span(items)]));
         Ok(holds)
     }
@@ -290,6 +297,7 @@ impl Matcher<'_> {
             discourse.context = Context { subject: None, nouns };
         }
         let is_without = segment.follows("without");
+        let follows_state = earlier.last().is_some_and(|last| last.clause.declarative);
         let last = earlier
             .last_mut()
             .filter(|last| last.clause.negated && !last.is_without || segment.follows("or"));
@@ -308,12 +316,26 @@ impl Matcher<'_> {
             }
             _ => {}
         }
+        // "… but not boxed", "… and the hall not dark" describe a state, as the clause before them does.
+        let first = segment
+            .items
+            .iter()
+            .find(|item| item.mention().is_some() || is_content(&item.word) && !item.is(NEGATIONS));
+        let is_state = match first.map(|first| (first, first.mention())) {
+            Some((_, Some(subject))) => !self.are_robots(subject) && clause.has_verb(),
+            Some((first, None)) => first.word.is_past() || clause.arguments.is_empty() && follows_state,
+            None => false,
+        };
+        clause.declarative |= clause.negated
+            && is_state
+            && !is_without
+            && !clause.words.iter().any(|word| is_motion(word) || word.is("go goes"));
         if is_without && std::mem::replace(&mut clause.negated, true) {
             return Err("it has two negations".to_owned());
         }
         if segment.follows("when")
             && clause.amount.is_some()
-            && !clause.words.iter().any(|word| word.text.ends_with("ed"))
+            && !clause.words.iter().any(|word| word.is_past())
         {
             return Err(
                 "nothing is waited for: say \"if\" for the state now, or \"after\" for an order".to_owned()
@@ -329,6 +351,7 @@ impl Matcher<'_> {
                 Link::Then
             }
             () if segment.follows("while meanwhile") => Link::Meanwhile,
+            () if segment.follows(",") && segment.joints.iter().all(|joint| joint.is(",")) => Link::Comma,
             () => Link::And,
         };
         if clause.has("next") && link != Link::Then {
@@ -385,10 +408,8 @@ fn may_share_condition(parts: &[Part]) -> bool {
 fn is_statement(segment: &Segment, part: &Part, is_request: bool) -> bool {
     let items = Vec::from_iter(segment.items.iter().take_while(|item| !item.is("until")));
     let has = |list: &str| items.iter().any(|item| item.is(list));
-    let is_past = |item: &&Item| {
-        item.word.text.ends_with("ed") && !item.word.text.ends_with("eed") && item.word.text.len() > 4
-            || item.is("brought sent")
-    };
+    let is_past =
+        |item: &&Item| item.word.is_past() && item.word.text.len() > 4 || item.word.is_irregular_past();
     let tells = has(COPULAS)
         || has("i we") && !has("let")
         || items.iter().any(is_past)

@@ -95,7 +95,12 @@ impl Matcher<'_> {
             let is_state = items.get(at + 1).is_some_and(|next| {
                 next.word.is_participle() || next.mention().is_none() && self.is_verb(&next.word)
             });
-            if items[at].is("neither") {
+            if items[at].is("except")
+                && is_at(&items, at + 1, "that")
+                && items.get(at + 3).is_some_and(|next| !next.is(JOINTS))
+            {
+                return Err("name the exception after \"except\", and say in another sentence what is to be done with it".to_owned());
+            } else if items[at].is("neither") {
                 items[at] = items[at].as_word("not");
             } else if items[at].is("except")
                 && (is_state && !is_at(&items, at + 1, "on")

@@ -175,6 +175,14 @@ impl Matcher<'_> {
         Ok(Prohibition { goals, ..self.by_action(&ban, named)? })
     }
 
+    /// The goals of a clause that forbids nothing. What it says to leave as it is, no plural may change: "close all gates,
+    /// but leave gate A open".
+    pub fn wanted(&self, goals: Vec<Goal>, clause: &Clause) -> Prohibition {
+        let is_left = |goal: &&Goal| clause.has("leave leaving") && self.state().holds(&goal.condition);
+        let unwanted = goals.iter().filter(is_left).map(|goal| opposite(goal.condition.clone())).collect();
+        Prohibition { goals, unwanted, ..Prohibition::default() }
+    }
+
     /// "Keep gate A closed", "r1's charge must stay above 20".
     fn kept(&self, clause: &Clause, named: &BTreeSet<Name>) -> Result<Prohibition, Unread> {
         let state = Clause { declarative: true, ..clause.without(KEEPING) };
@@ -183,7 +191,9 @@ impl Matcher<'_> {
             match (self.state().holds(&goal.condition), state.amount.is_some()) {
                 (true, true) => found.invariants.push(goal.condition),
                 (true, false) => {
-                    found.forbidden.extend(against_effects(&not(goal.condition), &[], self.vocabulary))
+                    let ended = opposite(goal.condition);
+                    found.forbidden.extend(against_effects(&ended, &[], self.vocabulary));
+                    found.unwanted.push(ended);
                 }
                 (false, _) if clause.has("always") => {
                     return Err(format!("{} does not hold now", goal.condition));

@@ -67,11 +67,14 @@ impl Matcher<'_> {
                 return Err("it has both \"and\" and \"or\"".to_owned());
             }
             let one = self.truth(&items[..at], topic)?;
-            let (mut rest, mut second) = (items[at + 1..].to_vec(), topic.clone());
-            let other = self.truth(&rest, &mut second).or_else(|_| {
-                rest.insert(0, items[at].as_word("it"));
-                self.truth(&rest, &mut topic.clone())
-            })?;
+            let own = &items[at + 1..];
+            let shared = [&[items[at].as_word("it")], own].concat();
+            // In "if it is heavy and sealed" the second part is not about any object that is sealed.
+            let has_subject = own.iter().any(|item| item.mention().is_some() || item.is(PRONOUNS));
+            let (likelier, other) = if has_subject { (own, &shared[..]) } else { (&shared[..], own) };
+            let other = self
+                .truth(likelier, &mut topic.clone())
+                .or_else(|_| self.truth(other, &mut topic.clone()))?;
             return Ok(if both { one && other } else { one || other });
         }
         let Some(at) = items.iter().position(|item| item.mention().is_some() || item.is(PRONOUNS)) else {
@@ -149,8 +152,7 @@ impl<'m> Property<'m> {
         if clause.arguments.len() > 1 || clause.deadline.is_some() {
             return Err("the description names too much".to_owned());
         }
-        let is_participle =
-            clause.words.iter().any(|word| word.text.ends_with("ed") || word.text.ends_with("ing"));
+        let is_participle = clause.words.iter().any(|word| word.is_past() || word.text.ends_with("ing"));
         let names_effect = |frame: &Frame| {
             words(frame.literals[0].0.predicate.as_str())
                 .iter()

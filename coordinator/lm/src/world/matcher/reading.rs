@@ -65,6 +65,8 @@ pub struct Reading {
     deadline: Option<f64>,
     /// The robots of a sentence such as "Use r2."
     robots: Option<Mention>,
+    /// Those to whom the last sentence was said.
+    addressed: Option<Mention>,
     /// The objects that clauses have been about.
     named: BTreeSet<Name>,
     /// Those that clauses have named one by one, in goals, prohibitions or as robots.
@@ -98,11 +100,17 @@ impl Reading {
 
     pub fn add_sentence(&mut self, matcher: &Matcher<'_>, parts: &[Part], text: &str) {
         let (start, mut nodes) = (self.entries.len(), Vec::<Node>::new());
-        let mut scope = Scope { robots: self.robots.clone(), ..Scope::default() };
+        // "R1, weigh tote 1. Then label it."
+        let goes_on =
+            parts.first().is_some_and(|first| first.node.link == Link::Then || first.clause.has("also too"));
+        let addressed = self.addressed.take().filter(|_| goes_on);
+        let mut scope = Scope { robots: addressed.or(self.robots.clone()), ..Scope::default() };
         // The link of a clause without goals passes to the next.
         let (mut link, mut in_order) = (Link::And, None);
         for (at, part) in parts.iter().enumerate() {
-            link = if part.node.link == Link::And { link } else { part.node.link };
+            if matches!(link, Link::And | Link::Comma) || !matches!(part.node.link, Link::And | Link::Comma) {
+                link = part.node.link;
+            }
             let mentions =
                 part.clause.arguments.iter().map(|argument| &argument.mention).chain(&part.clause.robots);
             let is_single = |mention: &&Mention| {
@@ -146,6 +154,8 @@ impl Reading {
             }
         }
         self.order.add_sentence(&nodes, start);
+        self.addressed =
+            scope.robots.filter(|_| parts.first().is_some_and(|first| first.role == Role::Robots) || goes_on);
         if let Some(at) = in_order {
             // The list after "in this order:", or else all before it.
             let listed = if at < nodes.len() { &nodes[at..] } else { &nodes[..] };
@@ -195,11 +205,22 @@ impl Reading {
             && !clause.arguments.is_empty()
             && (clause.has("too also well") || clause.arguments.iter().all(|it| !it.preposition.is_empty()));
         let earlier = self.last.iter().filter(|last| is_elliptic && !last.negated);
-        let completions = clause
-            .completions(scope.last.as_ref().filter(|_| !part.is_without), later)
+        let repeats = !clause.has_verb() && !clause.arguments.is_empty() && clause.has("too also well");
+        if repeats && self.last.as_ref().is_some_and(|last| self.was_subject_before(last)) {
+            return Err("it is not clear how much is to be done again: say it in full".to_owned());
+        }
+        let earlier = Vec::from_iter(earlier.flat_map(|last| clause.ellipses(last)));
+        // A robot or a place of its own makes the clause whole: "R2 to bay 3 too."
+        let (likely, unlikely) = if clause.robots.is_none() && clause.arguments.len() == 1 {
+            (earlier, Vec::new())
+        } else {
+            (Vec::new(), earlier)
+        };
+        let completions = likely
             .into_iter()
+            .chain(clause.completions(scope.last.as_ref().filter(|_| !part.is_without), later))
             .chain(clause.in_context(part.context.subject.as_ref(), &part.context.nouns))
-            .chain(earlier.flat_map(|last| clause.ellipses(last)));
+            .chain(unlikely);
         let completions = Vec::from_iter(completions);
         let confined = completions
             .iter()
@@ -207,9 +228,7 @@ impl Reading {
         let mut readings = completions.iter().map(|clause| {
             let read = match restricts(clause) {
                 true => matcher.prohibition(clause, &self.named),
-                false => matcher
-                    .goals(clause, &self.named)
-                    .map(|goals| Prohibition { goals, ..Prohibition::default() }),
+                false => matcher.goals(clause, &self.named).map(|goals| matcher.wanted(goals, &part.clause)),
             };
             read.map(|read| (read, clause.clone()))
         });
@@ -234,13 +253,23 @@ impl Reading {
             return Ok(Vec::new());
         }
         let said = &text[clause.span.clone()];
+        let known = self.entries.len();
         let goals = self.add_goals(std::mem::take(&mut read.goals), &clause, said);
+        // "Weigh totes 1 and 2, with tote 2 done by step 5"
+        let singles_out = !goals.is_empty() && self.entries.len() == known;
         self.prohibitions.push(read);
         let is_last =
             parts[at + 1..].iter().all(|part| part.role != Role::Request || restricts(&part.clause));
         scope.goals.extend(&goals);
         // At the end of a sentence, a deadline or a robot may be meant for all of it. That is the stricter reading.
-        let shared = if is_last { scope.goals.clone() } else { goals.clone() };
+        // After "A, and B" it is for B alone, unless the comma is one of a list.
+        let is_set_off = part.node.follows_comma
+            && part.node.link == Link::And
+            && part.clause.has_verb()
+            && parts[..at]
+                .windows(2)
+                .all(|two| two[0].role != Role::Request || two[1].node.link != Link::Comma);
+        let shared = if is_last && !singles_out && !is_set_off { scope.goals.clone() } else { goals.clone() };
         if clause.deadline_leads {
             scope.deadline = clause.deadline;
         }
@@ -271,6 +300,13 @@ impl Reading {
             }
         }
         Ok(goals)
+    }
+
+    /// Whether an earlier clause than this one has a goal about its first object.
+    fn was_subject_before(&self, clause: &Clause) -> bool {
+        let subjects = clause.arguments.first().map_or(&[][..], |first| &first.mention.objects);
+        let is_about_it = |entry: &Entry| entry.goal.objects.first().is_some_and(|it| subjects.contains(it));
+        self.entries.iter().any(|entry| entry.span != clause.span && is_about_it(entry))
     }
 
     /// "Skip keg 4": the objects that a clause only takes out of an earlier plural.
@@ -373,7 +409,11 @@ impl Reading {
     /// "Within 60 seconds, …", "…, all by time 40", "You have 2 minutes."
     fn about_deadline(&mut self, parts: &[Part], at: usize, scope: &mut Scope) -> Vec<usize> {
         let clause = &parts[at].clause;
-        let leads = scope.goals.is_empty() && parts[at + 1..].iter().any(|part| part.role == Role::Request);
+        // "…, and, within 5 steps, …"
+        let opens_clause = parts[at].node.link != Link::Comma
+            && parts.get(at + 1).is_some_and(|next| next.node.link == Link::Comma);
+        let leads = (scope.goals.is_empty() || opens_clause)
+            && parts[at + 1..].iter().any(|part| part.role == Role::Request);
         if leads {
             scope.deadline = clause.deadline;
         } else if scope.goals.is_empty() || clause.has("all whole") {

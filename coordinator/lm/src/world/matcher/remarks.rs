@@ -69,7 +69,7 @@ impl Matcher<'_> {
                 || item.is("in here they he she it up out off")
                 || is_motion(&item.word);
             item.mention().is_none()
-                && !item.word.text.ends_with("ed")
+                && !item.word.is_past()
                 && (self.is_foreign(&item.word) || is_plain && !self.is_deed(&item.word))
         };
         let is_deed = said.len() > 1 && said[0].word.is_participle()
@@ -115,7 +115,7 @@ impl Matcher<'_> {
         let time = measured
             .iter()
             .find_map(|item| if let Kind::Deadline(time) = item.kind { Some(time) } else { None });
-        let is_foreign = said.iter().any(|item| self.is_foreign(&item.word));
+        let is_foreign = measured.iter().any(|item| self.is_foreign(&item.word));
         let has_number = !is_measured || measured.iter().any(Item::is_amount);
         let is_plain = !has_verb
             && !has_number
@@ -161,7 +161,15 @@ impl Matcher<'_> {
         });
         let is_finite = |at: &usize| {
             let (word, before) = (&said[*at].word, &said[at - 1]);
-            let is_inflected = word.is_participle() || word.is_plural() && (is_reason || is_dated);
+            // In "night cleaning crew" and "the assigned team" no word is a verb.
+            let is_modifier =
+                *at + 1 < said.len() && said[at + 1..].iter().all(|it| self.is_foreign(&it.word));
+            let is_past = word.is_past() && !is_modifier;
+            let is_going_on =
+                word.is_participle() && (before.is("s") || is_motion(word) && *at + 1 == said.len());
+            let is_inflected = is_past
+                || is_going_on
+                || (word.is_participle() || word.is_plural()) && (is_reason || is_dated);
             let is_event = is_motion(word)
                 && said[..*at].iter().all(|item| item.mention().is_none() && !self.is_deed(&item.word));
             let is_unknown_verb =

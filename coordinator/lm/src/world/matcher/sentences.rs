@@ -4,7 +4,7 @@ use super::choices::{Choices, search};
 use super::context::Matcher;
 use super::items::{Item, Quantity};
 use super::lexicon::{ENDS, JOINTS, NEGATIONS};
-use super::paraphrases::plainer;
+use super::paraphrases::{Glossary, plainer};
 use super::reading::{Avoided, Reading};
 use super::spelling::Speller;
 use crate::world::meaning::{Draft, MOST_GOALS};
@@ -29,7 +29,12 @@ impl Matcher<'_> {
     }
 
     fn read_words(&self, said: Vec<Word>, text: &str, notes: &[String]) -> Draft {
-        let said = plainer(said, self);
+        let mut said = plainer(said, self);
+        // At either end, "sorry" and "actually" correct nothing.
+        let is_said = |word: &Word| !word.is("correction ,") && !word.is(ENDS);
+        let (first, last) = (said.iter().position(is_said), said.iter().rposition(is_said));
+        let inner = first.zip(last).map_or(0..0, |(first, last)| said[first].span.start..said[last].span.end);
+        said.retain(|word| !word.is("correction") || inner.contains(&word.span.start));
         let (mut avoided, mut round, mut best) = (Vec::new(), 1, None::<Draft>);
         loop {
             let mut reading = Reading::default();
@@ -69,6 +74,14 @@ impl Matcher<'_> {
             said.insert(0, Word::new("whether", first.span));
         } else if is_question {
             before.gaps.push((span, "a question, not a command".to_owned()));
+            return before;
+        }
+        if said
+            .iter()
+            .any(|word| word.is("correction") && !self.index.is_name(word) && !self.index.is_own(word))
+        {
+            let why = "a correction: give the whole instruction again as it should be";
+            before.gaps.push((span, why.to_owned()));
             return before;
         }
         if forbids_a_pair(&said) {
