@@ -21,10 +21,10 @@ pub fn hint<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> St
 
 /// Whether two names are one as people type them: letter case, spaces, `_` and `-` do not count.
 pub fn same(a: &str, b: &str) -> bool {
-    let letters = |name: &'_ str| {
-        name.chars().filter(|c| !" _-".contains(*c)).map(|c| c.to_ascii_lowercase()).collect::<String>()
-    };
-    a == b || letters(a) == letters(b)
+    fn letters(name: &str) -> impl Iterator<Item = u8> {
+        name.bytes().filter(|c| !matches!(c, b' ' | b'_' | b'-')).map(|c| c.to_ascii_lowercase())
+    }
+    a == b || letters(a).eq(letters(b))
 }
 
 /// How many single-letter edits and swaps of neighbours lead from one word to the other.

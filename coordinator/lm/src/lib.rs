@@ -46,6 +46,7 @@ pub mod script;
 pub mod spec;
 mod transport;
 mod usage;
+mod word_list;
 pub mod world;
 
 pub use answer::{Answer, Ban, Clarification, Decomposition, LmError, Subtask};

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use lamma_domains::kinds::Kinds;
 
-use super::room::{Room, spaced};
+use super::room::{Room, last_word};
 use super::text::{listed, number, squash, words};
 
 /// The longest name, in words.
@@ -64,7 +64,7 @@ impl Noun {
     pub fn candidates<'r>(&self, room: &Room<'r>) -> Vec<&'r str> {
         let strict = self.is_exact() && !listed("cup shelf desktop stool curtains", self.name);
         let fits = |kind: &&str| {
-            let is_head = spaced(kind.trim_end_matches("Basin")).rsplit(' ').next() == Some(self.name);
+            let is_head = last_word(kind.trim_end_matches("Basin")).eq_ignore_ascii_case(self.name);
             is_head || if strict { self.kinds[0] == *kind } else { self.kinds.contains(kind) }
         };
         room.kinds().filter(fits).collect()

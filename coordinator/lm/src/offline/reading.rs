@@ -430,7 +430,7 @@ fn groups(labels: &[Option<Label>]) -> Vec<Range<usize>> {
 fn places(scores: &[f32], at: usize, kinds: &[&str], room: &Room<'_>, unfit: f32) -> Vec<f32> {
     let score = |(place, score): (usize, &f32)| match place {
         _ if place == at => f32::MIN,
-        _ if room.accepts(kinds[place], kinds[at]) => *score,
+        _ if unfit == 0.0 || room.accepts(kinds[place], kinds[at]) => *score,
         _ => *score - unfit,
     };
     scores.iter().enumerate().map(score).collect()

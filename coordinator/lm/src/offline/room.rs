@@ -6,6 +6,8 @@ use lamma_domains::property::Property;
 
 use crate::ObjectView;
 
+const SLICED: &str = "Sliced";
+
 /// The objects of a request by type.
 pub struct Room<'a> {
     kinds: BTreeMap<&'a str, Vec<&'a ObjectView>>,
@@ -72,7 +74,8 @@ impl<'a> Room<'a> {
     pub fn accepts(&self, place: &str, kind: &str) -> bool {
         let kind = self.kind_of(kind);
         let takes = |accepted: &String| {
-            accepted.strip_prefix(kind).is_some_and(|rest| ["", "Sliced"].contains(&rest))
+            accepted == kind
+                || accepted.len() == kind.len() + SLICED.len() && accepted.strip_suffix(SLICED) == Some(kind)
         };
         self.affords(place, "receptacle")
             && self.all(place).iter().any(|place| place.accepts.is_empty() || place.accepts.iter().any(takes))
@@ -91,4 +94,11 @@ pub fn spaced(kind: &str) -> String {
         before = letter;
     }
     words
+}
+
+/// `PaperTowelRoll` -> `Roll`
+pub fn last_word(kind: &str) -> &str {
+    let letters = kind.as_bytes();
+    let begins = |at: &usize| letters[*at].is_ascii_uppercase() && letters[at - 1].is_ascii_lowercase();
+    &kind[(1..letters.len()).rfind(begins).unwrap_or(0)..]
 }

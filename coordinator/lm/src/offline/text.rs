@@ -1,5 +1,7 @@
 //! Words of a text, forms of a word, and what was put in the place of what.
 
+pub use crate::word_list::listed;
+
 /// Letters of an instruction that are repeated to the person.
 const SHOWN: usize = 200;
 
@@ -71,12 +73,6 @@ pub fn shortened(said: &str) -> String {
         Some((end, _)) => format!("{} …", &said[..end]),
         None => said.to_owned(),
     }
-}
-
-/// Whether a word is in a space-separated list.
-#[inline(never)] // It has hundreds of callers.
-pub fn listed(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
 }
 
 /// Whether the last word before a position, articles apart, is in a list.

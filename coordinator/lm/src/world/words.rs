@@ -105,7 +105,7 @@ fn pairs(list: &str) -> impl Iterator<Item = (&str, &str)> {
 
 /// Whether a word is in a space-separated list.
 pub fn listed(list: &str, word: &str) -> bool {
-    !word.is_empty() && list.split(' ').any(|known| known == word)
+    !word.is_empty() && crate::word_list::listed(list, word)
 }
 
 /// `Tote_03`, `tote3` and "tote three" give the same words.

@@ -68,12 +68,20 @@ fn room(scene: &str) -> Vec<ObjectView> {
 /// says how many are tried.
 #[test]
 fn anything_is_survived() {
-    let count = std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(3000);
+    let count: usize = std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(3000);
+    std::thread::scope(|scope| {
+        for seed in [1, 2] {
+            scope.spawn(move || survive(count.div_ceil(2), seed));
+        }
+    });
+}
+
+fn survive(count: usize, seed: u64) {
     let sentences: Vec<&str> = LINES.lines().filter_map(|line| line.split(" | ").nth(1)).collect();
     let rooms = ["FloorPlan6", "FloorPlan201", "FloorPlan303", "FloorPlan414"].map(room);
     let network = Network::get().expect("it is built in");
     let (offline, mut random) =
-        (Offline::new().expect("it is built in"), Random(lamma_domains::seed::Seed::from(1)));
+        (Offline::new().expect("it is built in"), Random(lamma_domains::seed::Seed::from(seed)));
     for number in 0..count {
         let request = Request {
             instruction: random.text(&sentences),
