@@ -1,15 +1,13 @@
 //! The simulator, which interprets the PDDL domain, and a state machine written without it agree on what is
 //! possible and on what comes of it: random acts through both.
 //!
-//! 8,000 acts by default; `AGREEMENT_STEPS=100000 cargo test -p lamma-tests --test agreement -- --nocapture`
+//! 8,000 acts by default; `AGREEMENT_STEPS=100000 cargo test -p lamma-tests agreement -- --nocapture`
 //! does more and prints how often each action was applied and refused.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-mod house;
-
 use std::collections::{BTreeMap, BTreeSet};
 
-use house::{COMPARED, House};
+use crate::house::{COMPARED, House};
 use lamma_domains::robots::{Robot, SKILLS, actions_of};
 use lamma_domains::seed::Seed;
 use lamma_domains::world::{ObjectSpec, Rules, Thing, WorldSetup, setup_with};

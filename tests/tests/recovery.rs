@@ -1,6 +1,6 @@
 //! A simulator that is started again knows the world it had kept, however long the run.
 //!
-//! `LAMMA_ACTIONS=100000 cargo test -p lamma-tests --test recovery -- --nocapture` says how long that takes.
+//! `LAMMA_ACTIONS=100000 cargo test -p lamma-tests recovery -- --nocapture` says how long that takes.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use std::time::Instant;

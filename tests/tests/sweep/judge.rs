@@ -16,7 +16,7 @@ use lamma_lm::Offline;
 use lamma_planner::interpreter::{Interpreter, WorldState};
 use serde_json::json;
 
-use crate::household::{Reader, run};
+use super::household::{Reader, run};
 
 /// The most robots of a team.
 const MOST_ROBOTS: usize = 4;

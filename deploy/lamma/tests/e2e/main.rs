@@ -19,6 +19,7 @@ mod ill_models;
 mod instructions;
 mod library;
 mod looking;
+mod manual;
 mod methods;
 mod models;
 mod modules;

@@ -5,8 +5,6 @@
 //! what a test does not have (other people's files, several hosts, a chat model, minutes): of these only the flags are
 //! looked up in the command's help. Of `cargo` and script lines it is looked up that what they name is there.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -125,7 +125,7 @@ fn crates_depend_only_in_the_direction_of_the_house() {
 #[test]
 fn only_the_codec_names_the_encoding_library() {
     for (file, text) in TOP.iter().flat_map(|top| sources(top)) {
-        let own = file == "shared/protocol/src/codec.rs" || file == "tests/tests/architecture/main.rs";
+        let own = file == "shared/protocol/src/codec.rs" || file == "tests/tests/architecture/mod.rs";
         assert!(own || !code(&text).contains("bincode"), "{file} names bincode: only codec.rs may");
     }
 }
@@ -176,7 +176,7 @@ fn unsafe_code_is_only_in_the_bus_and_in_the_readers_arithmetic() {
     for (file, text) in TOP.iter().flat_map(|top| sources(top)) {
         let own = file.starts_with("shared/bus/src")
             || file == "coordinator/network/src/algebra.rs"
-            || file == "tests/tests/architecture/main.rs";
+            || file == "tests/tests/architecture/mod.rs";
         let has = code(&text)
             .lines()
             .any(|l| l.contains("unsafe {") || l.contains("unsafe fn") || l.contains("allow(unsafe_code)"));
