@@ -22,6 +22,8 @@ pub struct Vocabulary {
     /// The current numbers, where they are known.
     pub(super) values: BTreeMap<GroundAtom, f64>,
     pub(super) time_unit: Option<Duration>,
+    /// What a comment such as "Durations are minutes" says of it.
+    pub(super) commented_unit: Option<Duration>,
     pub(super) comments: BTreeMap<Name, String>,
     pub(super) aliases: BTreeMap<Name, Vec<String>>,
     pub(super) phrases: Vec<(Signature, String)>,
@@ -36,8 +38,8 @@ impl Vocabulary {
             robots: robots.iter().cloned().collect(),
             abilities: BTreeMap::new(),
             values: BTreeMap::new(),
-
             time_unit: None,
+            commented_unit: None,
             comments: BTreeMap::new(),
             aliases: BTreeMap::new(),
             phrases: Vec::new(),
@@ -52,6 +54,7 @@ impl Vocabulary {
         for line in pddl.lines() {
             let (code, comment) = line.split_once(';').unwrap_or((line, ""));
             let (code, comment) = (code.to_lowercase(), comment.trim_matches([';', '-', ' ', '\t']));
+            self.commented_unit = self.commented_unit.or_else(|| unit_of_durations(comment));
             let is_action =
                 code.split(['(', ')', ' ', '\t']).any(|word| word == ":action" || word == ":durative-action");
             in_body |= is_action || code.contains(":init");
@@ -147,4 +150,16 @@ impl Vocabulary {
     pub(super) fn spellings<'a>(&'a self, name: &'a Name) -> impl Iterator<Item = &'a str> {
         std::iter::once(name.as_str()).chain(self.aliases.get(name).into_iter().flatten().map(String::as_str))
     }
+}
+
+fn unit_of_durations(comment: &str) -> Option<Duration> {
+    let said = super::words::words(comment);
+    let mut rest = said.iter().skip_while(|word| !word.is("durations times")).skip(1);
+    let seconds = match rest.find(|word| !word.is("are in :"))?.text.as_str() {
+        "seconds" => 1,
+        "minutes" => 60,
+        "hours" => 3600,
+        _ => return None,
+    };
+    Some(Duration::from_secs(seconds))
 }

@@ -108,6 +108,12 @@ pub fn listed(list: &str, word: &str) -> bool {
     !word.is_empty() && crate::word_list::listed(list, word)
 }
 
+/// Whether a comma between these groups the digits of one number: "5,000", but not "rooms 101,102".
+fn are_thousands(before: &str, after: &str) -> bool {
+    after.bytes().take(4).take_while(u8::is_ascii_digit).count() == 3
+        && (before.len() != 3 || after.starts_with('0'))
+}
+
 /// `Tote_03`, `tote3` and "tote three" give the same words.
 pub fn words(text: &str) -> Vec<Word> {
     let (mut spans, mut last): (Vec<Range<usize>>, char) = (Vec::new(), ' ');
@@ -124,7 +130,9 @@ pub fn words(text: &str) -> Vec<Word> {
         }
         let before_digit = text[at + c.len_utf8()..].starts_with(|next: char| next.is_ascii_digit());
         let letters = last.is_alphabetic() && c.is_alphabetic() && !(last.is_lowercase() && c.is_uppercase());
-        let is_point = c == '.' && last.is_numeric() && before_digit;
+        let digits = spans.last().filter(|_| last.is_numeric()).map(|span| &text[span.clone()]);
+        let is_grouped = c == ',' && digits.is_some_and(|digits| are_thousands(digits, &text[at + 1..]));
+        let is_point = c == '.' && last.is_numeric() && before_digit || is_grouped;
         let is_sign = c == '-' && last.is_whitespace() && before_digit;
         let is_dash = c == '-' && last == ' ' && text[at + 1..].starts_with(' ');
         match spans.last_mut() {
@@ -141,6 +149,7 @@ pub fn words(text: &str) -> Vec<Word> {
     let mut found: Vec<Word> = Vec::new();
     for span in spans {
         let said = text[span.clone()].to_lowercase();
+        let said = if said.len() > 1 { said.replace(',', "") } else { said };
         let contraction = CONTRACTIONS
             .iter()
             .find(|(short, _)| *short == said && text[..span.start].ends_with(['\'', '’']));

@@ -163,6 +163,30 @@ fn a_particle_decides_whether_a_machine_is_on() {
     }
 }
 
+#[test]
+fn robots_are_kept_out_of_a_place_however_positions_are_written() {
+    for (position, at) in
+        [("(at ?x - thing ?p - place)", "(at X P)"), ("(has ?p - place ?x - thing)", "(has P X)")]
+    {
+        let at = |thing: &str, place: &str| at.replace('X', thing).replace('P', place);
+        let pddl = format!(
+            "(define (domain ward) (:requirements :typing) (:types robot bed - thing place)
+               (:predicates {position} (made ?b - bed))
+               (:action go :parameters (?r - robot ?a ?b - place) :precondition {0} :effect (and (not {0}) {1}))
+               (:action make :parameters (?r - robot ?b - bed) :effect (made ?b)))",
+            at("?r", "?a"),
+            at("?r", "?b")
+        );
+        let domain = parse_domain(&Source::new("ward", pddl)).expect("a domain").value;
+        let objects = [("r1", "robot"), ("bed1", "bed"), ("hall", "place"), ("store", "place")];
+        let objects = objects.map(|(name, kind)| TypedName::new(name, kind));
+        let vocabulary = Vocabulary::new(&domain, &objects, &["r1".into()]);
+        let world = World { vocabulary, facts: BTreeSet::new(), commands: String::new() };
+        let meaning = world.read("Every bed should be made, and nobody goes into the store").expect(position);
+        assert_eq!(shown(&meaning), "(made bed1) !go[*,*,store]");
+    }
+}
+
 /// In the notation of `brewery/commands.txt`.
 fn shown(meaning: &Meaning) -> String {
     let step = |step: &Step| {

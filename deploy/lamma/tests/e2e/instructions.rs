@@ -185,6 +185,19 @@ fn constraints_are_printed_before_acting() {
 }
 
 #[test]
+fn minutes_need_the_unit_of_the_durations() {
+    let folder = shipped("minutes", "hospital", 1, 1);
+    let (code, result) = solve(&folder, "send r1 to ward 2 within 4 minutes", &[]);
+    assert!(code == 12 && result["reason"].as_str().unwrap().contains("time_unit"), "{result:#}");
+    let domain = std::fs::read_to_string(folder.0.join("w/domain.pddl")).unwrap();
+    folder.file("w/domain.pddl", &format!("; Durations are minutes.\n{domain}"));
+    let done =
+        output(&folder, &["solve", "send r1 to ward 2 within 2 hours", "--world", "w", "--bus", "inproc"]);
+    let text = String::from_utf8_lossy(&[done.stdout, done.stderr].concat()).into_owned();
+    assert!(text.contains("holds by time 120"), "{text}");
+}
+
+#[test]
 fn an_invariant_on_a_number_is_kept() {
     let folder = Folder::new("invariant");
     let world = concat!(env!("CARGO_MANIFEST_DIR"), "/../../coordinator/lm/tests/data/worlds/brewery");

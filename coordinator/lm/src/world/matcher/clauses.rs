@@ -295,7 +295,11 @@ impl Clause {
         {
             found.push(Clause { arguments: vec![subject.clone()], ..self.clone() });
         }
-        found.push(self.clone());
+        // "Take tote 1 to bay 2, then to bay 3" sends no robot there.
+        let goes_on = matches!(&self.arguments[..], [place] if place.preposition == "to")
+            && (self.robots.is_none() && !self.has_verb())
+            && last.is_some_and(|last| last.arguments.len() > 1 && !last.negated);
+        found.extend((!goes_on).then(|| self.clone()));
         let other = match &self.arguments[..] {
             // "take tote 1 to bay 7 and sweep it"
             [pronoun] if pronoun.head.is_empty() => last.and_then(|last| last.arguments.last()),

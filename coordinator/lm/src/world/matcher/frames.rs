@@ -41,6 +41,8 @@ pub struct Frame {
     /// How many of the first parameters a clause has to fill.
     pub required: usize,
     pub literals: Vec<(Atom, bool)>,
+    /// An action can undo what it adds, so that "off" may ask for that.
+    is_reversible: bool,
 }
 
 /// How a frame accounts for every word of a clause.
@@ -54,7 +56,7 @@ pub struct Fit<'a> {
 
 pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
     let domain = &vocabulary.domain;
-    let frame = |source, name: &Name, text: &str, params: &[TypedName], literals| {
+    let frame = |source, name: &Name, text: &str, params: &[TypedName], literals: Vec<(Atom, bool)>| {
         let words: Vec<Word> =
             terms(text, index).into_iter().filter(|word| word.number().is_none()).collect();
         let is_key = |(at, word): &(usize, &Word)| {
@@ -78,6 +80,9 @@ pub fn frames(vocabulary: &Vocabulary, index: &Index) -> Vec<Frame> {
             name: name.clone(),
             params: params.to_vec(),
             required: 0,
+            is_reversible: literals
+                .iter()
+                .any(|(atom, set)| *set && achievable(domain, &atom.predicate, false)),
             literals,
         }
     };
@@ -222,6 +227,7 @@ impl Frame {
             let particle = word.is("up down") && !self.words.iter().any(|own| own.is("up down"))
                 || word.is("off")
                     && !is_predicate
+                    && !self.is_reversible
                     && clause.words.len() > 2
                     && !has("turn switch take get")
                     && !takes_off

@@ -302,7 +302,9 @@ impl Reader<'_> {
             let is_exact = mentions().any(|it| it.exact);
             let is_wished = self.clause.has("want need like have")
                 && self.clause.words.iter().all(|word| !is_motion(word) || self.matcher.is_verb(word));
-            let is_state = (self.clause.declarative || is_wished || is_exact && !self.clause.has_verb())
+            let is_state = (self.clause.declarative
+                || is_wished
+                || is_exact && (!self.clause.has_verb() || self.clause.has("leave")))
                 && !mentions().any(|it| it.other);
             if is_exact && is_state && groups.iter().filter(|goals| goals.iter().all(is_so)).count() > count {
                 return None;
@@ -364,9 +366,13 @@ impl Reader<'_> {
                 .words
                 .iter()
                 .any(|word| clause.arguments.iter().any(|a| a.preposition == word.text));
-            readings.extend(
-                found.map(|(cost, goal)| ((fit.loose, fit.frame.source, cost), (false, !is_said), goal)),
-            );
+            readings.extend(found.map(|(cost, goal)| {
+                (
+                    (fit.loose, fit.frame.source, cost),
+                    (false, !is_said, matches!(goal, Condition::Exists(..))),
+                    goal,
+                )
+            }));
         }
         let best = readings
             .iter()

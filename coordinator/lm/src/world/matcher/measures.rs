@@ -183,9 +183,13 @@ fn deadline(items: &[Item], at: usize, value: f64, vocabulary: &Vocabulary) -> R
     }
 
     let has_durations = vocabulary.domain.actions.iter().any(|action| action.duration.is_some());
-    let time = match (seconds, vocabulary.time_unit) {
+    let time = match (seconds, vocabulary.time_unit.or(vocabulary.commented_unit.filter(|_| has_durations))) {
         (Some((_, seconds)), Some(unit)) => value * seconds / unit.as_secs_f64(),
-        (Some((_, seconds)), None) if has_durations => value * seconds,
+        (Some((_, 1.0)), None) if has_durations => value,
+        // The durations may be minutes themselves.
+        (Some(_), None) if has_durations => {
+            return Err("the unit of the durations is not known: say \"time units\", or set `time_unit` in world.toml".to_owned());
+        }
         (Some(_), None) => {
             return Err(
                 "this world counts time in steps: say steps, or set `time_unit` in world.toml".to_owned()

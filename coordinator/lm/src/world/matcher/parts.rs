@@ -179,6 +179,14 @@ impl Matcher<'_> {
             if segment.items.last().is_some_and(|last| last.is("the an")) {
                 return Err(gap("it ends without its noun".into()));
             }
+            // "… and weigh the ones that do"
+            let mut ending =
+                segment.items.iter().rev().skip_while(|item| item.is("do does did is are has have not"));
+            if ending.next().is_some_and(|item| item.is("that which"))
+                && ending.next().is_some_and(|item| item.mention().is_some_and(|it| it.by_type))
+            {
+                return Err(gap("say in full which are meant".into()));
+            }
             if matches!(&segment.items[..], [only] if only.is("back")) {
                 return Err(gap("say where to".into()));
             }
@@ -322,7 +330,7 @@ impl Matcher<'_> {
             .iter()
             .find(|item| item.mention().is_some() || is_content(&item.word) && !item.is(NEGATIONS));
         let is_state = match first.map(|first| (first, first.mention())) {
-            Some((_, Some(subject))) => !self.are_robots(subject) && clause.has_verb(),
+            Some((_, Some(subject))) => !self.are_robots(subject) && (clause.has_verb() || clause.has("on")),
             Some((first, None)) => first.word.is_past() || clause.arguments.is_empty() && follows_state,
             None => false,
         };

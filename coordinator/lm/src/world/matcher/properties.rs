@@ -109,7 +109,9 @@ impl Matcher<'_> {
     /// "The heaviest crate", "the two robots with the lowest charge".
     pub fn extremes(&self, mention: &Mention) -> Result<Vec<Name>, Unread> {
         let said = &mention.superlative;
-        let sign = if said.iter().find_map(direction) == Some(true) { -1.0 } else { 1.0 };
+        // The least cold is the warmest.
+        let quality = said.iter().filter(|word| !word.is("most least")).find_map(direction).unwrap_or(true);
+        let sign = if quality != said.iter().any(|word| word.is("least")) { -1.0 } else { 1.0 };
         let value =
             |object: &Name| Ok((sign * self.value(&self.term(said, &[object], true)?)?, object.clone()));
         let mut ranked = mention.objects.iter().map(value).collect::<Result<Vec<_>, Unread>>()?;

@@ -185,6 +185,16 @@ impl Reading {
         if !part.clause.has_verb() && part.clause.has("inorder") && part.clause.arguments.is_empty() {
             return Ok(Vec::new());
         }
+        // "Fill it to 1,5"
+        let is_bare =
+            !part.clause.has_verb() && part.clause.arguments.is_empty() && part.clause.robots.is_none();
+        if is_bare
+            && part.clause.amount.is_some()
+            && part.node.link == Link::Comma
+            && scope.last.as_ref().is_some_and(|last| last.amount.is_some())
+        {
+            return Err("it has too many numbers".to_owned());
+        }
         if part.is_apart && !restricts(&part.clause) {
             scope.goals.clear();
         }

@@ -13,6 +13,7 @@ use crate::world::matcher::context::Matcher;
 use crate::world::matcher::goals::{Goal, candidates, is_different};
 use crate::world::matcher::items::{Mention, Quantity, Unread};
 use crate::world::matcher::lexicon::{MODALS, is_motion};
+use crate::world::matcher::order::Link;
 use crate::world::matcher::parts::{Part, Role};
 use crate::world::words::listed;
 
@@ -129,7 +130,14 @@ impl Reading {
         {
             return Err("it is not clear what the robots are to do".to_owned());
         }
-        let leads = next.is_some_and(|next| !next.is_without && !next.is_apart);
+        // "Weigh tote 1 (r1) and label tote 2"
+        let trails = !scope.goals.is_empty()
+            && parts[at].node.link == Link::Comma
+            && next.is_some_and(|next| next.node.link != Link::Comma);
+        let leads = !trails && next.is_some_and(|next| !next.is_without && !next.is_apart);
+        if trails && parts[at + 1..].iter().all(|later| later.role != Role::Robots) {
+            scope.robots = Some(mention.clone()).filter(|_| !is_different(mention));
+        }
         self.named.extend(robots.iter().filter(|_| !mention.by_type).cloned());
         let earlier =
             if scope.goals.is_empty() { (0..self.entries.len()).collect() } else { scope.goals.clone() };
