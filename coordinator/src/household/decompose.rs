@@ -57,7 +57,10 @@ pub fn decompose(
         }
         Ok(mut understanding) => {
             for subgoal in &mut understanding.subgoals {
-                subgoal.meant_for = named_in(&instruction.text, &subgoal.advice);
+                let named =
+                    [named_in(&instruction.text, &subgoal.advice), constraints.robots.clone()].concat();
+                subgoal.meant_for =
+                    subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
             }
             understanding.bans.extend(further_bans(world, &constraints, &understanding.subgoals));
             Understood::Yes(understanding)

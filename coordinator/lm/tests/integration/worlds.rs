@@ -187,6 +187,13 @@ fn robots_are_kept_out_of_a_place_however_positions_are_written() {
     }
 }
 
+#[test]
+fn a_singular_that_ends_in_s_means_one_object() {
+    let brewery = World::load("brewery", ["atlas1", "atlas2"].map(|name| TypedName::new(name, "keg")));
+    let question = brewery.read("Seal the atlas").expect_err("there are two");
+    assert!(question.contains("say which of atlas1, atlas2"), "{question}");
+}
+
 /// In the notation of `brewery/commands.txt`.
 fn shown(meaning: &Meaning) -> String {
     let step = |step: &Step| {

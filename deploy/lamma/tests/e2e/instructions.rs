@@ -130,6 +130,8 @@ fn household_constraints_are_kept_or_asked_about() {
             "SliceObject robot2 Bread_1",
             "PickupObject robot1",
         ),
+        ("Let the second robot open the fridge", "OpenObject robot2", "robot1"),
+        ("Let the first robot open the fridge", "OpenObject robot1", "robot2"),
         ("Open every cabinet but the one with the pot", "Cabinet_15", "Cabinet_12"),
         ("Open the cabinet that has the pot in it", "Cabinet_12", "Pot_1"),
         ("I already sliced the bread, so only slice the tomato", "Tomato_1", "Bread_1"),

@@ -30,6 +30,8 @@ pub struct Index {
     verbs: BTreeSet<String>,
     /// The latter as they are spelt.
     spelt: BTreeSet<String>,
+    /// The words of names that only look like plurals: "atlas", "cactus".
+    singulars: BTreeSet<String>,
     /// The objects at which a robot can be.
     pub places: Vec<Name>,
 }
@@ -93,8 +95,18 @@ impl Index {
                     word.is("has can for needs") || word.is_participle() && domain.types.is_empty()
                 })
             });
-            let kinds = kinds.flat_map(|kind| vocabulary.spellings(kind));
-            let kinds = kinds.chain(vocabulary.robots.contains(object).then_some("robot")).map(stems);
+            let kinds = Vec::from_iter(kinds.flat_map(|kind| vocabulary.spellings(kind)));
+            let spelt = kinds
+                .iter()
+                .copied()
+                .chain(vocabulary.spellings(object))
+                .flat_map(words)
+                .map(|word| word.text);
+            index.singulars.extend(
+                spelt.filter(|text| ["as", "is", "os", "us", "ns"].iter().any(|end| text.ends_with(end))),
+            );
+            let kinds =
+                kinds.into_iter().chain(vocabulary.robots.contains(object).then_some("robot")).map(stems);
             // A floor scrubber is also a scrubber, and a trolley bot a trolley.
             let head = |kind: &[String]| {
                 kind.iter().rfind(|stem| kind.len() < 2 || !listed("bot robot", stem)).cloned()
@@ -168,6 +180,10 @@ impl Index {
         self.verbs.contains(&word.stem)
     }
 
+    fn is_plural(&self, word: &Word) -> bool {
+        word.is_plural() && !self.singulars.contains(&word.text)
+    }
+
     /// The longest name that is `prefix` followed by the first of `words`.
     fn longest(&self, prefix: &[Word], words: &[Word]) -> Option<(usize, &(Rank, Vec<Name>))> {
         let named = |length: usize| {
@@ -229,7 +245,7 @@ impl Index {
             let name = &words[at..at + length];
             let by_type = matches!(rank, Rank::Type | Rank::General) || objects.len() > 1;
             let quantity =
-                if by_type && !name[length - 1].is_plural() { Quantity::The(1) } else { Quantity::Each };
+                if by_type && !self.is_plural(&name[length - 1]) { Quantity::The(1) } else { Quantity::Each };
             let mut mention = Mention {
                 by_type,
                 generic: *rank == Rank::General,

@@ -153,7 +153,7 @@ impl Matcher<'_> {
                     }
                     pending =
                         segment.joints.into_iter().filter(|joint| !joint.is("if unless otherwise")).collect();
-                } else if parts.is_empty() {
+                } else if parts.is_empty() || segment.follows("and but then") {
                     return Err(gap("it is not clear what the condition is for".into()));
                 } else {
                     // "Weigh and label tote 1 if it is heavy"

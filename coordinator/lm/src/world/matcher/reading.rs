@@ -275,7 +275,7 @@ impl Reading {
         // After "A, and B" it is for B alone, unless the comma is one of a list.
         let is_set_off = part.node.follows_comma
             && part.node.link == Link::And
-            && part.clause.has_verb()
+            && (part.clause.has_verb() || part.clause.has("have want need"))
             && parts[..at]
                 .windows(2)
                 .all(|two| two[0].role != Role::Request || two[1].node.link != Link::Comma);
