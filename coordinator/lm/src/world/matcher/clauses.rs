@@ -289,9 +289,11 @@ impl Clause {
         {
             found.extend(self.ellipses(last));
         }
-        // "Tote 1 should be weighed but not sealed"
+        // "Tote 1 should be weighed but not sealed". "No sealing" and "the lift must not be used" are not about it.
+        let content = Vec::from_iter(self.words.iter().filter(|word| is_content(word)));
         if let Some(subject) = last.and_then(|last| last.arguments.first())
             && (self.negated && self.declarative && !self.is_about_something())
+            && matches!(content[..], [state] if !state.text.ends_with("ing"))
         {
             found.push(Clause { arguments: vec![subject.clone()], ..self.clone() });
         }

@@ -331,7 +331,9 @@ impl Matcher<'_> {
             .find(|item| item.mention().is_some() || is_content(&item.word) && !item.is(NEGATIONS));
         let is_state = match first.map(|first| (first, first.mention())) {
             Some((_, Some(subject))) => !self.are_robots(subject) && (clause.has_verb() || clause.has("on")),
-            Some((first, None)) => first.word.is_past() || clause.arguments.is_empty() && follows_state,
+            Some((first, None)) => {
+                first.word.is_past() || clause.arguments.is_empty() && follows_state && !clause.has("do")
+            }
             None => false,
         };
         clause.declarative |= clause.negated
