@@ -67,6 +67,7 @@ pub use usage::{Ledger, Spent, Usage};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::offline::constraints::{Constraints, Prohibition};
+    pub use crate::offline::robots::named_robots;
 }
 
 use std::sync::atomic::AtomicBool;

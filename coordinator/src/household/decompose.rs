@@ -11,7 +11,7 @@ use lamma_domains::goal::{Content, GoalEntry};
 use lamma_domains::view::views;
 use lamma_domains::world::{Thing, WorldSetup};
 use lamma_lm::answer::LEFT_OUT;
-use lamma_lm::internal::{Constraints, Prohibition};
+use lamma_lm::internal::{Constraints, Prohibition, named_robots};
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
     Subtask,
@@ -56,9 +56,9 @@ pub fn decompose(
             Understood::Ask(nothing_to_do(instruction, &decomposition))
         }
         Ok(mut understanding) => {
+            let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
+            let named = [named_in(&instruction.text, &team), named_robots(&request)].concat();
             for subgoal in &mut understanding.subgoals {
-                let named =
-                    [named_in(&instruction.text, &subgoal.advice), constraints.robots.clone()].concat();
                 subgoal.meant_for =
                     subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
             }

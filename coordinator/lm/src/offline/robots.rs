@@ -2,7 +2,7 @@
 //! up; what they are called makes no difference to what they are told.
 
 use super::text::{Reworded, number, squash, words};
-use crate::RobotView;
+use crate::{Request, RobotView};
 
 /// What the network calls them.
 pub const CALLED: [&str; 6] =
@@ -40,6 +40,11 @@ pub fn reworded(text: &str, team: &[RobotView]) -> (Reworded, Vec<String>) {
     }
     new.push(text, done, text.len(), None);
     (new, named)
+}
+
+/// The robots that an instruction names, also as "the second robot" or "bot 2".
+pub fn named_robots(request: &Request) -> Vec<String> {
+    reworded(&request.instruction, &request.robots).1
 }
 
 /// The robot that some words begin with, and how many words name it.

@@ -50,8 +50,6 @@ pub struct Constraints {
     pub deadline: Option<f64>,
     /// A deadline that cannot be kept as one, and why.
     pub unread_deadline: Option<String>,
-    /// The robots that it names, also as "the second robot" or "bot 2".
-    pub robots: Vec<String>,
     /// Objects that no plural and no "any" includes.
     excepted: BTreeSet<String>,
     /// Objects whose names stand for "everything …" or "all …": nobody asked for them one by one.
@@ -74,7 +72,6 @@ impl Constraints {
             found.passes.push(text.edited());
         }
         found.gaps.extend(found.unread_deadline.clone());
-        found.robots = super::robots::reworded(&request.instruction, &request.robots).1;
         found
     }
 
