@@ -129,6 +129,11 @@ impl Crate {
     }
 }
 
+/// Each path that a file imports, written out: `use std::{fs, thread}` gives `std::fs` and `std::thread`.
+pub fn imported_paths(code: &str) -> Vec<String> {
+    uses(code).iter().flat_map(|(_, tree)| spread(tree)).map(|path| path.join("::")).collect()
+}
+
 /// The `use` declarations of a file, and whether each hands on what it names.
 fn uses(code: &str) -> Vec<(bool, String)> {
     let mut found = Vec::new();

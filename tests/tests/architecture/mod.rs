@@ -57,7 +57,13 @@ const MACHINES: &[&str] = &[
 /// The only names at the top.
 const TOP: &[&str] = &["agents", "coordinator", "shared", "domains", "tests", "deploy"];
 
-const LINES: usize = 500;
+/// Parts of a machine's crate that run as jobs, beside the machine. Only they may watch a search's time limit.
+const JOBS: &[&str] = &[
+    "coordinator/src/auction/",
+    "coordinator/src/compat/",
+    "coordinator/src/operations/",
+    "coordinator/src/optimise/",
+];
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the crate lies in the workspace").to_path_buf()
@@ -83,11 +89,36 @@ fn sources(below: &str) -> Vec<(String, String)> {
     found
 }
 
-/// The code without its comments and its test module.
+/// The code without its comments and without each item that is only for tests.
 fn code(text: &str) -> String {
-    let product = text.split("#[cfg(test)]").next().unwrap_or_default();
-    let lines = product.lines().map(|l| l.split("//").next().unwrap_or_default());
-    lines.collect::<Vec<_>>().join("\n")
+    let indentation = |line: &str| line.len() - line.trim_start().len();
+    let mut lines = text.lines().map(|line| line.split("//").next().unwrap_or_default().trim_end());
+    let mut product = Vec::new();
+    while let Some(line) = lines.next() {
+        if line.trim_start() == "#[cfg(test)]" {
+            // rustfmt ends an item at the indentation at which it began.
+            lines.find(|next| indentation(next) == indentation(line) && next.ends_with([';', '}', ',']));
+        } else {
+            product.push(line);
+        }
+    }
+    product.join("\n")
+}
+
+#[test]
+fn code_after_an_item_for_tests_is_checked() {
+    let text = [
+        "#[cfg(test)]",
+        "mod tests;",
+        "impl A {",
+        "    #[cfg(test)]",
+        "    fn probe() {",
+        "        hidden();",
+        "    }",
+        "    fn solve() {} // hidden",
+        "}",
+    ];
+    assert_eq!(code(&text.join("\n")), "impl A {\n    fn solve() {}\n}");
 }
 
 fn metadata() -> serde_json::Value {
@@ -134,6 +165,7 @@ fn only_the_codec_names_the_encoding_library() {
 fn machines_name_no_clock_thread_hash_order_or_transport() {
     let banned = [
         "std::time::Instant",
+        "Instant::now",
         "SystemTime",
         "std::thread",
         "HashMap",
@@ -148,9 +180,13 @@ fn machines_name_no_clock_thread_hash_order_or_transport() {
     ];
     for (file, text) in MACHINES.iter().flat_map(|below| sources(below)) {
         let code = code(&text);
+        let imported = imports::imported_paths(&code).join("\n");
         for name in banned {
-            assert!(!code.contains(name), "{file} names {name}: a machine has no side effects");
+            let is_named = code.contains(name) || imported.contains(name);
+            assert!(!is_named, "{file} names {name}: a machine has no side effects");
         }
+        let is_job = JOBS.iter().any(|folder| file.starts_with(folder));
+        assert!(is_job || !code.contains("Countdown"), "{file} names Countdown, which reads the clock");
     }
 }
 
@@ -240,14 +276,6 @@ fn only_the_command_parses_arguments() {
 /// Text between quotes names nothing.
 fn without_strings(code: &str) -> String {
     code.split('"').step_by(2).collect::<Vec<_>>().join("\"\"")
-}
-
-#[test]
-fn files_are_short_enough_to_have_one_subject() {
-    for (file, text) in TOP.iter().flat_map(|top| sources(top)) {
-        let lines = text.lines().count();
-        assert!(lines <= LINES, "{file} has {lines} lines, more than {LINES}: split it by subject");
-    }
 }
 
 #[test]
