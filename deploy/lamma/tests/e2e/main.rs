@@ -38,6 +38,7 @@ mod runs;
 mod scale;
 mod standing;
 mod storm;
+mod team;
 mod team_tasks;
 mod temporal;
 mod timed_property;

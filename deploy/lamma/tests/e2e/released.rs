@@ -1,4 +1,4 @@
-//! Files written by the releases 849a6c6 (`tests/released`) and 15a6256 (below it) keep working.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256 and adcfa98 (below it) keep working.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -8,6 +8,7 @@ use lamma_team::team::journals::Kept;
 use lamma_team::team::machines::{arbiter_parts, coordinator_parts};
 use serde_json::Value;
 
+use crate::team::Team;
 use crate::tools::{Folder, json, lamma, output, run_args};
 
 fn fixtures(name: &str) -> Folder {
@@ -106,4 +107,58 @@ fn a_result_keeps_the_released_keys() {
     let args = run_args("Open the fridge, then switch off the light", "robot23,robot24,robot1", &[]);
     let old = serde_json::from_str(include_str!("../released/run/result.json")).unwrap();
     assert_same_shape(&old, &json(&output(&folder, &args)).1, "result");
+}
+
+#[test]
+fn stored_runs_with_constraints_and_deadlines_are_read() {
+    let folder = fixtures("released-constraints");
+    for (command, prints) in [
+        ("run --world world --bus inproc", "4 of 4 facts hold"),
+        ("logs run", "ended: success"),
+        ("report run", "report.html"),
+        ("export run --to bt --out -", "tote4"),
+        ("logs ward-run", "ended: success"),
+        ("top ward-run --once", "success"),
+        ("report ward-run", "report.html"),
+        ("export ward-run --to bt --out -", "theatre"),
+        ("export ward-run --to mapddl --out task", "problem.pddl"),
+        ("logs team", "tote9"),
+        ("report ward-team", "report.html"),
+    ] {
+        let args = Vec::from_iter(command.split(' '));
+        let out = lamma(&folder, &args).current_dir(folder.0.join("adcfa98")).output().unwrap();
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+}
+
+#[test]
+fn a_stopped_team_resumes_with_its_added_robot_and_its_open_mission() {
+    let folder = fixtures("released-team");
+    let team = Team::resume(&folder, "adcfa98/team");
+    assert_eq!(team.mission("first")["state"], "done");
+    team.ok(&["join", "r5"]);
+    let open = team.until_done("open");
+    assert_eq!(open["robots"][0], "r5");
+    assert!(team.refused(&["submit", "--goal", "(tote-at tote3 bay1)"]).contains("tote3"));
+}
+
+/// `r1` has been in the lab, which it may enter once, and in the store, which it must visit before the theatre. The journal
+/// of `ward-team` has the steps that did so, that of `clinic-team` ends in a snapshot.
+#[test]
+fn stopped_teams_keep_their_deadlines_and_what_their_constraints_have_seen() {
+    let folder = fixtures("released-monitors");
+    for name in ["adcfa98/ward-team", "adcfa98/clinic-team"] {
+        let team = Team::resume(&folder, name);
+        team.ok(&["observe", "(not (door hall store))"]);
+        team.ok(&["join", "r1"]);
+        team.ok(&["join", "r2"]);
+        assert_eq!(team.until_done("spoken")["deadline_ms"], 30_000, "{name}");
+        for forbidden in ["(in r1 lab)", "(in r2 office)"] {
+            assert_eq!(team.achieve(forbidden)["state"], "blocked", "{name}: {forbidden}");
+        }
+        assert_eq!(team.achieve("(in r2 lab)")["state"], "done", "{name}");
+    }
 }
