@@ -1,0 +1,15 @@
+; dock --- hall --- shelf, and a one-way lane from the shelf back to the dock.
+(define (problem two-totes)
+  (:domain map)
+  (:objects r1 r2 - robot  tote1 tote2 - tote  dock hall shelf - place)
+  (:init
+    (lane dock hall)  (= (travel-time dock hall) 3)
+    (lane hall dock)  (= (travel-time hall dock) 3)
+    (lane hall shelf) (= (travel-time hall shelf) 4)
+    (lane shelf hall) (= (travel-time shelf hall) 4)
+    (lane shelf dock) (= (travel-time shelf dock) 5)
+    (robot-at r1 dock) (empty r1)
+    (robot-at r2 hall) (empty r2)
+    (tote-at tote1 shelf)
+    (tote-at tote2 dock))
+  (:goal (and (tote-at tote1 dock) (tote-at tote2 shelf))))
