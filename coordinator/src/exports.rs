@@ -119,8 +119,9 @@ pub mod written {
     pub use crate::baselines::written::*;
 }
 
-/// For lamma's own tests; no interface.
+/// For lamma's own command and tests; no interface.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::auction::alone::plan;
+    pub use crate::auction::inspect::{Inspection, Recognised, Unrecognised, inspect};
 }

@@ -44,4 +44,5 @@ pub use mission::Mission;
 pub use mission::method::{Method, Steps};
 pub use mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
 pub use plan::allocation::AllocationRule;
+pub use plan::request::Effort;
 pub use team::{Member, Relaxation, Team};

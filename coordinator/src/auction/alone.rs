@@ -2,33 +2,47 @@
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::task::{Context, Poll, Waker};
 
 use lamma_bidding::Bidder;
 use lamma_planner::{MakespanLimits, WorldState};
 
-use super::{Auction, Progress};
+use super::delays;
+use super::exchange::{Exchange, Round};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
-use crate::plan::request::{Effort, Planned, Request};
+use crate::plan::request::{Planned, Request};
 use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
 /// A whole auction, with every bid computed here.
 pub(crate) fn plan_alone(request: Request, cancel: &AtomicBool) -> Result<Box<Planned>, NoAllocation> {
-    let (team, expansions) = (request.team.clone(), request.expansions);
+    let exchange = Exchange::default();
+    with_local_bids(delays::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel)
+        .map(Box::new)
+}
+
+/// Runs a part of an auction to its end, and answers its calls in this process.
+pub(super) fn with_local_bids<T>(
+    course: impl Future<Output = T>,
+    exchange: &Exchange,
+    request: &Request,
+    cancel: &AtomicBool,
+) -> T {
+    let mut course = Box::pin(course);
     let mut bidder = Bidder::default();
-    let mut progress = Auction::new(request, cancel).resume(Vec::new());
     loop {
-        progress = match progress {
-            Progress::Calls(auction, calls) => {
-                let bids = calls.iter().map(|(member, call)| {
-                    bidder.bid(&team.members[*member].domain, call, expansions, cancel)
-                });
-                auction.resume(bids.collect())
-            }
-            Progress::Stage(auction, _) => auction.resume(Vec::new()),
-            Progress::Done(planned) => return planned,
+        if let Poll::Ready(result) = course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+            return result;
+        }
+        let calls = match exchange.replace(None) {
+            Some(Round::Calls(calls)) => calls,
+            Some(Round::Stage(_) | Round::Bids(_)) | None => Vec::new(),
         };
+        let bids = calls.iter().map(|(member, call)| {
+            bidder.bid(&request.team.members[*member].domain, call, request.expansions, cancel)
+        });
+        exchange.replace(Some(Round::Bids(bids.collect())));
     }
 }
 
@@ -43,7 +57,7 @@ pub fn plan(
     let request = Request {
         subgoals: subgoals.to_vec(),
         expansions: EXPANSIONS,
-        improvement: improvement.map(|limits| Effort { limits, is_thorough: false }),
+        improvement,
         ..Request::new(team.clone(), state)
     };
     Ok(plan_alone(request, &AtomicBool::new(false))?.plan)

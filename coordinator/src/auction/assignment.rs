@@ -6,9 +6,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_schedule::{
     ANYWHERE, Effort, Job, Kind, Leg, Load, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, Task,
-    Time,
 };
-use lamma_structure::TICKS;
+use lamma_structure::Clock;
 
 use crate::operations::makespan_weight;
 
@@ -50,14 +49,13 @@ pub(super) struct Slot {
     pub time: f64,
 }
 
-fn ticks(time: f64) -> Time {
-    (time * TICKS).round() as Time
-}
-
 impl Assignment {
     /// The slots by start. Jobs that fit nowhere have none.
     pub fn solve(&self, cancel: &AtomicBool) -> Vec<Slot> {
-        let (problem, stop) = (self.problem(), || cancel.load(Ordering::Relaxed));
+        let times = self.estimates.iter().flat_map(|estimate| &estimate.times).map(|&time| f64::from(time));
+        let clock = Clock::for_times(times, std::iter::empty());
+        let problem = self.problem(clock);
+        let stop = || cancel.load(Ordering::Relaxed);
         let schedule = lamma_schedule::solve(&problem, Effort { factor: EFFORT, seed: 0, stop: &stop });
         let mut slots = Vec::new();
         for (robot, activities) in schedule.iter().flat_map(|schedule| schedule.activities.iter().enumerate())
@@ -65,7 +63,7 @@ impl Assignment {
             let mut start = self.robots[robot].ready;
             for activity in activities {
                 let Kind::Operation(operation) = activity.kind else { continue };
-                let end = (activity.start + activity.duration) as f64 / TICKS;
+                let end = clock.units(activity.start + activity.duration);
                 slots.push(Slot { job: operation.job, robot, start, time: end - start });
                 start = end;
             }
@@ -75,7 +73,7 @@ impl Assignment {
     }
 
     /// The sites are `ANYWHERE`, one for each estimate, and one for each situation that robots start in.
-    fn problem(&self) -> Problem {
+    fn problem(&self, clock: Clock) -> Problem {
         let shortest =
             |estimate: &Estimate| f64::from(estimate.times.iter().copied().fold(f32::MAX, f32::min));
         let shortest: Vec<f64> = self.estimates.iter().map(shortest).collect();
@@ -88,7 +86,7 @@ impl Assignment {
                 situations.len()
             }),
             end: ANYWHERE,
-            ready: ticks(start.ready),
+            ready: clock.ticks(start.ready),
             horizon: NEVER,
             load: Load::default(),
             charge: f64::INFINITY,
@@ -103,7 +101,7 @@ impl Assignment {
         for (from, &situation) in (1..).zip(&situations) {
             for (to, (estimate, shortest)) in (1..).zip(self.estimates.iter().zip(&shortest)) {
                 let way = f64::from(estimate.times[situation]) - shortest;
-                let leg = || Leg { time: ticks(way).min(NEVER) as u32, ..Leg::default() };
+                let leg = || Leg { time: clock.ticks(way).min(NEVER) as u32, ..Leg::default() };
                 legs[from * sites + to] = if way.is_finite() { leg() } else { Leg::IMPOSSIBLE };
             }
         }
@@ -112,12 +110,14 @@ impl Assignment {
         let job = |estimates: &Vec<Option<u32>>| {
             let mut users: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
             for (robot, estimate) in estimates.iter().enumerate() {
-                if let Some(estimate) = estimate.map(|at| at as usize).filter(|&at| shortest[at] < 1e9) {
+                if let Some(estimate) =
+                    estimate.map(|at| at as usize).filter(|&at| shortest[at] < f64::from(f32::MAX))
+                {
                     users.entry(estimate).or_default().push(robot);
                 }
             }
             let mode = |(estimate, robots): (usize, Vec<usize>)| {
-                let operation = Operation::at(estimate + 1, ticks(shortest[estimate]).max(1));
+                let operation = Operation::at(estimate + 1, clock.ticks(shortest[estimate]).max(1));
                 let group = *known.entry(robots).or_insert_with_key(|robots| {
                     groups.push(robots.clone());
                     groups.len() - 1
@@ -138,7 +138,7 @@ impl Assignment {
             groups,
             jobs,
             networks: vec![Network { sites, legs, ..Network::default() }],
-            makespan_weight: makespan_weight(self.time_price),
+            makespan_weight: makespan_weight(self.time_price * clock.units(1)),
             ..Problem::default()
         }
     }

@@ -7,8 +7,9 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, Literal, WorldState};
+use lamma_structure::{Transitions, anonymous};
 
-use super::distances::{Distances, anonymous};
+use crate::operations::{robot, world};
 use crate::plan::access::{Resource, accesses, read};
 use crate::plan::draft::Draft;
 use crate::plan::model::Model;
@@ -67,7 +68,7 @@ pub(super) struct Classes {
     /// What the robot cannot change about itself.
     traits: Vec<Own>,
     graph: Vec<usize>,
-    graphs: Vec<Distances>,
+    graphs: Vec<Transitions>,
 }
 
 /// A bid as an estimate of what the same job takes other robots, or the same robot later.
@@ -104,10 +105,11 @@ impl Classes {
         let alike = numbered(kind.iter().zip(&traits));
         let shared = alike.contains(&MOST_GRAPHS);
         let graph = if shared { kind.clone() } else { alike.clone() };
+        let world = world(model, &model.start);
         let mut graphs = Vec::new();
         for (member, &number) in graph.iter().enumerate() {
             if number == graphs.len() {
-                graphs.push(Distances::new(model, member, shared));
+                graphs.push(Transitions::of(&world, &robot(model, member), shared));
             }
         }
         let class = numbered((0..members.len()).map(|m| (alike[m], graphs[graph[m]].regions(&own[m].facts))));

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_protocol::StepIndex;
 
 use super::market::Market;
-use crate::mission::result::Origin;
+use crate::mission::result::{Declined, Origin};
 use crate::plan::Plan;
 use crate::plan::allocation::{Allocation, PackageSpec};
 use crate::plan::award::Award;
@@ -14,7 +14,7 @@ use crate::plan::request::Planned;
 use crate::plan::team_plan::{PackageEnd, TeamPlan};
 
 impl Market<'_> {
-    pub fn explain(&self, plan: Plan) -> Planned {
+    pub fn explain(&self, plan: Plan, declined: Vec<Declined>) -> Planned {
         let mut steps_of: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
         for (at, lots) in plan.trace.serves.iter().enumerate() {
             lots.iter().for_each(|&lot| steps_of.entry(lot).or_default().push(at));
@@ -67,7 +67,17 @@ impl Market<'_> {
         let Plan { schedule, end, origin, .. } = plan;
         let plan = TeamPlan { ends, ..schedule };
         let left_out = self.task.left_out.values().cloned().collect();
-        Planned { plan, end, allocation, awards: told, origin, left_out, has_traffic: self.has_traffic }
+        Planned {
+            plan,
+            end,
+            allocation,
+            awards: told,
+            origin,
+            left_out,
+            has_traffic: self.has_traffic,
+            allocator: self.allocator,
+            declined,
+        }
     }
 
     /// The reason, where comparing the bids does not give it.

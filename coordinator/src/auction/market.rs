@@ -13,6 +13,7 @@ use lamma_protocol::message::PlanResult;
 use super::classes::{Classes, Profile, kinds};
 use super::exchange::Exchange;
 use super::factored;
+use crate::operations::Unfit;
 use crate::plan::draft::Draft;
 use crate::plan::focus::{Focus, problem};
 use crate::plan::lots::Lot;
@@ -66,6 +67,10 @@ pub(super) struct Market<'a> {
     pub expansions: u64,
     /// Whether some steps were planned centrally.
     pub joint: bool,
+    /// The name of the allocator that holds it.
+    pub allocator: &'static str,
+    /// Why the scheduler has left jobs to be awarded one after the other.
+    pub unscheduled: Option<Unfit>,
     /// Whether the scheduler has made some of the plan.
     pub is_scheduled: bool,
     /// How many steps it has made.
@@ -86,6 +91,8 @@ impl<'a> Market<'a> {
             draft: Draft::at(&model.start),
             expansions: request.expansions,
             joint: false,
+            allocator: "",
+            unscheduled: None,
             is_scheduled: false,
             scheduled_steps: 0,
             has_traffic: false,

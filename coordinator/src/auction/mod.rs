@@ -1,19 +1,22 @@
 //! From sub-goals to the team's plan, in any world: robots bid with plans of their own.
 //!
 //! Lots go to the scheduler all at once (`tender`) or, where it recognises no structure, through a sequential single-item
-//! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` orders the attempts.
+//! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators.
 
+mod allocator;
+mod allocators;
 pub(crate) mod alone;
 mod assignment;
+mod attempts;
 mod award;
 mod bundle;
 mod classes;
 mod coalition;
 mod delays;
-mod distances;
 mod exchange;
 mod explain;
 mod factored;
+pub(crate) mod inspect;
 mod market;
 mod pipeline;
 pub mod reach;

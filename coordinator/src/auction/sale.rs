@@ -8,6 +8,7 @@ use lamma_planner::Countdown;
 use super::exchange::Stage;
 use super::market::{Book, Market, View};
 use super::tender;
+use crate::operations::Unfit;
 use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
 use crate::plan::lots::{Lot, depths};
@@ -18,8 +19,13 @@ use crate::proof::relaxation::is_unreachable;
 /// Lots that are assigned together: the table of estimates grows with the square.
 const MOST_AT_ONCE: usize = 1_000;
 
-/// The attempt has ended early, since a lot is left out and all are needed.
-pub(super) struct Unsold;
+/// Why an attempt has ended early.
+pub(super) enum Unsold {
+    /// A lot is left out, and all are needed.
+    LeftOut,
+    /// The scheduler has taken none of the lots.
+    Unfit(Unfit),
+}
 
 /// How a plan for one lot treats the lots reached before.
 #[derive(Clone, Copy, PartialEq)]
@@ -63,7 +69,17 @@ impl Market<'_> {
             {
                 let staying = self.task.lasting().filter(|_| depth == deepest);
                 let ending: Vec<usize> = wave.iter().copied().chain(staying).collect();
-                tender::hold(self, &wave, &ending, &[], countdown).await;
+                match tender::hold(self, &wave, &ending, &[], countdown).await {
+                    Ok(()) => {}
+                    Err(unfit) if !self.is_scheduled && (unfit.is_of_the_world() || depth == deepest) => {
+                        return Err(Unsold::Unfit(unfit));
+                    }
+                    Err(unfit) => {
+                        let total = self.task.lots.len();
+                        let cause = Box::new(unfit);
+                        self.unscheduled.get_or_insert(Unfit::SomeJobs { count: wave.len(), total, cause });
+                    }
+                }
                 wave.retain(|&lot| {
                     !self.task.left_out.contains_key(&lot)
                         && !self.task.lots[lot].holds(self.model, &self.draft.state)
@@ -160,7 +176,7 @@ impl Market<'_> {
         };
         self.task.left_out.insert(index, left_out);
         if self.request.scope == Scope::Everything || self.task.cancel.load(Ordering::Relaxed) {
-            return Err(Unsold);
+            return Err(Unsold::LeftOut);
         }
         // Some of its facts may be reachable all the same.
         for part in self.task.lots[index]

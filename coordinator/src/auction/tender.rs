@@ -3,20 +3,20 @@
 //! One bid stands for every robot that can do the same steps, so robots of another kind are asked only while they have no
 //! part in a lot. Winners that have not bid, and those of a central plan's legs, then plan their task themselves.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_bidding::Call;
 use lamma_bidding::internal::price;
 use lamma_bidding::schema::minimise_time;
 use lamma_pddl::ast::Init;
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
-use lamma_structure::{TICKS, Time};
+use lamma_structure::Finding;
 
 use super::exchange::Stage;
 use super::market::{Book, Market};
 use crate::operations::{
-    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Whereabouts,
-    solve,
+    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
+    Whereabouts, solve,
 };
 use crate::plan::request::{KeptStep, LeftOut, Scope};
 
@@ -37,60 +37,44 @@ struct Tender<'a, 'm> {
     catalogue: Catalogue<'a>,
     /// For each job.
     books: Vec<Book>,
-    /// Jobs that have only bids which the scheduler cannot represent, and jobs that were planned centrally.
-    unfit: BTreeSet<usize>,
+    /// Jobs that have only bids which the scheduler cannot represent.
+    unfit: BTreeMap<usize, Unfit>,
+    /// Jobs that were planned centrally.
     central: BTreeSet<usize>,
     /// The robots that have been sent a call.
     asked: BTreeSet<usize>,
 }
 
 /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
-/// `ending` lots state are part of it. Says whether that worked; lots may be left open all the same.
+/// `ending` lots state are part of it. Some lots may be left open; [`Market::unscheduled`] then says why.
 pub(super) async fn hold(
     market: &mut Market<'_>,
     lots: &[usize],
     ending: &[usize],
     kept: &[KeptStep],
     countdown: Countdown,
-) -> bool {
-    let (task, request, model, state) =
-        (&market.task, market.request, market.model, market.draft.state.clone());
-    let Some(analysis) = Analysis::new(request, model, &state, &task.lots) else { return false };
-    let goal = |&index: &usize| {
-        let lot = Some(&task.lots[index]).filter(|lot| task.absent_in(lot).is_none())?;
-        let goal = analysis.goal(lot, &task.eligible(lot.subgoal))?;
-        (!goal.lot.holds(model, &state)).then_some((index, goal))
-    };
-    let mut jobs: Vec<(usize, Goal)> = lots.iter().filter_map(goal).collect();
-    if analysis.map.has_traffic() {
-        // By their places, like the robots, so that names and the order of the goals do not decide ties.
-        let whereabouts = Whereabouts::new(&analysis);
-        jobs.sort_by_cached_key(|(_, goal)| whereabouts.of(goal));
-    }
-    let (lots, goals): (Vec<usize>, Vec<Goal>) = jobs.into_iter().unzip();
-    let mut tender = Tender {
-        market,
-        catalogue: Catalogue::new(&analysis, &goals),
-        books: vec![Book::default(); lots.len()],
-        unfit: BTreeSet::new(),
-        central: BTreeSet::new(),
-        asked: BTreeSet::new(),
-    };
-    if !tender.collect(kept).await {
-        return false;
-    }
+) -> Result<(), Unfit> {
+    let request = market.request;
+    let model = market.model;
+    let state = market.draft.state.clone();
+    let analysis = Analysis::new(request, model, &state, &market.task.lots)?;
+    let (lots, goals) = jobs(market, &analysis, lots);
+    let mut tender = Tender::new(market, &analysis, &goals);
+    tender.collect(kept).await?;
     market.exchange.enter(Stage::Planning).await;
     let frame = tender.frame(&lots, ending);
     let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
     let budget = Budget {
-        factor: bought * if kept.is_empty() { 1.0 } else { REPAIR },
+        factor: request.effort.factor() * bought * if kept.is_empty() { 1.0 } else { REPAIR },
         is_online: request.is_online,
         countdown: countdown.left().map_or(countdown, |left| Countdown::from(left / 2)),
-        cancel: task.cancel,
+        cancel: market.task.cancel,
     };
-    let Some(solution) = solve(&mut tender.catalogue, &frame, budget) else { return false };
-    let Some(trial) = market.draft.trial(model, &solution.acts) else { return false };
+    let solution = solve(&mut tender.catalogue, &frame, budget)?;
+    let trial = market.draft.trial(model, &solution.acts).ok_or(Unfit::InvalidPlan)?;
     let is_confirmed = tender.confirm(&solution).await;
+    let is_open = |job: &usize| !goals[*job].lot.holds(model, &trial.state);
+    let unscheduled = tender.unscheduled(&Vec::from_iter((0..goals.len()).filter(is_open)));
     for (&lot, book) in lots.iter().zip(tender.awarded(&solution)) {
         market.books[lot] = book;
     }
@@ -101,15 +85,110 @@ pub(super) async fn hold(
             market.task.left_out.insert(lot, LeftOut { why, proved: false });
         }
     }
+    market.unscheduled = market.unscheduled.take().or(unscheduled);
     market.has_traffic = analysis.map.has_traffic();
     market.joint |= !is_confirmed;
     market.is_scheduled = true;
     market.scheduled_steps += trial.steps.len();
     market.draft.append(trial);
-    true
+    Ok(())
 }
 
-impl Tender<'_, '_> {
+/// What the scheduler makes of a world and of the bids for some lots.
+pub(super) struct Preview {
+    pub findings: Vec<Finding>,
+    /// Of actions, and of single jobs.
+    pub unfit: Vec<Unfit>,
+    /// Why some or all jobs would not be scheduled.
+    pub unscheduled: Option<Unfit>,
+}
+
+/// Calls for the bids, and schedules nothing.
+pub(super) async fn preview(market: &Market<'_>, lots: &[usize]) -> Preview {
+    let analysis = match Analysis::new(market.request, market.model, &market.draft.state, &market.task.lots) {
+        Ok(analysis) => analysis,
+        Err(unfit) => {
+            return Preview { findings: Vec::new(), unfit: vec![unfit.clone()], unscheduled: Some(unfit) };
+        }
+    };
+    let (_, goals) = jobs(market, &analysis, lots);
+    let mut tender = Tender::new(market, &analysis, &goals);
+    let unscheduled =
+        tender.collect(&[]).await.err().or_else(|| tender.unscheduled(&tender.without_recipe()));
+    let actions = analysis.map.roles.unfit.iter().cloned().map(Unfit::Action);
+    Preview {
+        findings: [analysis.findings(&analysis.world), tender.catalogue.findings()].concat(),
+        unfit: actions.chain(tender.unfit.into_values()).collect(),
+        unscheduled,
+    }
+}
+
+/// Those of the lots that need work, and the goal of each as a job.
+fn jobs(market: &Market<'_>, analysis: &Analysis<'_>, lots: &[usize]) -> (Vec<usize>, Vec<Goal>) {
+    let task = &market.task;
+    let goal = |&index: &usize| {
+        let lot = Some(&task.lots[index]).filter(|lot| task.absent_in(lot).is_none())?;
+        let goal = analysis.goal(lot, &task.eligible(lot.subgoal))?;
+        (!goal.lot.holds(market.model, analysis.world.state)).then_some((index, goal))
+    };
+    let mut jobs: Vec<(usize, Goal)> = lots.iter().filter_map(goal).collect();
+    if analysis.map.has_traffic() {
+        // By their places, like the robots, so that names and the order of the goals do not decide ties.
+        let whereabouts = Whereabouts::new(analysis);
+        jobs.sort_by_cached_key(|(_, goal)| whereabouts.of(goal));
+    }
+    jobs.into_iter().unzip()
+}
+
+impl<'a, 'm> Tender<'a, 'm> {
+    fn new(market: &'a Market<'m>, analysis: &'a Analysis<'a>, goals: &'a [Goal]) -> Self {
+        Tender {
+            market,
+            catalogue: Catalogue::new(analysis, goals),
+            books: vec![Book::default(); goals.len()],
+            unfit: BTreeMap::new(),
+            central: BTreeSet::new(),
+            asked: BTreeSet::new(),
+        }
+    }
+
+    fn without_recipe(&self) -> Vec<usize> {
+        (0..self.books.len()).filter(|&job| !self.catalogue.has_recipe(job)).collect()
+    }
+
+    /// Why a job is not scheduled.
+    fn cause(&self, job: usize) -> Unfit {
+        let analysis = self.catalogue.analysis;
+        let goal = self.catalogue.goals[job].lot.goal.to_string();
+        if self.catalogue.has_recipe(job) {
+            return Unfit::LeftOut { goal };
+        }
+        // Without a bid, the likely cause is an action that bids may not use, or one that has cut the map.
+        let actions =
+            analysis.omitted.iter().chain(analysis.map.roles.unfit.iter().map(|unfit| unfit.action()));
+        self.unfit
+            .get(&job)
+            .cloned()
+            .or_else(|| analysis.unfit_among(actions))
+            .unwrap_or(Unfit::NoBid { goal })
+    }
+
+    /// Why these jobs are left open while the others are scheduled.
+    fn unscheduled(&self, open: &[usize]) -> Option<Unfit> {
+        let cause = Box::new(self.cause(*open.first()?));
+        Some(Unfit::SomeJobs { count: open.len(), total: self.books.len(), cause })
+    }
+
+    /// Fails if too many jobs have bids that the scheduler cannot represent.
+    fn check_fit(&self) -> Result<(), Unfit> {
+        match self.unfit.values().next() {
+            Some(first) if self.unfit.len() as f64 > MOST_UNFIT * self.books.len() as f64 => {
+                Err(first.clone())
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// The books with their winners. A job that another includes is won with it.
     fn awarded(self, solution: &Solution) -> Vec<Book> {
         let (mut books, included_in) = (self.books, &self.catalogue.included_in);
@@ -125,15 +204,15 @@ impl Tender<'_, '_> {
         books
     }
 
-    /// Finds recipes for the jobs. Says whether the scheduler suits them.
-    async fn collect(&mut self, kept: &[KeptStep]) -> bool {
+    /// Finds recipes for the jobs.
+    async fn collect(&mut self, kept: &[KeptStep]) -> Result<(), Unfit> {
         let mut chains = self.catalogue.kept_chains(kept);
         let (carried, others): (Vec<usize>, Vec<usize>) =
             (0..self.books.len()).partition(|&job| self.catalogue.carriers[job].is_some());
         for mut jobs in [carried, others] {
             for &job in &jobs {
                 self.books[job].is_kept =
-                    chains.remove(&job).is_some_and(|chain| self.catalogue.add(job, chain));
+                    chains.remove(&job).is_some_and(|chain| self.catalogue.add(job, chain).is_ok());
             }
             jobs.retain(|&job| !self.books[job].is_kept);
             for (round, (most, is_wide)) in ROUNDS.into_iter().enumerate() {
@@ -142,16 +221,20 @@ impl Tender<'_, '_> {
                     self.plan_centrally(&jobs, false);
                 }
                 self.ask(&jobs, most, is_wide, round == 0).await;
-                if self.unfit.len() as f64 > MOST_UNFIT * self.books.len() as f64 {
-                    return false;
-                }
+                self.check_fit()?;
             }
             self.plan_centrally(&jobs, true);
             self.catalogue.unload();
         }
-        let open = (0..self.books.len()).filter(|&job| !self.catalogue.has_recipe(job)).count();
-        self.unfit.len() as f64 <= MOST_UNFIT * self.books.len() as f64
-            && (open < self.books.len() || open == 0 || self.catalogue.analysis.map.has_traffic())
+        self.check_fit()?;
+        // In traffic, the router is of use for the final places alone.
+        let open = self.without_recipe();
+        match open.first() {
+            Some(&job) if open.len() == self.books.len() && !self.catalogue.analysis.map.has_traffic() => {
+                Err(self.cause(job))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// The robots that are asked for a job in a round.
@@ -241,10 +324,10 @@ impl Tender<'_, '_> {
     }
 
     fn enter(&mut self, job: usize, chain: Chain) {
-        if self.catalogue.add(job, chain) {
-            self.unfit.remove(&job);
-        } else if !self.catalogue.has_recipe(job) {
-            self.unfit.insert(job);
+        match self.catalogue.add(job, chain) {
+            Ok(()) => drop(self.unfit.remove(&job)),
+            Err(unfit) if !self.catalogue.has_recipe(job) => drop(self.unfit.insert(job, unfit)),
+            Err(_) => {}
         }
     }
 
@@ -264,7 +347,7 @@ impl Tender<'_, '_> {
     fn plan_centrally(&mut self, jobs: &[usize], is_wide: bool) {
         // Goals tend to be listed in the order of work, and a later one may include the earlier.
         for &job in jobs.iter().rev() {
-            if self.catalogue.has_recipe(job) || self.unfit.contains(&job) {
+            if self.catalogue.has_recipe(job) || self.unfit.contains_key(&job) {
                 continue;
             }
             let (each, all) = self.catalogue.coalitions(job);
@@ -315,12 +398,12 @@ impl Tender<'_, '_> {
         let deadline = |&lot: &usize| {
             let goal = &request.subgoals[market.task.lots[lot].subgoal].goal;
             let own = deadlines.iter().filter(|(_, due)| due == goal);
-            own.map(|(time, _)| ((time - request.now) * TICKS) as Time).min()
+            own.map(|(time, _)| analysis.map.clock.ticks(time - request.now)).min()
         };
         let ending = Vec::from_iter(ending.iter().map(|&lot| &market.task.lots[lot]));
         let ready = |member: &usize| {
             let running = market.request.busy_for.get(member).copied().unwrap_or(0.0);
-            (market.draft.free(*member).max(running) * TICKS) as Time
+            analysis.map.clock.ticks(market.draft.free(*member).max(running))
         };
         Frame {
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request.is_online),

@@ -68,7 +68,8 @@ pub fn plan_timed(
         now,
         subgoals: Understanding::of_goal(&input.goal).subgoals,
         ma_pddl: true,
-        improvement: Some(Effort { limits: input.makespan.clone(), is_thorough: true }),
+        improvement: Some(input.makespan.clone()),
+        effort: Effort::Thorough,
         ..Request::new(input.team.clone(), input.team.state(input.facts.clone()))
     };
     let model = Model::new(&request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;

@@ -17,7 +17,7 @@ use crate::plan::draft::Draft;
 use crate::plan::focus::Focus;
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
-use crate::plan::request::{Effort, Request};
+use crate::plan::request::Request;
 use crate::plan::task::Task;
 use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
@@ -90,7 +90,7 @@ fn request(team: &Team, merger: &Merger, goal: &Condition, how: &Shorten) -> Req
         available: Vec::from_iter(BTreeSet::from_iter(how.available.iter().copied())),
         subgoals: how.wanted.iter().flatten().map(subgoal).chain(whole.clone()).collect(),
         cut: if how.wanted.is_some() { Cut::Parts } else { Cut::Whole },
-        improvement: Some(Effort { limits: how.limits.clone(), is_thorough: false }),
+        improvement: Some(how.limits.clone()),
         ..Request::new(Arc::new(team.clone()), merger.initial.clone())
     }
 }

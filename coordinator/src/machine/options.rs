@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::plan::request::Effort;
+
 /// Settings beside [`CoordinatorConfig`](super::CoordinatorConfig). Start from `Options::default()` and pass them to
 /// [`Coordinator::with_options`](super::Coordinator::with_options).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -22,6 +24,13 @@ pub struct Options {
     pub robot_slots: Option<u16>,
     /// What a plan is chosen by.
     pub objective: Objective,
+    /// How much work goes into a plan.
+    #[serde(skip_serializing_if = "is_normal")]
+    pub effort: Effort,
+}
+
+fn is_normal(effort: &Effort) -> bool {
+    *effort == Effort::Normal
 }
 
 /// What the coordinator minimises.
@@ -53,6 +62,7 @@ impl Default for Options {
             recovery: Recovery::Repair,
             robot_slots: None,
             objective: Objective::Metric,
+            effort: Effort::Normal,
         }
     }
 }

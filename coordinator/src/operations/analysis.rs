@@ -6,8 +6,11 @@ use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
-use lamma_structure::{Map, Place, Robot, TICKS, Time, Windows, World, anonymous, requirements, symbols};
+use lamma_structure::{
+    Clock, Place, Robot, Structure, Time, Windows, World, anonymous, requirements, symbols,
+};
 
+use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::{Delay, Request};
@@ -16,8 +19,7 @@ use crate::plan::request::{Delay, Request};
 pub(crate) struct Analysis<'a> {
     pub model: &'a Model,
     pub world: World<'a>,
-    pub map: Map,
-    pub windows: Windows,
+    structure: Structure,
     /// For each robot.
     pub members: Vec<usize>,
     /// By member.
@@ -43,33 +45,60 @@ pub(crate) struct Goal {
     pub eligible: Vec<usize>,
 }
 
+/// A model's world in one state, still without robots.
+pub(crate) fn world<'a>(model: &'a Model, state: &'a WorldState) -> World<'a> {
+    World {
+        domain: &model.team.domain,
+        timing: &model.timing,
+        objects: &model.team.objects,
+        interpreter: &model.interpreter,
+        statics: model.statics(),
+        state,
+        robots: Vec::new(),
+        paces: BTreeMap::new(),
+        clock: Clock::default(),
+    }
+}
+
+/// A member of the team as a robot of its world.
+pub(crate) fn robot(model: &Model, member: usize) -> Robot {
+    let actions = &model.team.members[member].domain.actions;
+    Robot {
+        name: model.name(member).clone(),
+        skills: actions.iter().map(|action| action.name.clone()).collect(),
+    }
+}
+
+impl std::ops::Deref for Analysis<'_> {
+    type Target = Structure;
+
+    fn deref(&self) -> &Structure {
+        &self.structure
+    }
+}
+
 impl<'a> Analysis<'a> {
-    /// `None` where robots may get around by actions with quantified effects, which give no map.
-    pub fn new(request: &'a Request, model: &'a Model, state: &'a WorldState, lots: &[Lot]) -> Option<Self> {
+    pub fn new(
+        request: &'a Request,
+        model: &'a Model,
+        state: &'a WorldState,
+        lots: &[Lot],
+    ) -> Result<Self, Unfit> {
         let (team, members) = (&*model.team, &request.available[..]);
         if team.travel.is_some() {
-            return None;
+            return Err(Unfit::TravelTable);
         }
-        let robot = |&member: &usize| Robot {
-            name: model.name(member).clone(),
-            skills: team.members[member].domain.actions.iter().map(|action| action.name.clone()).collect(),
-        };
+        let robot = |&member: &usize| robot(model, member);
         let pace = |(&member, delay): (&usize, &Delay)| (model.name(member).clone(), delay.pace);
         let mut world = World {
-            domain: &team.domain,
-            timing: &model.timing,
-            objects: &team.objects,
-            interpreter: &model.interpreter,
-            statics: model.statics(),
-            state,
             robots: members.iter().map(robot).collect(),
             paces: request.delays.iter().filter(|(_, delay)| delay.pace > 1.0).map(pace).collect(),
+            clock: Clock::of(&team.domain, &model.timing, &request.state),
+            ..world(model, state)
         };
-        let windows = Windows::new(&model.timing, &request.state, request.now);
-        let mut map = Map::new(&world, &windows, &model.objective)?;
-        if map.roles.moves.is_empty() && team.domain.actions.iter().any(is_quantified) {
-            return None;
-        }
+        let windows = Windows::new(&model.timing, &request.state, request.now, world.clock);
+        let mut structure = Structure::of(&world, windows, &model.objective).map_err(Unfit::World)?;
+        let map = &mut structure.map;
         let mut order = Vec::from_iter(0..members.len());
         if map.has_traffic() {
             // Like the places, so that their names do not decide ties.
@@ -86,18 +115,18 @@ impl<'a> Analysis<'a> {
             omitted: Vec::new(),
             model,
             world,
-            map,
-            windows,
+            structure,
             members,
             delays: &request.delays,
         };
         analysis.find_relevant(lots);
         analysis.find_owners(lots);
-        Some(analysis)
+        Ok(analysis)
     }
 
     fn find_relevant(&mut self, lots: &[Lot]) {
-        let (roles, actions) = (&self.map.roles, &self.world.domain.actions);
+        let roles = &self.structure.map.roles;
+        let actions = &self.world.domain.actions;
         for leaf in lots.iter().flat_map(|lot| lot.goal.leaves()) {
             self.relevant.extend(atoms(leaf).map(|atom| atom.predicate.clone()));
             if let Condition::Compare(_, left, right) = leaf {
@@ -137,6 +166,12 @@ impl<'a> Analysis<'a> {
             sole.filter_map(|(object, members)| Some((object.clone(), *members.first()?))).collect();
     }
 
+    /// Why the first of these actions that fits no pattern does not.
+    pub fn unfit_among<'n>(&self, mut actions: impl Iterator<Item = &'n Name>) -> Option<Unfit> {
+        let unfit = |action: &Name| self.map.roles.unfit.iter().find(|unfit| unfit.action() == action);
+        actions.find_map(unfit).cloned().map(Unfit::Action)
+    }
+
     /// The robot that a member is, if it is available.
     pub fn robot_of(&self, member: usize) -> Option<usize> {
         self.robot(self.model.team.members.get(member).map(|member| &member.name)?)
@@ -153,7 +188,7 @@ impl<'a> Analysis<'a> {
     /// A robot's step that still runs, and the ticks for which it is expected to.
     pub fn overdue(&self, robot: usize) -> Option<(&GroundAct, Time)> {
         let overdue = self.delays.get(&self.members[robot])?.overdue.as_ref()?;
-        Some((&overdue.act, ((overdue.left * TICKS) as Time).max(1)))
+        Some((&overdue.act, self.map.clock.ticks(overdue.left).max(1)))
     }
 
     /// Whether an object is neither a place nor a member of the team.

@@ -12,6 +12,7 @@ use super::demands::Capacities;
 use super::modes::{Builder, Recipe};
 use super::outline::{Excerpt, Index};
 use super::sandbox::Sandbox;
+use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::request::KeptStep;
 use crate::plan::team_plan::ground_act;
@@ -117,8 +118,8 @@ impl<'a> Catalogue<'a> {
         map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)).is_some()
     }
 
-    /// Adds the recipe of a chain, unless one with the same actions covers its robot. Says whether the chain can be used.
-    pub fn add(&mut self, job: usize, chain: Chain) -> bool {
+    /// Adds the recipe of a chain, unless one with the same actions covers its robot.
+    pub fn add(&mut self, job: usize, chain: Chain) -> Result<(), Unfit> {
         let actions = |chain: &Chain| Vec::from_iter(chain.acts().map(|act| act.action.clone()));
         let covers = |recipe: &Recipe| {
             let has = |robot: &usize| {
@@ -127,11 +128,11 @@ impl<'a> Catalogue<'a> {
             actions(&recipe.chain) == actions(&chain) && chain.robots().iter().all(has)
         };
         if self.included_in[job].is_some() || self.recipes[job].iter().any(covers) {
-            return true;
+            return Ok(());
         }
         let Catalogue { analysis, sandbox, paths, capacities, groups, goals, .. } = self;
         let mut builder = Builder { analysis, sandbox, paths, capacities, groups, goal: &goals[job] };
-        let Some(recipe) = builder.recipe(chain, self.carriers[job]) else { return false };
+        let recipe = builder.recipe(chain, self.carriers[job])?;
         for &other in recipe.changes.iter().filter_map(|literal| self.wanting.get(literal)).flatten() {
             let is_reached = self.goals[other]
                 .lot
@@ -145,7 +146,7 @@ impl<'a> Catalogue<'a> {
             }
         }
         self.recipes[job].push(recipe);
-        true
+        Ok(())
     }
 
     /// Lets the robots finish the jobs that they carry, so that all other jobs are planned for robots with free hands.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_bidding::internal::Outline;
+use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, GroundAction, Literal};
@@ -11,6 +12,7 @@ use lamma_structure::{Place, margins};
 use super::analysis::{Analysis, Goal};
 use super::outline::Excerpt;
 use super::sandbox::{Delta, Sandbox};
+use super::unfit::Unfit;
 
 /// What a robot does for a job, apart from getting there.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,6 +40,12 @@ pub(super) struct Replayed {
     pub deltas: Vec<Delta>,
     /// The actor, and then the robots that take part.
     pub robots: Vec<usize>,
+}
+
+/// The name of a step's action, for a message.
+pub(super) fn action_of(step: Option<&Replayed>) -> Name {
+    let action = step.and_then(|step| step.action.as_ref());
+    action.map_or_else(|| Name::new("a move"), |action| action.act.action.clone())
 }
 
 /// Steps of a chain that stay with one robot.
@@ -71,7 +79,7 @@ impl Chain {
             let robot = analysis.robot(act.args.first()?)?;
             let (action, objective) = (analysis.action(act, robot)?, &analysis.model.objective);
             let ticks = analysis.world.ticks(&action, analysis.world.state).unwrap_or(0);
-            chain.cost += objective.cost(&action) + objective.time * ticks as f64 / lamma_structure::TICKS;
+            chain.cost += objective.cost(&action) + objective.time * analysis.map.clock.units(ticks);
             chain.steps.push((robot, Work::Act(act.clone())));
         }
         Some(chain)
@@ -163,14 +171,14 @@ pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
 
 /// Cuts a chain where its robot is as free as before, and either waits for another robot or has no way to go.
 ///
-/// `None` if a robot is left changed, with another tool for example: then jobs depend on their order in a way that the
+/// It fails if a robot is left changed, with another tool for example: then jobs depend on their order in a way that the
 /// scheduler does not know. The `carrier` holds the job's object at the start.
 pub(super) fn parts(
     analysis: &Analysis<'_>,
     goal: &Goal,
     steps: &[Replayed],
     carrier: Option<usize>,
-) -> Option<Vec<Part>> {
+) -> Result<Vec<Part>, Unfit> {
     let holds = holds(analysis, &Vec::from_iter(steps));
     let wanted = goal.lot.ground.literals();
     let mut parts: Vec<Part> = Vec::new();
@@ -194,7 +202,7 @@ pub(super) fn parts(
                 open.insert(robot, (parts.len(), BTreeSet::new()));
                 parts.push(Part { robot, steps: Vec::new() });
             }
-            let (part, changed) = open.get_mut(&robot)?;
+            let (part, changed) = open.entry(robot).or_default();
             parts[*part].steps.push(at);
             let own =
                 step.deltas.iter().filter(|delta| !delta.is_number && analysis.is_own(&delta.atom, robot));
@@ -212,5 +220,9 @@ pub(super) fn parts(
         }
     }
     let is_named = |robot: usize| goal.lot.objects.contains(analysis.name(robot));
-    open.iter().all(|(&robot, (_, changed))| changed.is_empty() || is_named(robot)).then_some(parts)
+    let left =
+        open.iter().filter(|(robot, _)| !is_named(**robot)).find_map(|(_, (_, changed))| changed.first());
+    let Some(&atom) = left else { return Ok(parts) };
+    let cause = steps.iter().rfind(|step| step.deltas.iter().any(|delta| delta.atom == *atom));
+    Err(Unfit::RobotLeftChanged { action: action_of(cause), predicate: atom.predicate.clone() })
 }

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lamma_pddl::Name;
 use lamma_planner::{Countdown, GroundAct, WorldState};
 use lamma_schedule::{Effort, Kind, OperationId, Schedule};
-use lamma_structure::{Place, requirements};
+use lamma_structure::{Place, margins, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
@@ -13,6 +13,7 @@ use super::problem::{Frame, Settings, translate};
 use super::sandbox::instances;
 use super::stops::{Doing, Start, on_best_ways, stops};
 use super::traffic::in_traffic;
+use super::unfit::Unfit;
 use crate::plan::draft::is_done_already;
 
 /// The router's effort at the scheduler's default effort.
@@ -51,7 +52,11 @@ pub(crate) struct Solution {
 }
 
 /// The solution that leaves out least. Where jobs are left out or a step fails, the next attempt asks for less.
-pub(crate) fn solve(catalogue: &mut Catalogue<'_>, frame: &Frame, budget: Budget<'_>) -> Option<Solution> {
+pub(crate) fn solve(
+    catalogue: &mut Catalogue<'_>,
+    frame: &Frame,
+    budget: Budget<'_>,
+) -> Result<Solution, Unfit> {
     let has_kept = catalogue.recipes.iter().flatten().any(|recipe| !recipe.chain.kept.is_empty());
     let has_chargers = catalogue
         .analysis
@@ -66,9 +71,12 @@ pub(crate) fn solve(catalogue: &mut Catalogue<'_>, frame: &Frame, budget: Budget
         catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0 && !budget.is_online;
     let restarts = if is_worth_it { (RESTARTED_JOBS / jobs).clamp(1, MOST_RESTARTS) } else { 1 };
     let mut best: Option<Solution> = None;
+    let mut failure = Unfit::InvalidPlan;
     loop {
         let seeds = if settings.keeps_routes { 1 } else { restarts };
-        let solutions = (0..seeds as u64).map_while(|seed| attempt(catalogue, frame, settings, budget, seed));
+        let solutions = (0..seeds as u64).map_while(|seed| {
+            attempt(catalogue, frame, settings, budget, seed).map_err(|unfit| failure = unfit).ok()
+        });
         let solution = solutions
             .min_by(|a, b| a.left_out.len().cmp(&b.left_out.len()).then(a.value.total_cmp(&b.value)));
         let has_failed = solution.is_none();
@@ -85,7 +93,9 @@ pub(crate) fn solve(catalogue: &mut Catalogue<'_>, frame: &Frame, budget: Budget
             Settings { .. } => break,
         };
     }
-    best
+    // An action that fits no pattern is the cause behind whatever it has led to.
+    let acts = catalogue.recipes.iter().flatten().flat_map(|recipe| recipe.chain.acts());
+    best.ok_or_else(|| catalogue.analysis.unfit_among(acts.map(|act| &act.action)).unwrap_or(failure))
 }
 
 fn attempt(
@@ -94,7 +104,7 @@ fn attempt(
     settings: Settings,
     budget: Budget<'_>,
     seed: u64,
-) -> Option<Solution> {
+) -> Result<Solution, Unfit> {
     let Catalogue { analysis, goals, recipes, paths, .. } = catalogue;
     let cancelled = || budget.cancel.load(Ordering::Relaxed);
     let stop = || cancelled() || budget.countdown.left().is_some_and(|left| left.is_zero());
@@ -112,8 +122,8 @@ fn attempt(
     starts.sort_by_key(|start| start.time);
     let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
     starts.iter().try_for_each(|start| replay.start(start))?;
-    if frame.reserves.stranded(analysis, &replay.state).is_some() {
-        return None;
+    if let Some(robot) = frame.reserves.stranded(analysis, &replay.state) {
+        return Err(Unfit::Stranded { robot: analysis.name(robot).clone() });
     }
     let activities = schedule
         .activities
@@ -128,7 +138,7 @@ fn attempt(
         Doing::Move(edge) => start.time + edge.time + edge.preparation,
         Doing::Stop(stop) => start.time + stop.duration,
     });
-    Some(Solution {
+    Ok(Solution {
         value: schedule.cost + translation.problem.makespan_weight * ends.max().unwrap_or(0) as f64,
         acts: replay.acts,
         tasks: tasks.collect(),
@@ -150,7 +160,7 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    fn start(&mut self, &Start { robot, ref what, .. }: &Start<'_>) -> Option<()> {
+    fn start(&mut self, &Start { robot, ref what, .. }: &Start<'_>) -> Result<(), Unfit> {
         let analysis = self.analysis;
         match what {
             Doing::Move(edge) => {
@@ -160,14 +170,30 @@ impl Replay<'_> {
                     .iter()
                     .map(|&other| &graph.edges[other])
                     .filter(|other| other.from == edge.from);
-                [*edge].into_iter().chain(parallel).find_map(|edge| {
-                    edge.acts().try_for_each(|act| self.prepare_and_do(act, robot, Some(edge.from)))
-                })
+                [*edge]
+                    .into_iter()
+                    .chain(parallel)
+                    .find_map(|edge| {
+                        edge.acts().try_for_each(|act| self.prepare_and_do(act, robot, Some(edge.from)))
+                    })
+                    .ok_or_else(|| self.failure(&edge.act, robot))
             }
             Doing::Stop(stop) => stop.acts.iter().try_for_each(|act| {
                 let goal = stop.job.map(|job| &self.goals[job]);
-                self.prepare_and_do(act, robot, stop.place).or_else(|| self.mend(act, robot, goal))
+                self.prepare_and_do(act, robot, stop.place)
+                    .or_else(|| self.mend(act, robot, goal))
+                    .ok_or_else(|| self.failure(act, robot))
             }),
+        }
+    }
+
+    fn failure(&self, act: &GroundAct, robot: usize) -> Unfit {
+        let margins = self.analysis.action(act, robot).map(|action| margins(&action.precondition));
+        let mut compared = margins.into_iter().flatten().flat_map(|margin| margin.factors.into_keys());
+        let action = act.action.clone();
+        match compared.find(|number| !self.state.values.contains_key(number)) {
+            Some(number) => Unfit::NoValue { action, number },
+            None => Unfit::StepFails { action },
         }
     }
 

@@ -10,9 +10,10 @@ use lamma_schedule::TaskOperation;
 use lamma_structure::{Paths, Place};
 
 use super::analysis::{Analysis, Goal};
-use super::chain::{Chain, Hold, Part, Replayed, Work, holds, parts, replay};
+use super::chain::{Chain, Hold, Part, Replayed, Work, action_of, holds, parts, replay};
 use super::demands::{Capacities, Demands, Meter};
 use super::sandbox::{Sandbox, instances};
+use super::unfit::Unfit;
 
 /// Instances that are tried for one step, and modes of a task for one group.
 const MOST_INSTANCES: usize = 12;
@@ -76,8 +77,8 @@ struct Trial<'a> {
 }
 
 impl<'a: 'b, 'b> Builder<'a, 'b> {
-    /// The recipe of a chain that starts in the sandbox's state; `None` if the chain is not valid or cannot be scheduled.
-    pub fn recipe(&mut self, chain: Chain, carrier: Option<usize>) -> Option<Recipe> {
+    /// The recipe of a chain that starts in the sandbox's state.
+    pub fn recipe(&mut self, chain: Chain, carrier: Option<usize>) -> Result<Recipe, Unfit> {
         let start = self.sandbox.log.len();
         let steps = chain.replay(self.analysis, self.sandbox, self.goal);
         let changed = self.sandbox.log[start..].iter().filter(|delta| !delta.is_number);
@@ -87,14 +88,24 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         };
         let changes = changed.map(|delta| now(&delta.atom)).collect();
         self.sandbox.roll_back(start);
+        let steps = steps.ok_or_else(|| Unfit::InvalidBid { goal: self.goal.lot.goal.to_string() });
         let tasks = steps.and_then(|steps| self.tasks(&chain, &steps, carrier));
         self.sandbox.roll_back(start);
-        Some(Recipe { chain, tasks: tasks?, changes })
+        // An action that fits no pattern is the cause behind whatever it has led to.
+        let cause = |unfit| self.analysis.unfit_among(chain.acts().map(|act| &act.action)).unwrap_or(unfit);
+        let tasks = tasks.map_err(cause)?;
+        Ok(Recipe { chain, tasks, changes })
     }
 
-    fn tasks(&mut self, chain: &Chain, steps: &[Replayed], carrier: Option<usize>) -> Option<Vec<Task>> {
-        if !self.analysis.model.partners_are_busy && steps.iter().any(|step| step.robots.len() > 1) {
-            return None;
+    fn tasks(
+        &mut self,
+        chain: &Chain,
+        steps: &[Replayed],
+        carrier: Option<usize>,
+    ) -> Result<Vec<Task>, Unfit> {
+        let shared = steps.iter().find(|step| step.robots.len() > 1);
+        if !self.analysis.model.partners_are_busy && shared.is_some() {
+            return Err(Unfit::BusyPartner { action: action_of(shared) });
         }
         let parts = parts(self.analysis, self.goal, steps, carrier)?;
         let (holds, mut done) = (holds(self.analysis, &Vec::from_iter(steps)), 0);
@@ -121,7 +132,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 is_joint: last - first >= part.steps.len()
                     || part.steps.iter().any(|&at| steps[at].robots.len() > 1),
             };
-            task.modes = self.modes(chain, steps, part, &task)?;
+            let no_mode = || Unfit::NoMode { action: action_of(steps.get(first)) };
+            task.modes = self.modes(chain, steps, part, &task).ok_or_else(no_mode)?;
             let is_within = |hold: &&Hold| {
                 !task.is_joint && part.steps.contains(&hold.taken) && part.steps.contains(&hold.given)
             };
@@ -130,18 +142,18 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                     task.steps.iter().position(|&at| at == step && steps[at].robots[0] == part.robot)
                 };
                 for mode in &mut task.modes {
-                    own(hold.taken)
-                        .into_iter()
-                        .for_each(|at| mode.operations[at].demands.takes.push(hold.resource.clone()));
-                    own(hold.given)
-                        .into_iter()
-                        .for_each(|at| mode.operations[at].demands.gives.push(hold.resource.clone()));
+                    if let Some(at) = own(hold.taken) {
+                        mode.operations[at].demands.takes.push(hold.resource.clone());
+                    }
+                    if let Some(at) = own(hold.given) {
+                        mode.operations[at].demands.gives.push(hold.resource.clone());
+                    }
                 }
             }
             tasks.push(task);
         }
-        link(&mut tasks, steps)?;
-        Some(tasks)
+        link(&mut tasks, steps).ok_or_else(|| Unfit::NoMode { action: action_of(steps.first()) })?;
+        Ok(tasks)
     }
 
     /// The changes of a part that the goal or a later step reads, or that a later step takes back.

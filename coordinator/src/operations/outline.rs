@@ -9,7 +9,7 @@ use lamma_bidding::schema::objects_in;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, GroundAtom, Init, Problem, TypedName};
 use lamma_planner::Literal;
-use lamma_structure::{Paths, Place, TICKS, personal};
+use lamma_structure::{Paths, Place, personal};
 
 use super::analysis::{Analysis, Goal};
 use super::sandbox::Sandbox;
@@ -196,8 +196,8 @@ impl<'a> Index<'a> {
             let (way, Condition::Atom(from)) = (way_from(origin)?, condition_of(&position(origin))) else {
                 return None;
             };
-            let cost =
-                f64::from(way.cost) + analysis.model.objective.time.max(1e-3) * f64::from(way.time) / TICKS;
+            let time = analysis.map.clock.units(way.time.into());
+            let cost = f64::from(way.cost) + analysis.model.objective.time.max(1e-3) * time;
             Some(Way { robot: name.clone(), cost, from, arrival: arrival.clone() })
         });
         ways.collect()

@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 
 use lamma_schedule as schedule;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
-use lamma_structure::{Edge, Interval, Paths, Place, TICKS, Time, personal};
+use lamma_structure::{Edge, Interval, Paths, Place, Time, personal};
 
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
@@ -13,8 +13,8 @@ use super::modes::{Mode, Recipe, Task};
 use super::reserve::Reserves;
 use super::resources::Resources;
 
-/// What a unit of makespan counts for where the metric does not count time, relative to a typical cost.
-const TIE_BREAK: f64 = 1e-6;
+/// What a tick of makespan counts for where the metric does not count time, relative to a typical cost.
+const TIE_BREAK: f64 = 1e-9;
 /// Combinations of time windows that one mode is tried in.
 const MOST_WINDOWS: usize = 16;
 
@@ -117,14 +117,14 @@ pub(super) fn translate<'a>(
         vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
     translator.groups.into_iter().for_each(|(robots, group)| problem.groups[group] = robots.to_vec());
-    problem.makespan_weight = makespan_weight(analysis.model.objective.time);
+    problem.makespan_weight = makespan_weight(analysis.model.objective.per_tick(analysis.map.clock));
     (problem.robots, problem.initial_first) = (robots, frame.kept_first);
     translation
 }
 
-/// The scheduler's cost of a tick of makespan, from the metric's price of a unit of time.
-pub(crate) fn makespan_weight(time_price: f64) -> f64 {
-    time_price.max(TIE_BREAK) / TICKS
+/// The scheduler's cost of a tick of makespan, from the metric's.
+pub(crate) fn makespan_weight(per_tick: f64) -> f64 {
+    per_tick.max(TIE_BREAK)
 }
 
 impl<'a> Translator<'a> {

@@ -87,7 +87,7 @@ pub(crate) fn stranding(request: &Request, model: &Model, end: &WorldState) -> O
     if model.start.values.is_empty() {
         return None;
     }
-    let analysis = Analysis::new(request, model, &model.start, &[])?;
+    let analysis = Analysis::new(request, model, &model.start, &[]).ok()?;
     let mut paths = Paths::new(&analysis.map, &model.objective);
     let robot = Reserves::new(&analysis, &mut paths, &[], true).stranded(&analysis, end)?;
     let name = analysis.name(robot);
@@ -101,7 +101,8 @@ pub(crate) fn stranding(request: &Request, model: &Model, end: &WorldState) -> O
 /// are never in each other's way, or its battery is not recognised.
 pub(crate) fn lacks_reserve_in_traffic(request: &Request) -> Option<bool> {
     let model = Model::new(request).ok()?;
-    let analysis = Analysis::new(request, &model, &model.start, &[]).filter(|it| it.map.has_traffic())?;
+    let analysis =
+        Analysis::new(request, &model, &model.start, &[]).ok().filter(|it| it.map.has_traffic())?;
     let map = &analysis.map;
     Some(charge(&analysis, 0, &model.start)? + TOLERANCE < map.reserve(map.graph_of[0], map.starts[0]))
 }

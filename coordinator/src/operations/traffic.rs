@@ -10,8 +10,9 @@ use super::analysis::Analysis;
 use super::problem::Frame;
 use super::reserve::TOLERANCE;
 use super::stops::{Doing, Start, Stop};
+use super::unfit::Unfit;
 
-/// The stops and moves of all robots without a collision; `None` if the router finds none.
+/// The stops and moves of all robots without a collision.
 pub(super) fn in_traffic<'s>(
     analysis: &'s Analysis<'_>,
     robots: &[lamma_schedule::Robot],
@@ -19,7 +20,7 @@ pub(super) fn in_traffic<'s>(
     frame: &Frame,
     effort: u64,
     cancelled: &(dyn Fn() -> bool + Sync),
-) -> Option<Vec<Start<'s>>> {
+) -> Result<Vec<Start<'s>>, Unfit> {
     let map = &analysis.map;
     // Kinds of robot may have different facts for one place; what counts the room says that it is the same. Robots that
     // have no place are at an extra one.
@@ -118,7 +119,12 @@ pub(super) fn in_traffic<'s>(
             block(&mut problem, cell(Some(edge.from)), edge.lane, left);
         }
     }
-    let routes = traffic::route(&problem, effort, cancelled).ok()?;
+    let routes = traffic::route(&problem, effort, cancelled).map_err(|failure| match failure {
+        traffic::NoRoutes::Unreachable { robot } if robot < robots.len() => {
+            Unfit::Unreachable { robot: analysis.name(robot).clone() }
+        }
+        _ => Unfit::NoRoutes,
+    })?;
     let steps = routes
         .steps
         .iter()
@@ -133,7 +139,7 @@ pub(super) fn in_traffic<'s>(
             Start { time: start, robot, what: Doing::Stop(&stops[robot][index]) }
         }
     });
-    Some(starts.collect())
+    Ok(starts.collect())
 }
 
 /// Keeps the origin and the lane of a move that still runs taken for a while, by a stand-in that drives off the map.

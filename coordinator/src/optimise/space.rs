@@ -13,6 +13,7 @@ use crate::plan::Plan;
 use crate::plan::draft::Draft;
 use crate::plan::eliminate::without_needless_errands;
 use crate::plan::focus::Focus;
+use crate::plan::request::Effort;
 use crate::plan::task::Task;
 use crate::proof::bound::JointTask;
 use crate::team::Team;
@@ -53,17 +54,18 @@ impl<'a> Space<'a> {
     /// `None` if the task is too large to be worth it.
     pub fn around(task: &'a Task<'a>, plan: &Plan, hints: &Hints<'_>, countdown: Countdown) -> Option<Self> {
         let (model, request) = (task.model, task.request);
-        let effort = request.improvement.as_ref().filter(|_| !plan.steps.is_empty())?;
+        let solver_limits = request.improvement.as_ref().filter(|_| !plan.steps.is_empty())?;
+        let is_thorough = request.effort == Effort::Thorough;
         let is_bought = request.extra_time().is_some();
         let is_short = match (model.objective.is_makespan(), model.timing.is_empty()) {
-            (true, true) if effort.is_thorough => true,
+            (true, true) if is_thorough => true,
             (true, true) => plan.makespan() <= HORIZON,
             _ => plan.steps.len() <= STEPS,
         };
         if hints.is_scheduled && !is_short && !is_bought {
             return None;
         }
-        let most = if effort.is_thorough { MOST_ROBOTS } else { FEW };
+        let most = if is_thorough { MOST_ROBOTS } else { FEW };
         let (mut team, mut state) = (Team::clone(&model.team), request.state.clone());
         let (goal, mut members) = (task.final_goal(), request.available.clone());
         if !is_bought && members.len() > most {
@@ -78,7 +80,7 @@ impl<'a> Space<'a> {
         let instances = if is_bought { BOUGHT * INSTANCES } else { INSTANCES };
         let grounding = GroundLimits { instances, ..limits.for_grounding(task.cancel) };
         let joint = JointTask::within(&team, &members, &state.facts, &goal.goal, &grounding).ok()?;
-        let (limits, is_thorough) = (effort.limits.clone(), effort.is_thorough);
+        let limits = solver_limits.clone();
         Some(Space { task, members, team, state, joint, countdown, limits, is_thorough })
     }
 
@@ -92,7 +94,7 @@ impl<'a> Space<'a> {
             state: request.state.clone(),
             joint,
             countdown: share_of(task, countdown),
-            limits: request.improvement.as_ref().map(|effort| effort.limits.clone()).unwrap_or_default(),
+            limits: request.improvement.clone().unwrap_or_default(),
             is_thorough: true,
         }
     }

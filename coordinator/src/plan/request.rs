@@ -13,7 +13,7 @@ use lamma_protocol::record::Awarded;
 use serde::{Deserialize, Serialize};
 
 use crate::mission::bans::Ban;
-use crate::mission::result::Origin;
+use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
 use crate::plan::team_plan::TeamPlan;
@@ -54,7 +54,8 @@ pub(crate) struct Request {
     /// The limit of one search.
     pub expansions: u64,
     /// What central improvement may spend; `None` switches it off.
-    pub improvement: Option<Effort>,
+    pub improvement: Option<MakespanLimits>,
+    pub effort: Effort,
     /// What is left of the time limit. Only joint planning and improvement look at a clock.
     pub time: Duration,
 }
@@ -83,13 +84,14 @@ impl Request {
             ma_pddl: false,
             expansions: u64::MAX,
             improvement: None,
+            effort: Effort::Normal,
             time: Duration::MAX,
         }
     }
 
     /// The time that the user has bought for a better plan.
     pub fn extra_time(&self) -> Option<Duration> {
-        self.improvement.as_ref()?.limits.time
+        self.improvement.as_ref()?.time
     }
 
     /// Whether only the final state matters, and not when or by whom it is reached.
@@ -119,12 +121,38 @@ pub(crate) struct Overdue {
     pub left: f64,
 }
 
-/// What central improvement may spend.
-#[derive(Clone, Debug)]
-pub(crate) struct Effort {
-    pub limits: MakespanLimits,
-    /// Whether it takes on larger teams and longer plans, with work that grows with the task.
-    pub is_thorough: bool,
+/// How much work goes into a plan. It is counted, not timed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Effort {
+    /// A tenth of the normal work for scheduling and routing.
+    Quick,
+    /// Up to several seconds.
+    #[default]
+    Normal,
+    /// More work for scheduling and routing, a second auction for small tasks, and central improvement of larger teams
+    /// and longer plans.
+    Thorough,
+}
+
+impl Effort {
+    /// The multiple of their normal work that searches get.
+    pub(crate) fn factor(self) -> f64 {
+        match self {
+            Effort::Quick => 0.1,
+            Effort::Normal => 1.0,
+            Effort::Thorough => 3.0,
+        }
+    }
+}
+
+impl std::str::FromStr for Effort {
+    type Err = serde::de::value::Error;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        Effort::deserialize(serde::de::value::StrDeserializer::new(&name.to_ascii_lowercase()))
+    }
 }
 
 /// How much of the goal a plan must reach.
@@ -159,6 +187,9 @@ pub(crate) struct Planned {
     pub left_out: Vec<LeftOut>,
     /// Whether robots can be in each other's way, and were routed.
     pub has_traffic: bool,
+    /// What made the first plan, and why the allocators before it did not.
+    pub allocator: &'static str,
+    pub declined: Vec<Declined>,
 }
 
 /// A part of the goal that the plan does not reach.

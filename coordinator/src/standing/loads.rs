@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::{destinations, has_actor};
-use lamma_pddl::ast::{Condition, Domain, GroundAtom};
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_pddl::{Name, parse_condition, parse_ground_atom};
 use lamma_protocol::AgentId;
 
@@ -11,35 +10,14 @@ use super::Standing;
 use super::admission::rank;
 use super::api::{Objective, State, Submission};
 use super::store::{Key, Open};
-use super::variables::changes;
 use crate::mission::understand::Understanding;
-
-/// The predicates that say that a robot carries an object: an action adds such a fact about its actor and the object,
-/// and deletes one that ties the object to something else.
-pub(super) fn carrying_predicates(domain: &Domain) -> BTreeSet<Name> {
-    let places: BTreeSet<&Name> =
-        domain.actions.iter().flat_map(destinations).map(|to| &to.predicate).collect();
-    let mut predicates = BTreeSet::new();
-    for action in &domain.actions {
-        let (added, mut deleted) = changes(action);
-        deleted.retain(|atom| atom.args.len() > 1 && !has_actor(action, &atom.args));
-        for atom in
-            added.iter().filter(|atom| has_actor(action, &atom.args) && !places.contains(&atom.predicate))
-        {
-            if deleted.iter().any(|before| before.args.iter().any(|arg| atom.args.contains(arg))) {
-                predicates.insert(atom.predicate.clone());
-            }
-        }
-    }
-    predicates
-}
 
 impl Standing {
     /// Each robot with each object that it carries.
     pub(super) fn loads(&self, facts: &BTreeSet<GroundAtom>) -> Vec<(AgentId, Name)> {
         let team = self.core.team();
         let mut loads = Vec::new();
-        for fact in facts.iter().filter(|fact| self.carrying.contains(&fact.predicate)) {
+        for fact in facts.iter().filter(|fact| self.structure.carrying.contains(&fact.predicate)) {
             for carrier in fact.args.iter().filter_map(|arg| team.member(arg)) {
                 let objects = fact.args.iter().filter(|arg| team.member(arg).is_none());
                 loads.extend(objects.map(|object| (AgentId(carrier as u16), object.clone())));

@@ -22,14 +22,13 @@ mod robots;
 mod rounds;
 mod schedule;
 mod store;
-mod variables;
 mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_pddl::Name;
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
+use lamma_structure::DomainStructure;
 
 use crate::machine::service::Service;
 use crate::machine::work::{Done, WorkDone};
@@ -51,7 +50,6 @@ use rounds::Rounds;
 use schedule::Scheduling;
 use store::Store;
 pub use store::{MAX_FINISHED, MAX_OPEN};
-use variables::Variables;
 
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
@@ -104,10 +102,7 @@ pub struct Standing {
     jobs: Jobs,
     rules: Rules,
     /// What the domain's actions show.
-    variables: Variables,
-    moves: BTreeSet<Name>,
-    carrying: BTreeSet<Name>,
-    has_consumables: bool,
+    structure: DomainStructure,
     failures: Failures,
     setbacks: Setbacks,
     ranges: Ranges,
@@ -147,10 +142,7 @@ impl Standing {
             rounds: Rounds::default(),
             jobs: Jobs::default(),
             rules: Rules::default(),
-            variables: Variables::of(&domain),
-            moves: range::moves(&domain).map(|action| action.name.clone()).collect(),
-            carrying: loads::carrying_predicates(&domain),
-            has_consumables: !range::consumables(&domain).is_empty(),
+            structure: DomainStructure::of(&domain),
             failures: Failures::default(),
             setbacks: Setbacks::new(),
             ranges: Ranges::default(),

@@ -39,7 +39,7 @@ impl Standing {
             }
         };
         let mut subjects = BTreeSet::new();
-        goals.iter().for_each(|goal| self.variables.collect(goal, &mut subjects));
+        goals.iter().for_each(|goal| self.structure.variables.collect(goal, &mut subjects));
         if subjects != mission.subjects {
             self.store.edit(key, |mission| mission.subjects = subjects);
         }

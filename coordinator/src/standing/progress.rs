@@ -167,7 +167,7 @@ impl Standing {
 
     /// A robot makes way if it only moves for missions that do not name it, and for which other robots do more.
     fn mark_giving_way(&self, steps: &mut [Vec<PlannedStep>]) {
-        let is_move = |step: &PlannedStep| self.moves.contains(&Name::new(&step.act.action));
+        let is_move = |step: &PlannedStep| self.structure.moves.contains(&Name::new(&step.act.action));
         let mut workers: BTreeMap<Key, BTreeSet<usize>> = BTreeMap::new();
         for (member, own) in steps.iter().enumerate() {
             for key in own.iter().filter(|step| !is_move(step)).flat_map(|step| &step.owners) {

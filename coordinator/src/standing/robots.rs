@@ -72,14 +72,14 @@ impl Standing {
         let (now, version) = (self.core.now(), self.core.view().frame().map(|frame| frame.version()));
         let pause =
             if version == self.looked.1 && self.ranges.moved.is_empty() { LOOK_AGAIN_MS } else { LOOK_MS };
-        let has_rules = self.rules.idle.is_some() || self.has_consumables;
+        let has_rules = self.rules.idle.is_some() || !self.structure.consumables.is_empty();
         if !has_rules || now < self.looked.0.after_ms(pause) || self.stopping.is_some() {
             return;
         }
         let Some(state) = self.core.world_state() else { return };
         self.looked = (now, version);
         self.apply_idle_rule(&state);
-        if self.has_consumables {
+        if !self.structure.consumables.is_empty() {
             self.agents().into_iter().for_each(|agent| self.note_situation(agent, &state));
         }
     }

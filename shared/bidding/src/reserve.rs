@@ -3,13 +3,12 @@
 //! The cheapest plan for one job may leave too little charge to reach a charger. So the robot plans for "the job, and
 //! a refill after it", and bids the part up to the end of the job.
 
-use std::collections::BTreeSet;
-
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, Problem, Signature};
+use lamma_pddl::ast::{Action, Atom, Condition, Domain, Effect, Problem, Signature};
 use lamma_planner::{GroundAct, Interpreter};
+use lamma_structure::Consumables;
 
-use crate::schema::{conjuncts, destinations, effects, functions, has_actor};
+use crate::schema::{conjuncts, functions};
 
 /// The action, and the fact, that mark the end of the job.
 const DONE: &str = "lamma-job-done";
@@ -17,24 +16,20 @@ const REFILLED: &str = "lamma-refilled";
 
 /// The task with a refill after its goal; `None` if moving uses up nothing that can be refilled.
 pub(crate) fn with_refill(domain: &Domain, problem: &Problem) -> Option<(Domain, Problem)> {
-    let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
-    let used: BTreeSet<&Name> = moves.flat_map(|action| own_numbers(action, &[AssignOp::Decrease])).collect();
-    let refills = |action: &Action| {
-        own_numbers(action, &[AssignOp::Increase, AssignOp::Assign]).any(|number| used.contains(number))
-    };
-    if !domain.actions.iter().any(refills) {
+    let consumables = Consumables::of(domain);
+    if consumables.is_empty() {
         return None;
     }
     let flag = |name: &str| Atom { predicate: Name::new(name), args: Vec::new() };
     let mut extended = domain.clone();
-    for action in extended.actions.iter_mut().filter(|action| refills(action)) {
+    for action in extended.actions.iter_mut().filter(|action| consumables.is_refill(action)) {
         // A refill that is only allowed at a low level would otherwise have the robot drain its battery for it.
         let precondition = conjuncts(&action.precondition).into_iter().map(|part| match part {
             Condition::Compare(_, left, right)
                 if [left, right]
                     .into_iter()
                     .flat_map(functions)
-                    .any(|term| used.contains(&term.function)) =>
+                    .any(|term| consumables.sign(&term.function).is_some()) =>
             {
                 Condition::Or(vec![Condition::Atom(flag(DONE)), part.clone()])
             }
@@ -73,14 +68,4 @@ pub(crate) fn until_done<'a>(domain: &Domain, problem: &Problem, acts: &'a [Grou
         None
     };
     &acts[..reached().unwrap_or(marked)]
-}
-
-/// The actor's numbers that the action changes in one of these ways.
-fn own_numbers<'a>(action: &'a Action, ways: &'a [AssignOp]) -> impl Iterator<Item = &'a Name> {
-    effects(&action.effect).into_iter().filter_map(move |effect| match effect {
-        Effect::Assign(op, term, _) if ways.contains(op) && has_actor(action, &term.args) => {
-            Some(&term.function)
-        }
-        _ => None,
-    })
 }

@@ -28,20 +28,21 @@ pub use effort::Effort;
 pub use events::Kind;
 pub use problem::*;
 pub use random::Random;
-pub use schedule::{Activity, ActivityId, Schedule};
+pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};
 
 use model::Model;
 
-/// The best schedule that is found, with the jobs that fit nowhere left out. `None` if a robot cannot reach its end or
-/// keep its initial route, or if every order on the resources that was tried ends in a deadlock.
-pub fn solve(problem: &Problem, effort: Effort<'_>) -> Option<Schedule> {
+/// The best schedule that is found, with the jobs that fit nowhere left out.
+pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
     let model = Model::new(problem);
     let mut random = Random::new(effort.seed);
-    let mut routes = ruin_recreate::search(&model, effort, &mut random)?;
+    let mut routes = ruin_recreate::search(&model, effort, &mut random).ok_or(NoSchedule::ImpossibleRoute)?;
     let appended = construction::append_chains(&model, &mut routes);
-    let mut timeline = construction::first_timeline(&model, &routes, &appended)?;
+    let mut timeline =
+        construction::first_timeline(&model, &routes, &appended).ok_or(NoSchedule::Deadlock)?;
     if model.is_coupled {
         timeline = annealing::search(&model, timeline, effort, &mut random);
     }
-    Some(Schedule::of(&model, &construction::without_late_jobs(&model, timeline)?))
+    let timeline = construction::without_late_jobs(&model, timeline).ok_or(NoSchedule::Late)?;
+    Ok(Schedule::of(&model, &timeline))
 }

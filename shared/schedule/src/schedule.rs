@@ -77,3 +77,28 @@ impl Schedule {
         }
     }
 }
+
+/// Why there is no schedule. Some may exist all the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoSchedule {
+    /// Even without new jobs, a robot cannot keep its initial route or reach its end.
+    ImpossibleRoute,
+    /// Every order on the shared resources that was tried ends in a deadlock.
+    Deadlock,
+    /// Waiting for shared resources makes a robot late, and leaving jobs out does not help.
+    Late,
+}
+
+impl std::fmt::Display for NoSchedule {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            NoSchedule::ImpossibleRoute => {
+                "a robot lacks the time or the charge for its final place or its kept steps"
+            }
+            NoSchedule::Deadlock => "robots would wait for each other's stations or lifts in a circle",
+            NoSchedule::Late => "waiting for stations or lifts makes a robot miss a time window",
+        })
+    }
+}
+
+impl std::error::Error for NoSchedule {}

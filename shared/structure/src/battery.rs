@@ -11,7 +11,7 @@ use crate::join::Join;
 use crate::linear::{Linear, margins, shift};
 use crate::objective::Objective;
 use crate::roles::Roles;
-use crate::world::{Robot, TICKS, World, anonymous, personal, requirements};
+use crate::world::{Robot, World, anonymous, personal, requirements};
 
 /// The most instances of one action.
 const MOST: usize = 20_000;
@@ -126,7 +126,7 @@ impl Battery {
         let duration = if per_level == 0.0 {
             (world.ticks(action, state)? as f64, 0.0)
         } else {
-            (units * TICKS + 1.0, per_level * TICKS)
+            (world.clock.exact_ticks(units) + 1.0, world.clock.exact_ticks(per_level))
         };
         let (place, others): (Vec<_>, Vec<_>) = requirements(&action.precondition)
             .into_iter()

@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BinaryHeap};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, Literal};
 
+use crate::clock::Time;
 use crate::join::Join;
 use crate::roles::Roles;
-use crate::world::{Robot, Time, World, anonymous, requirements};
+use crate::world::{Robot, World, anonymous, requirements};
 
 /// The most instances of one action.
 const MOST: usize = 200_000;

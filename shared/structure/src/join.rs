@@ -39,14 +39,48 @@ struct Pattern<'a> {
 impl<'a> Join<'a> {
     /// The acts of one robot. Parameters that no atom binds take every value of their type.
     pub fn acts_of(&self, robot: &Name) -> Option<Vec<GroundAct>> {
+        let bindings = self.complete(self.extend(self.with_actor(robot)?)?, 0..self.action.params.len())?;
+        let act = |binding: Binding| GroundAct {
+            action: self.action.name.clone(),
+            args: binding.into_iter().flatten().collect(),
+        };
+        Some(bindings.into_iter().map(act).collect())
+    }
+
+    /// The bindings for one robot under which the precondition's atoms hold, with a value for each of these terms.
+    pub(crate) fn binding<'t>(
+        &self,
+        robot: &Name,
+        terms: impl Iterator<Item = &'t Term>,
+    ) -> Option<Vec<Binding>> {
+        let variables = terms.filter(|term| matches!(term, Term::Variable(_)));
+        let wanted: BTreeSet<usize> = variables.map(|term| self.parameter(term)).collect::<Option<_>>()?;
+        self.complete(self.condition(&self.action.precondition, vec![self.with_actor(robot)?])?, wanted)
+    }
+
+    /// A predicate or function with the values of its terms, if all have one.
+    pub(crate) fn ground(&self, symbol: &Name, terms: &[Term], binding: &Binding) -> Option<GroundAtom> {
+        let args = terms.iter().map(|term| self.value(term, binding).cloned()).collect::<Option<_>>()?;
+        Some(GroundAtom { predicate: symbol.clone(), args })
+    }
+
+    fn with_actor(&self, robot: &Name) -> Option<Binding> {
         let mut binding: Binding = vec![None; self.action.params.len()];
         *binding.first_mut()? = Some(robot.clone());
-        let mut bindings = self.extend(binding)?;
-        for (at, param) in self.action.params.iter().enumerate() {
+        Some(binding)
+    }
+
+    /// Gives those of the parameters that have no value every value of their type.
+    fn complete(
+        &self,
+        mut bindings: Vec<Binding>,
+        params: impl IntoIterator<Item = usize>,
+    ) -> Option<Vec<Binding>> {
+        for at in params {
             if bindings.iter().all(|binding| binding[at].is_some()) {
                 continue;
             }
-            let objects = fillers(self.world.interpreter, param);
+            let objects = fillers(self.world.interpreter, &self.action.params[at]);
             let (bound, open): (Vec<_>, Vec<_>) =
                 bindings.into_iter().partition(|binding| binding[at].is_some());
             if open.len() * objects.len() > self.most {
@@ -60,11 +94,7 @@ impl<'a> Join<'a> {
                 }
             }
         }
-        let act = |binding: Binding| GroundAct {
-            action: self.action.name.clone(),
-            args: binding.into_iter().flatten().collect(),
-        };
-        Some(bindings.into_iter().map(act).collect())
+        Some(bindings)
     }
 
     /// The extensions of a binding under which the positive atoms hold and the static functions have values.

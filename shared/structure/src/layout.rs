@@ -2,16 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::fluents;
-use lamma_pddl::ast::{Domain, TypedName};
-use lamma_pddl::{Name, Timing};
-use lamma_planner::{Interpreter, WorldState};
+use lamma_pddl::Name;
 
-use crate::map::Map;
-use crate::objective::Objective;
 use crate::schema::Schema;
-use crate::windows::Windows;
-use crate::world::{Robot, Statics, TICKS, World};
+use crate::structure::Structure;
+use crate::world::World;
 
 /// Places and lanes, and the roles of some names. It has no places if the robots do not move.
 #[derive(Clone, Debug, Default)]
@@ -32,50 +27,37 @@ pub struct Layout {
     pub resources: BTreeSet<Name>,
 }
 
-/// The layout of a world in this state, static facts included. The first parameter of each action is its actor.
-pub fn layout(
-    domain: &Domain,
-    timing: &Timing,
-    objects: &[TypedName],
-    state: &WorldState,
-    robots: Vec<Robot>,
-) -> Layout {
-    let Ok(interpreter) = Interpreter::new(domain, objects) else { return Layout::default() };
-    let mut changing = fluents(&domain.actions);
-    changing.extend(domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
-    changing.extend(timing.literals.iter().map(|literal| literal.atom.predicate.clone()));
-    let mut fixed = state.clone();
-    fixed.facts.retain(|fact| !changing.contains(&fact.predicate));
-    fixed.values.retain(|function, _| !changing.contains(&function.predicate));
-    let statics = Statics { state: &fixed, changing: &changing };
-    let paces = BTreeMap::new();
-    let world = World { domain, timing, objects, interpreter: &interpreter, statics, state, robots, paces };
-    let map = Map::new(&world, &Windows::new(timing, state, 0.0), &Objective::default()).unwrap_or_default();
-    let mut layout = Layout::default();
-    let mut numbers: BTreeMap<Vec<Name>, usize> = BTreeMap::new();
-    let number = (0..map.places.len()).map(|place| {
-        *numbers.entry(map.objects(place).cloned().collect()).or_insert_with_key(|objects| {
-            layout.places.push(objects.clone());
-            layout.places.len() - 1
-        })
-    });
-    let number: Vec<usize> = number.collect();
-    let edges = map.graphs.iter().flat_map(|graph| &graph.edges);
-    let separation = i64::from(!timing.is_empty());
-    let lanes: BTreeMap<_, _> =
-        edges.map(|edge| ((number[edge.from], number[edge.to]), edge.time - separation)).collect();
-    layout.lanes = lanes.into_iter().map(|((from, to), time)| (from, to, time as f64 / TICKS)).collect();
-    layout.exclusive = map.room.keys().map(|&place| number[place]).collect();
-    for schema in domain.actions.iter().map(|action| Schema::new(action, &changing)) {
-        let shared = schema.holds.iter().filter(|atom| !schema.is_own(&atom.args));
-        layout.resources.extend(shared.map(|atom| atom.predicate.clone()));
-    }
-    let roles = map.roles;
-    layout.resources.extend(roles.vehicles);
-    Layout {
-        positions: roles.positions,
-        moves: roles.moves,
-        batteries: roles.batteries.into_keys().collect(),
-        ..layout
+impl Layout {
+    /// The layout of a world at its start.
+    pub fn of(world: &World<'_>) -> Layout {
+        let map = Structure::at_start(world).unwrap_or_default().map;
+        let mut layout = Layout::default();
+        let mut numbers: BTreeMap<Vec<Name>, usize> = BTreeMap::new();
+        let number = (0..map.places.len()).map(|place| {
+            *numbers.entry(map.objects(place).cloned().collect()).or_insert_with_key(|objects| {
+                layout.places.push(objects.clone());
+                layout.places.len() - 1
+            })
+        });
+        let number: Vec<usize> = number.collect();
+        let edges = map.graphs.iter().flat_map(|graph| &graph.edges);
+        let separation = i64::from(!world.timing.is_empty());
+        let lanes: BTreeMap<_, _> =
+            edges.map(|edge| ((number[edge.from], number[edge.to]), edge.time - separation)).collect();
+        layout.lanes =
+            lanes.into_iter().map(|((from, to), time)| (from, to, map.clock.units(time))).collect();
+        layout.exclusive = map.room.keys().map(|&place| number[place]).collect();
+        for schema in world.domain.actions.iter().map(|action| Schema::new(action, world.statics.changing)) {
+            let shared = schema.holds.iter().filter(|atom| !schema.is_own(&atom.args));
+            layout.resources.extend(shared.map(|atom| atom.predicate.clone()));
+        }
+        let roles = map.roles;
+        layout.resources.extend(roles.vehicles);
+        Layout {
+            positions: roles.positions,
+            moves: roles.moves,
+            batteries: roles.batteries.into_keys().collect(),
+            ..layout
+        }
     }
 }

@@ -1,12 +1,20 @@
 //! What a world's actions amount to: a map, exclusive places, lifts, doors, batteries, time windows and costs.
 //! Internal to lamma, and no interface.
 //!
+//! [`Structure`] is all of that for one state, and [`DomainStructure`] the part that needs no state. Bidding, allocation,
+//! standing teams and the report read these two.
+//!
 //! Everything is recognised from what actions read and write, never from names. It is a guide for search, and may be wrong
 //! or incomplete: plans made with it are checked by the interpreter.
 #![doc(hidden)]
 
+pub mod actions;
 mod battery;
 mod cabins;
+mod clock;
+mod consumption;
+mod dijkstra;
+mod domain;
 mod enablers;
 mod join;
 mod layout;
@@ -19,19 +27,32 @@ mod paths;
 mod reserves;
 mod roles;
 mod schema;
+mod structure;
+#[cfg(test)]
+mod tests;
+mod transitions;
+mod unfit;
+mod variables;
 mod windows;
 mod world;
 mod zones;
 
 pub use battery::{Battery, Refill};
+pub use clock::{Clock, TICKS, Time};
+pub use consumption::Consumables;
+pub use domain::DomainStructure;
 pub use enablers::Enablers;
 pub use join::{Binding, Join};
-pub use layout::{Layout, layout};
+pub use layout::Layout;
 pub use linear::{Linear, margins, shift, units};
 pub use map::{Edge, Graph, Map, Place, Ride, Vehicle, Zone};
 pub use mapping::symbols;
 pub use objective::Objective;
 pub use paths::{Paths, Way};
 pub use roles::Roles;
+pub use structure::{Finding, Structure, count, quoted};
+pub use transitions::Transitions;
+pub use unfit::{Unfit, written};
+pub use variables::{Invariant, Variables, invariants};
 pub use windows::{Interval, Windows};
-pub use world::{Robot, Statics, TICKS, Time, World, anonymous, fillers, personal, requirements};
+pub use world::{Robot, Statics, World, anonymous, fillers, personal, requirements};

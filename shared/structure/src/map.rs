@@ -10,10 +10,10 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, Literal};
 
 use crate::battery::Battery;
+use crate::clock::{Clock, Time};
 use crate::enablers::Enablers;
 use crate::roles::Roles;
 use crate::windows::Interval;
-use crate::world::Time;
 
 /// An index into [`Map::places`].
 pub type Place = usize;
@@ -23,6 +23,8 @@ pub type Place = usize;
 pub struct Map {
     /// The roles that it was built on.
     pub roles: Roles,
+    /// The length of its ticks.
+    pub clock: Clock,
     /// The anonymous fact that says that a robot is there.
     pub places: Vec<GroundAtom>,
     pub(crate) numbers: BTreeMap<GroundAtom, Place>,

@@ -2,15 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Condition, Effect, GroundAtom};
 use lamma_pddl::durative::Moment;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAction, Interpreter, Literal};
 
+use crate::actions::{atoms, objects_in};
 use crate::battery::Battery;
 use crate::cabins::{Gated, Trip, trips};
+use crate::clock::Time;
 use crate::enablers::Enablers;
 use crate::join::Join;
 use crate::linear::{Linear, margins, repetitions, shift};
@@ -18,8 +19,9 @@ use crate::map::{Edge, Graph, Map, Place, Ride, Vehicle};
 use crate::objective::Objective;
 use crate::reserves::reserves;
 use crate::roles::Roles;
+use crate::unfit::Unfit;
 use crate::windows::{Interval, Windows};
-use crate::world::{Robot, Time, World, anonymous, personal, requirements};
+use crate::world::{Robot, World, anonymous, personal, requirements};
 use crate::zones::{Borders, Change};
 
 /// The most instances of one move action.
@@ -28,8 +30,8 @@ const MOST_EDGES: usize = 2_000_000;
 const NO_SETUP: Time = 1 << 32;
 
 impl Map {
-    /// The map of a world; `None` if it has too many moves.
-    pub fn new(world: &World<'_>, windows: &Windows, objective: &Objective) -> Option<Map> {
+    /// The map of a world.
+    pub(crate) fn new(world: &World<'_>, windows: &Windows, objective: &Objective) -> Result<Map, Unfit> {
         let mut excluded = BTreeSet::new();
         loop {
             let map = Mapper::new(world, windows, objective, Roles::new(world, &excluded)).map()?;
@@ -37,7 +39,7 @@ impl Map {
             if map.roles.positions.is_empty() || map.graphs.iter().any(has_cycle) {
                 let blocked = map.obstacles();
                 let map = map.without(|edge| blocked.contains(&edge.to));
-                return Some(if map.has_traffic() { map.renumbered() } else { map });
+                return Ok(if map.has_traffic() { map.renumbered() } else { map });
             }
             excluded.extend(map.roles.positions.into_keys());
         }
@@ -59,12 +61,12 @@ struct Mapper<'a> {
 
 impl<'a> Mapper<'a> {
     fn new(world: &'a World<'a>, windows: &'a Windows, objective: &'a Objective, roles: Roles) -> Self {
-        let map = Map { roles, ..Map::default() };
+        let map = Map { roles, clock: world.clock, ..Map::default() };
         let (lanes, vehicles, levels, borders) = Default::default();
         Mapper { world, windows, objective, map, lanes, vehicles, levels, borders }
     }
 
-    fn map(mut self) -> Option<Map> {
+    fn map(mut self) -> Result<Map, Unfit> {
         let world = self.world;
         // A quantifier over all robots would be expanded for every move.
         let mut domain = world.domain.clone();
@@ -78,8 +80,7 @@ impl<'a> Mapper<'a> {
             crowded.extend((!room.is_empty()).then(|| action.name.clone()));
             action.precondition = Condition::And(rest.into_iter().cloned().collect());
         }
-        let simpler =
-            if crowded.is_empty() { None } else { Some(Interpreter::new(&domain, world.objects).ok()?) };
+        let simpler = if crowded.is_empty() { None } else { Interpreter::new(&domain, world.objects).ok() };
         let interpreter = simpler.as_ref().unwrap_or(world.interpreter);
         let (graph_of, representatives) = self.classes();
         let mut everywhere = Vec::new();
@@ -135,7 +136,7 @@ impl<'a> Mapper<'a> {
         };
         self.map.shifts = world.robots.iter().zip(&graph_of).map(shift).collect();
         self.map.graph_of = graph_of;
-        Some(self.map)
+        Ok(self.map)
     }
 
     /// For each robot the number of its graph, and for each graph its first robot. Robots share a graph if they have the
@@ -189,7 +190,7 @@ impl<'a> Mapper<'a> {
         robot: &Robot,
         interpreter: &Interpreter,
         crowded: &BTreeSet<Name>,
-    ) -> Option<(Graph, Vec<Literal>)> {
+    ) -> Result<(Graph, Vec<Literal>), Unfit> {
         let (world, roles) = (self.world, self.map.roles.clone());
         let enablers = Enablers::new(world, &roles, robot);
         let mut battery = Battery::of(world, &roles, self.objective, robot);
@@ -198,7 +199,8 @@ impl<'a> Mapper<'a> {
             let join =
                 Join { world, action: schema, state: None, positions: &roles.positions, most: MOST_EDGES };
             let vacates_at_start = self.vacates_at_start(schema);
-            for act in join.acts_of(&robot.name)? {
+            let too_many = || Unfit::TooManyMoves { action: schema.name.clone(), most: MOST_EDGES };
+            for act in join.acts_of(&robot.name).ok_or_else(too_many)? {
                 let action = world
                     .statics
                     .instantiate(interpreter, &act)
@@ -225,7 +227,7 @@ impl<'a> Mapper<'a> {
         self.ride_through_cabins(&mut gated, &enablers);
         let mut edges = self.passable(gated, &enablers);
         self.time_setups(&mut edges, &enablers);
-        Some((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
+        Ok((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
     }
 
     /// Replaces the moves into each cabin by trips through it. One with a robot in it stays a place.

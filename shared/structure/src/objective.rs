@@ -7,6 +7,7 @@ use lamma_pddl::ast::{AssignOp, Effect, FunctionTerm, GroundAtom, Metric, Numeri
 use lamma_planner::interpreter::{GroundExpr, Outcome};
 use lamma_planner::{GroundAction, WorldState};
 
+use crate::clock::{Clock, TICKS};
 use crate::linear::Linear;
 use crate::world::Statics;
 
@@ -68,6 +69,11 @@ impl Objective {
     /// Whether steps cost nothing.
     pub fn is_makespan(&self) -> bool {
         self.prices.is_empty()
+    }
+
+    /// The cost of a tick. Where nothing else has a cost, it is the same in any unit of time.
+    pub fn per_tick(&self, clock: Clock) -> f64 {
+        if self.is_makespan() { self.time / TICKS } else { self.time * clock.units(1) }
     }
 
     /// The cost of a step.

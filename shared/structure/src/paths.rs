@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
+use crate::clock::Time;
 use crate::map::{Edge, Map, Place};
 use crate::objective::Objective;
-use crate::world::{TICKS, Time};
 
 /// What a tick counts for where the objective does not care about time.
 const TIE_BREAK: f64 = 1e-9;
@@ -34,7 +34,7 @@ pub struct Paths<'a> {
 impl<'a> Paths<'a> {
     /// Ways that are best by this objective.
     pub fn new(map: &'a Map, objective: &Objective) -> Self {
-        Paths { map, per_tick: (objective.time / TICKS).max(TIE_BREAK), trees: BTreeMap::new() }
+        Paths { map, per_tick: objective.per_tick(map.clock).max(TIE_BREAK), trees: BTreeMap::new() }
     }
 
     /// For each place: the way to the target, if there is one.

@@ -3,11 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::atoms;
 use lamma_pddl::Name;
-use lamma_pddl::ast::{AssignOp, Atom, Condition, GroundAtom, Term};
+use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 
-use crate::schema::{Schema, Valued};
+use crate::actions::atoms;
+use crate::consumption::uses;
+use crate::schema::{Schema, Valued, compared};
+use crate::unfit::Unfit;
 use crate::world::World;
 
 /// Roles by name.
@@ -31,6 +33,8 @@ pub struct Roles {
     pub refills: BTreeSet<Name>,
     /// Functions that actions change and nothing reads.
     pub tallies: BTreeSet<Name>,
+    /// The actions that fit no pattern, each with the reason.
+    pub unfit: Vec<Unfit>,
     /// Predicates that conditions and axioms read.
     read: BTreeSet<Name>,
     /// Predicates that actions make true, and those that they make false.
@@ -67,7 +71,8 @@ impl Roles {
         let transitions = plain.flat_map(|schema| {
             schema.transitions().into_iter().map(move |(from, to)| Transition { schema, from, to })
         });
-        let candidates: Vec<Transition<'_>> = transitions.filter(|t| roles.is_pure(t, &schemas)).collect();
+        let candidates: Vec<Transition<'_>> =
+            transitions.filter(|t| t.from != t.to && roles.side_effect(t, &schemas).is_none()).collect();
         roles.find_positions(world, &schemas, &candidates, excluded);
         for transition in candidates.iter().filter(|t| roles.positions.contains_key(&t.from.predicate)) {
             if roles.positions.contains_key(&transition.to.predicate) {
@@ -78,6 +83,7 @@ impl Roles {
         }
         roles.find_batteries(&schemas);
         roles.find_enablers(&schemas);
+        roles.find_unfit(world, &schemas, excluded);
         roles
     }
 
@@ -117,7 +123,7 @@ impl Roles {
         let mut read: BTreeSet<&Name> = BTreeSet::new();
         for schema in schemas {
             let timed = schema.action.duration.iter().flat_map(|duration| duration.functions());
-            read.extend(schema.compared().into_iter().chain(timed).map(|term| &term.function));
+            read.extend(compared(schema.action).into_iter().chain(timed).map(|term| &term.function));
         }
         let assigned = schemas.iter().flat_map(|schema| &schema.assigns).map(|(term, _)| &term.function);
         self.tallies = assigned.filter(|function| !read.contains(function)).cloned().collect();
@@ -142,8 +148,8 @@ impl Roles {
         self.zones = zones.map(|&predicate| predicate.clone()).collect();
     }
 
-    /// Whether all else that a transition changes goes with moving.
-    fn is_pure(&self, transition: &Transition<'_>, schemas: &[Schema<'_>]) -> bool {
+    /// The first thing that a transition changes which does not go with moving.
+    fn side_effect<'a>(&self, transition: &Transition<'a>, schemas: &'a [Schema<'a>]) -> Option<&'a Atom> {
         let Transition { schema, from, to } = *transition;
         let is_about_the_way = |atom: &Atom| {
             atom.args.iter().all(|term| {
@@ -176,7 +182,7 @@ impl Roles {
                 || (self.is_monotone(&atom.predicate) || is_mirror) && is_about_the_way(atom)
                 || is_shared && (is_room || ridden.contains(&&atom.predicate))
         };
-        from != to && schema.writes.iter().all(goes_with_it)
+        schema.writes.iter().find(|write| !goes_with_it(write)).map(|write| write.0)
     }
 
     /// A position is a predicate that a pure transition changes from one fact to another, or that such transitions link
@@ -193,12 +199,7 @@ impl Roles {
             .filter(|t| t.from.predicate == t.to.predicate && !excluded.contains(&t.to.predicate));
         let mut seeds: Vec<(&Name, usize)> =
             same.filter_map(|t| Some((&t.to.predicate, t.schema.actor_in(&t.to.args)?))).collect();
-        let requires = |schema: &Schema<'_>, predicate: &Name| {
-            schema.requires.iter().any(|r| r.0.predicate == *predicate)
-        };
-        seeds.sort_by_key(|(predicate, _)| {
-            Reverse(schemas.iter().filter(|schema| requires(schema, predicate)).count())
-        });
+        seeds.sort_by_key(|(predicate, _)| Reverse(requiring(schemas, predicate)));
         let robots: BTreeSet<&Name> = world.robots.iter().map(|robot| &robot.name).collect();
         let mut located: BTreeSet<&Name> = BTreeSet::new();
         for (predicate, at) in seeds {
@@ -225,17 +226,8 @@ impl Roles {
     /// A battery is a robot's number that a move uses up, or else one that an action without other effects resets.
     fn find_batteries(&mut self, schemas: &[Schema<'_>]) {
         let used = |schema: &Schema<'_>| -> Vec<(Name, f64)> {
-            let compared = schema.compared();
-            let own = schema
-                .assigns
-                .iter()
-                .filter(|(term, _)| schema.is_own(&term.args) && compared.contains(term));
-            let signed = own.filter_map(|(term, op)| match op {
-                AssignOp::Decrease => Some((term.function.clone(), 1.0)),
-                AssignOp::Increase => Some((term.function.clone(), -1.0)),
-                AssignOp::Assign | AssignOp::ScaleUp | AssignOp::ScaleDown => None,
-            });
-            signed.collect()
+            let checked = uses(schema.action).into_iter().filter(|used| used.is_checked);
+            checked.map(|used| (used.function.clone(), used.sign)).collect()
         };
         let only_changes = |schema: &Schema<'_>, function: &Name| {
             let changes = schema
@@ -278,6 +270,49 @@ impl Roles {
         });
         self.enablers = enablers.map(|schema| schema.action.name.clone()).collect();
     }
+
+    fn find_unfit(&mut self, world: &World<'_>, schemas: &[Schema<'_>], excluded: &BTreeSet<Name>) {
+        let changes_value = |(from, to): &(&Atom, &Atom)| {
+            from.predicate == to.predicate && from != to && !excluded.contains(&to.predicate)
+        };
+        let mut positions: BTreeSet<&Name> = self.positions.keys().collect();
+        if positions.is_empty() {
+            // No move is pure, so the position is guessed.
+            let changed = schemas.iter().flat_map(Schema::transitions).filter(changes_value);
+            positions
+                .extend(changed.map(|(_, to)| &to.predicate).max_by_key(|name| requiring(schemas, name)));
+        }
+        let unfit = |schema: &Schema<'_>| {
+            let action = schema.action.name.clone();
+            if schema.is_quantified() {
+                return Some(Unfit::QuantifiedEffect { action });
+            }
+            schema.transitions().into_iter().filter(changes_value).find_map(|(from, to)| {
+                let action = action.clone();
+                let side_effect = self.side_effect(&Transition { schema, from, to }, schemas);
+                match (positions.contains(&to.predicate), side_effect) {
+                    (true, _) if !schema.is_plain => Some(Unfit::ConditionalMove { action }),
+                    // Moving a partner along is work that robots do together.
+                    (true, Some(atom)) if !positions.contains(&atom.predicate) => {
+                        Some(Unfit::MoveWithSideEffect { action, predicate: atom.predicate.clone() })
+                    }
+                    (false, None) => Some(Unfit::SecondState { action, predicate: to.predicate.clone() }),
+                    (true, _) | (false, Some(_)) => None,
+                }
+            })
+        };
+        let is_skill = |action: &Name| world.robots.iter().any(|robot| robot.skills.contains(action));
+        let work = schemas.iter().filter(|it| self.is_work(&it.action.name) && is_skill(&it.action.name));
+        self.unfit = work.filter_map(unfit).collect();
+    }
+}
+
+/// How many actions require a fact of this predicate.
+fn requiring(schemas: &[Schema<'_>], predicate: &Name) -> usize {
+    schemas
+        .iter()
+        .filter(|schema| schema.requires.iter().any(|(atom, _)| atom.predicate == *predicate))
+        .count()
 }
 
 impl<'a> Transition<'a> {
@@ -300,7 +335,7 @@ impl<'a> Transition<'a> {
 
     /// The predicates and functions in which it takes room at its target.
     fn taken(&self) -> Vec<&'a Name> {
-        let compared = self.schema.compared();
+        let compared = compared(self.schema.action);
         let counters = self.schema.assigns.iter().map(|(term, _)| *term);
         let counters = counters.filter(|term| {
             !self.schema.is_own(&term.args) && self.names_target(&term.args) && compared.contains(term)

@@ -71,6 +71,11 @@ impl<'a> Schema<'a> {
         }
     }
 
+    /// Whether it changes a whole set of facts.
+    pub fn is_quantified(&self) -> bool {
+        self.action.effect.conjuncts().iter().any(|effect| matches!(effect, Effect::Forall(..)))
+    }
+
     /// The position of the actor among the terms.
     pub fn actor_in(&self, terms: &[Term]) -> Option<usize> {
         let actor = &self.action.params.first()?.name;
@@ -89,15 +94,15 @@ impl<'a> Schema<'a> {
         let left = own(false).filter(|atom| self.requires.contains(&(atom, true)));
         left.flat_map(|from| own(true).map(move |to| (from, to))).collect()
     }
+}
 
-    /// The functions that its precondition compares.
-    pub fn compared(&self) -> Vec<&'a FunctionTerm> {
-        let sides = self.action.precondition.leaves().into_iter().flat_map(|leaf| match leaf {
-            Condition::Compare(_, left, right) => vec![left, right],
-            _ => Vec::new(),
-        });
-        sides.flat_map(|side| side.functions()).collect()
-    }
+/// The functions that an action's precondition compares.
+pub(crate) fn compared(action: &Action) -> Vec<&FunctionTerm> {
+    let sides = action.precondition.leaves().into_iter().flat_map(|leaf| match leaf {
+        Condition::Compare(_, left, right) => vec![left, right],
+        _ => Vec::new(),
+    });
+    sides.flat_map(|side| side.functions()).collect()
 }
 
 /// The condition as an atom and its truth value, if it is a literal.

@@ -6,8 +6,9 @@ use lamma_pddl::ast::{Condition, GroundAtom, Term};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::{GroundAction, Literal, WorldState};
 
+use crate::clock::{Clock, Time};
 use crate::schema::literal;
-use crate::world::{TICKS, Time, World, requirements};
+use crate::world::{World, requirements};
 
 /// From one tick to another, both included, counted from now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,13 +40,13 @@ pub struct Windows {
 
 impl Windows {
     /// Those of a task that is in this state at the time `now`.
-    pub fn new(timing: &Timing, state: &WorldState, now: f64) -> Self {
+    pub fn new(timing: &Timing, state: &WorldState, now: f64, clock: Clock) -> Self {
         let mut changes: BTreeMap<GroundAtom, (bool, Vec<(Time, bool)>)> = BTreeMap::new();
         for literal in timing.literals.iter().filter(|literal| literal.time >= now) {
             let entry = changes
                 .entry(literal.atom.clone())
                 .or_insert((state.facts.contains(&literal.atom), Vec::new()));
-            entry.1.push((((literal.time - now) * TICKS).round().min(1e15) as Time, literal.holds));
+            entry.1.push((clock.ticks(literal.time - now), literal.holds));
         }
         changes.values_mut().for_each(|(_, own)| own.sort_by_key(|change| change.0));
         Windows { changes }

@@ -7,10 +7,8 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::{GroundExpr, Outcome};
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter, Literal, WorldState};
 
-/// A point in time or a duration, in ticks.
-pub type Time = i64;
-/// Ticks in one unit of time. Dependent steps of a temporal plan are one tick apart.
-pub const TICKS: f64 = 1000.0;
+use crate::actions::fluents;
+use crate::clock::{Clock, Time};
 
 /// A robot that can act.
 #[derive(Clone, Debug)]
@@ -110,9 +108,33 @@ pub struct World<'a> {
     pub robots: Vec<Robot>,
     /// The robots whose steps take a multiple of their durations.
     pub paces: BTreeMap<Name, f64>,
+    /// The length of a tick.
+    pub clock: Clock,
 }
 
 impl<'a> World<'a> {
+    /// Lets `read` look at the world that is in this state, static facts included; `None` if the domain is not valid.
+    pub fn at_start<T>(
+        domain: &Domain,
+        timing: &Timing,
+        objects: &[TypedName],
+        state: &WorldState,
+        robots: Vec<Robot>,
+        read: impl FnOnce(&World<'_>) -> T,
+    ) -> Option<T> {
+        let interpreter = &Interpreter::new(domain, objects).ok()?;
+        let mut changing = fluents(&domain.actions);
+        changing.extend(domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
+        changing.extend(timing.literals.iter().map(|literal| literal.atom.predicate.clone()));
+        let mut fixed = state.clone();
+        fixed.facts.retain(|fact| !changing.contains(&fact.predicate));
+        fixed.values.retain(|function, _| !changing.contains(&function.predicate));
+        let statics = Statics { state: &fixed, changing: &changing };
+        let clock = Clock::of(domain, timing, state);
+        let paces = BTreeMap::new();
+        Some(read(&World { domain, timing, objects, interpreter, statics, state, robots, paces, clock }))
+    }
+
     /// The action of this name.
     pub fn action(&self, name: &Name) -> Option<&'a Action> {
         self.domain.actions.iter().find(|action| action.name == *name)
@@ -128,7 +150,7 @@ impl<'a> World<'a> {
         let is_durative = self.action(&action.act.action)?.duration.is_some();
         let units = action.duration.value(&state.values).ok().filter(|units| units.is_finite())?;
         let pace = action.act.args.first().and_then(|actor| self.paces.get(actor)).unwrap_or(&1.0);
-        let ticks = ((units * pace * TICKS).round().min(1e15) as Time).max(1);
+        let ticks = self.clock.ticks(units * pace).max(1);
         Some(match (self.timing.is_empty(), is_durative) {
             (true, _) => ticks,
             (false, true) => ticks + 1,

@@ -16,7 +16,6 @@ use crate::mission::Mission;
 use crate::mission::bans::{Ban, preferences};
 use crate::mission::result::OutcomeKind;
 use crate::plan::allocation::{Cut, NoAllocation};
-use crate::plan::request::Effort;
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
 const RESERVE: Duration = Duration::from_secs(1);
@@ -56,9 +55,8 @@ impl Coordinator {
             cut: if self.config.method.divide { Cut::Parts } else { Cut::Whole },
             ma_pddl,
             expansions: self.config.expansions,
-            // An MA-PDDL task is a benchmark, where the plan counts for more than the wait.
-            improvement: improve
-                .then(|| Effort { limits: self.config.makespan.clone(), is_thorough: ma_pddl }),
+            improvement: improve.then(|| self.config.makespan.clone()),
+            effort: self.options.effort,
             time: left - RESERVE.min(left / 2),
             ..Request::new(self.config.team.clone(), state)
         });
@@ -119,13 +117,14 @@ impl Coordinator {
             self.mission.understanding = Some(required);
             return self.allocate();
         }
-        let Planned { plan, end, allocation, awards, origin, left_out, has_traffic } = match planned {
-            Ok(planned) => *planned,
-            Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
-            Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => {
-                return self.finish(OutcomeKind::GaveUp, Some(why));
-            }
-        };
+        let Planned { plan, end, allocation, awards, origin, left_out, has_traffic, allocator, declined } =
+            match planned {
+                Ok(planned) => *planned,
+                Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
+                Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => {
+                    return self.finish(OutcomeKind::GaveUp, Some(why));
+                }
+            };
         self.mission.allowance.has_traffic |= has_traffic;
         awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
         allocation.notes.iter().for_each(|note| self.remark(note.clone()));
@@ -135,7 +134,12 @@ impl Coordinator {
         left_out.iter().for_each(|part| self.event(EventKind::Note, format!("left out: {}", part.why)));
         self.mission.expected = if whole { 0 } else { self.facts_reached(&end) };
         self.mission.left_out = left_out;
-        self.mission.details.plan.origin = self.mission.details.plan.origin.max(Some(origin));
+        let details = &mut self.mission.details.plan;
+        details.origin = details.origin.max(Some(origin));
+        if details.allocator.is_none() {
+            details.allocator = Some(allocator.to_owned());
+            details.declined = Some(declined);
+        }
         if self.config.method.model_combines
             && whole
             && self.timing.is_empty()

@@ -39,6 +39,28 @@ pub struct PlanDetails {
     /// The value of the problem's metric, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cost: Option<f64>,
+    /// The name of what made the first plan, if a planner did.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allocator: Option<String>,
+    /// With `allocator`: those that were tried before it, and the scheduler if it left some jobs out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub declined: Option<Vec<Declined>>,
+}
+
+/// Why an allocator did not make the plan.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Declined {
+    /// Its name.
+    pub allocator: String,
+    /// In words.
+    pub reason: String,
+}
+
+impl Declined {
+    pub(crate) fn new(allocator: &str, reason: String) -> Self {
+        Declined { allocator: allocator.to_owned(), reason }
+    }
 }
 
 /// Who made a plan, from the least central to the most.

@@ -4,7 +4,7 @@ mod details;
 
 use serde::{Deserialize, Serialize};
 
-pub use details::{Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
+pub use details::{Declined, Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
 
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

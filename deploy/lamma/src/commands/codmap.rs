@@ -82,6 +82,7 @@ fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, 
     let mut spec = spec_from(&args.common, task.source(args.privacy)?);
     // The table compares makespans.
     spec.options.objective = lamma_coordinator::Objective::Makespan;
+    spec.options.effort = args.common.effort.unwrap_or(lamma_coordinator::Effort::Thorough);
     spec.id = task.id.clone();
     // The factored form is carried out; of the unfactored one only the plan is wanted.
     spec.solve_only = !args.factored;

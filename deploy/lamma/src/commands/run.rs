@@ -40,11 +40,16 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         World::Team(task) => task.goal.conjuncts().len(),
         World::Household(_) => 1,
     };
+    // The household and factored tasks are never scheduled, and a team of one has nothing to allocate.
+    let may_be_scheduled = args.scene.is_none() && args.codmap.is_none() && spec.team_size() > 1;
     let mut progress = Progress::new(args.common.format, spec.team_size().into(), goals);
     let launched = in_folder(spec, world, &args.common, &mut progress)?;
     let is_brief =
         args.common.format == Format::Text && progress.is_brief(launched.result.plan.actions.len());
     drop(progress);
+    if let Some(warning) = show::missed_scheduler(&launched.result).filter(|_| may_be_scheduled) {
+        eprintln!("{warning}");
+    }
     if is_brief {
         say(summary(&launched).trim_end());
     } else {

@@ -1,4 +1,4 @@
-//! `lamma show --world`: the robots of a world, what they can achieve, and goals that nobody can.
+//! `lamma show --world`: the robots of a world, what they can achieve, goals that nobody can, and its structure.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,6 +6,7 @@ use std::sync::Arc;
 use lamma_bidding::schema::{conjuncts, effects};
 use lamma_coordinator::Team;
 use lamma_coordinator::auction::reach::Reachability;
+use lamma_coordinator::internal::{Inspection, inspect};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::multi_agent::own_name;
@@ -51,6 +52,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     let state = team.interpreter().and_then(|i| i.initial(&task.init)).map_err(Failure::bad_input)?;
     let examples = vocabulary(world)?.examples(&state.facts);
     let all = Vec::from_iter(0..team.members.len());
+    let inspection = inspect(team.clone(), &world.timing, state.clone(), &task.goal);
     let reach =
         Reachability::new(team.clone(), &world.timing, state, &all, &[]).map_err(Failure::bad_input)?;
     let goals = conjuncts(&task.goal);
@@ -79,15 +81,17 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
         let domain = args.domain.then(|| world.domain_text());
         say(json!({
             "world": name, "agent_types": types, "robots": groups, "goals": texts(goals), "unreachable": nobody,
-            "examples": examples, "domain": domain,
+            "examples": examples, "domain": domain, "structure": inspection.structure,
+            "unrecognised": inspection.unrecognised, "unscheduled": inspection.unscheduled,
         }));
         return Ok(exit::SUCCESS);
     }
-    let (robots, objects) = (all.len(), task.objects.len() + task.domain.constants.len());
+    let robots = count(all.len(), "robot");
+    let objects = count(task.objects.len() + task.domain.constants.len(), "object");
     say(format_args!(
-        "{name}: {robots} robots (type {}), {objects} objects, {} goals",
+        "{name}: {robots} (type {}), {objects}, {}",
         types.join(", "),
-        goals.len()
+        count(goals.len(), "goal")
     ));
     for Group { names, actions, achieves, needs_others_for } in groups {
         let needs = needs_others_for.unwrap_or_default();
@@ -99,8 +103,15 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
         ]);
     }
     table([("nobody can achieve", nobody), ("any robot may do", texts(&task.agentless))]);
+    structure(inspection);
     table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);
     Ok(exit::SUCCESS)
+}
+
+fn structure(Inspection { structure, unrecognised, unscheduled }: Inspection) {
+    let recognised = structure.into_iter().map(|found| (found.kind, vec![found.text]));
+    let unrecognised = unrecognised.into_iter().map(|action| ("not recognised", vec![action.reason]));
+    table(recognised.chain(unrecognised).chain([("not scheduled", Vec::from_iter(unscheduled))]));
 }
 
 /// False if the action demands a fact of its actor that this robot lacks and never gets, such as `(forklift ?r)`.
@@ -125,6 +136,10 @@ fn is_open_to(world: &World, action: &Action, robot: &Name) -> bool {
     })
 }
 
+fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
 fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
     items.into_iter().map(|item| item.to_string()).collect()
 }
@@ -135,7 +150,7 @@ fn cut(mut items: Vec<String>) -> Vec<String> {
     items
 }
 
-fn table<const N: usize>(table: [(&str, Vec<String>); N]) {
+fn table(table: impl IntoIterator<Item = (&'static str, Vec<String>)>) {
     let lines = rows(table.into_iter().filter(|(_, items)| !items.is_empty()));
     if !lines.is_empty() {
         say(format_args!("\n{}", lines.join("\n")));

@@ -27,6 +27,19 @@ pub fn result(result: &FullResult) -> String {
     out
 }
 
+/// One line on why the scheduler did not make the plan, or not all of it.
+pub fn missed_scheduler(result: &FullResult) -> Option<String> {
+    let plan = &result.details.plan;
+    let reason = &plan.declined.iter().flatten().find(|declined| declined.allocator == "scheduler")?.reason;
+    let reason = plain(&reason.split_whitespace().collect::<Vec<_>>().join(" "));
+    Some(match plan.allocator.as_deref()? {
+        "scheduler" => format!("warning: the scheduler did not take every job: {reason}"),
+        other => format!(
+            "warning: the scheduler was not used, since {reason}; the {other} allocator made the plan"
+        ),
+    })
+}
+
 fn outcome(out: &mut String, result: &RunResult) -> std::fmt::Result {
     let word = match result.outcome {
         OutcomeKind::Success => "success",
@@ -83,8 +96,7 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
         for (number, action) in (1..).zip(actions.iter().filter(|a| a.robot == robot)) {
             write!(out, "  {number}:{}({})", action.action, action.args.join(", "))?;
             if !unit_steps {
-                let rounded = |time: f64| (time * 1e3).round() / 1e3;
-                write!(out, " [{}, {}]", rounded(action.start), rounded(action.end()))?;
+                write!(out, " [{}, {}]", thousandths(action.start), thousandths(action.end()))?;
             } else if action.start > free {
                 write!(out, " at {}", action.start + 1.0)?;
             }
@@ -93,6 +105,10 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
         writeln!(out)?;
     }
     Ok(())
+}
+
+fn thousandths(number: f64) -> f64 {
+    (number * 1e3).round() / 1e3
 }
 
 fn bound(result: &RunResult) -> String {
@@ -120,11 +136,11 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
         out,
         "\n{HEAD}plan{HEAD:#}     {} steps, makespan {}{}",
         plan.length,
-        plan.makespan,
+        thousandths(plan.makespan),
         bound(result)
     )?;
     if let Some(cost) = result.details.plan.cost {
-        writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", (cost * 1e3).round() / 1e3)?;
+        writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", thousandths(cost))?;
     }
     let goal = &result.goal;
     writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;

@@ -98,6 +98,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     (options.improve, options.best_effort, options.recovery) =
         (!common.no_improve, common.best_effort, common.recovery);
     options.objective = common.objective;
+    options.effort = common.effort.unwrap_or_default();
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;
     RunSpec {
         options,

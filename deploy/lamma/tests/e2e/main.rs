@@ -24,6 +24,7 @@ mod methods;
 mod models;
 mod modules;
 mod orders;
+mod patterns;
 mod pauses;
 mod pddl;
 mod pddl3;

@@ -7,7 +7,7 @@ use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::WorldState;
 use lamma_protocol::record::Entry;
-use lamma_structure::{Robot, layout};
+use lamma_structure::{Layout, Robot};
 use serde::{Deserialize, Serialize};
 
 use crate::run::world::{World, WorldSource};
@@ -69,7 +69,15 @@ fn of_task(task: &TeamTask, timing: &Timing, positions: &BTreeMap<String, [f64; 
         .iter()
         .filter(|agent| !agent.name.as_str().is_empty())
         .map(|agent| Robot { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
-    let layout = layout(&task.domain, timing, &task.objects, &state, robots.collect());
+    let layout = lamma_structure::World::at_start(
+        &task.domain,
+        timing,
+        &task.objects,
+        &state,
+        robots.collect(),
+        Layout::of,
+    )
+    .unwrap_or_default();
     let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();
     let positions: BTreeMap<Name, [f64; 2]> =
         positions.iter().map(|(name, at)| (Name::new(name), *at)).collect();

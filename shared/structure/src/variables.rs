@@ -6,20 +6,39 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::{effects, fluents};
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Domain, Effect, GroundAtom};
+use lamma_pddl::ast::{Action, Atom, Domain, GroundAtom};
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::GroundExpr;
+
+use crate::actions::{changes, fluents};
 
 /// Candidates that are tried for one predicate and key.
 const MAX_CANDIDATES: usize = 200;
 
 /// For each predicate of a group, the positions of the arguments that name the variable.
-type Invariant = BTreeMap<Name, Vec<usize>>;
+pub type Invariant = BTreeMap<Name, Vec<usize>>;
 
+/// The groups of a domain, also those that no object names, such as the floors of its only lift.
+pub fn invariants(domain: &Domain) -> Vec<Invariant> {
+    let changing = fluents(&domain.actions);
+    let predicates = domain.predicates.iter().filter(|predicate| changing.contains(&predicate.name));
+    let found = predicates.flat_map(|predicate| {
+        let arity = predicate.params.len();
+        let keys = (0..=arity).map(move |value| key_without(value, arity)).chain([Vec::new()]);
+        keys.filter_map(|key| complete(&domain.actions, [(predicate.name.clone(), key)].into()))
+    });
+    Vec::from_iter(found.collect::<BTreeSet<_>>())
+}
+
+/// The positions of a predicate's arguments but the one that is the variable's value.
+fn key_without(value: usize, arity: usize) -> Vec<usize> {
+    (0..arity).filter(|&position| position != value).collect()
+}
+
+/// The variables that objects name.
 #[derive(Debug)]
-pub(super) struct Variables {
+pub struct Variables {
     invariants: BTreeSet<Invariant>,
     changing: BTreeSet<Name>,
     /// Predicates whose facts can become false, and of whose groups nothing is known.
@@ -27,6 +46,7 @@ pub(super) struct Variables {
 }
 
 impl Variables {
+    /// Those of a domain.
     pub fn of(domain: &Domain) -> Self {
         let mut changing = fluents(&domain.actions);
         let (mut invariants, mut unexplained) = (BTreeSet::new(), BTreeSet::new());
@@ -35,7 +55,7 @@ impl Variables {
             let mut explained = false;
             // Each argument in turn is the variable's value; last, none is.
             for value in 0..=arity {
-                let key: Vec<usize> = (0..arity).filter(|&position| position != value).collect();
+                let key = key_without(value, arity);
                 if !key.is_empty()
                     && let Some(invariant) = complete(&domain.actions, [(predicate.name.clone(), key)].into())
                 {
@@ -93,19 +113,6 @@ impl Variables {
             names.insert(format!("{} ({})", objects.join(" "), predicates.join(", ")).to_lowercase());
         }
     }
-}
-
-/// The atoms that an action may add, and those that it may delete.
-pub(super) fn changes(action: &Action) -> (Vec<&Atom>, Vec<&Atom>) {
-    let (mut added, mut deleted) = (Vec::new(), Vec::new());
-    for effect in effects(&action.effect) {
-        match effect {
-            Effect::Add(atom) => added.push(atom),
-            Effect::Delete(atom) => deleted.push(atom),
-            _ => {}
-        }
-    }
-    (added, deleted)
 }
 
 /// Adds predicates to the candidate until no action adds more facts of a group than it deletes.

@@ -1,0 +1,108 @@
+//! How a plan was made: what `show` recognises in `domains/patterns`, and what a run says when the scheduler is missed.
+
+use serde_json::Value;
+
+use crate::tools::{Folder, json, output};
+
+const PATTERNS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/patterns");
+
+/// A copy of a pattern's world, with these replacements in its domain.
+fn world(test: &str, pattern: &str, edits: &[(&str, &str)]) -> Folder {
+    let folder = Folder::new(&format!("patterns-{test}"));
+    let read = |file: &str| std::fs::read_to_string(format!("{PATTERNS}/{pattern}/{file}")).unwrap();
+    let mut domain = read("domain.pddl");
+    for (old, new) in edits {
+        assert!(domain.contains(old), "{old}");
+        domain = domain.replace(old, new);
+    }
+    folder.file("domain.pddl", &domain);
+    folder.file("problem.pddl", &read("problem.pddl"));
+    folder
+}
+
+fn show(folder: &Folder) -> Value {
+    json(&output(folder, &["show", "--world", ".", "--format", "json"])).1
+}
+
+/// The `plan` of a result that the validator accepts, and the warnings on the terminal.
+fn solve(folder: &Folder, more: &[&str]) -> (Value, Vec<String>) {
+    let args = ["solve", "--world", ".", "--bus", "inproc", "--plan-file", "team.plan", "--format", "json"];
+    let solved = output(folder, &[&args, more].concat());
+    let (code, result) = json(&solved);
+    assert_eq!(code, 0, "{result}");
+    assert!(output(folder, &["validate", "domain.pddl", "problem.pddl", "team.plan"]).status.success());
+    let errors = String::from_utf8_lossy(&solved.stderr);
+    let warnings = errors.lines().filter(|line| line.starts_with("warning: the scheduler"));
+    (result["plan"].clone(), warnings.map(String::from).collect())
+}
+
+#[test]
+fn each_pattern_is_shown_and_scheduled() {
+    let patterns = [
+        ("map", "places", 11.0),
+        ("narrow-aisle", "exclusive places", 16.0),
+        ("door", "doors", 14.0),
+        ("lift", "lifts", 32.0),
+        ("charger", "batteries", 26.0),
+        ("loads", "loads", 12.0),
+        ("station", "stations", 30.0),
+        ("hand-over", "hand-overs", 18.0),
+        ("deadline", "time windows", 23.0),
+    ];
+    for (pattern, kind, makespan) in patterns {
+        let folder = world(pattern, pattern, &[]);
+        let shown = show(&folder);
+        assert!(shown["structure"].as_array().unwrap().iter().any(|found| found["kind"] == kind), "{shown}");
+        assert_eq!(shown["unrecognised"], serde_json::json!([]), "{pattern}");
+        let (plan, warnings) = solve(&folder, &[]);
+        assert_eq!((&plan["allocator"], &plan["declined"]), (&"scheduler".into(), &serde_json::json!([])));
+        assert!(plan["makespan"].as_f64().unwrap() < makespan + 0.1, "{pattern}: {plan}");
+        assert_eq!(warnings, [""; 0]);
+    }
+}
+
+#[test]
+fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
+    let closing = (
+        "(over all (open ?d)))\n    :effect (and",
+        "(at start (open ?d)))\n    :effect (and (at end (not (open ?d)))",
+    );
+    let forgetting = (
+        "(at end (tote-at ?t ?p))",
+        "(at end (tote-at ?t ?p)) (forall (?o - tote) (at end (not (seen ?o))))",
+    );
+    let soiling = ("(at end (carries ?r ?t))", "(at end (carries ?r ?t)) (at end (seen ?r))");
+    let cleaning = (
+        "(at end (robot-at ?r ?to))))\n",
+        "(at end (robot-at ?r ?to))))\n(:action wipe :parameters (?r - robot) :effect (not (seen ?r)))",
+    );
+    let declared = ("(:predicates", "(:predicates (seen ?o)");
+    let cases = [
+        ("door", "pass", vec![closing]),
+        ("map", "put-down", vec![declared, forgetting]),
+        ("map", "pick-up", vec![declared, soiling, cleaning]),
+    ];
+    for (pattern, action, edits) in cases {
+        let folder = world(action, pattern, &edits);
+        assert_eq!(show(&folder)["unrecognised"][0]["action"], action);
+        let (plan, warnings) = solve(&folder, &[]);
+        let named = format!("`{action}`");
+        assert_ne!(plan["allocator"], "scheduler");
+        assert_eq!(plan["declined"][0]["allocator"], "scheduler");
+        assert!(plan["declined"][0]["reason"].as_str().unwrap().contains(&named), "{plan}");
+        assert!(matches!(&warnings[..], [line] if line.contains(&named)), "{warnings:?}");
+    }
+}
+
+#[test]
+fn effort_is_an_option_that_the_run_keeps() {
+    let folder = world("effort", "station", &[]);
+    for effort in ["quick", "thorough"] {
+        solve(&folder, &["--effort", effort, "--run-dir", effort]);
+        let settings = std::fs::read_to_string(folder.0.join(effort).join("run.json")).unwrap();
+        assert_eq!(serde_json::from_str::<Value>(&settings).unwrap()["options"]["effort"], effort);
+    }
+    let refused = output(&folder, &["solve", "--world", ".", "--effort", "huge"]);
+    assert_eq!(refused.status.code(), Some(20));
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("thorough"));
+}
