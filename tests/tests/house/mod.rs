@@ -1,7 +1,7 @@
 //! The household's rules once more, written as a plain state machine.
 //!
 //! The simulator interprets the PDDL domain, so a wrong domain would be a wrong world and nobody would notice.
-//! This is the second opinion: the rules of AI2-THOR 5.0 as the project states them (`domains/README.md`), on
+//! This is the second opinion: the rules of AI2-THOR 5.0 as the project states them (`docs/household.md`), on
 //! structs instead of facts, and with nothing kept that can be looked up. Where the domain keeps a fact that
 //! a thing can be reached, this looks at the doors. `tests/agreement.rs` holds the two against each other.
 

@@ -180,7 +180,7 @@ fn a_large_run_prints_a_bar_and_a_summary_unless_asked_for_its_steps() {
     assert!(whole.contains("timeline") && whole.matches(" drive ").count() > 40, "{whole}");
 }
 
-/// Prints the figures of docs/report.md.
+/// Prints the figures of docs/benchmarks.md.
 #[test]
 #[ignore = "a measurement"]
 fn page_size_and_speed() {
