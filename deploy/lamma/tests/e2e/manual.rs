@@ -1,9 +1,14 @@
-//! The manual says what works: every `lamma` command in a block marked `sh` of README.md and docs/ is run, in order, in
-//! a folder of its own for each page. In blocks marked `console`, commands stand behind `$` and are looked up only.
+//! The manual says what works: every `lamma`, `cp` or `diff` command in a block marked `sh` of README.md and docs/ is run,
+//! in order, in a folder of its own for each page. In blocks marked `console`, commands stand behind `$` and are looked up
+//! only.
 //!
 //! A comment `# exit 12` at a command's end names the exit code that is right; 0 otherwise. Blocks marked `sh elsewhere` need
 //! what a test does not have (other people's files, several hosts, a chat model, minutes): of these only the flags are
 //! looked up in the command's help. Of `cargo` and script lines it is looked up that what they name is there.
+//!
+//! A block marked `LANGUAGE file=PATH` is written to that file. One marked `diff` begins with `--- PATH` and is applied to
+//! that file; `@@` separates its changes. The lines of a block marked `text output` must be among those that the last `sh`
+//! block printed, in this order; `...` stands for the rest of a line, or for lines that are left out.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,29 +19,50 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").canonicalize().unwrap()
 }
 
-/// A command of the manual: where it stands, whether it is run, and itself on one line.
+/// A command of the manual: where it stands, and itself on one line.
 struct Line {
     at: String,
-    runs: bool,
     text: String,
 }
 
-fn lines(page: &Path) -> Vec<Line> {
-    let text = fs::read_to_string(page).unwrap();
-    let (mut block, mut whole, mut found) = (None, String::new(), Vec::new());
-    for (number, line) in text.lines().enumerate() {
-        if let Some(kind) = line.trim_start().strip_prefix("```") {
-            block = if block.is_none() { Some(kind.trim()) } else { None };
-            continue;
+/// A fenced block of a page.
+struct Block {
+    page: String,
+    /// The number of the line with the opening fence.
+    line: usize,
+    /// What follows that fence.
+    kind: String,
+    text: String,
+}
+
+fn blocks(page: &Path) -> Vec<Block> {
+    let name = page.strip_prefix(root()).unwrap().display().to_string();
+    let mut found = Vec::new();
+    let mut open: Option<Block> = None;
+    for (index, line) in fs::read_to_string(page).unwrap().lines().enumerate() {
+        match (line.trim_start().strip_prefix("```"), &mut open) {
+            (Some(kind), None) => {
+                let kind = kind.trim().to_owned();
+                open = Some(Block { page: name.clone(), line: index + 1, kind, text: String::new() });
+            }
+            (Some(_), Some(_)) => found.extend(open.take()),
+            (None, Some(block)) => block.text.extend([line, "\n"]),
+            (None, None) => {}
         }
-        let runs = match block {
-            Some("sh") => true,
-            Some("sh elsewhere") => false,
+    }
+    found
+}
+
+fn commands(block: &Block) -> Vec<Line> {
+    let mut whole = String::new();
+    let mut found = Vec::new();
+    for (index, line) in block.text.lines().enumerate() {
+        let line = match (block.kind.as_str(), line.strip_prefix("$ ")) {
+            ("sh" | "sh elsewhere", _) => line,
             // Here commands stand behind a prompt, and what they print beside them.
-            Some("console") if line.starts_with("$ ") => false,
+            ("console", Some(command)) => command,
             _ => continue,
         };
-        let line = line.strip_prefix("$ ").unwrap_or(line);
         whole.push_str(line.trim());
         if whole.ends_with('\\') {
             whole.pop();
@@ -44,19 +70,21 @@ fn lines(page: &Path) -> Vec<Line> {
         }
         let text = std::mem::take(&mut whole);
         if !text.is_empty() && !text.starts_with('#') {
-            let name = page.strip_prefix(root()).unwrap().display().to_string();
-            found.push(Line { at: format!("{name}:{}", number + 1), runs, text });
+            found.push(Line { at: format!("{}:{}", block.page, block.line + index + 1), text });
         }
     }
     found
 }
 
-fn pages() -> Vec<PathBuf> {
-    let docs = fs::read_dir(root().join("docs")).unwrap().map(|entry| entry.unwrap().path());
-    let mut pages: Vec<PathBuf> = docs.filter(|page| page.extension().is_some_and(|e| e == "md")).collect();
-    pages.push(root().join("README.md"));
+fn pages_in(folder: &str) -> Vec<PathBuf> {
+    let files = fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().path());
+    let mut pages: Vec<PathBuf> = files.filter(|page| page.extension().is_some_and(|e| e == "md")).collect();
     pages.sort();
     pages
+}
+
+fn pages() -> Vec<PathBuf> {
+    [vec![root().join("README.md")], pages_in("docs"), pages_in("docs/modelling")].concat()
 }
 
 /// The words of a `lamma` command, however the line calls it.
@@ -89,7 +117,46 @@ fn the_readmes_commands_work_in_order_in_an_empty_folder() {
 
 #[test]
 fn every_command_of_the_manual_works() {
-    run_pages(pages().into_iter().filter(|page| !page.ends_with("README.md")));
+    run_pages(pages_in("docs"));
+}
+
+#[test]
+fn the_modelling_guide_shows_what_its_commands_print() {
+    run_pages(pages_in("docs/modelling"));
+}
+
+#[test]
+fn every_page_is_in_the_book() {
+    let docs = root().join("docs");
+    let summary = fs::read_to_string(docs.join("SUMMARY.md")).unwrap();
+    for page in pages() {
+        let Ok(name) = page.strip_prefix(&docs) else { continue };
+        let link = format!("]({})", name.display());
+        assert!(page.ends_with("SUMMARY.md") || summary.contains(&link), "docs/SUMMARY.md lacks {link}");
+    }
+}
+
+#[test]
+fn the_table_of_world_toml_has_every_key() {
+    let folder = std::env::temp_dir().join(format!("lamma-manual-{}-settings", std::process::id()));
+    fs::create_dir_all(&folder).unwrap();
+    assert!(run(&folder, "lamma new --world site").status.success());
+    let page = fs::read_to_string(root().join("docs/worlds.md")).unwrap();
+    let rows = page.split("## world.toml").nth(1).unwrap().split("\n#").next().unwrap().lines();
+    let listed: String = rows.filter_map(|row| row.split('|').nth(1)).collect();
+    // The refusal of an unknown key lists the known ones.
+    for settings in ["unknown = 1", "[idle]\nunknown = 1"] {
+        fs::write(folder.join("site/world.toml"), settings).unwrap();
+        let refusal = String::from_utf8(run(&folder, "lamma show --world site").stderr).unwrap();
+        let known: Vec<&str> =
+            refusal.split_once("expected").unwrap().1.split('`').skip(1).step_by(2).collect();
+        assert!(!known.is_empty(), "{refusal}");
+        for key in known {
+            let is_listed = listed.contains(&format!("`{key}`")) || listed.contains(&format!("`[{key}"));
+            assert!(is_listed, "docs/worlds.md does not describe `{key}`");
+        }
+    }
+    fs::remove_dir_all(&folder).unwrap();
 }
 
 #[test]
@@ -118,21 +185,20 @@ fn run_pages(pages: impl IntoIterator<Item = PathBuf>) {
         {
             fs::write(folder.join("robot.py"), listing).unwrap();
         }
-        for line in lines(&page).into_iter().filter(|line| line.runs) {
-            let Some(arguments) = arguments(&line.text) else { continue };
-            let (command, right) = match arguments.rsplit_once("# exit ") {
-                Some((command, code)) => (command, code.trim().parse().unwrap()),
-                None => (arguments, 0),
-            };
-            let output = run(&folder, &format!("lamma {command}"));
-            if output.status.code() != Some(right) {
-                let told = String::from_utf8_lossy(&output.stderr).into_owned();
+        let mut printed = String::new();
+        for block in blocks(&page) {
+            if let Some((_, file)) = block.kind.split_once(" file=") {
+                write_file(&folder.join(file), &block.text);
+            } else if block.kind == "diff" {
+                apply_diff(&folder, &block);
+            } else if block.kind == "sh" {
+                printed = run_block(&folder, &block, &mut wrong);
+            } else if block.kind == "text output"
+                && let Some(line) = first_missing_line(&block.text, &printed)
+            {
                 wrong.push(format!(
-                    "{}: {}\n    {:?}: {}",
-                    line.at,
-                    line.text,
-                    output.status.code(),
-                    told.trim()
+                    "{}:{}: `{line}` is not in this output:\n{printed}",
+                    block.page, block.line
                 ));
             }
         }
@@ -141,11 +207,90 @@ fn run_pages(pages: impl IntoIterator<Item = PathBuf>) {
     assert!(wrong.is_empty(), "commands of the manual fail:\n  {}", wrong.join("\n  "));
 }
 
+/// Returns what the commands printed, and adds those with a wrong exit code to `wrong`.
+fn run_block(folder: &Path, block: &Block, wrong: &mut Vec<String>) -> String {
+    let mut printed = String::new();
+    for line in commands(block) {
+        if line.text.starts_with("cp ") || line.text.starts_with("diff ") {
+            let output = run(folder, &line.text);
+            assert!(output.status.success(), "{}: {output:?}", line.at);
+        }
+        let Some(arguments) = arguments(&line.text) else { continue };
+        let (command, right) = match arguments.rsplit_once("# exit ") {
+            Some((command, code)) => (command, code.trim().parse().unwrap()),
+            None => (arguments, 0),
+        };
+        let output = run(folder, &format!("lamma {command}"));
+        let errors = String::from_utf8_lossy(&output.stderr);
+        if output.status.code() != Some(right) {
+            wrong.push(format!(
+                "{}: {}\n    {:?}: {}",
+                line.at,
+                line.text,
+                output.status.code(),
+                errors.trim()
+            ));
+        }
+        printed.push_str(&errors);
+        printed.push_str(&String::from_utf8_lossy(&output.stdout));
+    }
+    printed
+}
+
+fn write_file(file: &Path, text: &str) {
+    let folder = file.parent().unwrap();
+    fs::create_dir_all(folder).unwrap();
+    // The page's folder has links into the source.
+    let is_source = folder.canonicalize().unwrap().starts_with(root().join("domains"));
+    assert!(!is_source, "{}: a page must edit a copy of the world", file.display());
+    fs::write(file, text).unwrap();
+}
+
+fn apply_diff(folder: &Path, block: &Block) {
+    let (header, changes) = block.text.split_once('\n').unwrap();
+    let file = folder.join(header.strip_prefix("--- ").unwrap());
+    let mut text = fs::read_to_string(&file).unwrap();
+    for change in changes.split("@@\n") {
+        let without = |mark: char| -> String {
+            let kept = change.lines().filter(|line| !line.starts_with(mark));
+            kept.flat_map(|line| [line.get(1..).unwrap_or_default(), "\n"]).collect()
+        };
+        let old = without('+');
+        assert_eq!(
+            text.matches(&old).count(),
+            1,
+            "{}:{}: the file must have once:\n{old}",
+            block.page,
+            block.line
+        );
+        text = text.replace(&old, &without('-'));
+    }
+    write_file(&file, &text);
+}
+
+fn first_missing_line<'a>(shown: &'a str, printed: &str) -> Option<&'a str> {
+    let mut rest = printed.lines().map(str::trim);
+    let mut shown = shown.lines().map(str::trim).filter(|line| !line.is_empty() && *line != "...");
+    shown.find(|line| match line.strip_suffix("...") {
+        Some(start) => !rest.any(|other| other.starts_with(start.trim_end())),
+        None => !rest.any(|other| other == *line),
+    })
+}
+
+#[test]
+fn shown_output_must_be_printed_in_order() {
+    let printed = "first\nsecond line\nthird\n";
+    assert_eq!(first_missing_line("first\n...\nthird", printed), None);
+    assert_eq!(first_missing_line("second ...", printed), None);
+    assert_eq!(first_missing_line("second", printed), Some("second"));
+    assert_eq!(first_missing_line("third\nfirst", printed), Some("first"));
+}
+
 #[test]
 fn what_the_manual_names_is_there() {
     let mut helps: BTreeMap<String, String> = BTreeMap::new();
     let mut wrong = Vec::new();
-    for line in pages().iter().flat_map(|page| lines(page)) {
+    for line in pages().iter().flat_map(|page| blocks(page)).flat_map(|block| commands(&block)) {
         let words: Vec<&str> = line.text.split('#').next().unwrap_or_default().split_whitespace().collect();
         let after = |flag: &str| words.iter().position(|w| *w == flag).and_then(|at| words.get(at + 1));
         if let Some(arguments) = arguments(&line.text) {
