@@ -8,7 +8,12 @@ jobs:
       - uses: actions/checkout@v5
       - name: Allow the user namespaces in which tests mount a small /dev/shm
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run
+      - uses: actions/upload-artifact@v6
+        with:
+          name: manual
+          path: target/book
   features-and-licences:
     runs-on: ubuntu-latest
     steps:
