@@ -5,14 +5,13 @@ use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
-use lamma_protocol::internal::Payload;
+use lamma_protocol::internal::{Input, Output, Payload, released_methods};
 use lamma_protocol::message::{
     Ack, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
 use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::{
-    AgentId, Awaits, Epoch, Frame, Input, JobId, Machine, Output, PackageId, Repeat, Revision, StepIndex,
-    Tick,
+    AgentId, Awaits, Epoch, Frame, JobId, Machine, PackageId, Repeat, Revision, StepIndex, Tick,
 };
 
 use crate::execute::Execution;
@@ -299,20 +298,22 @@ impl Machine for Robot {
     type Job = RobotJob;
     type Done = RobotDone;
 
-    fn handle(&mut self, now: Tick, input: Input<'_, RobotDone>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, RobotDone>) {
         if matches!(self.phase, Phase::Left) {
             return;
         }
         self.now = now;
         match input {
-            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
-                Some(Payload::Directive(_, directive)) => self.directive(envelope.revision, directive),
-                Some(Payload::Ack(_, ack)) => self.ack(envelope.revision, &ack),
-                Some(Payload::Stop) => {
+            Input::Message(_, packet) => match packet.payload {
+                Payload::Directive(_, directive) => self.directive(packet.revision, directive),
+                Payload::Ack(_, ack) => self.ack(packet.revision, &ack),
+                Payload::Stop(_) => {
                     self.leave();
                 }
                 // Who is lost is the coordinator's affair.
-                Some(Payload::Liveness(_)) => {}
+                Payload::Liveness(_) => {}
                 _ => self.outputs.push_back(Output::Log("a message that is not for a robot".into())),
             },
             Input::Frame(frame) => self.frame(&frame),
@@ -323,7 +324,7 @@ impl Machine for Robot {
         }
     }
 
-    fn poll_output(&mut self) -> Option<Output<RobotJob>> {
+    fn poll_typed(&mut self) -> Option<Output<RobotJob>> {
         self.outputs.pop_front()
     }
 

@@ -23,14 +23,13 @@ use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::internal::{ObjectChanges, Payload};
+use lamma_protocol::internal::{Input, ObjectChanges, Output, Payload, released_methods};
 use lamma_protocol::message::{Ack, Grant, Refusal};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{
-    AgentId, Epoch, FrameHeader, Input, Machine, Output, Repeat, Revision, SaidToEach, Status, StepIndex,
-    Tick,
+    AgentId, Epoch, FrameHeader, Machine, Repeat, Revision, SaidToEach, Status, StepIndex, Tick,
 };
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -328,7 +327,9 @@ impl Arbiter {
         self.vocabulary_owed = false;
         self.vocabulary_free = self.now.after_us(VOCABULARY_PAUSE_US * self.facts.facts().len() as u64);
         let facts = self.facts.facts().to_vec();
-        self.outputs.push_back(Payload::FactTable { facts, objects: self.objects.clone() }.publish());
+        let table =
+            Payload::FactTable { facts, numbering: self.facts.numbering(), objects: self.objects.clone() };
+        self.outputs.push_back(table.publish());
     }
 
     fn say_frame(&mut self) {
@@ -363,6 +364,7 @@ impl Arbiter {
         status.disturbances = self.steps.disturbances;
         status.refused.clone_from(&self.steps.refused);
         status.generation = self.objects.generation;
+        status.numbering = self.facts.numbering();
         status.time_unit_us = self.time_unit_us;
         status.next_literal = self.next_wall_literal().map(Time::units);
         status.paces.clone_from(&self.paces.changes);
@@ -376,26 +378,26 @@ impl Machine for Arbiter {
     type Job = ();
     type Done = ();
 
-    fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, ()>) {
         self.now = now;
         let version = self.version;
         self.follow_wall_clock();
         match input {
-            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
-                Some(Payload::Control { grant, carry_over, inputs }) => {
-                    self.control(envelope.revision, grant, carry_over, inputs);
+            Input::Message(topic, packet) => match packet.payload {
+                Payload::Control { grant, carry_over, inputs } => {
+                    self.control(packet.revision, grant, carry_over, inputs);
                 }
-                Some(Payload::Request(agent, step)) => {
-                    self.request(agent, envelope.revision, None, Some(step))
+                Payload::Request(agent, step) => self.request(agent, packet.revision, None, Some(step)),
+                Payload::ExecutorReport { agent, report, step } => {
+                    self.request(agent, packet.revision, Some(report), step);
                 }
-                Some(Payload::ExecutorReport { agent, report, step }) => {
-                    self.request(agent, envelope.revision, Some(report), step);
-                }
-                Some(Payload::Stop) => {
+                Payload::Stop(_) => {
                     self.write(self.start.tell_end(&self.state));
                     self.outputs.push_back(Output::Finish);
                 }
-                Some(Payload::Liveness(_)) => {}
+                Payload::Liveness(_) => {}
                 _ => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
             },
             Input::Timeout => {
@@ -418,7 +420,7 @@ impl Machine for Arbiter {
         }
     }
 
-    fn poll_output(&mut self) -> Option<Output<()>> {
+    fn poll_typed(&mut self) -> Option<Output<()>> {
         self.outputs.pop_front()
     }
 

@@ -4,15 +4,24 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::{Change, WorldState};
+use lamma_protocol::codec::MAX_MESSAGE_BYTES;
 
-/// Facts by bit, bits by fact, and the bits of the state. Grows when a fact becomes true for the first time;
-/// a bit keeps its meaning until the objects change. It follows the changes, so that an action costs
-/// what it changes and not what the world holds.
+/// The table keeps facts that no longer hold, up to half the bytes of those that do and within these bounds.
+const MIN_STALE_BYTES: usize = 256 << 10;
+const MAX_STALE_BYTES: usize = MAX_MESSAGE_BYTES / 8;
+
+/// Facts by bit, bits by fact, and the bits of the state. It grows when a fact becomes true for the first time, and a bit
+/// keeps its meaning within a numbering. It follows the changes, so that an action costs what it changes and not what
+/// the world holds.
 #[derive(Debug, Default)]
 pub(crate) struct FactTable {
     bits: BTreeMap<GroundAtom, u32>,
     facts: Vec<String>,
     words: Vec<u64>,
+    numbering: u64,
+    /// The text of all facts, and of those that hold.
+    total_bytes: usize,
+    live_bytes: usize,
 }
 
 impl FactTable {
@@ -24,22 +33,46 @@ impl FactTable {
     }
 
     /// The table in which the facts have this order.
-    pub fn again(facts: Vec<GroundAtom>, state: &WorldState) -> Self {
-        let mut table = FactTable::default();
+    pub fn again(facts: Vec<GroundAtom>, numbering: u64, state: &WorldState) -> Self {
+        let mut table = FactTable { numbering, ..FactTable::default() };
         facts.iter().for_each(|fact| table.set(fact));
         table.words.fill(0);
+        table.live_bytes = 0;
         state.facts.iter().for_each(|fact| table.set(fact));
         table
     }
 
-    /// Follows a change. True if the table has grown.
+    /// Follows a change. True if the table has grown or was numbered afresh.
     pub fn change(&mut self, change: &Change) -> bool {
         let before = self.facts.len();
         for bit in change.deleted.iter().filter_map(|fact| self.bits.get(fact)) {
-            self.words[(bit / 64) as usize] &= !(1 << (bit % 64));
+            if self.holds(*bit) {
+                self.words[(bit / 64) as usize] &= !(1 << (bit % 64));
+                self.live_bytes -= self.facts[*bit as usize].len();
+            }
         }
         change.added.iter().for_each(|fact| self.set(fact));
+        if self.total_bytes - self.live_bytes > (self.live_bytes / 2).clamp(MIN_STALE_BYTES, MAX_STALE_BYTES)
+        {
+            self.compact();
+            return true;
+        }
         self.facts.len() > before
+    }
+
+    /// Drops the facts that do not hold.
+    fn compact(&mut self) {
+        let mut table = FactTable { numbering: self.numbering + 1, ..FactTable::default() };
+        for (fact, bit) in &self.bits {
+            if self.holds(*bit) {
+                table.set(fact);
+            }
+        }
+        *self = table;
+    }
+
+    fn holds(&self, bit: u32) -> bool {
+        self.words[(bit / 64) as usize] >> (bit % 64) & 1 == 1
     }
 
     fn set(&mut self, fact: &GroundAtom) {
@@ -48,13 +81,28 @@ impl FactTable {
             None => {
                 // 2^32 facts do not fit into memory.
                 let bit = self.facts.len() as u32;
+                let text = fact.to_string();
                 self.bits.insert(fact.clone(), bit);
-                self.facts.push(fact.to_string());
+                self.total_bytes += text.len();
+                self.facts.push(text);
                 self.words.resize(self.facts.len().div_ceil(64), 0);
                 bit
             }
         };
-        self.words[(bit / 64) as usize] |= 1 << (bit % 64);
+        if !self.holds(bit) {
+            self.words[(bit / 64) as usize] |= 1 << (bit % 64);
+            self.live_bytes += self.facts[bit as usize].len();
+        }
+    }
+
+    /// How often the table was compacted.
+    pub fn numbering(&self) -> u64 {
+        self.numbering
+    }
+
+    /// The size of the facts that hold, as text.
+    pub fn live_bytes(&self) -> usize {
+        self.live_bytes
     }
 
     pub fn facts(&self) -> &[String] {
@@ -89,5 +137,26 @@ mod tests {
         assert_eq!(table.facts()[..70], before);
         assert!(!table.change(&Change { added: vec![fact(7)], deleted: vec![], values: vec![] }), "known");
         assert!(holds(&table, 7));
+    }
+
+    #[test]
+    fn the_table_follows_the_facts_that_hold_also_after_a_restart() {
+        let long = |n: usize| GroundAtom::new("at", [format!("x{n:0>1000}")]);
+        let step = |n: usize| Change { added: vec![long(n + 1)], deleted: vec![long(n)], values: vec![] };
+        let state = |n: usize| WorldState { facts: [fact(1), long(n)].into(), ..WorldState::default() };
+        let mut table = FactTable::of(&state(0));
+        for n in 0..1000 {
+            table.change(&step(n));
+            assert!(table.facts().iter().map(String::len).sum::<usize>() < MIN_STALE_BYTES + 2000);
+            assert_eq!(table.words().iter().map(|word| word.count_ones()).sum::<u32>(), 2);
+        }
+        assert_eq!(table.numbering(), 3);
+        let stored = table.facts().iter().map(|text| lamma_pddl::parse_ground_atom(text).unwrap());
+        let mut restarted = FactTable::again(stored.collect(), table.numbering(), &state(1000));
+        for n in 1000..1300 {
+            assert_eq!(restarted.change(&step(n)), table.change(&step(n)));
+        }
+        assert_eq!(restarted.numbering(), table.numbering());
+        assert_eq!((restarted.facts(), restarted.words()), (table.facts(), table.words()));
     }
 }

@@ -1,7 +1,8 @@
 //! A coordinator that is driven directly.
 
 use lamma_planner::MakespanLimits;
-use lamma_protocol::{Input, Machine, Output, Tick};
+use lamma_protocol::internal::{Input, Output, released_methods};
+use lamma_protocol::{Machine, Tick};
 
 use super::job::{CombineInput, CoordinatorDone, CoordinatorJob};
 use super::shorten::{Combined, Shorten};
@@ -15,13 +16,15 @@ impl Machine for Coordinator {
     type Job = CoordinatorJob;
     type Done = CoordinatorDone;
 
-    fn handle(&mut self, now: Tick, input: Input<'_, CoordinatorDone>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, CoordinatorDone>) {
         let input = match input {
             Input::Done(job, done) => match reply(done) {
                 Some(reply) => Input::Done(job, WorkDone(Done::Replied(reply))),
                 None => return,
             },
-            Input::Message(topic, envelope) => Input::Message(topic, envelope),
+            Input::Message(topic, packet) => Input::Message(topic, packet),
             Input::Frame(frame) => Input::Frame(frame),
             Input::PeerHint(agent) => Input::PeerHint(agent),
             Input::Timeout => Input::Timeout,
@@ -29,7 +32,7 @@ impl Machine for Coordinator {
         self.input(now, input);
     }
 
-    fn poll_output(&mut self) -> Option<Output<CoordinatorJob>> {
+    fn poll_typed(&mut self) -> Option<Output<CoordinatorJob>> {
         loop {
             let output = map_job(self.next_output()?, |id, Work(task)| match task {
                 Task::Resume(auction, bids) => {

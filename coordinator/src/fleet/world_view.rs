@@ -19,21 +19,23 @@ pub(crate) struct WorldView {
     facts: Vec<Option<GroundAtom>>,
     /// `None` before the first fact table.
     objects: Option<ObjectChanges>,
+    numbering: u64,
     words: Vec<u64>,
     status: Status,
 }
 
 impl WorldView {
     /// Takes a fact table, of which only the new part is read. True if the objects have changed.
-    pub fn learn(&mut self, facts: &[String], objects: ObjectChanges) -> bool {
+    pub fn learn(&mut self, facts: &[String], numbering: u64, objects: ObjectChanges) -> bool {
         let known = self.generation().unwrap_or(0);
-        if objects.generation < known {
+        if (objects.generation, numbering) < (known, self.numbering) {
             return false;
         }
         let changed = objects.generation > known;
-        if changed {
+        if changed || numbering > self.numbering {
             self.facts.clear();
         }
+        self.numbering = numbering;
         self.objects = Some(objects);
         for text in facts.iter().skip(self.facts.len()) {
             self.facts.push(parse_ground_atom(text).ok());
@@ -54,6 +56,7 @@ impl WorldView {
     /// Whether the fact table covers the newest frame.
     pub fn is_readable(&self) -> bool {
         self.generation().unwrap_or(0) == self.status.generation
+            && self.numbering == self.status.numbering
             && self.frame().is_some_and(|frame| frame.facts() as usize <= self.facts.len())
     }
 

@@ -1,6 +1,7 @@
 //! The coordinator as a state machine.
 
-use lamma_protocol::{Input, JobId, Machine, Output, Tick};
+use lamma_protocol::internal::{Input, Output, released_methods};
+use lamma_protocol::{JobId, Machine, Tick};
 
 use crate::machine::Coordinator;
 use crate::machine::work::{Work, WorkDone};
@@ -12,11 +13,13 @@ impl Machine for Responsive {
     type Job = Work;
     type Done = WorkDone;
 
-    fn handle(&mut self, now: Tick, input: Input<'_, WorkDone>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, WorkDone>) {
         self.0.input(now, input);
     }
 
-    fn poll_output(&mut self) -> Option<Output<Work>> {
+    fn poll_typed(&mut self) -> Option<Output<Work>> {
         self.0.next_output()
     }
 

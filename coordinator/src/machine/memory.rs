@@ -6,8 +6,9 @@
 
 use std::collections::BTreeMap;
 
+use lamma_protocol::internal::Output;
 use lamma_protocol::message::{Order, Share};
-use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
+use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use crate::fleet::roster::Losses;

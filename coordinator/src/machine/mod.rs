@@ -30,10 +30,10 @@ use lamma_pddl::ast::Metric;
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::internal::Payload;
+use lamma_protocol::internal::{Input, Output, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::{EventKind, Report};
-use lamma_protocol::{AgentId, Input, JobId, Output, Revision, Tick};
+use lamma_protocol::{AgentId, JobId, Revision, Tick};
 
 use crate::fleet::Fleet;
 use crate::fleet::patience::Patience;
@@ -218,18 +218,18 @@ impl Coordinator {
     }
 
     fn message(&mut self, revision: Revision, payload: Payload) {
-        if matches!(payload, Payload::Stop | Payload::Liveness(_)) {
+        if matches!(payload, Payload::Stop(_) | Payload::Liveness(_)) {
             if self.fleet.commanded.is_some_and(|seen| revision <= seen) {
                 return;
             }
             self.fleet.commanded = Some(revision);
         }
         match payload {
-            Payload::Stop => self.stop(),
+            Payload::Stop(_) => self.stop(),
             Payload::Liveness(liveness) => self.liveness(liveness),
             Payload::Report(agent, report) => self.report(agent, revision, report),
-            Payload::FactTable { facts, objects } => {
-                if self.fleet.view.learn(&facts, objects) {
+            Payload::FactTable { facts, numbering, objects } => {
+                if self.fleet.view.learn(&facts, numbering, objects) {
                     self.follow_objects();
                 }
             }
@@ -306,10 +306,7 @@ impl Coordinator {
             self.fleet.active_at = now;
         }
         match input {
-            Input::Message(topic, envelope) => match Payload::decode(topic, envelope.message) {
-                Some(payload) => self.message(envelope.revision, payload),
-                None => self.outbox.outputs.push_back(Output::Log(format!("unexpected message on {topic}"))),
-            },
+            Input::Message(_, packet) => self.message(packet.revision, packet.payload),
             Input::Frame(frame) => {
                 if self.fleet.view.see(&frame) {
                     self.fleet.seen_at = now;

@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 
 use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{OperatorInput, Payload};
+use lamma_protocol::internal::{OperatorInput, Output, Payload};
 use lamma_protocol::message::{Directive, Event, EventKind, Grant, Order, Outcome, Refusal};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{AgentId, Epoch, JobId, Output, SaidToEach, Tick};
+use lamma_protocol::{AgentId, Epoch, JobId, SaidToEach, Tick};
 
 use crate::language::question::Question;
 use crate::machine::Coordinator;

@@ -6,7 +6,8 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_protocol::{AgentId, JobId, Output};
+use lamma_protocol::internal::Output;
+use lamma_protocol::{AgentId, JobId};
 
 use super::Standing;
 use super::api::{Request, State, Submission, Ticket};

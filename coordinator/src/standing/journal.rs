@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::{AgentId, Epoch, Output};
+use lamma_protocol::internal::Output;
+use lamma_protocol::{AgentId, Epoch};
 use serde::{Deserialize, Serialize};
 
 use super::Standing;

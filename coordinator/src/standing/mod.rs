@@ -26,8 +26,9 @@ mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use lamma_protocol::internal::{Input, Output, released_methods};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{AgentId, Input, Machine, Output, Tick};
+use lamma_protocol::{AgentId, Machine, Tick};
 use lamma_structure::DomainStructure;
 
 use crate::machine::service::Service;
@@ -180,10 +181,12 @@ impl Machine for Standing {
     type Job = StandingJob;
     type Done = StandingDone;
 
-    fn handle(&mut self, now: Tick, input: Input<'_, StandingDone>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, StandingDone>) {
         self.core.set_now(now);
         match input {
-            Input::Message(topic, envelope) => self.core.input(Input::Message(topic, envelope)),
+            Input::Message(topic, packet) => self.core.input(Input::Message(topic, packet)),
             Input::Frame(frame) => self.core.input(Input::Frame(frame)),
             Input::PeerHint(agent) => self.core.input(Input::PeerHint(agent)),
             Input::Timeout => {
@@ -212,7 +215,7 @@ impl Machine for Standing {
         }
     }
 
-    fn poll_output(&mut self) -> Option<Output<StandingJob>> {
+    fn poll_typed(&mut self) -> Option<Output<StandingJob>> {
         self.outputs
             .pop_front()
             .or_else(|| map_job(self.core.next_output()?, |_, work| Some(StandingJob::Core(work))))

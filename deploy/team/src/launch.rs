@@ -4,12 +4,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lamma_bus::Bus;
 use lamma_bus::driver::birth_by_clock;
-use lamma_bus::{Bus, Received};
+use lamma_bus::internal::Arrival;
 use lamma_coordinator::result::{FullResult, OutcomeKind, RunResult};
+use lamma_protocol::internal::{Packet, Payload};
 use lamma_protocol::liveness::Liveness;
-use lamma_protocol::message::{Command, Outcome};
-use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
+use lamma_protocol::message::Outcome;
+use lamma_protocol::{Node, Revision, Topic};
 
 use crate::Transport;
 use crate::error::Failure;
@@ -112,7 +114,7 @@ pub fn limit(spec: &RunSpec) -> Duration {
 struct Conversation {
     started: Instant,
     limit: Duration,
-    command: Command,
+    stopping: bool,
     liveness: Liveness,
     revision: Revision,
     outcome: Option<(Revision, Outcome)>,
@@ -125,7 +127,7 @@ impl Conversation {
         Conversation {
             started: Instant::now(),
             limit,
-            command: Command::default(),
+            stopping: false,
             liveness: Liveness::default(),
             // Where the coordinator is started by hand, its launcher's part is started again with it.
             revision: birth_by_clock(),
@@ -145,12 +147,12 @@ impl Conversation {
             let received = self.receive(host.bus());
             self.tell(watcher);
             if let Some(result) = self.result(chronicle.folder())? {
-                self.command.stop = true;
+                self.stopping = true;
                 self.say(host.bus())?;
                 return Ok(result);
             }
             // Who was told to stop may end.
-            let deaths = if self.command.stop { Vec::new() } else { host.deaths() };
+            let deaths = if self.stopping { Vec::new() } else { host.deaths() };
             if let Some(failure) = host.failure() {
                 return Err(failure);
             }
@@ -170,7 +172,7 @@ impl Conversation {
             }
             if host.interrupted() && self.interrupted.is_none() {
                 self.interrupted = Some(Instant::now());
-                self.command.stop = true;
+                self.stopping = true;
                 self.say(host.bus())?;
             }
             // The coordinator says how far the run had come, if it still can.
@@ -202,21 +204,22 @@ impl Conversation {
     }
 
     fn say(&mut self, bus: &mut dyn Bus) -> Result<(), Failure> {
-        self.command.lost = self.liveness.lost();
+        let liveness = self.liveness.clone();
+        let payload = if self.stopping { Payload::Stop(liveness) } else { Payload::Liveness(liveness) };
         self.revision = self.revision.next();
-        let envelope = Envelope { revision: self.revision, message: Message::Command(self.command.clone()) };
-        bus.publish(Topic::Command, &envelope).map_err(Failure::fault)
+        bus.publish_typed(Topic::Command, &Packet { revision: self.revision, payload })
+            .map_err(Failure::fault)
     }
 
     /// Takes what has come; false if nothing has.
     fn receive(&mut self, bus: &mut dyn Bus) -> bool {
         let newest = &mut self.outcome;
-        bus.receive(&mut |received| {
-            if let Received::Message(Topic::Outcome, envelope) = received
-                && let Message::Outcome(outcome) = envelope.message
-                && newest.as_ref().is_none_or(|(seen, _)| envelope.revision > *seen)
+        bus.receive_typed(&mut |received| {
+            if let Arrival::Message(_, packet) = received
+                && let Payload::Outcome(outcome) = packet.payload
+                && newest.as_ref().is_none_or(|(seen, _)| packet.revision > *seen)
             {
-                *newest = Some((envelope.revision, outcome));
+                *newest = Some((packet.revision, outcome));
             }
         }) > 0
     }

@@ -1,8 +1,10 @@
 //! The receiving half that all transports share: what is decoded, what is refused, and the counts.
 
+use lamma_protocol::internal::{Packet, decode};
 use lamma_protocol::{Envelope, Frame, Topic, codec};
 
 use crate::Received;
+use crate::typed::Arrival;
 
 /// What an endpoint has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -42,10 +44,42 @@ impl Inbox {
 
     /// Hands on the frame in `words`, or drops it. Returns whether it was handed on.
     pub fn frame(&mut self, words: &[u64], sink: &mut dyn FnMut(Received<'_>)) -> bool {
+        self.take_frame(words, &mut |arrival| {
+            if let Arrival::Frame(frame) = arrival {
+                sink(Received::Frame(frame));
+            }
+        })
+    }
+
+    /// [`Inbox::message`] with a typed message.
+    pub(crate) fn take_bytes(
+        &mut self,
+        topic: Topic,
+        bytes: &[u8],
+        sink: &mut dyn FnMut(Arrival<'_>),
+    ) -> bool {
+        match decode(topic, bytes) {
+            Ok(packet) => self.take_packet(topic, packet, sink),
+            Err(error) => self.refuse(topic, &error),
+        }
+    }
+
+    pub(crate) fn take_packet(
+        &mut self,
+        topic: Topic,
+        packet: Packet,
+        sink: &mut dyn FnMut(Arrival<'_>),
+    ) -> bool {
+        self.stats.received += 1;
+        sink(Arrival::Message(topic, packet));
+        true
+    }
+
+    pub(crate) fn take_frame(&mut self, words: &[u64], sink: &mut dyn FnMut(Arrival<'_>)) -> bool {
         match Frame::new(words) {
             Ok(frame) => {
                 self.stats.received += 1;
-                sink(Received::Frame(frame));
+                sink(Arrival::Frame(frame));
                 true
             }
             Err(error) => self.refuse(Topic::Frame, &error),

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use lamma_protocol::{Node, Topic};
 
+use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
 /// The bus of one run: open an endpoint on it for every node.
@@ -116,13 +117,17 @@ impl Bus for Inproc {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        receive_released(self, sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         let mut count = 0;
         for (topic, seen) in &mut self.reads {
             let Some(level) = self.hub.newer(*topic, *seen) else { continue };
             *seen = level.number;
             let handed_on = match level.content {
-                Content::Bytes(bytes) => self.inbox.message(*topic, &bytes, sink),
-                Content::Words(words) => self.inbox.frame(&words, sink),
+                Content::Bytes(bytes) => self.inbox.take_bytes(*topic, &bytes, sink),
+                Content::Words(words) => self.inbox.take_frame(&words, sink),
             };
             count += usize::from(handed_on);
         }

@@ -44,16 +44,25 @@ pub mod inproc;
 pub mod journal;
 pub mod process;
 pub mod trace;
+mod typed;
 #[cfg(feature = "zenoh")]
 pub mod zenoh;
 
 use std::task::Waker;
 use std::time::Duration;
 
+use lamma_protocol::internal::Packet;
 use lamma_protocol::{AgentId, Awaits, Envelope, Frame, Node, Topic, codec};
 
 pub use error::{PublishError, WaitError};
 pub use inbox::{Inbox, Stats};
+use typed::Arrival;
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::typed::{Arrival, receive_released};
+}
 
 /// The endpoint of one node of a run.
 ///
@@ -106,6 +115,32 @@ pub trait Bus {
         let bytes = codec::encode(envelope).map_err(|source| PublishError::Encode { topic, source })?;
         self.publish_bytes(topic, &bytes)
     }
+
+    /// [`Bus::publish`] with a typed message.
+    #[doc(hidden)]
+    fn publish_typed(&mut self, topic: Topic, packet: &Packet) -> Result<(), PublishError> {
+        let encoded = lamma_protocol::internal::encode(packet);
+        let bytes = encoded.map_err(|source| PublishError::Encode { topic, source })?;
+        if packet.payload.is_shown_by_a_frame() {
+            self.publish_quietly(topic, &bytes)
+        } else {
+            self.publish_bytes(topic, &bytes)
+        }
+    }
+
+    /// [`Bus::receive`] with typed messages. Drivers call this one.
+    #[doc(hidden)]
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
+        self.receive(&mut |received| {
+            sink(match received {
+                Received::Message(topic, envelope) => {
+                    Arrival::Message(topic, Packet::from_envelope(topic, envelope))
+                }
+                Received::Frame(frame) => Arrival::Frame(frame),
+                Received::PeerHint(agent) => Arrival::PeerHint(agent),
+            })
+        })
+    }
 }
 
 impl<B: Bus + ?Sized> Bus for Box<B> {
@@ -131,6 +166,10 @@ impl<B: Bus + ?Sized> Bus for Box<B> {
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
         (**self).receive(sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
+        (**self).receive_typed(sink)
     }
 
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {

@@ -1,18 +1,21 @@
 //! Messages as bytes. The only file that names the encoding library.
 //!
-//! Layout: magic `LAMM`, wire version (u16, little endian), CRC-32 of the rest (u32), then the envelope.
+//! Layout: magic `LAMM`, wire version (u16, little endian), CRC-32 of the rest (u32), then the packet.
 //! Decoding is strict: other magic, version, checksum, trailing bytes or a length beyond the limit are
 //! errors, never panics.
 
 use thiserror::Error;
 
+use crate::frame::Frame;
 use crate::message::Envelope;
+use crate::payload::{Packet, Payload};
+use crate::status::Status;
 
 const MAGIC: [u8; 4] = *b"LAMM";
 const HEAD: usize = 10;
 
 /// The version of the wire format. Both ends must agree.
-pub const WIRE_VERSION: u16 = 3;
+pub const WIRE_VERSION: u16 = 4;
 
 /// The largest message, in bytes; larger ones are refused on both sides.
 pub const MAX_MESSAGE_BYTES: usize = 8 << 20;
@@ -52,8 +55,34 @@ fn config() -> impl bincode::config::Config {
 
 /// An envelope as bytes.
 pub fn encode(envelope: &Envelope) -> Result<Vec<u8>, CodecError> {
-    let body = bincode::serde::encode_to_vec(envelope, config())
-        .map_err(|e| CodecError::Malformed(e.to_string()))?;
+    write(&Packet { revision: envelope.revision, payload: Payload::Released(envelope.message.clone()) })
+}
+
+/// The codec of typed messages.
+pub(crate) mod packets {
+    use super::{CodecError, Packet, Payload};
+    use crate::topic::Topic;
+
+    /// A packet as bytes.
+    pub fn encode(packet: &Packet) -> Result<Vec<u8>, CodecError> {
+        super::write(packet)
+    }
+
+    /// The packet that has arrived on `topic`. Access rules apply to topics, so it must belong there.
+    pub fn decode(topic: Topic, bytes: &[u8]) -> Result<Packet, CodecError> {
+        let Packet { revision, payload } = super::read(bytes)?;
+        let payload = match payload {
+            Payload::Released(message) => Payload::from_message(topic, message),
+            typed if typed.topic() == topic => typed,
+            other => return Err(CodecError::Malformed(format!("it belongs on {}", other.topic()))),
+        };
+        Ok(Packet { revision, payload })
+    }
+}
+
+fn write(packet: &Packet) -> Result<Vec<u8>, CodecError> {
+    let body =
+        bincode::serde::encode_to_vec(packet, config()).map_err(|e| CodecError::Malformed(e.to_string()))?;
     if body.len() + HEAD > MAX_MESSAGE_BYTES {
         return Err(CodecError::TooLarge(body.len() + HEAD));
     }
@@ -65,21 +94,40 @@ pub fn encode(envelope: &Envelope) -> Result<Vec<u8>, CodecError> {
     Ok(bytes)
 }
 
+impl Status {
+    /// Appends the status to the words of a frame.
+    pub fn append_to(&self, frame: &mut Vec<u64>) {
+        frame.extend(to_words(self));
+    }
+}
+
+impl Frame<'_> {
+    /// Decodes the status. A frame without one has whole-numbered time and nothing else.
+    pub fn status(&self) -> Status {
+        let whole = self.makespan() as f64;
+        from_words(self.trailer()).unwrap_or(Status { time: whole, makespan: whole, ..Status::default() })
+    }
+}
+
 /// A value as the words of a frame, padded with zeros.
-pub(crate) fn to_words(value: &impl serde::Serialize) -> Vec<u64> {
+fn to_words(value: &impl serde::Serialize) -> Vec<u64> {
     // Names and numbers do encode.
     let bytes = bincode::serde::encode_to_vec(value, config()).unwrap_or_default();
     bytes.chunks(8).map(|chunk| chunk.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte))).collect()
 }
 
 /// The inverse of [`to_words`].
-pub(crate) fn from_words<T: serde::de::DeserializeOwned>(words: &[u64]) -> Option<T> {
+fn from_words<T: serde::de::DeserializeOwned>(words: &[u64]) -> Option<T> {
     let bytes: Vec<u8> = words.iter().flat_map(|word| word.to_le_bytes()).collect();
     bincode::serde::decode_from_slice(&bytes, config()).ok().map(|(value, _)| value)
 }
 
 /// The envelope in `bytes`.
 pub fn decode(bytes: &[u8]) -> Result<Envelope, CodecError> {
+    read(bytes)?.into_envelope().ok_or_else(|| CodecError::Malformed("no envelope holds this kind".into()))
+}
+
+fn read(bytes: &[u8]) -> Result<Packet, CodecError> {
     if bytes.len() > MAX_MESSAGE_BYTES {
         return Err(CodecError::TooLarge(bytes.len()));
     }
@@ -95,12 +143,12 @@ pub fn decode(bytes: &[u8]) -> Result<Envelope, CodecError> {
     if crc32fast::hash(body) != sum {
         return Err(CodecError::Corrupt);
     }
-    let (envelope, used) = bincode::serde::decode_from_slice(body, config())
+    let (packet, used) = bincode::serde::decode_from_slice(body, config())
         .map_err(|e| CodecError::Malformed(e.to_string()))?;
     if used != body.len() {
         return Err(CodecError::Malformed(format!("{} bytes left over", body.len() - used)));
     }
-    Ok(envelope)
+    Ok(packet)
 }
 
 #[cfg(test)]
@@ -155,8 +203,8 @@ mod tests {
 
     #[test]
     fn a_hostile_length_is_an_error_not_an_allocation() {
-        // The envelope's revision, the variant of `Vocabulary`, and a list that claims 2^63 entries.
-        let mut body = vec![0, 0, 7, 253];
+        // The revision, the variants `Released` and `Vocabulary`, and a list that claims 2^63 entries.
+        let mut body = vec![0, 0, 0, 7, 253];
         body.extend((1u64 << 63).to_le_bytes());
         let mut bytes = Vec::from(MAGIC);
         bytes.extend(WIRE_VERSION.to_le_bytes());

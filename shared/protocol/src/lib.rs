@@ -15,10 +15,12 @@
 //! # Ok::<(), codec::CodecError>(())
 //! ```
 
+mod annotation;
 pub mod attempt;
+mod cause;
 pub mod codec;
+mod compat;
 pub mod control;
-mod convert;
 pub mod frame;
 pub mod id;
 pub mod journal;
@@ -33,7 +35,9 @@ mod retime;
 pub mod status;
 pub mod timing;
 pub mod topic;
+mod typed;
 mod waits;
+mod wire;
 
 pub use frame::{Frame, FrameHeader};
 pub use id::{AgentId, Epoch, JobId, Node, PackageId, Revision, StepIndex, Tick};
@@ -46,8 +50,12 @@ pub use topic::Topic;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::cause::Cause;
+    pub use crate::codec::packets::{decode, encode};
     pub use crate::pace::Pace;
-    pub use crate::payload::{AddedRobot, Cause, Object, ObjectChanges, OperatorInput, Payload};
+    pub use crate::payload::{AddedRobot, Object, ObjectChanges, OperatorInput, Packet, Payload};
+    pub use crate::released_methods;
     pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};
+    pub use crate::typed::{Input, Output};
     pub use crate::waits::{Awaited, Waits};
 }

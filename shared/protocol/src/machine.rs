@@ -9,6 +9,7 @@ use crate::id::{AgentId, JobId, Tick};
 use crate::message::{Envelope, Gate, Message};
 use crate::record::Entry;
 use crate::topic::Topic;
+use crate::typed;
 
 /// What a driver feeds to a machine.
 #[derive(Debug)]
@@ -79,5 +80,19 @@ pub trait Machine {
     /// facts, where one process hosts many machines).
     fn awaits(&self) -> Awaits {
         Awaits::AnyFrame
+    }
+
+    /// [`Machine::handle`] with typed messages. Drivers call this one.
+    #[doc(hidden)]
+    fn handle_typed(&mut self, now: Tick, input: typed::Input<'_, Self::Done>) {
+        if let Some(input) = input.into_released() {
+            self.handle(now, input);
+        }
+    }
+
+    /// [`Machine::poll_output`] with typed messages. Drivers call this one.
+    #[doc(hidden)]
+    fn poll_typed(&mut self) -> Option<typed::Output<Self::Job>> {
+        self.poll_output().map(typed::Output::from)
     }
 }

@@ -1,21 +1,37 @@
-//! The typed messages of the state machines. The module `convert` turns them into envelopes and back.
+//! The messages of the state machines, as they are on the wire.
+//!
+//! The encoding is positional, so these types cannot use serde's `skip_serializing_if`, `flatten` or `tag`.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
 use crate::attempt::ExecutorReport;
-use crate::id::AgentId;
+use crate::id::{AgentId, Revision};
 use crate::liveness::Liveness;
-use crate::message::{Ack, Directive, Grant, Outcome, Report, Request};
+use crate::message::{Ack, Directive, Grant, Message, Outcome, Report, Request, Verdict};
 use crate::timing::Time;
+use crate::topic::Topic;
+use crate::wire;
+
+/// A message with its place in the sender's sequence.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Packet {
+    /// Orders it among the messages of its publisher.
+    pub revision: Revision,
+    /// The message.
+    pub payload: Payload,
+}
 
 /// A message, with the robot that it is from or for.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Payload {
+    /// From a program that uses [`Message`]. Its receiver, which knows the topic, turns it into another variant if it has
+    /// a meaning there.
+    Released(Message),
     /// From the supervisor: the run is to end.
-    Stop,
+    Stop(Liveness),
     /// From the supervisor: which robots' processes do not run.
     Liveness(Liveness),
     /// From the coordinator to the supervisor.
@@ -30,11 +46,11 @@ pub enum Payload {
         inputs: Vec<(u64, OperatorInput)>,
     },
     /// From the coordinator to a robot.
-    Directive(AgentId, Directive),
+    Directive(AgentId, #[serde(with = "wire")] Directive),
     /// From a robot to the coordinator.
-    Report(AgentId, Report),
+    Report(AgentId, #[serde(with = "wire")] Report),
     /// From a simulated robot to the arbiter.
-    Request(AgentId, Request),
+    Request(AgentId, #[serde(with = "wire")] Request),
     /// From a robot with an executor to the arbiter.
     ExecutorReport {
         /// The robot.
@@ -42,17 +58,42 @@ pub enum Payload {
         /// What it knows of its executor.
         report: ExecutorReport,
         /// The step that it wants to begin.
+        #[serde(with = "wire")]
         step: Option<Request>,
     },
     /// From the arbiter to a robot.
-    Ack(AgentId, Ack),
+    Ack(AgentId, #[serde(with = "wire")] Ack),
     /// From the arbiter to the coordinator.
     FactTable {
-        /// Bit `i` of a frame is `facts[i]`. Within a generation the list only grows.
+        /// Bit `i` of a frame is `facts[i]`. Within a numbering the list only grows.
         facts: Vec<String>,
+        /// Rises when facts that no longer hold are dropped. Each generation of objects counts from 0.
+        numbering: u64,
         /// The objects that the facts are about.
         objects: ObjectChanges,
     },
+}
+
+impl Payload {
+    /// The topic that carries it. [`Payload::Released`] names none, and gives the topic that carries no message.
+    pub fn topic(&self) -> Topic {
+        match self {
+            Payload::Released(_) => Topic::Frame,
+            Payload::Stop(_) | Payload::Liveness(_) => Topic::Command,
+            Payload::Outcome(_) => Topic::Outcome,
+            Payload::Control { .. } => Topic::Grant,
+            Payload::Directive(agent, _) => Topic::Directive(*agent),
+            Payload::Report(agent, _) => Topic::Report(*agent),
+            Payload::Request(agent, _) | Payload::ExecutorReport { agent, .. } => Topic::Request(*agent),
+            Payload::Ack(agent, _) => Topic::Ack(*agent),
+            Payload::FactTable { .. } => Topic::Vocabulary,
+        }
+    }
+
+    /// Whether a frame comes with it that says the same, so that nobody need be woken twice.
+    pub fn is_shown_by_a_frame(&self) -> bool {
+        matches!(self, Payload::Ack(_, Ack { verdict: Verdict::Applied { .. }, .. }))
+    }
 }
 
 /// Input to the world state from outside the plan. Its serde form is that of the journal.
@@ -123,20 +164,4 @@ pub struct AddedRobot {
     pub name: String,
     /// The actions that it can do.
     pub skills: Vec<String>,
-}
-
-/// Why a step was refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Cause {
-    /// Another epoch is open.
-    StaleEpoch,
-    /// A gate is closed, or an earlier step is not done.
-    TooEarly,
-    /// The robot has no such skill, or the action is somebody else's.
-    NotAllowed,
-    /// A condition does not hold.
-    Precondition,
-    /// The step was applicable, and failed when it was tried.
-    Failed,
 }

@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::codec;
-use crate::frame::Frame;
 use crate::id::{AgentId, Epoch, StepIndex};
 use crate::message::{Act, Refusal};
 use crate::pace::Pace;
@@ -43,6 +41,9 @@ pub struct Status {
     /// The generation of the fact table that the frame's bits refer to.
     #[doc(hidden)]
     pub generation: u64,
+    /// Its numbering within that generation.
+    #[doc(hidden)]
+    pub numbering: u64,
     /// If logical time follows the wall clock: the microseconds of one unit.
     #[doc(hidden)]
     pub time_unit_us: Option<u64>,
@@ -87,29 +88,10 @@ pub struct Attempt {
     pub stop: bool,
 }
 
-impl Status {
-    /// Appends the status to the words of a frame.
-    pub fn append_to(&self, frame: &mut Vec<u64>) {
-        frame.extend(codec::to_words(self));
-    }
-}
-
-impl Frame<'_> {
-    /// Decodes the status. A frame without one has whole-numbered time and nothing else.
-    pub fn status(&self) -> Status {
-        let whole = self.makespan() as f64;
-        codec::from_words(self.trailer()).unwrap_or(Status {
-            time: whole,
-            makespan: whole,
-            ..Status::default()
-        })
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::frame::{FrameHeader, write_frame};
+    use crate::frame::{Frame, FrameHeader, write_frame};
 
     #[test]
     fn the_status_survives_dropping_the_facts() {

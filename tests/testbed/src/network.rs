@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lamma_protocol::{Envelope, Frame, Message, Node, Revision, Tick, Topic, codec};
+use lamma_protocol::internal::{Packet, Payload, decode, encode};
+use lamma_protocol::{Frame, Node, Revision, Tick, Topic};
 
 use crate::faults::FaultPlan;
 use crate::rng::Rng;
@@ -10,7 +11,7 @@ use crate::rng::Rng;
 /// What travels. Copies share it.
 #[derive(Clone)]
 pub(crate) enum Content {
-    Message(Topic, Rc<Envelope>),
+    Message(Topic, Rc<Packet>),
     Frame(Rc<[u64]>),
 }
 
@@ -26,10 +27,10 @@ impl Content {
 impl std::fmt::Display for Content {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Content::Message(topic, envelope) => {
-                let Revision { incarnation, number } = envelope.revision;
-                let text = match &envelope.message {
-                    Message::Outcome(outcome) => format!("{} {:?}", outcome.phase, outcome.result),
+            Content::Message(topic, packet) => {
+                let Revision { incarnation, number } = packet.revision;
+                let text = match &packet.payload {
+                    Payload::Outcome(outcome) => format!("{} {:?}", outcome.phase, outcome.result),
                     message => format!("{message:?}"),
                 };
                 let end = text.char_indices().nth(240).map_or(text.len(), |(at, _)| at);
@@ -70,11 +71,11 @@ pub(crate) fn arrivals(faults: &FaultPlan, rng: &mut Rng, (from, to): (Node, Nod
 /// Turns a bit over, and tells whether the reader notices.
 pub(crate) fn corruption_is_noticed(content: &Content, rng: &mut Rng) -> bool {
     match content {
-        Content::Message(_, envelope) => {
-            let Ok(mut bytes) = codec::encode(envelope) else { return true };
+        Content::Message(topic, packet) => {
+            let Ok(mut bytes) = encode(packet) else { return true };
             let at = rng.range(0, bytes.len() as u64) as usize;
             bytes[at] ^= 1 << rng.range(0, 8);
-            codec::decode(&bytes).is_err()
+            decode(*topic, &bytes).is_err()
         }
         // What lies in shared memory has no checksum: only its first word can be hit, as in `lamma_bus::faulty`.
         Content::Frame(words) => {

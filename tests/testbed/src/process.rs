@@ -1,7 +1,8 @@
 //! A process of the testbed: a machine that may be dead, and what outlives it.
 
+use lamma_protocol::internal::Output;
 use lamma_protocol::journal::{self, Contents, Damage, Head, JOURNAL_VERSION};
-use lamma_protocol::{Machine, Output, Revision, Tick};
+use lamma_protocol::{Machine, Revision, Tick};
 
 /// See the module.
 pub(crate) struct Process<M> {
@@ -44,7 +45,7 @@ impl<M: Machine> Process<M> {
     pub fn wishes(&mut self) -> Wishes<M::Job> {
         let mut wishes = Wishes { records: Vec::new(), others: Vec::new() };
         let Some(machine) = &mut self.machine else { return wishes };
-        while let Some(output) = machine.poll_output() {
+        while let Some(output) = machine.poll_typed() {
             match output {
                 Output::Persist(record) => wishes.records.push(record),
                 output => wishes.others.push(output),

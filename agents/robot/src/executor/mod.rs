@@ -5,9 +5,9 @@ pub mod wire;
 
 use std::collections::VecDeque;
 
-use lamma_protocol::internal::Payload;
+use lamma_protocol::internal::{Input, Output, Payload, released_methods};
 use lamma_protocol::status::Session;
-use lamma_protocol::{Awaits, Input, Machine, Message, Output, Repeat, Tick};
+use lamma_protocol::{Awaits, Machine, Repeat, Tick};
 
 use crate::machine::Robot;
 use crate::planning::{RobotDone, RobotJob};
@@ -56,10 +56,10 @@ impl LinkedRobot {
     fn relay(&mut self, now: Tick) {
         let Some(link) = &mut self.link else { return };
         self.outputs.extend(link.entries.drain(..).map(|entry| Output::Record(Box::new(entry))));
-        while let Some(mut output) = self.robot.poll_output() {
+        while let Some(mut output) = self.robot.poll_typed() {
             match &mut output {
-                Output::Publish(_, Message::Request(_)) => continue,
-                Output::Publish(_, Message::Report(report)) if link.broken.is_some() => {
+                Output::Publish(_, Payload::Request(..)) => continue,
+                Output::Publish(_, Payload::Report(_, report)) if link.broken.is_some() => {
                     report.broken.clone_from(&link.broken);
                 }
                 Output::Finish => link.leave(),
@@ -88,7 +88,9 @@ impl Machine for LinkedRobot {
     type Job = RobotJob;
     type Done = LinkedDone;
 
-    fn handle(&mut self, now: Tick, input: Input<'_, LinkedDone>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, LinkedDone>) {
         let link = self.link.iter_mut();
         match input {
             Input::Done(_, LinkedDone::Link(event)) => {
@@ -100,23 +102,25 @@ impl Machine for LinkedRobot {
                     }
                 }
             }
-            Input::Done(job, LinkedDone::Planned(done)) => self.robot.handle(now, Input::Done(job, done)),
-            Input::Message(topic, envelope) => self.robot.handle(now, Input::Message(topic, envelope)),
-            Input::PeerHint(agent) => self.robot.handle(now, Input::PeerHint(agent)),
+            Input::Done(job, LinkedDone::Planned(done)) => {
+                self.robot.handle_typed(now, Input::Done(job, done))
+            }
+            Input::Message(topic, packet) => self.robot.handle_typed(now, Input::Message(topic, packet)),
+            Input::PeerHint(agent) => self.robot.handle_typed(now, Input::PeerHint(agent)),
             Input::Frame(frame) => {
                 link.for_each(|link| link.see(now, &frame));
-                self.robot.handle(now, Input::Frame(frame));
+                self.robot.handle_typed(now, Input::Frame(frame));
             }
             Input::Timeout => {
                 link.for_each(|link| link.timeout(now));
-                self.robot.handle(now, Input::Timeout);
+                self.robot.handle_typed(now, Input::Timeout);
             }
         }
         self.relay(now);
     }
 
-    fn poll_output(&mut self) -> Option<Output<RobotJob>> {
-        self.outputs.pop_front().or_else(|| self.robot.poll_output())
+    fn poll_typed(&mut self) -> Option<Output<RobotJob>> {
+        self.outputs.pop_front().or_else(|| self.robot.poll_typed())
     }
 
     fn poll_timeout(&self) -> Option<Tick> {

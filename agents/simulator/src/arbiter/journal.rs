@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
-use lamma_protocol::internal::ObjectChanges;
+use lamma_protocol::internal::{ObjectChanges, Output};
 use lamma_protocol::message::{Ack, Grant, Request};
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Epoch, Output, StepIndex, Tick};
+use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::outside::Outside;
@@ -74,6 +74,8 @@ struct Whole {
     /// Steps of each agent that were judged for good in the whole run.
     judged: Vec<u64>,
     facts: Vec<String>,
+    #[serde(default)]
+    numbering: u64,
     words: Vec<u64>,
     /// Numbers, to the last bit.
     values: Vec<(String, u64)>,
@@ -199,6 +201,7 @@ impl Arbiter {
             clock: self.clock.memory(),
             judged: self.events.counts().to_vec(),
             facts: self.facts.facts().to_vec(),
+            numbering: self.facts.numbering(),
             words: self.facts.words().to_vec(),
             values: bits_of(&self.state),
             steps: self.steps.clone(),
@@ -219,6 +222,7 @@ impl Arbiter {
         whole.version += 1;
         whole.steps.disturbances += 1;
         whole.facts = table.facts().to_vec();
+        whole.numbering += 1;
         whole.words = table.words().to_vec();
         whole.values = bits_of(state);
         whole.objects = objects;
@@ -252,7 +256,7 @@ impl Arbiter {
             facts: facts.iter().enumerate().filter(|(bit, _)| holds(*bit)).map(|(_, f)| f.clone()).collect(),
             values: values.collect::<Result<_, String>>()?,
         };
-        self.facts = FactTable::again(facts, &self.state);
+        self.facts = FactTable::again(facts, whole.numbering, &self.state);
         (self.now, self.version, self.epoch, self.lost) = (whole.at, whole.version, whole.epoch, whole.lost);
         (self.progress, self.closed) = (whole.progress, whole.closed);
         (self.requested, self.applied) = (whole.requested, whole.applied);

@@ -172,7 +172,7 @@ impl Arbiter {
                 && stated.apply(&mut self.state.clone()) == Change::default();
             return if is_same { Ok(()) } else { Err(ObjectError::Exists(object.name)) };
         }
-        if self.facts.facts().iter().map(String::len).sum::<usize>() > MAX_TABLE_BYTES {
+        if self.facts.live_bytes() > MAX_TABLE_BYTES {
             return Err(ObjectError::Full);
         }
         let mut changes = self.objects.clone();

@@ -8,10 +8,11 @@ use std::path::{Path, PathBuf};
 use std::task::Waker;
 use std::time::Duration;
 
+use lamma_bus::internal::{Arrival, receive_released};
 use lamma_bus::{Bus, PublishError, Received, Stats, WaitError};
-use lamma_protocol::internal::{ScheduledStep, ScheduledSteps};
+use lamma_protocol::internal::{Payload, ScheduledStep, ScheduledSteps, decode};
 use lamma_protocol::message::{Directive, Gate, Order};
-use lamma_protocol::{Awaits, Epoch, Message, Node, Topic, codec};
+use lamma_protocol::{Awaits, Epoch, Node, Topic};
 
 /// The gates of each step, by the robot's place in the roster.
 pub type Schedule = BTreeMap<u16, Vec<Vec<Gate>>>;
@@ -64,8 +65,8 @@ impl<B: Bus> Bus for ScheduleTap<B> {
 
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         if let (Topic::Directive(agent), Some(_)) = (topic, &self.folder)
-            && let Ok(envelope) = codec::decode(bytes)
-            && let Message::Directive(Directive { epoch, order: Order::Execute(steps) }) = envelope.message
+            && let Ok(packet) = decode(topic, bytes)
+            && let Payload::Directive(_, Directive { epoch, order: Order::Execute(steps) }) = packet.payload
             && Some(epoch) > self.written
         {
             self.pending
@@ -81,8 +82,12 @@ impl<B: Bus> Bus for ScheduleTap<B> {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        receive_released(self, sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         self.flush();
-        self.inner.receive(sink)
+        self.inner.receive_typed(sink)
     }
 
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {

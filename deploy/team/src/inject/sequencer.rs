@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 
 use lamma_bus::faulty::Board;
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::internal::{ScheduledSteps, StepId, retime};
+use lamma_protocol::internal::{
+    Input, Output, Packet, Payload, ScheduledSteps, StepId, released_methods, retime,
+};
 use lamma_protocol::message::{Gate, Request};
 use lamma_protocol::timing::{Slot, Time};
-use lamma_protocol::{
-    AgentId, Envelope, Epoch, Input, Machine, Message, Output, Revision, StepIndex, Tick, Topic,
-};
+use lamma_protocol::{AgentId, Epoch, Machine, Revision, StepIndex, Tick, Topic};
 use lamma_simulator::{Arbiter, Event, Happening, WorldConfig};
 
 use super::disturbance;
@@ -238,8 +238,8 @@ impl Sequencer {
                 self.inject(|fault| Some(fault.id) == failure);
                 self.arbiter.set_slowdown(agent, self.factor(agent, time));
                 self.round.released.insert(agent, request.step);
-                let envelope = Envelope { revision, message: Message::Request(request) };
-                self.arbiter.handle(self.now, Input::Message(Topic::Request(agent), envelope));
+                let packet = Packet { revision, payload: Payload::Request(agent, request) };
+                self.arbiter.handle_typed(self.now, Input::Message(Topic::Request(agent), packet));
             }
         }
     }
@@ -253,25 +253,26 @@ impl Machine for Sequencer {
     type Job = ();
     type Done = ();
 
-    fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
+    released_methods!();
+
+    fn handle_typed(&mut self, now: Tick, input: Input<'_, ()>) {
         if self.board.is_none() {
-            return self.arbiter.handle(now, input);
+            return self.arbiter.handle_typed(now, input);
         }
         self.now = now;
         match input {
-            Input::Message(
-                Topic::Request(agent),
-                Envelope { revision, message: Message::Request(request) },
-            ) if Some(request.epoch) == self.round.epoch => {
+            Input::Message(_, Packet { revision, payload: Payload::Request(agent, request) })
+                if Some(request.epoch) == self.round.epoch =>
+            {
                 let request = self.round.retimed(agent, request);
                 if Some(&request.step) > self.round.released.get(&agent) {
                     self.round.held.insert(agent, (revision, request));
                 } else {
-                    let repeated = Envelope { revision, message: Message::Request(request) };
-                    self.arbiter.handle(now, Input::Message(Topic::Request(agent), repeated));
+                    let repeated = Packet { revision, payload: Payload::Request(agent, request) };
+                    self.arbiter.handle_typed(now, Input::Message(Topic::Request(agent), repeated));
                 }
             }
-            other => self.arbiter.handle(now, other),
+            other => self.arbiter.handle_typed(now, other),
         }
         let epoch = Some(self.arbiter.epoch());
         if epoch != self.round.epoch {
@@ -280,8 +281,8 @@ impl Machine for Sequencer {
         self.advance();
     }
 
-    fn poll_output(&mut self) -> Option<Output<()>> {
-        self.arbiter.poll_output()
+    fn poll_typed(&mut self) -> Option<Output<()>> {
+        self.arbiter.poll_typed()
     }
 
     fn poll_timeout(&self) -> Option<Tick> {

@@ -5,13 +5,14 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::message::Command;
-use lamma_protocol::{Envelope, Message, Node, Topic, codec};
+use lamma_protocol::internal::{Packet, Payload, decode, encode};
+use lamma_protocol::{Node, Topic};
 
 use super::{Link, Parcel};
+use crate::Bus;
 use crate::content::Content;
 use crate::driver::Stop;
-use crate::{Bus, Received};
+use crate::typed::Arrival;
 
 /// How often a thread looks at its flag when nothing wakes it.
 const PULSE: Duration = Duration::from_secs(1);
@@ -167,7 +168,7 @@ impl Bridge {
                 self.heed(&content);
             }
             let mut news = Vec::new();
-            bus.receive(&mut |received| news.extend(self.heard_here(node, received)));
+            bus.receive_typed(&mut |received| news.extend(self.heard_here(node, received)));
             if news.is_empty() {
                 bus.wait(Some(PULSE)).map_err(|e| e.to_string())?;
             } else {
@@ -182,19 +183,18 @@ impl Bridge {
     /// Whether the run is over.
     fn heed(&self, content: &Content) {
         if let Content::Bytes(bytes) = content
-            && let Ok(Envelope { message: Message::Command(Command { stop: true, .. }), .. }) =
-                codec::decode(bytes)
+            && let Ok(Packet { payload: Payload::Stop(_), .. }) = decode(Topic::Command, bytes)
         {
             self.lock().ending = true;
         }
     }
 
     /// What `node` has heard, if it was said on this host and `node` is the first for whom it is to be carried.
-    fn heard_here(&self, node: Node, received: Received<'_>) -> Option<(Topic, Content)> {
+    fn heard_here(&self, node: Node, received: Arrival<'_>) -> Option<(Topic, Content)> {
         let (topic, content) = match received {
-            Received::Message(topic, envelope) => (topic, Content::Bytes(codec::encode(&envelope).ok()?)),
-            Received::Frame(frame) => (Topic::Frame, Content::Words(frame.words().to_vec())),
-            Received::PeerHint(_) => return None,
+            Arrival::Message(topic, packet) => (topic, Content::Bytes(encode(&packet).ok()?)),
+            Arrival::Frame(frame) => (Topic::Frame, Content::Words(frame.words().to_vec())),
+            Arrival::PeerHint(_) => return None,
         };
         let mut away = self.away.values().flatten();
         let first = away.clone().find(|n| topic.read_by(**n));

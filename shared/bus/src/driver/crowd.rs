@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
+use lamma_protocol::internal::{Input, Output, Packet};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{AgentId, Awaits, Envelope, Frame, Input, Machine, Node, Output, Revision, Tick, Topic};
+use lamma_protocol::{AgentId, Awaits, Frame, Machine, Node, Revision, Tick, Topic};
 
 use super::{Port, Recorder, Settings, Sink, Stop};
 use crate::journal::{Journal, JournalError};
@@ -104,16 +105,19 @@ impl<'a, M: Machine> Crowd<'a, M> {
         if seat.finished {
             return;
         }
-        if let Some(record) = &mut self.record {
-            record(now, seat.node, &input);
+        let input = match &mut self.record {
+            Some(record) => recorded(input, |released| record(now, seat.node, released)),
+            None => Some(input),
+        };
+        if let Some(input) = input {
+            seat.machine.handle_typed(now, input);
         }
-        seat.machine.handle(now, input);
         self.drain(machine);
     }
 
     fn drain(&mut self, machine: usize) {
         let seat = &mut self.seats[machine];
-        while let Some(output) = seat.machine.poll_output() {
+        while let Some(output) = seat.machine.poll_typed() {
             match output {
                 Output::PublishFrame(words) => self.newest_frame = Some((machine, words)),
                 Output::Persist(record) if self.journal.is_some() => self.records.push(record),
@@ -154,18 +158,18 @@ impl<'a, M: Machine> Crowd<'a, M> {
     }
 
     /// A message goes to whom the topic is for; who is alone hears all that the bus hands over.
-    pub(super) fn message(&mut self, topic: Topic, envelope: Envelope) {
+    pub(super) fn message(&mut self, topic: Topic, packet: Packet) {
         match topic {
-            _ if self.seats.len() == 1 => self.handle(0, Input::Message(topic, envelope)),
+            _ if self.seats.len() == 1 => self.handle(0, Input::Message(topic, packet)),
             Topic::Directive(a) | Topic::Ack(a) => {
                 if let Some(&machine) = self.places.get(&Node::Robot(a)) {
-                    self.handle(machine, Input::Message(topic, envelope));
+                    self.handle(machine, Input::Message(topic, packet));
                 }
             }
             _ => {
                 for machine in 0..self.seats.len() {
                     if topic.read_by(self.seats[machine].node) {
-                        self.handle(machine, Input::Message(topic, envelope.clone()));
+                        self.handle(machine, Input::Message(topic, packet.clone()));
                     }
                 }
             }
@@ -271,4 +275,17 @@ impl<'a, M: Machine> Crowd<'a, M> {
     pub(super) fn finished(&self) -> bool {
         self.unfinished == 0
     }
+}
+
+/// Shows an input to a recorder, which takes the released form, and gives it back.
+fn recorded<'a, Done>(
+    input: Input<'a, Done>,
+    record: impl FnOnce(&lamma_protocol::Input<'a, Done>),
+) -> Option<Input<'a, Done>> {
+    let message = match &input {
+        Input::Message(topic, packet) => Some(Input::Message(*topic, packet.clone())),
+        _ => None,
+    };
+    let released = input.into_released().inspect(record);
+    message.or_else(|| released.map(Input::from))
 }

@@ -11,12 +11,14 @@ mod stop;
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
+use lamma_protocol::internal::{Input, Output, Packet};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{Envelope, Input, Machine, Node, Output, Revision, Tick, Topic, codec};
+use lamma_protocol::{Machine, Node, Revision, Tick};
 use thiserror::Error;
 
 use crate::journal::{Journal, JournalError};
-use crate::{Bus, PublishError, Received, WaitError};
+use crate::typed::Arrival;
+use crate::{Bus, PublishError, WaitError};
 use crowd::Crowd;
 use jobs::Pool;
 pub use jobs::Worker;
@@ -42,7 +44,7 @@ pub struct Settings<'a, Done> {
 }
 
 /// Sees every input, with its tick and its node.
-pub type Recorder<'a, Done> = Box<dyn FnMut(Tick, Node, &Input<'_, Done>) + Send + 'a>;
+pub type Recorder<'a, Done> = Box<dyn FnMut(Tick, Node, &lamma_protocol::Input<'_, Done>) + Send + 'a>;
 
 /// Takes entries, each with the tick and the node that it is of.
 pub type Sink<'a> = Box<dyn FnMut(&[(Tick, Node, Box<Entry>)]) + Send + 'a>;
@@ -224,10 +226,10 @@ where
     /// Feeds whatever is there; false if nothing was.
     fn feed_all(&mut self) -> Result<bool, DriverError> {
         let crowd = &mut self.crowd;
-        let mut some = self.bus.receive(&mut |received| match received {
-            Received::Message(topic, envelope) => crowd.message(topic, envelope),
-            Received::Frame(frame) => crowd.frame(frame),
-            Received::PeerHint(agent) => crowd.hint(agent),
+        let mut some = self.bus.receive_typed(&mut |received| match received {
+            Arrival::Message(topic, packet) => crowd.message(topic, packet),
+            Arrival::Frame(frame) => crowd.frame(frame),
+            Arrival::PeerHint(agent) => crowd.hint(agent),
         }) > 0;
         for ((machine, job), answer) in self.jobs.take_answers() {
             match answer {
@@ -255,10 +257,10 @@ where
         while let Some((machine, output)) = self.crowd.pending.pop_front() {
             let node = self.crowd.node(machine);
             match output {
-                Output::Publish(topic, message) => {
-                    let envelope = Envelope { revision: self.crowd.next_revision(machine), message };
-                    tracing::debug!(%node, "says {topic}, {}", envelope.revision.number);
-                    tolerate(node, self.publish(topic, &envelope))?;
+                Output::Publish(topic, payload) => {
+                    let packet = Packet { revision: self.crowd.next_revision(machine), payload };
+                    tracing::debug!(%node, "says {topic}, {}", packet.revision.number);
+                    tolerate(node, self.bus.publish_typed(topic, &packet))?;
                 }
                 // Kept apart, in `newest_frame`, `records` and `entries`.
                 Output::PublishFrame(_) | Output::Persist(_) | Output::Record(_) => {}
@@ -273,14 +275,6 @@ where
             self.crowd.flush(*port);
         }
         Ok(())
-    }
-
-    fn publish(&mut self, topic: Topic, envelope: &Envelope) -> Result<(), PublishError> {
-        if !envelope.message.is_shown_by_a_frame() {
-            return self.bus.publish(topic, envelope);
-        }
-        let bytes = codec::encode(envelope).map_err(|source| PublishError::Encode { topic, source })?;
-        self.bus.publish_quietly(topic, &bytes)
     }
 }
 

@@ -30,6 +30,7 @@ pub use staged::{Life, StagedBus, Teller};
 pub use trap::{Grip, Harm, Moment, Trap, When};
 
 use crate::content::Content;
+use crate::typed::{Arrival, receive_released};
 use crate::{Bus, PublishError, Received, Stats, WaitError};
 
 /// Statements that may be held back at once; the oldest goes first when there are more.
@@ -264,11 +265,15 @@ impl<B: Bus> Bus for FaultyBus<B> {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        receive_released(self, sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         if self.is_cut() {
-            self.faults.cut += self.inner.receive(&mut |_| {}) as u64;
+            self.faults.cut += self.inner.receive_typed(&mut |_| {}) as u64;
             return 0;
         }
-        self.inner.receive(sink)
+        self.inner.receive_typed(sink)
     }
 
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {

@@ -3,13 +3,15 @@
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::{Awaits, Frame, Message, Node, Topic, codec};
+use lamma_protocol::internal::{Payload, decode};
+use lamma_protocol::{Awaits, Frame, Node, Topic};
 use rustix::process::Signal;
 
 use super::{Board, Faults, FaultyBus, Harm, Landing, Moment, Partition, Plan, Toll, Trap, When};
 use crate::content::Content;
 use crate::faulty::tally::Tally;
 use crate::process::{monotonic_us, signal_self};
+use crate::typed::{Arrival, receive_released};
 use crate::{Bus, PublishError, Received, Stats, WaitError};
 
 /// How often an endpoint looks at the board for what its traps wait for.
@@ -214,8 +216,8 @@ impl<B: Bus> StagedBus<B> {
     fn await_stillness(&mut self) {
         let (begun, mut changed, mut version) = (Instant::now(), Instant::now(), 0);
         while changed.elapsed() < STILL && begun.elapsed() < HOLD {
-            self.inner.receive(&mut |received| {
-                if let Received::Frame(frame) = received
+            self.inner.receive_typed(&mut |received| {
+                if let Arrival::Frame(frame) = received
                     && frame.version() != version
                 {
                     (version, changed) = (frame.version(), Instant::now());
@@ -311,8 +313,8 @@ impl<B: Bus> StagedBus<B> {
 
     /// The phase that a coordinator tells, once for each.
     fn hear_phase(&mut self, bytes: &[u8]) {
-        if let Ok(envelope) = codec::decode(bytes)
-            && let Message::Outcome(outcome) = envelope.message
+        if let Ok(packet) = decode(Topic::Outcome, bytes)
+            && let Payload::Outcome(outcome) = packet.payload
             && outcome.phase != self.phase
         {
             self.board.enter(&outcome.phase);
@@ -343,8 +345,9 @@ impl<B: Bus> Bus for StagedBus<B> {
 
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         let asked = match topic {
-            Topic::Request(_) => codec::decode(bytes).ok().and_then(|envelope| match envelope.message {
-                Message::Request(request) => Some(request),
+            Topic::Request(_) => decode(topic, bytes).ok().and_then(|packet| match packet.payload {
+                Payload::Request(_, request) => Some(request),
+                Payload::ExecutorReport { step, .. } => step,
                 _ => None,
             }),
             _ => None,
@@ -381,16 +384,20 @@ impl<B: Bus> Bus for StagedBus<B> {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        receive_released(self, sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         self.look(Point::Other);
         if !matches!(self.state, State::Alive) {
             return 0;
         }
         let tally = &mut self.tally;
-        let received = self.inner.receive(&mut |received| {
+        let received = self.inner.receive_typed(&mut |received| {
             match &received {
-                Received::Message(_, envelope) => tally.hear(&envelope.message),
-                Received::Frame(frame) => tally.see(frame),
-                Received::PeerHint(_) => {}
+                Arrival::Message(_, packet) => tally.hear(&packet.payload),
+                Arrival::Frame(frame) => tally.see(frame),
+                Arrival::PeerHint(_) => {}
             }
             sink(received);
         });

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::message::{Ack, Message, RefusalKind, Request, Verdict};
+use lamma_protocol::internal::Payload;
+use lamma_protocol::message::{Ack, RefusalKind, Request, Verdict};
 use lamma_protocol::{AgentId, Epoch, Frame, Node};
 
 use super::Grip;
@@ -76,9 +77,9 @@ impl Tally {
         self.under_way || self.progress > 0
     }
 
-    pub(super) fn hear(&mut self, message: &Message) {
-        self.under_way |= matches!(message, Message::Request(_));
-        let Message::Ack(Ack { epoch, step, verdict }) = message else { return };
+    pub(super) fn hear(&mut self, message: &Payload) {
+        self.under_way |= matches!(message, Payload::Request(..) | Payload::ExecutorReport { .. });
+        let Payload::Ack(_, Ack { epoch, step, verdict }) = message else { return };
         if *epoch != self.epoch {
             return;
         }

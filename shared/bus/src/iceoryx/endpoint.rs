@@ -14,6 +14,7 @@ use super::services::{Handle, check_open_files};
 use super::sweep::is_owned;
 use super::writer::{Content, Writer};
 use super::{OpenError, Scope};
+use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
 /// The endpoint of one node, or of all robots of one seat, over shared memory. It stays in the thread that
@@ -206,6 +207,10 @@ impl Bus for Endpoint {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        receive_released(self, sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         // For who looks without waiting.
         self.hear();
         let mut lost = Vec::new();

@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 use iceoryx2::identifiers::UniquePublisherId;
 use iceoryx2::port::subscriber::Subscriber;
 use iceoryx2::prelude::*;
-use lamma_protocol::{Envelope, Frame, Topic, codec};
+use lamma_protocol::internal::{Packet, decode};
+use lamma_protocol::{Frame, Topic};
 
 use super::OpenError;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::services::{Handle, depth};
-use crate::{Inbox, Received};
+use crate::Inbox;
+use crate::typed::Arrival;
 
 /// How often a look at one service may find something newer before the others have their turn, beside what
 /// its buffers hold.
@@ -54,7 +56,7 @@ impl Reader {
     pub(super) fn receive(
         &mut self,
         inbox: &mut Inbox,
-        sink: &mut dyn FnMut(Received<'_>),
+        sink: &mut dyn FnMut(Arrival<'_>),
         lost: &mut Vec<Party>,
     ) -> usize {
         self.news = false;
@@ -62,13 +64,13 @@ impl Reader {
             return usize::from(receive_frame(port, inbox, sink));
         }
         let newest = self.newest_messages(inbox, lost).into_iter();
-        newest.map(|(topic, envelope)| usize::from(inbox.envelope(topic, envelope, sink))).sum()
+        newest.map(|(topic, packet)| usize::from(inbox.take_packet(topic, packet, sink))).sum()
     }
 
     /// The newest message of each topic. There is more than one only where a publisher has been followed by
     /// another, or speaks for many: the revision tells which is newer.
-    fn newest_messages(&mut self, inbox: &mut Inbox, lost: &mut Vec<Party>) -> BTreeMap<Topic, Envelope> {
-        let mut newest: BTreeMap<Topic, Envelope> = BTreeMap::new();
+    fn newest_messages(&mut self, inbox: &mut Inbox, lost: &mut Vec<Party>) -> BTreeMap<Topic, Packet> {
+        let mut newest: BTreeMap<Topic, Packet> = BTreeMap::new();
         let ReaderPort::Bytes(port) = &self.port else { return newest };
         let blame = self.line.any_topic();
         for taken in 0.. {
@@ -94,9 +96,9 @@ impl Reader {
             {
                 lost.extend(self.layout.party(topic.publisher()));
             }
-            match codec::decode(sample.payload()) {
-                Ok(envelope) if newest.get(&topic).is_none_or(|n| n.revision <= envelope.revision) => {
-                    newest.insert(topic, envelope);
+            match decode(topic, sample.payload()) {
+                Ok(packet) if newest.get(&topic).is_none_or(|n| n.revision <= packet.revision) => {
+                    newest.insert(topic, packet);
                 }
                 Ok(_) => {}
                 Err(error) => {
@@ -124,7 +126,7 @@ fn is_gap(numbers: &mut Vec<(UniquePublisherId, u64)>, publisher: UniquePublishe
 fn receive_frame(
     port: &Subscriber<ipc::Service, [u64], Head>,
     inbox: &mut Inbox,
-    sink: &mut dyn FnMut(Received<'_>),
+    sink: &mut dyn FnMut(Arrival<'_>),
 ) -> bool {
     let mut newest = None;
     for _ in 0..PATIENCE {
@@ -146,5 +148,5 @@ fn receive_frame(
             }
         }
     }
-    newest.is_some_and(|(_, sample)| inbox.frame(sample.payload(), sink))
+    newest.is_some_and(|(_, sample)| inbox.take_frame(sample.payload(), sink))
 }

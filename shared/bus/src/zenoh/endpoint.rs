@@ -17,6 +17,7 @@ use super::keys::{Keys, Stamp};
 use super::mailbox::{Content, Mail, Mailbox, words};
 use super::parts::{Label, PART_BYTES, Reassembly};
 use super::{Join, OpenError, config, validity};
+use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
 /// How soon a statement is said again, and how seldom it may be said in the end.
@@ -302,6 +303,10 @@ impl Bus for Endpoint {
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
+        receive_released(self, sink)
+    }
+
+    fn receive_typed(&mut self, sink: &mut dyn FnMut(Arrival<'_>)) -> usize {
         let Mail { mut news, left } = self.mailbox.take();
         self.left.extend(left);
         // The order of `Topic::all`, which is not that of the enumeration.
@@ -311,16 +316,16 @@ impl Bus for Endpoint {
             let handed_on = match content {
                 Content::Refused(reason) => self.inbox.refuse(topic, &reason),
                 Content::Bytes(bytes) if topic == Topic::Frame => match words(&bytes) {
-                    Some(words) => self.inbox.frame(&words, sink),
+                    Some(words) => self.inbox.take_frame(&words, sink),
                     None => self.inbox.refuse(topic, &"the length is not a multiple of 8 bytes"),
                 },
-                Content::Bytes(bytes) => self.inbox.message(topic, &bytes, sink),
+                Content::Bytes(bytes) => self.inbox.take_bytes(topic, &bytes, sink),
             };
             count += usize::from(handed_on);
         }
         while let Some(node) = self.left.pop_front() {
             if let Node::Robot(agent) = node {
-                sink(Received::PeerHint(agent));
+                sink(Arrival::PeerHint(agent));
                 count += 1;
             }
         }

@@ -7,11 +7,10 @@ use std::sync::atomic::AtomicBool;
 use lamma_coordinator::standing::{Request, Standing, StandingDone, StandingJob, Ticket, internal};
 use lamma_coordinator::{Member, Understood};
 use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
-use lamma_protocol::message::Command;
+use lamma_protocol::internal::{Input, Output, Packet, Payload};
+use lamma_protocol::liveness::Liveness;
 use lamma_protocol::status::Session;
-use lamma_protocol::{
-    AgentId, Envelope, Frame, Input, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
-};
+use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::executor::wire::{FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_simulator::internal::{Site, with_site};
@@ -273,7 +272,7 @@ impl Run<'_> {
     fn deliver_to_robot(&mut self, agent: AgentId, stimulus: Stimulus) -> Result<(), Violation> {
         let Some(mut robot) = self.robots.remove(&agent) else { return Ok(()) };
         match stimulus {
-            Stimulus::Robot(job, done) => robot.handle(self.now, Input::Done(job, done)),
+            Stimulus::Robot(job, done) => robot.handle_typed(self.now, Input::Done(job, done)),
             other => feed(&mut robot, self.now, other),
         }
         let Some(jobs) = self.drain(Node::Robot(agent), &mut robot) else { return Ok(()) };
@@ -293,7 +292,7 @@ impl Run<'_> {
     fn deliver_to_team(&mut self, stimulus: Stimulus) -> Result<(), Violation> {
         let Some(mut team) = self.team.take() else { return Ok(()) };
         match stimulus {
-            Stimulus::Team(job, done) => team.handle(self.now, Input::Done(job, *done)),
+            Stimulus::Team(job, done) => team.handle_typed(self.now, Input::Done(job, *done)),
             other => feed(&mut team, self.now, other),
         }
         let Some(jobs) = self.drain(Node::Coordinator, &mut team) else { return Ok(()) };
@@ -322,7 +321,7 @@ impl Run<'_> {
         let doomed = self.host(node).doomed.take();
         let journalled = doomed.is_none() || self.rng.chance(0.5);
         let mut jobs = Vec::new();
-        while let Some(output) = machine.poll_output() {
+        while let Some(output) = machine.poll_typed() {
             match output {
                 Output::Persist(record) if journalled => self.host(node).journal.push(record),
                 _ if doomed.is_some() => {}
@@ -348,11 +347,11 @@ impl Run<'_> {
         Some(jobs)
     }
 
-    fn publish(&mut self, topic: Topic, message: Message) {
+    fn publish(&mut self, topic: Topic, message: Payload) {
         let host = self.host(topic.publisher());
         host.revision = host.revision.next();
-        let envelope = Rc::new(Envelope { revision: host.revision, message });
-        self.broadcast(Content::Message(topic, envelope));
+        let packet = Rc::new(Packet { revision: host.revision, payload: message });
+        self.broadcast(Content::Message(topic, packet));
     }
 
     fn broadcast(&mut self, content: Content) {
@@ -436,8 +435,9 @@ impl Run<'_> {
     fn visit(&mut self) -> Result<bool, Violation> {
         self.follow_roster();
         if let Some(dead) = &self.reported_dead {
-            let command = Command { lost: dead.iter().copied().collect(), stop: false };
-            self.publish(Topic::Command, Message::Command(command));
+            let mut liveness = Liveness::default();
+            liveness.dead.extend(dead);
+            self.publish(Topic::Command, Payload::Liveness(liveness));
         }
         let (Some(arbiter), Some(team)) = (&self.arbiter, &self.team) else { return Ok(false) };
         let settled = arbiter.attempts().next().is_none() && self.executors.truth.running.is_empty();
@@ -470,13 +470,13 @@ impl Run<'_> {
 /// Hands over a stimulus that every machine takes.
 fn feed<M: Machine>(machine: &mut M, now: Tick, stimulus: Stimulus) {
     match stimulus {
-        Stimulus::Bus(Content::Message(topic, envelope)) => {
-            machine.handle(now, Input::Message(topic, Rc::unwrap_or_clone(envelope)))
+        Stimulus::Bus(Content::Message(topic, packet)) => {
+            machine.handle_typed(now, Input::Message(topic, Rc::unwrap_or_clone(packet)))
         }
         Stimulus::Bus(Content::Frame(words)) => {
-            Frame::new(&words).into_iter().for_each(|frame| machine.handle(now, Input::Frame(frame)))
+            Frame::new(&words).into_iter().for_each(|frame| machine.handle_typed(now, Input::Frame(frame)))
         }
-        Stimulus::Timeout => machine.handle(now, Input::Timeout),
+        Stimulus::Timeout => machine.handle_typed(now, Input::Timeout),
         Stimulus::Team(..) | Stimulus::Robot(..) => {}
     }
 }

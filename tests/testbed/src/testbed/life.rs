@@ -2,8 +2,9 @@
 
 use lamma_coordinator::Responsive;
 use lamma_coordinator::result::RunResult;
-use lamma_protocol::message::Command;
-use lamma_protocol::{AgentId, Message, Node, Topic};
+use lamma_protocol::internal::Payload;
+use lamma_protocol::liveness::Liveness;
+use lamma_protocol::{AgentId, Node, Topic};
 
 use super::{Delivery, End, Testbed};
 use crate::bugs::Bug;
@@ -110,8 +111,9 @@ impl Testbed<'_> {
     /// It says who is dead, and repeats itself until well after the network heals.
     fn tell_the_dead(&mut self) {
         self.supervisor.revision = self.supervisor.revision.next();
-        let lost = self.supervisor.dead.iter().copied().collect();
-        let command = Message::Command(Command { lost, stop: false });
+        let mut liveness = Liveness::default();
+        liveness.dead.extend(&self.supervisor.dead);
+        let command = Payload::Liveness(liveness);
         for again in 0..60 {
             let at = self.now.after_ms(100 * again);
             self.publish(Node::Supervisor, at, Topic::Command, self.supervisor.revision, command.clone());
@@ -120,12 +122,12 @@ impl Testbed<'_> {
 
     /// What the supervisor is told.
     pub(super) fn hear(&mut self, what: &Delivery) {
-        let Delivery::Content(Content::Message(_, envelope)) = what else { return };
-        let Message::Outcome(outcome) = &envelope.message else { return };
-        if envelope.revision <= self.supervisor.heard {
+        let Delivery::Content(Content::Message(_, packet)) = what else { return };
+        let Payload::Outcome(outcome) = &packet.payload else { return };
+        if packet.revision <= self.supervisor.heard {
             return;
         }
-        self.supervisor.heard = envelope.revision;
+        self.supervisor.heard = packet.revision;
         let Some(json) = &outcome.result else { return };
         self.trace.text(json);
         match serde_json::from_str::<RunResult>(json) {

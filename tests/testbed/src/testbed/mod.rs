@@ -11,7 +11,8 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use lamma_coordinator::result::RunResult;
 use lamma_coordinator::{Responsive, WorkDone};
-use lamma_protocol::{AgentId, Frame, Input, JobId, Machine, Message, Node, Revision, Tick, Topic};
+use lamma_protocol::internal::{Input, Payload};
+use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};
 use lamma_simulator::Arbiter;
 
@@ -263,7 +264,7 @@ impl<'a> Testbed<'a> {
 
     fn feed(&mut self, to: Node, what: Delivery) {
         let revision = match &what {
-            Delivery::Content(Content::Message(_, envelope)) => envelope.revision,
+            Delivery::Content(Content::Message(_, packet)) => packet.revision,
             _ => Revision::default(),
         };
         let kind = match &what {
@@ -300,22 +301,22 @@ impl<'a> Testbed<'a> {
     fn feed_arbiter(&mut self, what: Delivery) {
         let Some(arbiter) = &mut self.arbiter.machine else { return };
         self.given = Given::Other;
-        let Delivery::Content(Content::Message(topic, envelope)) = what else {
-            return arbiter.handle(self.now, Input::Timeout);
+        let Delivery::Content(Content::Message(topic, packet)) = what else {
+            return arbiter.handle_typed(self.now, Input::Timeout);
         };
-        let mut envelope = (*envelope).clone();
-        self.given = match (topic, &envelope.message) {
-            (Topic::Request(agent), Message::Request(request)) => Given::Request(agent, request.clone()),
-            (_, Message::Grant(grant)) => Given::Grant(grant.epoch, grant.lost.clone()),
+        let mut packet = (*packet).clone();
+        self.given = match &packet.payload {
+            Payload::Request(agent, request) => Given::Request(*agent, request.clone()),
+            Payload::Control { grant, .. } => Given::Grant(grant.epoch, grant.lost.clone()),
             _ => Given::Other,
         };
-        if let (Some(Bug::FenceIgnored), Message::Request(request)) = (self.bug, &mut envelope.message) {
+        if let (Some(Bug::FenceIgnored), Payload::Request(_, request)) = (self.bug, &mut packet.payload) {
             request.epoch = arbiter.epoch();
         }
-        arbiter.handle(self.now, Input::Message(topic, envelope.clone()));
-        if let (Some(Bug::AppliedTwice), Message::Request(request)) = (self.bug, &mut envelope.message) {
+        arbiter.handle_typed(self.now, Input::Message(topic, packet.clone()));
+        if let (Some(Bug::AppliedTwice), Payload::Request(_, request)) = (self.bug, &mut packet.payload) {
             request.step = request.step.next();
-            arbiter.handle(self.now, Input::Message(topic, envelope));
+            arbiter.handle_typed(self.now, Input::Message(topic, packet));
         }
     }
 
@@ -323,21 +324,21 @@ impl<'a> Testbed<'a> {
         let (now, start) = (self.now, self.coordinator.revision.incarnation);
         let Some(coordinator) = &mut self.coordinator.machine else { return };
         match what {
-            Delivery::Content(Content::Message(topic, envelope)) => {
-                coordinator.handle(now, Input::Message(topic, (*envelope).clone()));
+            Delivery::Content(Content::Message(topic, packet)) => {
+                coordinator.handle_typed(now, Input::Message(topic, (*packet).clone()));
             }
             Delivery::Content(Content::Frame(words)) => {
                 if let Ok(frame) = Frame::new(&words) {
-                    coordinator.handle(now, Input::Frame(frame));
+                    coordinator.handle_typed(now, Input::Frame(frame));
                 }
             }
             Delivery::CoordinatorDone(of, job, done) if of == start => {
                 self.understood |= done.understood().is_some();
-                coordinator.handle(now, Input::Done(job, *done));
+                coordinator.handle_typed(now, Input::Done(job, *done));
             }
             // The question of a process that is dead.
             Delivery::CoordinatorDone(..) => {}
-            _ => coordinator.handle(now, Input::Timeout),
+            _ => coordinator.handle_typed(now, Input::Timeout),
         }
     }
 
@@ -347,24 +348,26 @@ impl<'a> Testbed<'a> {
         let start = process.revision.incarnation;
         let Some(robot) = &mut process.machine else { return };
         match what {
-            Delivery::Content(Content::Message(topic, envelope)) => {
-                let mut envelope = (*envelope).clone();
-                if let (Some(Bug::GateSkipped), Message::Directive(directive)) =
-                    (self.bug, &mut envelope.message)
+            Delivery::Content(Content::Message(topic, packet)) => {
+                let mut packet = (*packet).clone();
+                if let (Some(Bug::GateSkipped), Payload::Directive(_, directive)) =
+                    (self.bug, &mut packet.payload)
                     && let lamma_protocol::message::Order::Execute(steps) = &mut directive.order
                 {
                     steps.iter_mut().for_each(|step| step.gates.clear());
                 }
-                robot.handle(now, Input::Message(topic, envelope));
+                robot.handle_typed(now, Input::Message(topic, packet));
             }
             Delivery::Content(Content::Frame(words)) => {
                 if let Ok(frame) = Frame::new(&words) {
-                    robot.handle(now, Input::Frame(frame));
+                    robot.handle_typed(now, Input::Frame(frame));
                 }
             }
-            Delivery::RobotDone(of, job, done) if of == start => robot.handle(now, Input::Done(job, done)),
+            Delivery::RobotDone(of, job, done) if of == start => {
+                robot.handle_typed(now, Input::Done(job, done))
+            }
             Delivery::RobotDone(..) => {}
-            _ => robot.handle(now, Input::Timeout),
+            _ => robot.handle_typed(now, Input::Timeout),
         }
     }
 

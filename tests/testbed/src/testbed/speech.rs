@@ -4,10 +4,9 @@
 use std::rc::Rc;
 
 use lamma_coordinator::Work;
+use lamma_protocol::internal::{Output, Packet, Payload};
 use lamma_protocol::message::{Order, Verdict};
-use lamma_protocol::{
-    AgentId, Envelope, Frame, JobId, Machine, Message, Node, Output, Revision, Tick, Topic,
-};
+use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::RobotJob;
 
 use super::{Delivery, Testbed};
@@ -114,7 +113,7 @@ impl Testbed<'_> {
         }
     }
 
-    fn say(&mut self, node: Node, topic: Topic, mut message: Message) {
+    fn say(&mut self, node: Node, topic: Topic, mut message: Payload) {
         let revision = match node {
             Node::Supervisor => return,
             Node::Simulator => self.arbiter.next_revision(),
@@ -122,13 +121,13 @@ impl Testbed<'_> {
             Node::Robot(agent) => self.robots[agent.index()].next_revision(),
         };
         let before = match self.newest.get(&topic) {
-            Some(Content::Message(_, envelope)) => Some(Rc::clone(envelope)),
+            Some(Content::Message(_, packet)) => Some(Rc::clone(packet)),
             _ => None,
         };
-        let again = before.is_some_and(|before| before.message == message);
+        let again = before.is_some_and(|before| before.payload == message);
         match (self.bug, &mut message) {
             (Some(Bug::NothingRepeated), _) if again => return,
-            (Some(Bug::OwnWay), Message::Request(request)) => {
+            (Some(Bug::OwnWay), Payload::Request(_, request)) => {
                 request.act.args.iter_mut().for_each(|arg| {
                     if arg == "apple" {
                         *arg = "pear".into();
@@ -137,15 +136,15 @@ impl Testbed<'_> {
                     }
                 });
             }
-            (Some(Bug::StepRepeated), Message::Request(request)) if request.step.0 % 2 == 1 => {
+            (Some(Bug::StepRepeated), Payload::Request(_, request)) if request.step.0 % 2 == 1 => {
                 let last = self.newest.get(&topic);
-                if let Some(Content::Message(_, envelope)) = last
-                    && let Message::Request(last) = &envelope.message
+                if let Some(Content::Message(_, packet)) = last
+                    && let Payload::Request(_, last) = &packet.payload
                 {
                     request.act = last.act.clone();
                 }
             }
-            (Some(Bug::AnswerChanged), Message::Ack(ack)) if again => {
+            (Some(Bug::AnswerChanged), Payload::Ack(_, ack)) if again => {
                 if let Verdict::Applied { .. } = ack.verdict {
                     let act = lamma_protocol::Act::new("Go", ["nowhere"]);
                     let kind = lamma_protocol::message::RefusalKind::Precondition;
@@ -154,20 +153,20 @@ impl Testbed<'_> {
                     ack.verdict = Verdict::Refused(refusal);
                 }
             }
-            (Some(Bug::StepsChanged), Message::Directive(directive)) if again => {
+            (Some(Bug::StepsChanged), Payload::Directive(_, directive)) if again => {
                 if let Order::Execute(steps) = &mut directive.order {
                     steps.pop();
                 }
             }
             _ => {}
         }
-        match (topic, &message) {
-            (Topic::Request(agent), Message::Request(request)) => self.checker.asked(agent, request),
-            (Topic::Directive(agent), Message::Directive(directive)) => {
-                self.checker.directed(agent, directive);
+        match &message {
+            Payload::Request(agent, request) => self.checker.asked(*agent, request),
+            Payload::Directive(agent, directive) => {
+                self.checker.directed(*agent, directive);
             }
-            (Topic::Ack(agent), Message::Ack(ack)) => self.checker.answered(agent, ack),
-            (Topic::Grant, Message::Grant(grant)) if self.bug == Some(Bug::GrantNotAwaited) => {
+            Payload::Ack(agent, ack) => self.checker.answered(*agent, ack),
+            Payload::Control { grant, .. } if self.bug == Some(Bug::GrantNotAwaited) => {
                 self.forge_frame(grant.epoch);
             }
             _ => {}
@@ -203,9 +202,9 @@ impl Testbed<'_> {
         at: Tick,
         topic: Topic,
         revision: Revision,
-        message: Message,
+        message: Payload,
     ) {
-        self.send(from, at, Content::Message(topic, Rc::new(Envelope { revision, message })));
+        self.send(from, at, Content::Message(topic, Rc::new(Packet { revision, payload: message })));
     }
 
     fn send(&mut self, from: Node, sent: Tick, content: Content) {

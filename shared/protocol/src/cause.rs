@@ -1,0 +1,19 @@
+//! Why the arbiter refuses a step.
+
+use serde::{Deserialize, Serialize};
+
+/// Why a step was refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Cause {
+    /// Another epoch is open.
+    StaleEpoch,
+    /// A gate is closed, or an earlier step is not done.
+    TooEarly,
+    /// The robot has no such skill, or the action is somebody else's.
+    NotAllowed,
+    /// A condition does not hold.
+    Precondition,
+    /// The step was applicable, and failed when it was tried.
+    Failed,
+}
