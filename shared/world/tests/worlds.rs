@@ -220,6 +220,45 @@ fn a_broken_map_is_refused_by_the_place_that_is_wrong() {
     }
 }
 
+#[test]
+fn a_route_graph_that_nav2_reads_is_read() {
+    let expected = import(ROUTES, Disconnected::Refuse).unwrap().sources.pop().unwrap().text;
+    let with = |feature: &str| ROUTES.replace("1}}]}", &format!("1}}}}, {feature}]}}"));
+    for text in [
+        with(r#"{"properties": {"name": "packing"}, "geometry": {"type": "Polygon"}}"#),
+        with(r#"{"properties": {"startid": 7, "endid": 1}, "geometry": {"type": "MultiPoint"}}"#),
+        with(r#"{"properties": null, "geometry": null}"#),
+        ROUTES.replace("id\": 7", "id\": 7.0").replace("id\": 9", "id\": \"9.0\""),
+        ROUTES.replace("\"id\": 7", r#""id": 7, "frame": "/map""#),
+        ROUTES.replace("}, \"geometry", ", \"frame\": \"site\"}, \"geometry"),
+        ROUTES.replacen('{', r#"{"crs": {"properties": {"name": "urn:ogc:def:crs:OGC:1.3:CRS84"}}, "#, 1),
+    ] {
+        assert_ne!(text, ROUTES);
+        assert_eq!(
+            import(&text, Disconnected::Refuse).unwrap().sources.pop().unwrap().text,
+            expected,
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_route_graph_without_true_distances_or_ways_back_is_refused_with_advice_that_works() {
+    let degrees = ROUTES.replace("[0, 0]", "[11.575, 48.137]").replace("[3, 4]", "[11.5751, 48.137]");
+    let one_way = ROUTES.replace("\"startid\": 9, \"endid\": 1", "\"startid\": 1, \"endid\": 9");
+    for (text, expected) in [
+        (degrees.replace("[3, 0]", "[11.5761, 48.137]"), "degrees"),
+        (ROUTES.replace("\"id\": 9", r#""id": 9, "frame": "dock""#), "`dock` and node 1 in the frame `map`"),
+        (ROUTES.replace("\"endid\": 9", "\"endid\": 9.5"), "edge 21 is a line"),
+        (one_way, "return edges are missing"),
+    ] {
+        for disconnected in [Disconnected::Refuse, Disconnected::KeepLargestPart] {
+            let error = import(&text, disconnected).unwrap_err().to_string();
+            assert!(error.contains(expected) && !error.contains("--largest-part"), "{expected}: {error}");
+        }
+    }
+}
+
 /// `LAMMA_FUZZ=100000` tries more.
 #[test]
 fn damaged_maps_give_a_world_or_a_message() {

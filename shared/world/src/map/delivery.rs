@@ -66,8 +66,7 @@ impl Deliveries {
         problem.init.extend(free.chunks(6).map(|places| format!("(free {})", places.join(") (free "))));
         for &(from, to) in &map.lanes {
             let way = format!("{} {}", names[from], names[to]);
-            let ([x1, y1], [x2, y2]) = (map.places[from].position, map.places[to].position);
-            let time = (x2 - x1).hypot(y2 - y1).max(LEAST_TRAVEL_TIME);
+            let time = map.length((from, to)).max(LEAST_TRAVEL_TIME);
             problem.init.push(match map.travel {
                 Travel::OneStep => format!("(lane {way})"),
                 Travel::Length => format!("(lane {way}) (= (travel-time {way}) {time:.2})"),

@@ -52,14 +52,30 @@ impl Map {
         finish_order(&self.neighbours(|lane| lane), main, &mut reached);
         let (from, to) = if reached[apart] { (apart, main) } else { (main, apart) };
         let name = |at: usize| format!("{} ({})", self.places[at].name, self.places[at].origin);
+        let mut linked = vec![false; self.places()];
+        let mut both_ways = self.neighbours(|lane| lane);
+        self.lanes.iter().for_each(|&(from, to)| both_ways[to].push(from));
+        finish_order(&both_ways, main, &mut linked);
+        let remedy = match linked[apart] {
+            true => "Each edge is one-way, and return edges are missing: add them",
+            false => "Connect them",
+        };
+        let option = match inside.iter().filter(|is| **is).count() {
+            0 | 1 => String::new(),
+            kept => format!(", or pass --largest-part to keep {kept} of the {} places", self.places()),
+        };
         Err(format!(
-            "the map is disconnected: no route leads from {} to {}. Connect them, or pass --largest-part to keep \
-             {} of the {} places",
+            "the map is disconnected: no route leads from {} to {}. {remedy}{option}",
             name(from),
-            name(to),
-            inside.iter().filter(|is| **is).count(),
-            self.places()
+            name(to)
         ))
+    }
+
+    /// The distance between the ends of a lane.
+    pub(super) fn length(&self, (from, to): (usize, usize)) -> f64 {
+        let [x1, y1] = self.places[from].position;
+        let [x2, y2] = self.places[to].position;
+        (x2 - x1).hypot(y2 - y1)
     }
 
     pub(super) fn largest_part(self) -> Map {

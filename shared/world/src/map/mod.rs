@@ -39,11 +39,7 @@ pub fn read_map(path: &Path, disconnected: Disconnected) -> Result<Map, WorldErr
 fn parse(text: &str, disconnected: Disconnected) -> Result<Map, String> {
     let map = if text.trim_start().starts_with('{') { nav2::parse(text)? } else { grid::parse(text)? };
     map.check_size()?;
-    if disconnected == Disconnected::Refuse {
-        map.check_connected()?;
-        return Ok(map);
-    }
-    let part = map.largest_part();
-    part.check_size()?;
-    Ok(part)
+    let Err(refusal) = map.check_connected() else { return Ok(map) };
+    let part = (disconnected == Disconnected::KeepLargestPart).then(|| map.largest_part());
+    part.filter(|part| part.places() > 1).ok_or(refusal)
 }

@@ -8,20 +8,33 @@ use super::graph::{Map, Place, Travel};
 
 /// Larger coordinates are no metres on Earth.
 const MAX_COORDINATE: f64 = 1e8;
+/// A typical lane is longer than this in metres, and shorter in degrees, where it is about 2 km.
+const MIN_TYPICAL_LANE: f64 = 0.02;
+/// The frame of a node that names none, as in Nav2.
+const DEFAULT_FRAME: &str = "map";
 
 pub(super) fn parse(text: &str) -> Result<Map, String> {
     let json: Value =
         serde_json::from_str(text).map_err(|error| format!("this is not valid JSON: {error}"))?;
     let features = json["features"].as_array().ok_or("a route graph needs a list of `features`")?;
-    let (nodes, edges): (Vec<_>, Vec<_>) = (1..)
-        .zip(features)
-        .partition(|(_, feature): &(usize, &Value)| feature["geometry"]["type"] == "Point");
-    let (mut places, mut index) = (Vec::new(), BTreeMap::new());
-    for (number, node) in nodes {
+    let numbered = || (1usize..).zip(features);
+    let mut places: Vec<Place> = Vec::new();
+    let mut index = BTreeMap::new();
+    let mut first_frame = None;
+    for (number, node) in numbered().filter(|(_, feature)| feature["geometry"]["type"] == "Point") {
         let id = id(node, "id")
             .ok_or_else(|| format!("feature {number}: a node needs a whole number as `properties.id`"))?;
         if index.insert(id, places.len()).is_some() {
             return Err(format!("feature {number}: there is a node {id} already; give each node its own id"));
+        }
+        let own = frame(node);
+        let first = *first_frame.get_or_insert(own);
+        if own != first {
+            return Err(format!(
+                "node {id} is in the frame `{own}` and {} in the frame `{first}`, so their distance is unknown: \
+                 transform all coordinates into one frame",
+                places[0].origin
+            ));
         }
         let coordinate = |axis: usize| {
             let value = node["geometry"]["coordinates"][axis].as_f64().filter(|x| x.abs() < MAX_COORDINATE);
@@ -31,23 +44,56 @@ pub(super) fn parse(text: &str) -> Result<Map, String> {
         places.push(Place { name: format!("n{id}"), position, origin: format!("node {id}") });
     }
     let mut lanes = BTreeSet::new();
-    for (number, edge) in edges {
+    for (number, edge) in numbered().filter(|(_, feature)| is_edge(feature)) {
         let name = id(edge, "id").map_or_else(|| format!("feature {number}"), |id| format!("edge {id}"));
         let end = |key: &str| {
-            let node = id(edge, key).ok_or_else(|| {
-                format!("{name} is no Point, so it needs a node's id as `properties.{key}`")
-            })?;
+            let missing = || format!("{name} is a line, so it needs a node's id as `properties.{key}`");
+            let node = id(edge, key).ok_or_else(missing)?;
             let unknown = || format!("{name}: its `{key}` is {node}, but there is no node {node}");
             index.get(&node).copied().ok_or_else(unknown)
         };
         lanes.insert((end("startid")?, end("endid")?));
     }
     let lanes = lanes.into_iter().filter(|(from, to)| from != to).collect();
-    Ok(Map { places, lanes, travel: Travel::Length })
+    let map = Map { places, lanes, travel: Travel::Length };
+    check_metres(&map)?;
+    Ok(map)
 }
 
-/// GIS editors write ids as numbers or as text.
+/// Nav2 takes lines as edges and skips other geometries. An edge may also leave its geometry out.
+fn is_edge(feature: &Value) -> bool {
+    match feature["geometry"]["type"].as_str() {
+        Some(kind) => matches!(kind, "LineString" | "MultiLineString"),
+        None => ["startid", "endid"].iter().any(|key| !feature["properties"][key].is_null()),
+    }
+}
+
+fn frame(node: &Value) -> &str {
+    let named = node["properties"]["frame"].as_str().map(|name| name.trim().trim_start_matches('/'));
+    named.filter(|name| !name.is_empty()).unwrap_or(DEFAULT_FRAME)
+}
+
+/// The lanes' lengths tell the unit. `crs` does not: Nav2 ignores it, and GIS editors write their default there.
+fn check_metres(map: &Map) -> Result<(), String> {
+    let mut lengths =
+        Vec::from_iter(map.lanes.iter().map(|lane| map.length(*lane)).filter(|length| *length > 0.0));
+    lengths.sort_by(f64::total_cmp);
+    match lengths.get(lengths.len() / 2) {
+        Some(median) if *median < MIN_TYPICAL_LANE => Err(format!(
+            "a typical lane is {median:.6} long, so the coordinates seem to be degrees of longitude and latitude: \
+             export the graph in metres, in the map's frame or a projection such as UTM"
+        )),
+        _ => Ok(()),
+    }
+}
+
+/// GIS editors write ids as integers, as whole floats or as text.
 fn id(feature: &Value, key: &str) -> Option<u64> {
     let value = &feature["properties"][key];
-    value.as_u64().or_else(|| value.as_str()?.trim().parse().ok())
+    let text = value.as_str().map(str::trim);
+    value.as_u64().or_else(|| text?.parse().ok()).or_else(|| {
+        let float: f64 = value.as_f64().or_else(|| text?.parse().ok())?;
+        let is_exact = float.fract() == 0.0 && (0.0..2f64.powi(53)).contains(&float);
+        is_exact.then_some(float as u64)
+    })
 }
