@@ -75,6 +75,8 @@ pub struct ChatModel<T> {
     /// Tokens that may be used in all.
     budget: Option<u64>,
     ledger: Ledger,
+    /// A warning that a prompt about the present instruction seems to have been cut.
+    cut: Option<String>,
 }
 
 /// Tokens of an answer, where nothing else is said.
@@ -93,6 +95,21 @@ fn letters(messages: &[Value]) -> u64 {
 /// Tokens of a question, rather too many: lists of names and JSON have more than prose, but less than one for two letters.
 fn at_most(messages: &[Value]) -> u64 {
     letters(messages) / 2 + FRAME * messages.len() as u64
+}
+
+/// English has about four characters for each token, and JSON fewer.
+const MOST_CHARACTERS_PER_TOKEN: u64 = 6;
+
+/// Some servers, Ollama among them, cut a prompt that is too long without saying so. Only their count shows it.
+fn cut_warning(messages: &[Value], reply: &Reply) -> Option<String> {
+    let (tokens, _) = reply.usage?;
+    let characters = letters(messages);
+    (tokens > 0 && tokens < characters / MOST_CHARACTERS_PER_TOKEN).then(|| {
+        format!(
+            "the server counted {tokens} tokens in a prompt of {characters} characters, so it may have cut the prompt: \
+             raise its context length (Ollama: OLLAMA_CONTEXT_LENGTH)"
+        )
+    })
 }
 
 /// What one answer has used.
@@ -125,6 +142,7 @@ impl<T: Transport> ChatModel<T> {
             longest: LONGEST,
             budget: None,
             ledger: Ledger::default(),
+            cut: None,
         }
     }
 
@@ -310,6 +328,7 @@ impl<T: Transport> ChatModel<T> {
                 Err(error) => return Err(public(error, deadline)),
             };
             *usage += used(&messages, &reply);
+            self.cut = cut_warning(&messages, &reply).or(self.cut.take());
             let errors = match read(&reply.content) {
                 Ok(answer) => return Ok(Said::Answer(answer)),
                 Err(errors) => errors,
@@ -325,6 +344,9 @@ impl<T: Transport> ChatModel<T> {
                 messages = first.to_vec();
                 messages.extend(prompt::repair(&reply.content, &errors));
             }
+        }
+        if let Some(warning) = self.cut.take() {
+            last = format!("{last}; {warning}");
         }
         Err(LmError::Unusable { tries: self.repairs + 1, last })
     }
@@ -342,6 +364,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
 
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
         let deadline = Deadline::within(request.deadline);
+        self.cut = None;
         let answer = match self.prompts.clone() {
             Some(prompts) => self.by_modules(&prompts, request, deadline, cancel)?,
             None => {
@@ -350,10 +373,15 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
                 self.insist(&first, &("decomposition", prompt::schema()), deadline, cancel, &read)?
             }
         };
-        Ok(match answer {
+        let mut answer = match answer {
             Said::Answer(answer) => answer,
             Said::No(words) => Answer::Clarify(refusal::question(&self.model, &words, &request.instruction)),
-        })
+        };
+        match &mut answer {
+            Answer::Understood(decomposition) => decomposition.assumptions.extend(self.cut.take()),
+            Answer::Clarify(question) => question.not_understood.extend(self.cut.take()),
+        }
+        Ok(answer)
     }
 
     fn interpret(
@@ -365,12 +393,18 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         let (first, schema) =
             (prompt.messages(&std::mem::take(&mut self.objections)), ("goals", prompt.schema()));
         let deadline = Deadline::within(request.deadline);
-        Ok(match self.insist(&first, &schema, deadline, cancel, &|text| prompt.read(text))? {
+        self.cut = None;
+        let mut answer = match self.insist(&first, &schema, deadline, cancel, &|text| prompt.read(text))? {
             Said::Answer(answer) => answer,
             Said::No(words) => {
                 Interpretation::Clarify(refusal::question(&self.model, &words, request.instruction))
             }
-        })
+        };
+        match &mut answer {
+            Interpretation::Understood(meaning) => meaning.assumptions.extend(self.cut.take()),
+            Interpretation::Clarify(question) => question.not_understood.extend(self.cut.take()),
+        }
+        Ok(answer)
     }
 
     fn glossary(

@@ -177,16 +177,48 @@ fn exchange(
                 "the service's content filter has rejected the prompt".to_owned(),
             )));
         }
-        let again = matches!(status, 408 | 409 | 425 | 429) || status >= 500 && status != 501;
         let loading = status == 503 && text.to_ascii_lowercase().contains("loading");
-        let error = TransportError::Status { status, body: text.chars().take(500).collect() };
-        return Err(Failure { error, again, loading, wait });
+        let error = TransportError::Status { status, body: excerpt(&text) };
+        return Err(Failure { error, again: may_pass(status), loading, wait });
     }
     let bytes = read.map_err(|error| connection(&error))?;
     reply(&bytes).map_err(|error| match error {
         TransportError::Refused(_) | TransportError::Cut(_) => last(error),
-        other => passing(other),
+        TransportError::Status { status, .. } if !may_pass(status) => last(error),
+        other => Failure { wait, ..passing(other) },
     })
+}
+
+/// Whether another try may get another status.
+fn may_pass(status: u16) -> bool {
+    matches!(status, 408 | 409 | 425 | 429) || status >= 500 && status != 501
+}
+
+fn excerpt(body: &str) -> String {
+    body.chars().take(500).collect()
+}
+
+/// An error in a response with status 200. Gateways that have sent their head already put the real status into `code`.
+fn embedded_error(response: &Value) -> Option<TransportError> {
+    let is_error = |error: &&Value| match error {
+        Value::Object(fields) => !fields.is_empty(),
+        Value::String(text) => !text.is_empty(),
+        _ => false,
+    };
+    let error = [&response["error"], &response["choices"][0]["error"]].into_iter().find(is_error)?;
+    let code = error["code"].as_u64().or_else(|| error["code"].as_str()?.parse().ok());
+    let status = code.filter(|code| (400..600).contains(code)).map_or(200, |code| code as u16);
+    Some(TransportError::Status { status, body: excerpt(&error.to_string()) })
+}
+
+/// A message's `content` is text, or a list of chunks of which those of one type, `text` or `refusal`, are joined.
+fn text_of(content: &Value, kind: &str) -> String {
+    match content {
+        Value::String(text) if kind == "text" => text.clone(),
+        Value::Array(chunks) => chunks.iter().map(|chunk| text_of(chunk, kind)).collect(),
+        Value::Object(_) if content["type"] == kind => content[kind].as_str().unwrap_or_default().to_owned(),
+        _ => String::new(),
+    }
 }
 
 fn connection(error: &ureq::Error) -> Failure {
@@ -209,15 +241,20 @@ fn reply(bytes: &[u8]) -> Result<Reply, TransportError> {
     // Some services count thoughts in the total only.
     let total = value["usage"]["total_tokens"].as_u64().unwrap_or(0);
     let usage = usage.map(|(sent, received)| (sent, received.max(total.saturating_sub(sent))));
-    let content = message["content"].as_str().unwrap_or_default();
+    let content = text_of(&message["content"], "text");
     let finish = choice["finish_reason"].as_str().unwrap_or_default();
-    if let Some(words) = message["refusal"].as_str().filter(|words| !words.trim().is_empty()) {
-        return Err(TransportError::Refused(words.to_owned()));
+    let refusal =
+        message["refusal"].as_str().unwrap_or_default().to_owned() + &text_of(&message["content"], "refusal");
+    if !refusal.trim().is_empty() {
+        return Err(TransportError::Refused(refusal));
     }
     if finish == "content_filter" {
         return Err(TransportError::Refused("the service's filter has stopped the answer".to_owned()));
     }
-    let whole = || json_part(content).is_some_and(|part| serde_json::from_str::<IgnoredAny>(part).is_ok());
+    let whole = || json_part(&content).is_some_and(|part| serde_json::from_str::<IgnoredAny>(part).is_ok());
+    if let Some(error) = embedded_error(&value).filter(|_| !whole()) {
+        return Err(error);
+    }
     if finish == "length" && !whole() {
         let spent = usage.map(|(_, received)| format!(" after {received} tokens")).unwrap_or_default();
         return Err(TransportError::Cut(format!(
@@ -234,5 +271,5 @@ fn reply(bytes: &[u8]) -> Result<Reply, TransportError> {
                 .to_owned(),
         ));
     }
-    Ok(Reply { content: content.to_owned(), usage })
+    Ok(Reply { content, usage })
 }

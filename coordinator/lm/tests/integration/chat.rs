@@ -289,3 +289,48 @@ fn an_azure_deployment_gets_its_query_and_key_and_a_filtered_prompt_is_sent_once
         "{head}"
     );
 }
+
+fn answers(body: serde_json::Value) -> Act {
+    Act::Answer(200, Vec::new(), body.to_string().into_bytes())
+}
+
+#[test]
+fn the_text_chunks_of_an_answer_are_read_and_its_thoughts_are_not() {
+    let (head, tail) = GOOD.split_at(20);
+    let content = serde_json::json!([
+        {"type": "thinking", "thinking": [{"type": "text", "text": "{\"subtasks\": []}"}]},
+        {"type": "text", "text": head},
+        {"type": "text", "text": tail},
+    ]);
+    let body = serde_json::json!({"choices": [{"message": {"content": content}}]});
+    let server = Server::start(Box::new(move |_, _| answers(body.clone())));
+    assert_understood(ask(&mut server.model(0)));
+    assert_eq!(server.requests().len(), 1);
+}
+
+#[test]
+fn an_error_under_status_200_is_shown_and_tried_again_only_if_it_may_pass() {
+    for (body, requests) in [
+        (serde_json::json!({"error": {"code": 402, "message": "No credits"}}), 1),
+        (serde_json::json!({"error": "No credits"}), 1),
+        (serde_json::json!({"choices": [{"error": {"code": "429", "message": "No credits"}}]}), 3),
+    ] {
+        let server = Server::start(Box::new(move |_, _| answers(body.clone())));
+        let error = ask(&mut server.model(2)).unwrap_err().to_string();
+        assert!(error.contains("No credits"), "{error}");
+        assert_eq!(server.requests().len(), requests, "{error}");
+    }
+}
+
+#[test]
+fn a_server_that_counts_too_few_prompt_tokens_is_suspected_of_cutting() {
+    for (characters_per_token, is_cut) in [(4, false), (20, true)] {
+        let server = Server::start(Box::new(move |_, request| {
+            let tokens = request["messages"].to_string().len() / characters_per_token;
+            let usage = serde_json::json!({"prompt_tokens": tokens, "completion_tokens": 20});
+            answers(serde_json::json!({"choices": [{"message": {"content": GOOD}}], "usage": usage}))
+        }));
+        let Ok(Answer::Understood(answer)) = ask(&mut server.model(0)) else { panic!("not understood") };
+        assert_eq!(answer.assumptions.iter().any(|note| note.contains("may have cut")), is_cut);
+    }
+}
