@@ -50,6 +50,8 @@ pub(crate) struct Fleet {
     pub commanded: Option<Revision>,
     /// When an executor's step was last seen running.
     pub active_at: Tick,
+    /// The attempts whose doubt the user was told of.
+    pub told_doubts: BTreeSet<String>,
     /// The count of disturbances against which the plan was last checked.
     pub disturbances: u64,
     /// Input for the arbiter that it has not acknowledged.
@@ -75,6 +77,7 @@ impl Fleet {
             lacking: BTreeMap::new(),
             commanded: None,
             active_at: Tick(0),
+            told_doubts: BTreeSet::new(),
             disturbances: 0,
             interventions: Vec::new(),
         }

@@ -16,6 +16,10 @@ const FAILURES_TO_AVOID: u32 = 3;
 /// If no plan avoids it, it is tried so often in all.
 const FAILURES_TO_GIVE_UP: u32 = 8;
 
+fn describe_doubt(attempt: &Attempt) -> Option<String> {
+    Some(format!("attempt {} ({}) is in doubt: {}", attempt.id, attempt.act, attempt.doubt.as_ref()?))
+}
+
 impl Coordinator {
     /// The attempts that are known to be running.
     pub(crate) fn running_attempts(&self) -> impl Iterator<Item = &Attempt> {
@@ -65,9 +69,28 @@ impl Coordinator {
 
     /// Describes the first of the `wanted` attempts that is in doubt.
     pub(crate) fn doubt(&self, wanted: impl Fn(&Attempt) -> bool) -> Option<String> {
-        self.fleet.view.status().attempts.iter().filter(|attempt| wanted(attempt)).find_map(|attempt| {
-            Some(format!("attempt {} ({}) is in doubt: {}", attempt.id, attempt.act, attempt.doubt.as_ref()?))
-        })
+        self.fleet.view.status().attempts.iter().filter(|attempt| wanted(attempt)).find_map(describe_doubt)
+    }
+
+    /// Reports each step of a run as soon as it is in doubt. A standing team shows that in its status.
+    pub(crate) fn tell_doubts(&mut self) {
+        if self.fleet.standing {
+            return;
+        }
+        let attempts = self.fleet.view.status().attempts.iter();
+        let doubts =
+            Vec::from_iter(attempts.filter_map(|open| Some((open.id.clone(), describe_doubt(open)?))));
+        for (id, text) in doubts {
+            if self.fleet.told_doubts.insert(id) {
+                self.fault(text);
+            }
+        }
+    }
+
+    /// The executor's step that the team may be waiting for: one in doubt, or else one that runs.
+    pub(crate) fn awaited_attempt(&self) -> Option<String> {
+        let running = |attempt: &Attempt| format!("attempt {} ({}) has not ended", attempt.id, attempt.act);
+        self.doubt(|_| true).or_else(|| self.running_attempts().next().map(running))
     }
 
     pub(crate) fn count_failure(&mut self, act: Act) {

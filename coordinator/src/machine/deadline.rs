@@ -50,7 +50,8 @@ impl Coordinator {
             return;
         }
         if self.time_limit().is_some_and(|limit| self.now >= limit) {
-            let reason = format!("out of time while {}", self.phase.label());
+            let awaited = self.awaited_attempt().map(|attempt| format!(": {attempt}")).unwrap_or_default();
+            let reason = format!("out of time while {}{awaited}", self.phase.label());
             return self.finish(OutcomeKind::GaveUp, Some(reason));
         }
         if self.phase_deadline().is_some_and(|deadline| self.now >= deadline) {

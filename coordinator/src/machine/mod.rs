@@ -312,6 +312,7 @@ impl Coordinator {
                     self.fleet.seen_at = now;
                     self.fleet.tempo.follow(self.fleet.view.status(), now);
                     self.forget_failed_steps();
+                    self.tell_doubts();
                 }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }

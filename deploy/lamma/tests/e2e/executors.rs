@@ -75,6 +75,15 @@ fn without_a_ledger_the_step_stays_in_doubt_and_is_not_started_again() {
 }
 
 #[test]
+fn a_run_that_ends_at_its_time_limit_names_the_step_in_doubt() {
+    let (_folder, code, result) = restock("crash", &["--stall-limit", "600", "--time-limit", "5"]);
+    let reason = result["reason"].as_str().unwrap();
+    assert!(code == 11 && reason.starts_with("out of time") && reason.contains("is in doubt"), "{result}");
+    let fault = result["faults"][0]["text"].as_str().unwrap();
+    assert!(fault.contains("add-tin r1 top") && reason.ends_with(fault), "{result}");
+}
+
+#[test]
 fn executors_carry_out_temporal_plans() {
     for name in ["run-needs-overlap", "durative-not-spread"] {
         let folder = with_script(name, "temporal-executors");
