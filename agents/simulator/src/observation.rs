@@ -7,7 +7,11 @@ use lamma_pddl::parse_condition;
 use lamma_planner::interpreter::{
     Change, GroundCondition, GroundExpr, InterpretError, Interpreter, WorldState,
 };
+use lamma_protocol::codec::MAX_MESSAGE_BYTES;
 use thiserror::Error;
+
+/// The facts, and the numbers, are each one message. The rest of it is for stale facts and for what steps add.
+const MAX_STATE_BYTES: usize = MAX_MESSAGE_BYTES / 8 * 5;
 
 /// Facts and numbers with the values that they are to have.
 #[derive(Debug, Default)]
@@ -92,6 +96,39 @@ impl Observable {
 }
 
 impl Observation {
+    /// Refuses to let facts or numbers, whose text has so many bytes, grow beyond what a message holds.
+    pub fn check_room(
+        &self,
+        state: &WorldState,
+        mut fact_bytes: usize,
+        mut number_bytes: usize,
+    ) -> Result<(), ObservationError> {
+        let full = |atom: &GroundAtom| ObservationError {
+            text: atom.to_string(),
+            why: format!(
+                "the world state would exceed {} MiB: retract facts or remove objects",
+                MAX_STATE_BYTES >> 20
+            ),
+        };
+        let changed = self.facts.iter().filter(|(fact, holds)| state.facts.contains(fact) != **holds);
+        for (fact, _) in changed.clone().filter(|(_, holds)| !**holds) {
+            fact_bytes -= fact.to_string().len();
+        }
+        for (fact, _) in changed.filter(|(_, holds)| **holds) {
+            fact_bytes += fact.to_string().len();
+            if fact_bytes > MAX_STATE_BYTES {
+                return Err(full(fact));
+            }
+        }
+        for term in self.values.keys().filter(|term| !state.values.contains_key(term)) {
+            number_bytes += term.to_string().len() + size_of::<f64>();
+            if number_bytes > MAX_STATE_BYTES {
+                return Err(full(term));
+            }
+        }
+        Ok(())
+    }
+
     /// Makes it so, and gives what was different.
     pub fn apply(&self, state: &mut WorldState) -> Change {
         let mut change = Change::default();
@@ -108,5 +145,23 @@ impl Observation {
             }
         }
         change
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_state_can_change_but_not_grow() {
+        let at = |place: &str| GroundAtom::new("at", [place]);
+        let state = WorldState { facts: [at("a")].into(), values: [(at("a"), 1.0)].into() };
+        let fits = |facts: &[(&str, bool)], number: &str| {
+            let facts = facts.iter().map(|(place, holds)| (at(place), *holds)).collect();
+            let observation = Observation { facts, values: [(at(number), 2.0)].into() };
+            observation.check_room(&state, MAX_STATE_BYTES, MAX_STATE_BYTES).is_ok()
+        };
+        assert!(fits(&[("a", true)], "a") && fits(&[("a", false), ("b", true)], "a"));
+        assert!(!fits(&[("b", true)], "a") && !fits(&[], "b"));
     }
 }

@@ -39,6 +39,8 @@ impl FactTable {
         table.words.fill(0);
         table.live_bytes = 0;
         state.facts.iter().for_each(|fact| table.set(fact));
+        // Earlier releases stored tables of any size.
+        table.compact_if_stale();
         table
     }
 
@@ -52,16 +54,15 @@ impl FactTable {
             }
         }
         change.added.iter().for_each(|fact| self.set(fact));
-        if self.total_bytes - self.live_bytes > (self.live_bytes / 2).clamp(MIN_STALE_BYTES, MAX_STALE_BYTES)
-        {
-            self.compact();
-            return true;
-        }
-        self.facts.len() > before
+        self.compact_if_stale() || self.facts.len() > before
     }
 
-    /// Drops the facts that do not hold.
-    fn compact(&mut self) {
+    /// Drops the facts that do not hold, if there are many. True if so.
+    fn compact_if_stale(&mut self) -> bool {
+        let allowed = (self.live_bytes / 2).clamp(MIN_STALE_BYTES, MAX_STALE_BYTES);
+        if self.total_bytes - self.live_bytes <= allowed {
+            return false;
+        }
         let mut table = FactTable { numbering: self.numbering + 1, ..FactTable::default() };
         for (fact, bit) in &self.bits {
             if self.holds(*bit) {
@@ -69,6 +70,7 @@ impl FactTable {
             }
         }
         *self = table;
+        true
     }
 
     fn holds(&self, bit: u32) -> bool {

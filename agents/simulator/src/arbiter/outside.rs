@@ -205,6 +205,8 @@ impl Arbiter {
 
     fn observe(&mut self, source: Option<AgentId>, texts: &[String]) -> Result<(), ObservationError> {
         let observation = self.observable.parse(&self.interpreter, texts)?;
+        let number_bytes = self.numbers.changed().iter().map(|(term, _)| term.len() + size_of::<f64>()).sum();
+        observation.check_room(&self.state, self.facts.live_bytes(), number_bytes)?;
         // Another robot's executor may be reporting its own work.
         let may_settle = |open: &OpenStep| open.is_in_doubt() && source.is_none_or(|s| s == open.begun.agent);
         while let Some(index) =
