@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 
-use lamma_bus::iceoryx::{Mib, Space, stale};
+use lamma_bus::iceoryx::{Mib, Space, address_space_limit, spare_by_address_space, stale};
 use lamma_bus::process::{clock_is_synchronised, open_files_limit, processes_limit, raise_open_files_limit};
 
 use super::check::{Check, Status};
@@ -18,6 +18,7 @@ pub fn examine() -> Vec<Check> {
     // As a run does before it begins.
     let _ = raise_open_files_limit();
     let mut checks = vec![shared_memory(), open_files(), processes(), leftovers(), clock()];
+    checks.extend(address_space_limit().map(address_space));
     let in_session = std::env::var_os("XDG_SESSION_ID").is_some();
     if let (true, Ok(user)) =
         (in_session && rustix::process::getuid().as_raw() >= FIRST_ORDINARY_USER, std::env::var("USER"))
@@ -69,6 +70,19 @@ fn open_files() -> Check {
     let team = lamma_bus::iceoryx::team_by_open_files(limit);
     let check = Check::ok("open files", format!("limit {limit}: enough for {} robots", count(team)));
     let cure = "raise the limit (`ulimit -n`, or LimitNOFILE= of a systemd unit)";
+    match team {
+        team if team < SMALL => check.needs(Status::Problem, cure),
+        team if team < ORDINARY => check.needs(Status::Warning, cure),
+        _ => check,
+    }
+}
+
+/// Looked at only where it is limited.
+fn address_space(limit: u64) -> Check {
+    let team = spare_by_address_space(limit, 0, 1, 0, 1001);
+    let check =
+        Check::ok("address space", format!("limit {}: enough for {} robots", Mib(limit), count(team)));
+    let cure = "lift the limit (`ulimit -v unlimited`, or LimitAS= of a systemd unit), or use --bus zenoh";
     match team {
         team if team < SMALL => check.needs(Status::Problem, cure),
         team if team < ORDINARY => check.needs(Status::Warning, cure),

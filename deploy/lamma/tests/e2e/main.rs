@@ -40,6 +40,7 @@ mod scale;
 mod standing;
 mod storm;
 mod team;
+mod team_limits;
 mod team_tasks;
 mod temporal;
 mod timed_property;

@@ -11,9 +11,22 @@ pub struct Team<'a> {
 }
 
 impl<'a> Team<'a> {
+    /// Starts a team in the folder `run`.
+    pub fn up(folder: &'a Folder, args: &[&str]) -> Self {
+        let team = Team::at(folder, "run");
+        let out = output(folder, &[&["up", "--run-dir", "run"], args].concat());
+        assert!(out.status.success(), "{out:?}");
+        team
+    }
+
+    /// The team that the test starts in the folder `run`.
+    pub fn at(folder: &'a Folder, run: &str) -> Self {
+        Team { folder, run: run.into() }
+    }
+
     /// Resumes the team in the folder `run`.
     pub fn resume(folder: &'a Folder, run: &str) -> Self {
-        let team = Team { folder, run: run.into() };
+        let team = Team::at(folder, run);
         let out = output(folder, &["up", "--run-dir", run]);
         assert!(out.status.success(), "{out:?}");
         team

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use lamma_bus::iceoryx::{Space, team_by_open_files};
+use lamma_bus::iceoryx::{Space, address_space_limit, spare_by_address_space, team_by_open_files};
 use lamma_bus::process::raise_open_files_limit;
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
@@ -11,8 +11,9 @@ use lamma_protocol::internal::AddedRobot;
 use lamma_simulator::Arbiter;
 use lamma_simulator::internal::{EditError, apply_edits, slots};
 
-use super::folder::{replace_file, write_spec};
+use super::folder::{TeamDir, replace_file, write_spec};
 use super::robots::write_roster;
+use crate::Transport;
 use crate::error::Failure;
 use crate::run::spec::stored_world::{self, Contents, origin};
 use crate::run::spec::{RunSpec, domain_file};
@@ -25,23 +26,31 @@ use crate::team::roster::{self, Roster};
 /// How many added robots a team may have at once.
 const MAX_ADDED_ROBOTS: u16 = 1_000;
 
-/// The robots that the bus of this team has room for: fewer where the host lacks shared memory or open files.
-fn robot_slots(spec: &RunSpec) -> Option<u16> {
+/// The robots that the bus of this team has room for: fewer where the host lacks shared memory, open files or address
+/// space.
+fn robot_slots(spec: &RunSpec, bus: Transport) -> Option<u16> {
     let declared = u16::try_from(roster::declared(spec).len()).unwrap_or(u16::MAX);
     let by_files = raise_open_files_limit().map_or(u16::MAX, team_by_open_files);
     let by_memory = Space::now().map_or(u16::MAX, Space::largest_team);
     let room = by_files.min(by_memory).saturating_sub(declared.div_ceil(spec.per_seat()));
-    Some(declared.saturating_add(room.min(MAX_ADDED_ROBOTS)).max(spec.team_size()))
+    let mut room = room.min(MAX_ADDED_ROBOTS);
+    if let (Some(limit), Transport::Iceoryx2) = (address_space_limit(), bus) {
+        let bridged = spec.away.values().map(Vec::len).sum::<usize>() as u16;
+        room = spare_by_address_space(limit, declared, spec.per_seat(), bridged, room);
+    }
+    Some(declared.saturating_add(room).max(spec.team_size()))
 }
 
 /// Brings the team's copy of its world up to date, and its state with it. `spec` names the user's files. With
 /// `repaired` the state is rewritten even if they are unchanged. Gives what the user should know.
 pub(super) fn adopt_world(
-    folder: &Path,
+    team: &TeamDir,
     mut spec: RunSpec,
     repaired: bool,
 ) -> Result<Option<String>, Failure> {
     let WorldSource::Pddl(files) = spec.source.clone() else { return Ok(None) };
+    let folder = team.path();
+    let bus = team.manifest()?.transport();
     let unwritable = |error| Failure::io("write", &folder.join(stored_world::FOLDER), &error);
     stored_world::recover(folder).map_err(unwritable)?;
     let before = RunSpec::read(folder)?;
@@ -76,7 +85,7 @@ pub(super) fn adopt_world(
     };
     let present = roster::read(folder).unwrap_or_else(|| roster::declared(&spec));
     let is_whole = !repaired && present.values().all(|robot| domain_file(folder, robot).is_file());
-    if stored.as_ref() == Some(&contents) && spec.options.robot_slots == robot_slots(&spec) && is_whole {
+    if stored.as_ref() == Some(&contents) && spec.options.robot_slots == robot_slots(&spec, bus) && is_whole {
         return Ok(note);
     }
 
@@ -97,7 +106,7 @@ pub(super) fn adopt_world(
     }
     let task = team_task(&reading_from(&spec, &staged))?;
     spec = spec.with_robots((0..).zip(task.agents.iter().map(|agent| agent.name.to_string())));
-    spec.options.robot_slots = robot_slots(&spec);
+    spec.options.robot_slots = robot_slots(&spec, bus);
     let mut robots: BTreeMap<u16, TeamAgent> = (0..).zip(task.agents.clone()).collect();
     let mut snapshot = None;
     if let Some((old, initial)) = old {

@@ -19,6 +19,8 @@ use crate::team::integrity::JournalFile;
 use crate::team::journals::{STANDING, is_standing};
 
 const SOCKET: &str = "control.sock";
+/// The manifest's new content, while that is rewritten.
+const PENDING: &str = "standing-pending.json";
 /// When a dead robot is restarted, unless the spec says.
 const RESTART_MS: u64 = 1_000;
 
@@ -47,6 +49,12 @@ pub struct Hub {
 }
 
 impl Manifest {
+    /// Of a team that is started from the current folder.
+    pub fn new(bus: Transport) -> Result<Manifest, Failure> {
+        let directory = std::env::current_dir().map_err(|e| Failure::io("find", Path::new("."), &e))?;
+        Ok(Manifest { version: 1, bus: bus.name().into(), directory, hub: None })
+    }
+
     pub fn transport(&self) -> Transport {
         if self.bus == Transport::Zenoh.name() { Transport::Zenoh } else { Transport::Iceoryx2 }
     }
@@ -65,15 +73,10 @@ impl TeamDir {
         spec.lm.account = Some(Account::begin(folder));
         spec.back_ms.get_or_insert(RESTART_MS);
         spec.write(folder, &spec.world()?)?;
+        let manifest = serde_json::to_vec(&Manifest::new(bus)?).map_err(Failure::fault)?;
+        replace_file(&folder.join(STANDING), &manifest)?;
         let write = || {
-            let manifest = Manifest {
-                version: 1,
-                bus: bus.name().into(),
-                directory: std::env::current_dir()?,
-                hub: None,
-            };
             fs::create_dir_all(folder.join("journal"))?;
-            fs::write(folder.join(STANDING), serde_json::to_vec(&manifest)?)?;
             let robots = fs::read_dir(folder.join("robots"))?.flatten().map(|entry| entry.path());
             let own = ["run.json", STANDING, "robots", ".", ".."].map(|name| folder.join(name));
             robots.chain(own).try_for_each(|path| File::open(path)?.sync_all())
@@ -164,16 +167,47 @@ impl TeamDir {
 
     pub(super) fn manifest(&self) -> Result<Manifest, Failure> {
         let path = self.0.join(STANDING);
-        let read = fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
-        read.map_err(|e| Failure::io("read", &path, &e))
+        let bytes = fs::read(self.0.join(PENDING)).or_else(|_| fs::read(&path));
+        let bytes = bytes.map_err(|e| Failure::io("read", &path, &e))?;
+        serde_json::from_slice(&bytes).map_err(|error| {
+            Failure::bad_input(format!(
+                "{} is damaged ({error}): restore it, or run `lamma up --run-dir {} --repair` in the folder from which \
+                 the team was started",
+                path.display(),
+                self.0.display()
+            ))
+        })
     }
 
-    /// In place, since the lock is on this file.
+    /// Clients of every release look for the supervisor's lock on this file, so it cannot be replaced by another. A copy
+    /// is made durable first, and readers take that while it exists.
     pub(super) fn write_manifest(&self, manifest: &Manifest) -> Result<(), Failure> {
+        let json = serde_json::to_vec(manifest).map_err(Failure::fault)?;
+        let pending = self.0.join(PENDING);
+        replace_file(&pending, &json)?;
         let path = self.0.join(STANDING);
-        let written =
-            serde_json::to_vec(manifest).map_err(io::Error::from).and_then(|json| fs::write(&path, json));
-        written.and_then(|()| File::open(&path)?.sync_all()).map_err(|e| Failure::io("write", &path, &e))
+        let rewrite = || {
+            fs::write(&path, json)?;
+            File::open(&path)?.sync_all()?;
+            fs::remove_file(&pending)?;
+            lamma_bus::disk::sync_parent(&pending)
+        };
+        rewrite().map_err(|e| Failure::io("write", &path, &e))
+    }
+
+    /// Finishes a rewrite that a crash has interrupted. With `repair`, replaces a damaged manifest, and says so.
+    pub(super) fn recover_manifest(&self, repair: bool) -> Result<Option<String>, Failure> {
+        match self.manifest() {
+            Ok(manifest) if self.0.join(PENDING).exists() => self.write_manifest(&manifest).map(|()| None),
+            Ok(_) => Ok(None),
+            Err(failure) if !repair => Err(failure),
+            Err(_) => {
+                self.write_manifest(&Manifest::new(Transport::Iceoryx2)?)?;
+                Ok(Some(format!(
+                    "{STANDING} is written anew: the team uses iceoryx2, and its executors start in the current folder"
+                )))
+            }
+        }
     }
 
     /// The supervisor's lock, which lasts as long as the file is open.

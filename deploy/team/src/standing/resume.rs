@@ -48,6 +48,7 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
         }
     }
     notes.extend(restore_surroundings(folder)?);
+    notes.extend(team.recover_manifest(how.repair)?);
     let (written, mut manifest) = (RunSpec::read_as_written(folder)?, team.manifest()?);
     let mut spec = spec_here(team)?;
     if let (WorldSource::Pddl(own), Some(WorldSource::Pddl(asked))) =
@@ -69,7 +70,7 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
     if !losses.is_empty() {
         notes.extend(repair(folder, &spec, &losses)?);
     }
-    notes.extend(adopt_world(folder, spec, !losses.is_empty())?);
+    notes.extend(adopt_world(team, spec, !losses.is_empty())?);
     notes.extend(clock_note(&*RunSpec::read(folder)?).map(String::from));
     Ok(notes)
 }

@@ -14,6 +14,7 @@
 //! - Nobody but the [`Run`] cleans up after the dead: with every process doing so, starting a thousand of
 //!   them takes minutes.
 
+mod address_space;
 mod bell;
 mod endpoint;
 mod head;
@@ -31,6 +32,8 @@ use std::path::PathBuf;
 use lamma_protocol::Node;
 use thiserror::Error;
 
+#[doc(hidden)]
+pub use address_space::{address_space_limit, spare_by_address_space};
 pub use endpoint::Endpoint;
 pub use run::Run;
 pub use scope::{Scope, ScopeParseError};
@@ -100,9 +103,7 @@ pub enum OpenError {
         tag: String,
     },
     /// Something of the run cannot be opened.
-    #[error(
-        "cannot open {what} of run {tag} ({reason}): has the run ended? A new run starts with new memory"
-    )]
+    #[error("cannot open {what} of run {tag} ({reason}): {}", address_space::advice())]
     Service {
         /// The service or port.
         what: String,

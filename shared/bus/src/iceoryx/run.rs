@@ -4,6 +4,7 @@ use std::sync::{Mutex, PoisonError};
 
 use lamma_protocol::{AgentId, Node as Member};
 
+use super::address_space;
 use super::bell::Bells;
 use super::endpoint::Endpoint;
 use super::layout::{Layout, Line, Party};
@@ -50,6 +51,15 @@ impl Run {
         check_open_files(Member::Supervisor, layout)?;
         space::check(layout)?;
         let claim = Claim::new(layout)?;
+        let needed = address_space::needed(layout);
+        if address_space::address_space_limit().is_some_and(|limit| limit < needed) {
+            let reason = format!("a team of {agents} maps {} MiB", needed >> 20);
+            return Err(OpenError::Service {
+                what: "the shared memory".into(),
+                tag: claim.scope.tag().into(),
+                reason,
+            });
+        }
         match Services::create(&claim.scope) {
             Ok(services) => Ok(Run { services: Some(services), claim }),
             Err(error) => {

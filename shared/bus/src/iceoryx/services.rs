@@ -70,6 +70,12 @@ impl Handle {
     }
 }
 
+/// The samples that one publisher of a service has room for: what each reader may hold, its history and its loan.
+pub(super) fn samples(layout: Layout, line: Line) -> usize {
+    let readers = layout.readers(line).len();
+    (readers + spare(readers)) * (depth(layout, line) + BORROWED) + 2
+}
+
 /// Room for the dead who are not buried yet, beside `living` ports.
 fn spare(living: usize) -> usize {
     SPARE + living / 4
