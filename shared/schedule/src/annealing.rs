@@ -8,15 +8,38 @@ use crate::neighbourhood::Neighbourhood;
 use crate::random::Random;
 use crate::timeline::{Clock, Timeline, Times};
 
-/// The default effort: changes for each pair of operations, and events passed in all.
-const CHANGES_PER_PAIR: f64 = 150.0;
-const WORK: f64 = 1.3e8;
 /// The first and last temperature, as shares of the time that a robot spends on an operation.
-/// Where only orders can change, every change is to the critical path, and most cost much.
-const ROUTES: (f64, f64) = (0.3, 0.03);
-const ORDERS: (f64, f64) = (0.7, 0.12);
-/// What a tick of lateness costs, in ticks of makespan.
-const LATENESS: f64 = 10.0;
+struct Cooling {
+    hot: f64,
+    cold: f64,
+}
+
+/// The weights and limits of the search.
+struct Parameters {
+    /// The default effort: changes for each pair of operations, and events passed in all.
+    changes_per_pair: f64,
+    work: f64,
+    routes: Cooling,
+    /// Where only orders can change, every change is to the critical path, and most cost much.
+    orders: Cooling,
+    /// What a tick of lateness costs, in ticks of makespan.
+    lateness: f64,
+    /// The weights of the makespan, of the 4-norm of all ends, and of a robot's mean busy time.
+    makespan: f64,
+    ends: f64,
+    busy: f64,
+}
+
+const PARAMETERS: Parameters = Parameters {
+    changes_per_pair: 150.0,
+    work: 1.3e8,
+    routes: Cooling { hot: 0.3, cold: 0.03 },
+    orders: Cooling { hot: 0.7, cold: 0.12 },
+    lateness: 10.0,
+    makespan: 0.6,
+    ends: 0.4,
+    busy: 0.4,
+};
 
 /// The best timeline found.
 pub(crate) fn search(
@@ -26,7 +49,7 @@ pub(crate) fn search(
     random: &mut Random,
 ) -> Timeline {
     let count = timeline.itineraries.iter().map(|itinerary| itinerary.operations.len()).sum::<usize>() as f64;
-    let changes = effort.factor * CHANGES_PER_PAIR * count * (count - 1.0);
+    let changes = effort.factor * PARAMETERS.changes_per_pair * count * (count - 1.0);
     let busy: f64 = timeline.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
     let per_tick = model.problem.makespan_weight + cost(&timeline) / busy.max(1.0);
     let scale = per_tick * (busy / count).max(model.mean_duration());
@@ -44,9 +67,10 @@ pub(crate) fn search(
     let mut neighbourhood = Neighbourhood::new(model, &timeline);
     let events: usize = timeline.itineraries.iter().map(|itinerary| itinerary.events.len() + 2).sum();
     let mut work = 0.0;
-    let (hot, cold) = if neighbourhood.changes_routes() { ROUTES } else { ORDERS };
+    let Cooling { hot, cold } =
+        if neighbourhood.changes_routes() { PARAMETERS.routes } else { PARAMETERS.orders };
     for change in 0_u64.. {
-        let progress = (change as f64 / changes).max(work / (effort.factor * WORK));
+        let progress = (change as f64 / changes).max(work / (effort.factor * PARAMETERS.work));
         if changes <= 0.0 || progress >= 1.0 || change % 256 == 0 && (effort.stop)() {
             break;
         }
@@ -84,6 +108,8 @@ fn smoothed(model: &Model<'_>, timeline: &Timeline, times: &Times, per_tick: f64
     let powers: f64 = times.ends.iter().map(|&end| (end as f64 / makespan).powi(4)).sum();
     let norm = makespan * (powers / robots).sqrt().sqrt();
     let busy: f64 = timeline.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
-    let time = 0.6 * makespan + 0.4 * norm + 0.4 * busy / robots;
-    cost(timeline) + model.problem.makespan_weight * time + per_tick * LATENESS * times.lateness as f64
+    let time = PARAMETERS.makespan * makespan + PARAMETERS.ends * norm + PARAMETERS.busy * busy / robots;
+    cost(timeline)
+        + model.problem.makespan_weight * time
+        + per_tick * PARAMETERS.lateness * times.lateness as f64
 }

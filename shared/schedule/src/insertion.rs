@@ -1,7 +1,7 @@
 //! The best place for a job in the routes.
 
 use crate::model::{FlatMode, Model, Outcome};
-use crate::problem::{Network, Time};
+use crate::problem::{ANYWHERE, NEVER, Network, Robot, Site, Time};
 use crate::random::Random;
 use crate::route::{Progress, Route, evaluate};
 
@@ -56,25 +56,32 @@ impl Insertion {
 pub(crate) struct Inserter {
     pub work: u64,
     until_blink: u64,
+    /// Whether the present route may get a further visit to the site where the job begins.
+    may_reload: bool,
     /// The best insertion into each route with a battery, before recharging is planned.
     optimistic: Vec<Insertion>,
     operations: Vec<usize>,
 }
 
 impl Inserter {
-    /// The best insertion of a job that one robot does alone.
+    /// The best insertion of a job that one robot does alone, into the routes of the robots that are tried.
     pub fn best(
         &mut self,
         model: &Model<'_>,
         routes: &[Route],
         job: usize,
         weighing: &Weighing,
+        is_tried: impl Fn(usize) -> bool,
         mut random: Option<&mut Random>,
     ) -> Option<Insertion> {
         let mut best: Option<Insertion> = None;
         let least = |best: &Option<Insertion>| best.map_or(f64::INFINITY, |best| best.increase);
         for &mode in &model.jobs[job].solo_modes {
-            for &robot in model.robots_of(mode) {
+            let site = model.operations[model.modes[mode].operations.start].spec.site;
+            let spare = spare_robot(model, routes, mode, site);
+            for &robot in model.robots_of(mode).iter().filter(|&&robot| is_tried(robot)) {
+                let spec = &model.problem.robots[robot];
+                self.may_reload = spec.end != site || spare.is_none_or(|spare| spare.ready > spec.ready);
                 let found = self.in_route(model, &routes[robot], mode, weighing, least(&best), &mut random);
                 if model.problem.robots[robot].charge.is_finite() {
                     self.optimistic.extend(found);
@@ -133,6 +140,12 @@ impl Inserter {
                         && opening.earliest == 0
                 })
                 && !tail.is_empty();
+            let is_reload = first > 0
+                && (first + 1 == route.gaps.len()
+                    || gap.next != opening.site && gap.before.at != opening.site);
+            if is_reload && !self.may_reload {
+                continue;
+            }
             if !gap.is_open || among_peers || self.blinks(random) {
                 continue;
             }
@@ -184,6 +197,21 @@ impl Inserter {
         self.until_blink = random.tolerance(1.0 / BLINK) as u64;
         true
     }
+}
+
+/// An idle robot without limits whose base is the site where a mode's load is picked up. A trip from there is as good for it
+/// as for a robot that has to come back first, and routes of single trips are much easier to improve.
+fn spare_robot<'a>(model: &Model<'a>, routes: &[Route], mode: usize, site: Site) -> Option<&'a Robot> {
+    let FlatMode { operations, split, .. } = &model.modes[mode];
+    if site == ANYWHERE || *split == operations.end {
+        return None;
+    }
+    let is_spare = |&&robot: &&usize| {
+        let spec = &model.problem.robots[robot];
+        let is_unlimited = spec.charge.is_infinite() && spec.horizon >= NEVER;
+        spec.start == site && spec.end == site && is_unlimited && routes[robot].operations.is_empty()
+    };
+    model.robots_of(mode).iter().find(is_spare).map(|&robot| &model.problem.robots[robot])
 }
 
 #[inline]

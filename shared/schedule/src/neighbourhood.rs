@@ -8,10 +8,39 @@ use crate::random::Random;
 
 use crate::timeline::{EventId, Timeline};
 
-/// The share of changes that concern the critical path.
-const CRITICAL: f64 = 0.6;
-/// Robots that are compared for a task, at most.
-const TOURNAMENT: usize = 8;
+/// How often each kind of change is tried.
+struct Parameters {
+    /// The share of changes that concern the critical path.
+    critical: f64,
+    /// The share of changes that are to routes, where there are orders on resources too.
+    routes: f64,
+    /// Of the changes to a ride, the share that choose another vehicle.
+    other_vehicle: f64,
+    /// Of the changes to an order, the share that move takes forward.
+    earlier_turn: f64,
+    /// Of the tasks that are moved to another time, the share whose takes wait for that time.
+    waiting: f64,
+    /// Of the exchanges, the share with a task at about the same time.
+    simultaneous: f64,
+    /// Of the shifts within a route, the share that go to a later position.
+    later: f64,
+    /// Of the tasks of a new recipe, the share that stay with their robot.
+    same_robot: f64,
+    /// Robots that are compared for a task, at most.
+    tournament: usize,
+}
+
+const PARAMETERS: Parameters = Parameters {
+    critical: 0.6,
+    routes: 0.65,
+    other_vehicle: 0.2,
+    earlier_turn: 0.7,
+    waiting: 0.7,
+    simultaneous: 0.6,
+    later: 0.4,
+    same_robot: 0.7,
+    tournament: 8,
+};
 
 /// An operation by its position in a robot's route.
 #[derive(Clone, Copy)]
@@ -49,7 +78,7 @@ impl<'a> Neighbourhood<'a> {
         });
         let route_share = match (has_choice || jobs_share_a_robot, model.problem.resources.is_empty()) {
             (false, _) => 0.0,
-            (true, false) => 0.65,
+            (true, false) => PARAMETERS.routes,
             (true, true) => 1.0,
         };
         let mut neighbourhood =
@@ -94,7 +123,9 @@ impl<'a> Neighbourhood<'a> {
             return self.reorder(timeline, edit, random).is_some();
         }
         let visit = match &self.critical_visits[..] {
-            critical if !critical.is_empty() && random.chance(CRITICAL) => Some(random.pick(critical)),
+            critical if !critical.is_empty() && random.chance(PARAMETERS.critical) => {
+                Some(random.pick(critical))
+            }
             _ => any_visit(timeline, random),
         };
         let Some(visit) = visit else { return false };
@@ -112,8 +143,8 @@ impl<'a> Neighbourhood<'a> {
 
     /// Moves a few takes to another place in their resource's order, or a ride to another vehicle.
     fn reorder(&self, timeline: &mut Timeline, edit: &mut Edit, random: &mut Random) -> Option<()> {
-        let is_critical =
-            !self.critical_takes.is_empty() && (self.route_share == 0.0 || random.chance(CRITICAL));
+        let is_critical = !self.critical_takes.is_empty()
+            && (self.route_share == 0.0 || random.chance(PARAMETERS.critical));
         let take = if is_critical {
             random.pick(&self.critical_takes)
         } else {
@@ -123,7 +154,7 @@ impl<'a> Neighbourhood<'a> {
         let event = timeline.itineraries[take.robot as usize].events[take.index as usize];
         let Action::Take { resource, tag, .. } = event.action else { return None };
         let has_setup = !self.model.problem.resources[resource].setup.is_empty();
-        if has_setup && self.model.problem.resources.len() > 1 && random.chance(0.2) {
+        if has_setup && self.model.problem.resources.len() > 1 && random.chance(PARAMETERS.other_vehicle) {
             edit.set_vehicle(timeline, tag, random.below(256) as u8);
             edit.route(timeline, take.robot as usize);
             return edit.finish(self.model, timeline, Turn::AsBefore).then_some(());
@@ -133,7 +164,7 @@ impl<'a> Neighbourhood<'a> {
         // Set-up times reward long moves of whole runs; without them, most gains are between neighbours.
         let (length, reach) = if has_setup { (1 + random.below(3), order.len()) } else { (1, 3) };
         let distance = if random.chance(0.5) { 1 } else { 1 + random.below(reach) };
-        if random.chance(0.7) {
+        if random.chance(PARAMETERS.earlier_turn) {
             let (first, end) = (at.checked_sub(distance)?, (at + length).min(order.len()));
             order[first..end].rotate_left(distance);
         } else {
@@ -222,7 +253,7 @@ impl<'a> Neighbourhood<'a> {
     ) -> Option<Placement> {
         let modes = &self.model.tasks[task].modes;
         let robots = self.model.robots_of(modes.start).len() * modes.len();
-        let entries = (0..=random.below(TOURNAMENT.min(robots))).filter_map(|_| {
+        let entries = (0..=random.below(PARAMETERS.tournament.min(robots))).filter_map(|_| {
             let mode = modes.start + random.below(modes.len());
             let robots = self.model.robots_of(mode);
             self.place(timeline, edit, *robots.get(random.below(robots.len()))?, mode, time)
@@ -262,7 +293,11 @@ impl<'a> Neighbourhood<'a> {
         self.remove(timeline, edit, visit.robot, task);
         let placement = self.tournament(timeline, edit, random, task, time)?;
         self.insert(timeline, edit, &placement);
-        Some(if is_moved && random.chance(0.7) { Turn::Moved { task, time } } else { any_turn(random) })
+        Some(if is_moved && random.chance(PARAMETERS.waiting) {
+            Turn::Moved { task, time }
+        } else {
+            any_turn(random)
+        })
     }
 
     /// Swaps two tasks of two robots, or of one.
@@ -278,7 +313,7 @@ impl<'a> Neighbourhood<'a> {
         let rival = self.tournament(timeline, edit, random, task, start)?;
         let operations = &timeline.itineraries[rival.robot].operations;
         let near = operations.iter().position(|&op| Some(op) == rival.before).unwrap_or(operations.len());
-        let position = if random.chance(0.6) {
+        let position = if random.chance(PARAMETERS.simultaneous) {
             near.saturating_sub(random.below(2))
         } else {
             random.below(operations.len())
@@ -309,7 +344,7 @@ impl<'a> Neighbourhood<'a> {
     ) -> Option<Turn> {
         let (task, at) = (self.operation(timeline, visit).task, visit.position);
         let distance = 1 + random.below(2) * random.below(3);
-        let forward = random.chance(0.4);
+        let forward = random.chance(PARAMETERS.later);
         let span = if forward { at..at + distance + 1 } else { at.checked_sub(distance)?..at + 1 };
         let passed = timeline.itineraries[visit.robot].operations.get(span.clone())?;
         let is_blocked =
@@ -353,7 +388,7 @@ impl<'a> Neighbourhood<'a> {
         }
         for (at, task) in recipes[new].clone().enumerate() {
             let (robot, time) = old[at.min(old.len() - 1)];
-            let same = self.mode_for(random, robot, task).filter(|_| random.chance(0.7));
+            let same = self.mode_for(random, robot, task).filter(|_| random.chance(PARAMETERS.same_robot));
             let same = same.and_then(|mode| self.place(timeline, edit, robot, mode, time));
             let placement = same.or_else(|| self.tournament(timeline, edit, random, task, time))?;
             self.insert(timeline, edit, &placement);

@@ -5,25 +5,84 @@
 //! vehicle routing problems", Transp. Sci. 54, 2020).
 
 use crate::effort::Effort;
-use crate::insertion::{Inserter, Weighing};
+use crate::insertion::{Inserter, Insertion, Weighing};
 use crate::model::Model;
 use crate::problem::{NEVER, Time};
 use crate::random::Random;
 use crate::route::Route;
 
-/// The default effort: rounds for each pair of jobs, and positions looked at in all.
-const ROUNDS_PER_PAIR: f64 = 25.0;
-const WORK: f64 = 6e7;
-/// How much longer the search goes on while jobs are left out.
-const PERSISTENCE: f64 = 5.0;
-/// Jobs removed in a round on average, and from one route at most.
-const MEAN_REMOVED: usize = 10;
-const LONGEST_STRING: usize = 10;
-/// Neighbours that are kept for each job.
-const NEIGHBOURS: usize = 64;
-/// The first and last temperature, as shares of what a job adds to the objective on average.
-const HOT: f64 = 0.5;
-const COLD: f64 = 0.01;
+/// The weights and limits of the search.
+struct Parameters {
+    /// The default effort: rounds for each pair of jobs, and positions looked at in all.
+    rounds_per_pair: f64,
+    work: f64,
+    /// How much longer the search goes on while jobs are left out.
+    persistence: f64,
+    /// Jobs removed in a round on average, and from one route at most.
+    mean_removed: usize,
+    longest_string: usize,
+    /// A second bound on the strings of a round, drawn below this, makes small rounds commoner.
+    string_bound: usize,
+    /// The shares of rounds that begin at a job of the longest route, and that remove jobs from anywhere.
+    critical_share: f64,
+    scattered_share: f64,
+    /// Neighbours that are kept for each job.
+    neighbours: usize,
+    /// Beyond so many jobs, a search for the least cost tries a job only in the routes of its nearest neighbours, and its
+    /// work grows with the jobs.
+    many_jobs: usize,
+    nearest: usize,
+    /// The share of those insertions that try all routes all the same.
+    far_share: f64,
+    /// The first and last temperature, as shares of what a job adds to the objective on average.
+    hot: f64,
+    cold: f64,
+}
+
+const PARAMETERS: Parameters = Parameters {
+    rounds_per_pair: 25.0,
+    work: 6e7,
+    persistence: 5.0,
+    mean_removed: 10,
+    longest_string: 10,
+    string_bound: 16,
+    critical_share: 0.3,
+    scattered_share: 0.15,
+    neighbours: 64,
+    many_jobs: 200,
+    nearest: 16,
+    far_share: 0.05,
+    hot: 0.5,
+    cold: 0.01,
+};
+
+/// The order in which removed jobs are inserted again.
+#[derive(Clone, Copy)]
+enum Order {
+    HeaviestFirst,
+    LongestFirst,
+    ShortestFirst,
+    TightestWindowFirst,
+    MostOftenLeftOutFirst,
+    Random,
+}
+
+/// Each round draws one of these.
+const ORDERS: [Order; 10] = {
+    use Order::*;
+    [
+        HeaviestFirst,
+        HeaviestFirst,
+        LongestFirst,
+        LongestFirst,
+        ShortestFirst,
+        TightestWindowFirst,
+        MostOftenLeftOutFirst,
+        Random,
+        Random,
+        Random,
+    ]
+};
 
 #[derive(Clone)]
 struct Solution {
@@ -74,6 +133,9 @@ struct Search<'a> {
     /// What the present round has changed.
     touched: Vec<usize>,
     removed: Vec<usize>,
+    /// Whether jobs are tried only in the routes of their neighbours, and for each robot whether its route is one.
+    stays_near: bool,
+    is_near: Vec<bool>,
 }
 
 /// The best routes found; `None` if an initial route is impossible.
@@ -91,7 +153,13 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let count = search.jobs.len() as f64;
     // Annealing on the timeline gets the other half.
     let factor = if model.is_coupled { effort.factor / 2.0 } else { effort.factor };
-    let (rounds, work) = (factor * ROUNDS_PER_PAIR * count * (count - 1.0), factor * WORK);
+    let rounds = factor * PARAMETERS.rounds_per_pair * count * (count - 1.0);
+    // For the makespan, the best robot for a job is often a distant one with little to do.
+    let is_for_cost = current.cost()
+        > model.problem.makespan_weight * current.makespan() as f64 * current.routes.len() as f64;
+    search.stays_near = is_for_cost && search.jobs.len() > PARAMETERS.many_jobs;
+    let size = if search.stays_near { count / PARAMETERS.many_jobs as f64 } else { 1.0 };
+    let work = factor * size * PARAMETERS.work;
     let busy = current.routes.iter().filter(|route| !route.operations.is_empty()).count().max(1) as f64;
     let scale =
         (current.cost() + model.problem.makespan_weight * current.makespan() as f64 * busy.sqrt()) / count;
@@ -101,7 +169,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     for round in 0_u64.. {
         let spent = (round as f64 / rounds).max(search.inserter.work as f64 / work);
         if !best.left_out.is_empty() {
-            complete_since = spent.min(PERSISTENCE);
+            complete_since = spent.min(PARAMETERS.persistence);
         }
         let progress = spent - complete_since;
         let is_optimal = best.left_out.is_empty() && least <= model.problem.makespan_weight * bound as f64;
@@ -112,7 +180,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
             search.order_removed();
             let weighing = Weighing::new(model, current.makespan(), 1 + search.random.below(4) as u32);
             search.recreate(&mut candidate, &weighing, true);
-            let temperature = scale * HOT * (COLD / HOT).powf(progress);
+            let temperature = scale * PARAMETERS.hot * (PARAMETERS.cold / PARAMETERS.hot).powf(progress);
             let tolerated = value + search.random.tolerance(temperature);
             search
                 .prefers_left_out(&candidate, &current)
@@ -141,7 +209,7 @@ impl<'a> Search<'a> {
         // With such a scale, the earliest end wins.
         let weighing = Weighing::new(model, 1, 0);
         for job in (0..model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
-            if let Some(insertion) = inserter.best(model, &start.routes, job, &weighing, None) {
+            if let Some(insertion) = inserter.best(model, &start.routes, job, &weighing, |_| true, None) {
                 alone[job] = insertion.outcome.end;
                 jobs.push(job);
             }
@@ -150,9 +218,9 @@ impl<'a> Search<'a> {
         for &job in &jobs {
             let mut near: Vec<(Time, usize)> =
                 jobs.iter().map(|&other| (distance(model, job, other), other)).collect();
-            if near.len() > NEIGHBOURS {
-                near.select_nth_unstable(NEIGHBOURS);
-                near.truncate(NEIGHBOURS);
+            if near.len() > PARAMETERS.neighbours {
+                near.select_nth_unstable(PARAMETERS.neighbours);
+                near.truncate(PARAMETERS.neighbours);
             }
             near.sort_unstable();
             neighbours[job] = near.into_iter().map(|(_, other)| other).collect();
@@ -168,6 +236,8 @@ impl<'a> Search<'a> {
             absences,
             touched: Vec::new(),
             removed: Vec::new(),
+            stays_near: false,
+            is_near: Vec::new(),
         }
     }
 
@@ -178,14 +248,19 @@ impl<'a> Search<'a> {
         self.removed.clear();
         self.removed.append(&mut solution.left_out);
         let busy = solution.routes.iter().filter(|route| !route.operations.is_empty());
-        let longest = self.jobs.len().div_ceil(busy.clone().count().max(1)).min(LONGEST_STRING);
-        let strings = 1 + self.random.below(4 * MEAN_REMOVED / (1 + longest) - 1).min(self.random.below(16));
-        let last = busy.max_by_key(|route| route.outcome.end).filter(|_| self.random.chance(0.3));
+        let longest = self.jobs.len().div_ceil(busy.clone().count().max(1)).min(PARAMETERS.longest_string);
+        let strings = 1 + self
+            .random
+            .below(4 * PARAMETERS.mean_removed / (1 + longest) - 1)
+            .min(self.random.below(PARAMETERS.string_bound));
+        let last = busy
+            .max_by_key(|route| route.outcome.end)
+            .filter(|_| self.random.chance(PARAMETERS.critical_share));
         let critical = last.map(|route| model.job_of(self.random.pick(&route.operations)));
         let seed =
             critical.filter(|&job| !model.jobs[job].is_fixed).unwrap_or_else(|| self.random.pick(&self.jobs));
         // Where jobs have no places, or the routes are short, nearness says little.
-        let at_random = self.random.chance(0.15);
+        let at_random = self.random.chance(PARAMETERS.scattered_share);
         for rank in 0..=self.neighbours[seed].len() {
             let job = match rank {
                 0 => seed,
@@ -196,7 +271,7 @@ impl<'a> Search<'a> {
             let route = &mut solution.routes[robot];
             // A long route counts as several.
             let cuts = self.touched.iter().filter(|&&other| other == robot).count();
-            if cuts > route.operations.len() / (2 * LONGEST_STRING) {
+            if cuts > route.operations.len() / (2 * PARAMETERS.longest_string) {
                 continue;
             }
             let length = 1 + self.random.below(longest.min(route.operations.len()));
@@ -224,21 +299,29 @@ impl<'a> Search<'a> {
         let opening =
             |job: usize| &model.operations[model.modes[model.jobs[job].solo_modes[0]].operations.start].spec;
         self.random.shuffle(&mut self.removed);
-        match self.random.below(10) {
-            0..=1 => self.removed.sort_by(|&a, &b| opening(b).load.0[0].total_cmp(&opening(a).load.0[0])),
-            2..=3 => self.removed.sort_by_key(|&job| std::cmp::Reverse(self.alone[job])),
-            4 => self.removed.sort_by_key(|&job| self.alone[job]),
-            5 => self.removed.sort_by_key(|&job| opening(job).latest - opening(job).earliest),
-            6 => self.removed.sort_by_key(|&job| std::cmp::Reverse(self.absences[job])),
-            _ => {}
+        match self.random.pick(&ORDERS) {
+            Order::HeaviestFirst => {
+                self.removed.sort_by(|&a, &b| opening(b).load.0[0].total_cmp(&opening(a).load.0[0]))
+            }
+            Order::LongestFirst => self.removed.sort_by_key(|&job| std::cmp::Reverse(self.alone[job])),
+            Order::ShortestFirst => self.removed.sort_by_key(|&job| self.alone[job]),
+            Order::TightestWindowFirst => {
+                self.removed.sort_by_key(|&job| opening(job).latest - opening(job).earliest)
+            }
+            Order::MostOftenLeftOutFirst => {
+                self.removed.sort_by_key(|&job| std::cmp::Reverse(self.absences[job]))
+            }
+            Order::Random => {}
         }
     }
 
     fn recreate(&mut self, solution: &mut Solution, weighing: &Weighing, blinking: bool) {
-        for &job in &self.removed {
-            let random = blinking.then_some(&mut *self.random);
-            let Some(insertion) = self.inserter.best(self.model, &solution.routes, job, weighing, random)
-            else {
+        for at in 0..self.removed.len() {
+            let job = self.removed[at];
+            let Some(insertion) = self.best_near(solution, job, weighing).or_else(|| {
+                let random = blinking.then_some(&mut *self.random);
+                self.inserter.best(self.model, &solution.routes, job, weighing, |_| true, random)
+            }) else {
                 solution.left_out.push(job);
                 continue;
             };
@@ -256,6 +339,30 @@ impl<'a> Search<'a> {
                 solution.left_out.push(job);
             }
         }
+    }
+
+    /// The best insertion into an empty route, one that this round has changed, or one of the job's nearest neighbours.
+    fn best_near(&mut self, solution: &Solution, job: usize, weighing: &Weighing) -> Option<Insertion> {
+        if !self.stays_near || self.random.chance(PARAMETERS.far_share) {
+            return None;
+        }
+        self.is_near.clear();
+        self.is_near.extend(solution.routes.iter().map(|route| route.operations.is_empty()));
+        let neighbours = self.neighbours[job].iter().take(PARAMETERS.nearest);
+        for robot in
+            neighbours.filter_map(|&other| solution.robot_of[other]).chain(self.touched.iter().copied())
+        {
+            self.is_near[robot] = true;
+        }
+        self.inserter.work += self.is_near.len() as u64 / 4;
+        self.inserter.best(
+            self.model,
+            &solution.routes,
+            job,
+            weighing,
+            |robot| self.is_near[robot],
+            Some(self.random),
+        )
     }
 
     /// Whether the candidate is better by the jobs that it leaves out; `None` if they do not decide.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
 use crate::clock::Time;
-use crate::map::{Edge, Map, Place};
+use crate::map::{Edge, Graph, Map, Place};
 use crate::objective::Objective;
 
 /// What a tick counts for where the objective does not care about time.
@@ -23,10 +23,20 @@ pub struct Way {
     first: u32,
 }
 
+/// What a search needs of an edge. Edges themselves are too large to stay in the cache on a dense map.
+struct Arc {
+    from: u32,
+    edge: u32,
+    time: Time,
+    cost: f64,
+}
+
 /// The ways to the targets that have been asked for.
 pub struct Paths<'a> {
     map: &'a Map,
     per_tick: f64,
+    /// By graph and place: the edges that end there.
+    incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
     /// By graph and target: the way from each place.
     trees: BTreeMap<(usize, Place), Vec<Way>>,
 }
@@ -34,7 +44,12 @@ pub struct Paths<'a> {
 impl<'a> Paths<'a> {
     /// Ways that are best by this objective.
     pub fn new(map: &'a Map, objective: &Objective) -> Self {
-        Paths { map, per_tick: objective.per_tick(map.clock).max(TIE_BREAK), trees: BTreeMap::new() }
+        Paths {
+            map,
+            per_tick: objective.per_tick(map.clock).max(TIE_BREAK),
+            incoming: BTreeMap::new(),
+            trees: BTreeMap::new(),
+        }
     }
 
     /// For each place: the way to the target, if there is one.
@@ -60,7 +75,8 @@ impl<'a> Paths<'a> {
     fn tree(&mut self, graph: usize, target: Place) -> &[Way] {
         let (map, per_tick) = (self.map, self.per_tick);
         self.trees.entry((graph, target)).or_insert_with(|| {
-            let graph = &map.graphs[graph];
+            let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&map.graphs[graph]));
+            let edges = &map.graphs[graph].edges;
             let mut ways =
                 vec![Way { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
             let mut weights = vec![f64::INFINITY; ways.len()];
@@ -72,21 +88,33 @@ impl<'a> Paths<'a> {
                     continue;
                 }
                 let rest = ways[place];
-                for &number in &graph.incoming[place] {
-                    let edge = &graph.edges[number];
-                    let time = edge.time + edge.preparation + Time::from(rest.time);
-                    let cost = edge.cost + f64::from(rest.cost);
+                for arc in &incoming[place] {
+                    let from = arc.from as usize;
+                    let time = arc.time + Time::from(rest.time);
+                    let cost = arc.cost + f64::from(rest.cost);
                     let weight = cost + per_tick * time as f64;
-                    if weight < weights[edge.from] && time < Time::from(u32::MAX) {
-                        let energy = edge.energy as f32 + rest.energy;
-                        ways[edge.from] =
-                            Way { time: time as u32, cost: cost as f32, energy, first: number as u32 };
-                        weights[edge.from] = weight;
-                        open.push(Reverse((weight.to_bits(), edge.from)));
+                    if weight < weights[from] && time < Time::from(u32::MAX) {
+                        let energy = edges[arc.edge as usize].energy as f32 + rest.energy;
+                        ways[from] = Way { time: time as u32, cost: cost as f32, energy, first: arc.edge };
+                        weights[from] = weight;
+                        open.push(Reverse((weight.to_bits(), from)));
                     }
                 }
             }
             ways
         })
     }
+}
+
+fn arcs(graph: &Graph) -> Vec<Vec<Arc>> {
+    let arc = |&number: &usize| {
+        let edge = &graph.edges[number];
+        Arc {
+            from: edge.from as u32,
+            edge: number as u32,
+            time: edge.time + edge.preparation,
+            cost: edge.cost,
+        }
+    };
+    graph.incoming.iter().map(|numbers| numbers.iter().map(arc).collect()).collect()
 }
