@@ -4,15 +4,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_pddl::Name;
 use lamma_planner::{Countdown, GroundAct, WorldState};
-use lamma_schedule::{Effort, Kind, OperationId, Schedule};
-use lamma_structure::{Place, margins, requirements};
+use lamma_schedule::{Effort, OperationId, Schedule};
+use lamma_structure::{Place, Time, margins, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
-use super::problem::{Frame, Settings, translate};
+use super::problem::{Frame, Settings, Translation, translate};
 use super::sandbox::instances;
-use super::stops::{Doing, Start, on_best_ways, stops};
-use super::traffic::in_traffic;
+use super::stops::{Doing, Start, Stop, on_best_ways, stops};
+use super::traffic::Traffic;
+use super::trips::trips;
 use super::unfit::Unfit;
 use crate::plan::draft::is_done_already;
 
@@ -24,6 +25,9 @@ const ONLINE_ROUTING: f64 = 2e4;
 /// many jobs in all, and so many times at most.
 const RESTARTED_JOBS: usize = 64;
 const MOST_RESTARTS: usize = 8;
+/// Where traffic makes the schedule so many times longer, the router chooses the robots, with this share of its effort.
+const CROWDED: f64 = 1.5;
+const DISPATCHING: f64 = 0.3;
 
 /// What the search may spend.
 #[derive(Clone, Copy)]
@@ -49,6 +53,9 @@ pub(crate) struct Solution {
     pub left_out: Vec<usize>,
     /// The objective, with the makespan as it is routed.
     value: f64,
+    makespan: Time,
+    /// Whether the router has chosen the robots.
+    is_dispatched: bool,
 }
 
 /// The solution that leaves out least. Where jobs are left out or a step fails, the next attempt asks for less.
@@ -74,11 +81,8 @@ pub(crate) fn solve(
     let mut failure = Unfit::InvalidPlan;
     loop {
         let seeds = if settings.keeps_routes { 1 } else { restarts };
-        let solutions = (0..seeds as u64).map_while(|seed| {
-            attempt(catalogue, frame, settings, budget, seed).map_err(|unfit| failure = unfit).ok()
-        });
-        let solution = solutions
-            .min_by(|a, b| a.left_out.len().cmp(&b.left_out.len()).then(a.value.total_cmp(&b.value)));
+        let solution =
+            best_of(catalogue, frame, settings, budget, seeds as u64).map_err(|unfit| failure = unfit).ok();
         let has_failed = solution.is_none();
         best = [best, solution].into_iter().flatten().min_by_key(|solution| solution.left_out.len());
         settings = match settings {
@@ -98,6 +102,25 @@ pub(crate) fn solve(
     best.ok_or_else(|| catalogue.analysis.unfit_among(acts.map(|act| &act.action)).unwrap_or(failure))
 }
 
+/// The best solution of so many schedules. The first failure ends the series.
+fn best_of(
+    catalogue: &mut Catalogue<'_>,
+    frame: &Frame,
+    settings: Settings,
+    budget: Budget<'_>,
+    seeds: u64,
+) -> Result<Solution, Unfit> {
+    let mut best = attempt(catalogue, frame, settings, budget, 0)?;
+    // Where the router's choice is better than one schedule's, another schedule will not do.
+    for seed in 1..if best.is_dispatched { 1 } else { seeds } {
+        let Ok(solution) = attempt(catalogue, frame, settings, budget, seed) else { break };
+        if (solution.left_out.len(), solution.value) < (best.left_out.len(), best.value) {
+            best = solution;
+        }
+    }
+    Ok(best)
+}
+
 fn attempt(
     catalogue: &mut Catalogue<'_>,
     frame: &Frame,
@@ -108,47 +131,103 @@ fn attempt(
     let Catalogue { analysis, goals, recipes, paths, .. } = catalogue;
     let cancelled = || budget.cancel.load(Ordering::Relaxed);
     let stop = || cancelled() || budget.countdown.left().is_some_and(|left| left.is_zero());
-    let translation = translate(analysis, recipes, paths, frame, settings);
-    let schedule: Schedule =
-        lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
-    let stops = stops(analysis, recipes, &translation, &schedule);
-    let mut starts = if analysis.map.has_traffic() {
-        let effort = if budget.is_online { ONLINE_ROUTING } else { ROUTING * budget.factor };
-        let effort = if stop() { 0.0 } else { effort };
-        in_traffic(analysis, &translation.problem.robots, &stops, frame, effort as u64, &cancelled)?
-    } else {
-        on_best_ways(analysis, paths, &stops, frame)
-    };
-    starts.sort_by_key(|start| start.time);
-    let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
-    starts.iter().try_for_each(|start| replay.start(start))?;
-    if let Some(robot) = frame.reserves.stranded(analysis, &replay.state) {
-        return Err(Unfit::Stranded { robot: analysis.name(robot).clone() });
+    let translation = &translate(analysis, recipes, paths, frame, settings);
+    let schedule =
+        &lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
+    let stops = stops(analysis, recipes, translation, schedule);
+    let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
+    let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
+    if !analysis.map.has_traffic() {
+        return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
     }
-    let activities = schedule
-        .activities
-        .iter()
-        .enumerate()
-        .flat_map(|(robot, own)| own.iter().map(move |activity| (robot, activity)));
-    let tasks = activities.filter_map(|(robot, activity)| match activity.kind {
-        Kind::Operation(id) if id.index == 0 => Some((id, robot)),
-        _ => None,
-    });
-    let ends = starts.iter().map(|start| match start.what {
-        Doing::Move(edge) => start.time + edge.time + edge.preparation,
-        Doing::Stop(stop) => start.time + stop.duration,
-    });
-    Ok(Solution {
-        value: schedule.cost + translation.problem.makespan_weight * ends.max().unwrap_or(0) as f64,
-        acts: replay.acts,
-        tasks: tasks.collect(),
-        targets: stops
-            .iter()
-            .zip(&frame.ends)
-            .map(|(stops, end)| stops.first().and_then(|stop| stop.place).or(*end))
-            .collect(),
-        left_out: schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect(),
-    })
+    let effort = if budget.is_online { ONLINE_ROUTING } else { ROUTING * budget.factor };
+    let effort = if stop() { 0.0 } else { effort };
+    let traffic = Traffic::new(analysis, &translation.problem.robots, &stops, frame);
+    let routed = traffic
+        .route(&stops, effort as u64, &cancelled)
+        .and_then(|starts| scheduled.solution(&stops, starts));
+    let makespan = routed.as_ref().map_or(Time::MAX, |routed| routed.makespan);
+    let is_crowded = makespan as f64 > CROWDED * schedule.makespan as f64;
+    if is_crowded && seed == 0 && !budget.is_online && !settings.keeps_routes && !stop() {
+        let dispatched = scheduled.dispatched(&traffic, &stops, (DISPATCHING * effort) as u64, &cancelled);
+        if let Some(better) = dispatched.filter(|dispatched| dispatched.makespan < makespan) {
+            return Ok(better);
+        }
+    }
+    routed
+}
+
+/// A schedule that is still to be routed.
+struct Scheduled<'a> {
+    analysis: &'a Analysis<'a>,
+    goals: &'a [Goal],
+    frame: &'a Frame,
+    translation: &'a Translation<'a>,
+    schedule: &'a Schedule,
+    left_out: Vec<usize>,
+}
+
+impl Scheduled<'_> {
+    /// The solution of these stops and moves, if its steps are valid.
+    fn solution(&self, stops: &[Vec<Stop>], starts: Vec<Start<'_>>) -> Result<Solution, Unfit> {
+        self.replayed(stops, starts).map(|(solution, _)| solution)
+    }
+
+    /// The same, with the state that it leads to.
+    fn replayed(
+        &self,
+        stops: &[Vec<Stop>],
+        mut starts: Vec<Start<'_>>,
+    ) -> Result<(Solution, WorldState), Unfit> {
+        let Scheduled { analysis, goals, frame, .. } = *self;
+        starts.sort_by_key(|start| start.time);
+        let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
+        starts.iter().try_for_each(|start| replay.start(start))?;
+        if let Some(robot) = frame.reserves.stranded(analysis, &replay.state) {
+            return Err(Unfit::Stranded { robot: analysis.name(robot).clone() });
+        }
+        let tasks = stops.iter().enumerate().flat_map(|(robot, stops)| {
+            stops.iter().filter_map(move |stop| Some((stop.operation.filter(|id| id.index == 0)?, robot)))
+        });
+        let ends = starts.iter().map(|start| match start.what {
+            Doing::Move(edge) => start.time + edge.time + edge.preparation,
+            Doing::Stop(stop) => start.time + stop.duration,
+        });
+        let makespan = ends.max().unwrap_or(0);
+        let target =
+            |(stops, end): (&Vec<Stop>, &Option<Place>)| stops.first().and_then(|stop| stop.place).or(*end);
+        let solution = Solution {
+            value: self.schedule.cost + self.translation.problem.makespan_weight * makespan as f64,
+            makespan,
+            is_dispatched: false,
+            acts: replay.acts,
+            tasks: tasks.collect(),
+            targets: stops.iter().zip(&frame.ends).map(target).collect(),
+            left_out: self.left_out.clone(),
+        };
+        Ok((solution, replay.state))
+    }
+
+    /// The same jobs, by the robots that the router chooses. Hand-overs are left out if they turn out not to work.
+    fn dispatched(
+        &self,
+        traffic: &Traffic<'_>,
+        stops: &[Vec<Stop>],
+        effort: u64,
+        cancelled: &(dyn Fn() -> bool + Sync),
+    ) -> Option<Solution> {
+        let trips = trips(self.analysis, self.translation, stops)?;
+        for hands_over in [true, false] {
+            let (stops, routes) = traffic.dispatch(stops, &trips, hands_over, effort, cancelled)?;
+            let Ok((solution, end)) = self.replayed(&stops, traffic.starts(&stops, &routes)) else {
+                continue;
+            };
+            if solution.tasks.iter().all(|(id, _)| self.goals[id.job].lot.holds(self.analysis.model, &end)) {
+                return Some(Solution { is_dispatched: true, ..solution });
+            }
+        }
+        None
+    }
 }
 
 /// Does the steps on the real state, and mends what the schedule does not know: doors, lifts, and which slot is free.
@@ -179,7 +258,7 @@ impl Replay<'_> {
                     .ok_or_else(|| self.failure(&edge.act, robot))
             }
             Doing::Stop(stop) => stop.acts.iter().try_for_each(|act| {
-                let goal = stop.job.map(|job| &self.goals[job]);
+                let goal = stop.operation.map(|id| &self.goals[id.job]);
                 self.prepare_and_do(act, robot, stop.place)
                     .or_else(|| self.mend(act, robot, goal))
                     .ok_or_else(|| self.failure(act, robot))

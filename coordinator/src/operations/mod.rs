@@ -18,6 +18,7 @@ mod resources;
 mod sandbox;
 mod stops;
 mod traffic;
+mod trips;
 mod unfit;
 mod whereabouts;
 

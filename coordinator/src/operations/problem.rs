@@ -51,8 +51,12 @@ pub(super) struct Translation<'a> {
 }
 
 impl<'a> Translation<'a> {
+    pub fn mode(&self, id: OperationId) -> &'a Mode {
+        self.modes[id.job][id.recipe][id.task][id.mode]
+    }
+
     pub fn operation(&self, id: OperationId) -> &'a super::modes::Operation {
-        &self.modes[id.job][id.recipe][id.task][id.mode].operations[id.index]
+        &self.mode(id).operations[id.index]
     }
 
     pub fn spec(&self, id: OperationId) -> &schedule::Operation {

@@ -13,13 +13,14 @@ use super::modes::Recipe;
 use super::problem::{Frame, Translation};
 
 /// Where a robot does something other than driving.
+#[derive(Clone)]
 pub(super) struct Stop {
     /// `None` for a robot that does not move.
     pub place: Option<Place>,
     pub exit: Option<Place>,
     pub acts: Vec<GroundAct>,
-    /// The job that it is work for.
-    pub job: Option<usize>,
+    /// The work that it is for.
+    pub operation: Option<OperationId>,
     pub start: Time,
     pub duration: Time,
     pub window: Interval,
@@ -77,7 +78,7 @@ pub(super) fn stops(
             place: here,
             exit: here,
             acts: Vec::new(),
-            job: None,
+            operation: None,
             start,
             duration,
             window,
@@ -99,7 +100,7 @@ pub(super) fn stops(
                     place,
                     exit,
                     acts: Vec::from_iter(act),
-                    job: Some(id.job),
+                    operation: Some(id),
                     window,
                     energy: spec.energy,
                     ..idle

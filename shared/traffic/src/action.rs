@@ -1,6 +1,6 @@
 //! The parts of a route, and a robot's state between them.
 
-use crate::problem::{Place, Robot, Step, Time};
+use crate::problem::{Place, Robot, Routes, Step, Time};
 
 /// Later than any step, and small enough to add to.
 pub(crate) const FOREVER: Time = 1 << 60;
@@ -60,6 +60,11 @@ pub(crate) fn finish(route: &[Action]) -> Time {
 
 pub(crate) fn makespan(routes: &[Route]) -> Time {
     routes.iter().map(|route| finish(route)).max().unwrap_or(0)
+}
+
+pub(crate) fn to_routes(routes: &[Route]) -> Routes {
+    let steps = routes.iter().map(|route| route.iter().map(Action::step).collect()).collect();
+    Routes { steps, makespan: makespan(routes) }
 }
 
 pub(crate) fn cost(route: &[Action]) -> f64 {

@@ -17,11 +17,12 @@
 //! # Method
 //!
 //! Prioritised planning finds the first routes, or LaCAM where that fails. Restarts with other priorities and then
-//! large neighbourhood search improve them. The result depends only on the arguments.
+//! large neighbourhood search improve them. On a crowded map, [`dispatch`] also chooses who does which stops. The result depends only on the arguments.
 
 mod action;
 mod attempts;
 mod critical_path;
+mod dispatch;
 mod distances;
 mod improve;
 mod lacam;
@@ -36,12 +37,16 @@ mod retime;
 mod search;
 #[cfg(test)]
 mod tests;
+mod trips;
+mod turns;
 mod work;
 
+pub use dispatch::dispatch;
 pub use problem::{
     Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
     Zone,
 };
+pub use trips::{CanHandOver, Dispatched, Trip, Visit};
 
 use lamma_schedule::Random;
 use model::Model;
@@ -64,8 +69,7 @@ pub fn route(
         let best = attempts::best(&model, first, effort / 3, &work, &mut random);
         let effort = effort.saturating_sub(work.spent() - spent);
         let routes = improve::improve(&model, best, effort, &work, &mut random);
-        let steps = routes.iter().map(|route| route.iter().map(|action| action.step()).collect()).collect();
-        Ok(Routes { steps, makespan: action::makespan(&routes) })
+        Ok(action::to_routes(&routes))
     });
     if work.was_cancelled() { Err(NoRoutes::Cancelled) } else { routes }
 }

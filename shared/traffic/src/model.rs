@@ -88,6 +88,18 @@ impl<'p> Model<'p> {
         &self.graphs[self.robots[robot].graph][place]
     }
 
+    /// The link of an edge of the problem, unless it leads to a closed place.
+    pub fn edge(&self, robot: usize, from: Place, index: usize) -> Option<&Link> {
+        self.moves(robot, from as usize)
+            .iter()
+            .find(|link| matches!(link.kind, Kind::Move { edge } if edge == index))
+    }
+
+    /// The work of building it.
+    pub fn size(&self) -> usize {
+        4 * self.robots.len() + 2 * self.graphs.len() * self.capacity.len()
+    }
+
     /// The zone that a link leaves and the one that it enters, where those differ.
     pub fn crossing(&self, link: &Link) -> (Option<usize>, Option<usize>) {
         let (from, to) = (self.zones[link.from], self.zones[link.to]);

@@ -9,12 +9,17 @@ use crate::problem::{Time, UNLIMITED};
 
 /// Valid routes stay valid, and no action starts later than before.
 pub(crate) fn compact<'m>(model: &Model, routes: &[Route<'m>]) -> Option<Vec<Route<'m>>> {
-    let mut actions: Vec<(usize, &Action)> = Vec::new();
+    schedule(model, in_order(routes).into_iter().map(|(robot, action)| (robot, action.link)))
+}
+
+/// All actions with their robots, by start. So they are valid one after the other.
+pub(crate) fn in_order<'m>(routes: &[Route<'m>]) -> Vec<(usize, Action<'m>)> {
+    let mut actions = Vec::new();
     for (robot, route) in routes.iter().enumerate() {
-        actions.extend(route.iter().map(|action| (robot, action)));
+        actions.extend(route.iter().map(|action| (robot, *action)));
     }
     actions.sort_by_key(|(_, action)| action.start);
-    schedule(model, actions.into_iter().map(|(robot, action)| (robot, action.link)))
+    actions
 }
 
 /// Gives times to robots' links that are valid one after the other. `None` if a stop misses its time window.

@@ -106,3 +106,14 @@ fn effort_is_an_option_that_the_run_keeps() {
     assert_eq!(refused.status.code(), Some(20));
     assert!(String::from_utf8_lossy(&refused.stderr).contains("thorough"));
 }
+
+#[test]
+fn robots_on_a_crowded_map_hand_totes_over_instead_of_passing_each_other() {
+    let folder = Folder::new("patterns-crowded");
+    let map = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cases/fleets/crowded-map/map.geojson");
+    let new = ["new", "--world", "site", "--map", map, "--robots", "9", "--goals", "20", "--seed", "1"];
+    assert!(output(&folder, &new).status.success());
+    let (plan, _) = solve(&Folder(folder.0.join("site")), &[]);
+    // A script that delivers the totes in turn, and pushes robots aside or hands over, takes 831.
+    assert!(plan["makespan"].as_f64().unwrap() < 831.0, "{}", plan["makespan"]);
+}
