@@ -1,5 +1,6 @@
-//! Over the solvable worlds of `tests/fleets/generated.py`, which mix loads, batteries, a shared resource, windows and
-//! exclusive places: the team's plan is valid, and its makespan hardly depends on how the world is written.
+//! Over the solvable worlds of `tests/fleets/generated.py`, which mix loads, batteries, a shared resource, windows,
+//! exclusive places, doors, a lift with seats and precedence: the team's plan is valid, and its makespan hardly depends on
+//! how the world is written, or on its unit of time.
 //!
 //! `LAMMA_SEEDS=FROM..TO` chooses the seeds.
 
@@ -12,8 +13,11 @@ const GENERATOR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fleets
 /// The first has readable names. The others draw names, orders and polarities.
 const RENAMINGS: [&str; 3] = ["0", "1", "2"];
 
-/// The longest makespan of a world's renamings is at most this many times the shortest.
+/// The longest makespan of a world's renamings is at most this many times the shortest, if the scheduler takes all jobs.
+/// Jobs that are awarded one after the other depend on their order in the goal.
 const SPREAD: f64 = 1.05;
+/// The same for a world and its copy in another unit of time.
+const SCALED_SPREAD: f64 = 1.02;
 
 /// The makespan of a plan in the world, if the validator accepts it.
 fn validate(folder: &Folder, world: &str, plan: &str) -> Result<f64, String> {
@@ -25,11 +29,20 @@ fn validate(folder: &Folder, world: &str, plan: &str) -> Result<f64, String> {
     }
 }
 
-/// Writes one renaming of the seed's world, and gives the makespan of the team's plan.
-fn solve(folder: &Folder, seed: u64, renaming: &str) -> Result<f64, String> {
-    let world = format!("renaming-{renaming}");
+struct Solved {
+    /// In the unscaled unit.
+    makespan: f64,
+    is_scheduled: bool,
+}
+
+/// Writes one renaming of the seed's world, and has the team solve it.
+fn solve(folder: &Folder, seed: u64, renaming: &str, options: &[&str]) -> Result<Solved, String> {
+    let world = format!("renaming-{renaming}{}", options.concat());
     let mut generator = Command::new("python3");
-    generator.args(["-B", GENERATOR, &seed.to_string(), renaming, &world]).current_dir(&folder.0);
+    generator
+        .args(["-B", GENERATOR, &seed.to_string(), renaming, &world])
+        .args(options)
+        .current_dir(&folder.0);
     let written = generator.output().unwrap();
     assert!(written.status.success(), "{}", String::from_utf8_lossy(&written.stderr));
     validate(folder, &world, "witness.plan")?;
@@ -40,16 +53,25 @@ fn solve(folder: &Folder, seed: u64, renaming: &str) -> Result<f64, String> {
     if code != 0 {
         return Err(format!("{world}: exit code {code}: {}", result["reason"]));
     }
-    validate(folder, &world, "team.plan")
+    let scale = std::fs::read_to_string(folder.0.join(&world).join("scale.txt")).unwrap();
+    let makespan = validate(folder, &world, "team.plan")? / scale.parse::<f64>().unwrap();
+    Ok(Solved { makespan, is_scheduled: result["plan"]["declined"] == serde_json::json!([]) })
 }
 
 fn check(folder: &Folder, seed: u64) -> Result<(), String> {
     let mut makespans = Vec::new();
+    let mut is_scheduled = false;
     for renaming in RENAMINGS {
-        makespans.push(solve(folder, seed, renaming)?);
+        let solved = solve(folder, seed, renaming, &[])?;
+        makespans.push(solved.makespan);
+        is_scheduled |= solved.is_scheduled;
+    }
+    let scaled = solve(folder, seed, RENAMINGS[0], &["--scaled"])?.makespan;
+    if scaled.max(makespans[0]) > SCALED_SPREAD * scaled.min(makespans[0]) {
+        return Err(format!("in another unit of time the makespan is {scaled} instead of {}", makespans[0]));
     }
     makespans.sort_by(f64::total_cmp);
-    if makespans[makespans.len() - 1] > SPREAD * makespans[0] {
+    if is_scheduled && makespans[makespans.len() - 1] > SPREAD * makespans[0] {
         return Err(format!("the makespans are {makespans:?}"));
     }
     Ok(())
@@ -61,7 +83,7 @@ fn plans_are_valid_and_as_short_however_a_world_is_written() {
         missing("python3");
         return;
     }
-    // Five consecutive seeds have every kind of load.
+    // Five consecutive seeds have every kind of load, and every twist.
     let seeds = std::env::var("LAMMA_SEEDS").unwrap_or("0..5".into());
     let (from, to) = seeds.split_once("..").expect("LAMMA_SEEDS is FROM..TO");
     let mut failures = Vec::new();
