@@ -16,8 +16,10 @@ EXTENSIONS = {
     "mtsp": "tsp",
     "mtsp-arrive": "tsp",
     "cvrp": "vrp",
+    "cvrp-x": "vrp",
     "pdptw": "txt",
     "jobshop": "jsp",
+    "taillard": "jsp",
     "fjsp": "fjs",
     "mapf": "map",
     "mapd": "map",
@@ -34,6 +36,7 @@ class Row:
     robots: int
     best: float | None = None
     only_a_bound: bool = False
+    folder: Path | None = None  # where its file is, if not among the other instances
 
     def __str__(self) -> str:
         return f"{self.family}:{self.name}:{self.robots}"
@@ -42,9 +45,15 @@ class Row:
         return f"{self}:".startswith(f"{selector}:")
 
     def minimises_cost(self) -> bool:
-        return self.family in ("cvrp", "pdptw")
+        return self.family in ("cvrp", "cvrp-x", "pdptw")
 
     def file(self, data: Path) -> Path:
+        if self.folder:
+            # JSPLIB's files have no extension.
+            found = sorted([*self.folder.rglob(self.name), *self.folder.rglob(f"{self.name}.{EXTENSIONS[self.family]}")])
+            if not found:
+                raise SystemExit(f"there is no instance {self.name} below {self.folder}")
+            return found[0]
         return data / (ROUTE_GRAPH if self.family == "nav2" else f"{self.name}.{EXTENSIONS[self.family]}")
 
     def site(self, data: Path) -> Site:
@@ -53,6 +62,16 @@ class Row:
         if self.family == "growth":
             return hall(int(self.name.split("-")[1]), self.robots)
         return read_scenario(self.file(data), self.robots, deliveries=self.family != "mapf")
+
+
+# The best known values are those of CVRPLIB's solution files, and JSPLIB's optima.
+LARGER = [
+    Row("cvrp-x", "X-n101-k25", 26, 27591),
+    Row("cvrp-x", "X-n251-k28", 28, 38684),
+    Row("cvrp-x", "X-n491-k59", 60, 66483),
+    Row("taillard", "ta01", 15, 1231),
+    Row("taillard", "ta31", 30, 1764),
+]
 
 
 def all_rows(data: Path) -> list[Row]:
@@ -85,11 +104,11 @@ def write(row: Row, data: Path, encoding: str, lamma: Lamma, folder: Path) -> No
             return write_hospital(lamma, row.robots, encoding, folder)
         case "mtsp" | "mtsp-arrive":
             world = worlds.mtsp(row.file(data), row.robots, row.family)
-        case "cvrp":
+        case "cvrp" | "cvrp-x":
             world = worlds.cvrp(row.file(data), row.robots)
         case "pdptw":
             world = worlds.pdptw(row.file(data), row.robots)
-        case "jobshop":
+        case "jobshop" | "taillard":
             world = worlds.job_shop(row.file(data), row.robots)
         case "fjsp":
             world = worlds.flexible_shop(row.file(data), row.robots)

@@ -69,11 +69,11 @@ def read_stops(file: Path) -> tuple[int, list[Stop]]:
 
 
 def read_shop(file: Path) -> list[list[Operation]]:
-    """Each job's operations in order, from a job shop (.jsp) or a flexible one (.fjs)."""
+    """Each job's operations in order, from a job shop or a flexible one (.fjs)."""
     jobs = []
     for line in rows(file)[1:]:
         numbers = map(int, line)
-        if file.suffix == ".jsp":
+        if file.suffix != ".fjs":
             jobs.append([[(machine, next(numbers))] for machine in numbers])
         else:
             count = next(numbers)

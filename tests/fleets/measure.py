@@ -11,7 +11,7 @@ import shutil
 import sys
 import tempfile
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import families
@@ -73,6 +73,9 @@ def arguments() -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=Path, help="the instances, with best-known.csv")
     parser.add_argument("rows", nargs="*", metavar="FAMILY[:NAME[:ROBOTS]]", help="[default: all]")
+    parser.add_argument(
+        "--larger", type=Path, metavar="DIR", help="add cvrp-x and taillard, with PyVRP/Instances and JSPLIB below DIR"
+    )
     parser.add_argument("--encoding", choices=["first", "second"], default="first")
     parser.add_argument("--peers", action="store_true", help="give PyVRP and CP-SAT the CPU time that lamma took")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep each row's world, run and plan in DIR")
@@ -89,7 +92,8 @@ def arguments() -> tuple[argparse.Namespace, list[str]]:
 
 def main() -> int:
     args, options = arguments()
-    rows = select(families.all_rows(args.folder), args.rows)
+    larger = [replace(row, folder=args.larger) for row in families.LARGER if args.larger]
+    rows = select(families.all_rows(args.folder) + larger, args.rows)
     if not (args.folder / families.ROUTE_GRAPH).is_file() and any(row.family == "nav2" for row in rows):
         print(f"skipped nav2: there is no {args.folder / families.ROUTE_GRAPH}", file=sys.stderr)
         rows = [row for row in rows if row.family != "nav2"]

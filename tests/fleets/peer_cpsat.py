@@ -88,4 +88,4 @@ def cvrp(file: Path, robots: int, seconds: float) -> float | None:
     return search(model, seconds)
 
 
-FAMILIES = {"mtsp": mtsp, "mtsp-arrive": mtsp, "cvrp": cvrp, "jobshop": shop, "fjsp": shop}
+FAMILIES = {"mtsp": mtsp, "mtsp-arrive": mtsp, "cvrp": cvrp, "jobshop": shop, "taillard": shop, "fjsp": shop}

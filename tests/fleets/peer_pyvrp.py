@@ -81,4 +81,4 @@ def pdptw(file: Path, robots: int, seconds: float) -> float | None:
     return solution.distance() / SCALE if solution else None
 
 
-FAMILIES = {"mtsp": mtsp, "mtsp-arrive": mtsp, "cvrp": cvrp, "pdptw": pdptw}
+FAMILIES = {"mtsp": mtsp, "mtsp-arrive": mtsp, "cvrp": cvrp, "cvrp-x": cvrp, "pdptw": pdptw}
