@@ -7,6 +7,7 @@ pub(crate) mod edits;
 mod epochs;
 mod injection;
 mod journal;
+mod monitors;
 mod objects;
 mod outside;
 mod paces;
@@ -42,6 +43,7 @@ use crate::observation::Observable;
 use crate::open_step::OpenStep;
 use crate::record;
 use crate::vocabulary::FactTable;
+use monitors::Watched;
 use objects::Declared;
 use paces::Paces;
 use requests::Held;
@@ -102,6 +104,7 @@ pub struct Arbiter {
     objects: ObjectChanges,
     observable: Observable,
     state: WorldState,
+    watched: Watched,
     numbers: Numbers,
     /// Steps that have begun and not ended.
     open: Vec<OpenStep>,
@@ -173,6 +176,7 @@ impl Arbiter {
             declared,
             objects: ObjectChanges::default(),
             observable: Observable::of(&config.domain),
+            watched: Watched::new(options.constraints, &config.domain, &config.objects),
             numbers: Numbers::of(&state),
             open: Vec::new(),
             steps: StepState::default(),
@@ -212,6 +216,7 @@ impl Arbiter {
         for entry in arbiter.start.tell_timing(&arbiter.state, arbiter.timed.literals()) {
             arbiter.write_step(&entry);
         }
+        arbiter.watch_problem().map_err(invalid)?;
         arbiter.say_vocabulary();
         arbiter.changed();
         Ok(arbiter)
@@ -280,6 +285,9 @@ impl Arbiter {
         self.write(record::happened(act.to_string(), before, &done));
         match done {
             Ok(change) => {
+                if self.on_lost.as_ref() == Some(&act.action) {
+                    self.excuse(self.time(), &change);
+                }
                 self.follow(self.time(), self.time(), &change);
                 self.changed();
             }
@@ -298,6 +306,7 @@ impl Arbiter {
     /// Updates what is derived from the state, which has changed between two logical times.
     fn follow(&mut self, from: Time, to: Time, change: &Change) {
         self.vocabulary_owed |= self.facts.change(change);
+        self.watch(to, change);
         for sample in self.numbers.change(from, to, &change.values) {
             self.write_step(&sample);
         }
@@ -369,6 +378,7 @@ impl Arbiter {
         status.next_literal = self.next_wall_literal().map(Time::units);
         status.paces.clone_from(&self.paces.changes);
         status.paused_at = self.paces.paused_at;
+        status.monitors = self.monitor_records();
         status.carried_over.clone_from(&self.steps.carried_over);
         status
     }

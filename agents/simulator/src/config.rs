@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Domain, Init, TypedName};
+use lamma_pddl::internal::Formula;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::Travel;
 use lamma_protocol::AgentId;
@@ -50,6 +51,7 @@ pub struct WorldOptions {
     pub(crate) reset_on_return: BTreeSet<Name>,
     pub(crate) site: Option<Site>,
     pub(crate) time_unit_us: Option<u64>,
+    pub(crate) constraints: Vec<Formula>,
 }
 
 /// What the arbiter needs to add and remove objects.
@@ -67,6 +69,11 @@ pub struct Site {
 /// Lets objects come and go.
 pub fn with_site(options: WorldOptions, site: Site) -> WorldOptions {
     WorldOptions { site: Some(site), ..options }
+}
+
+/// Lets the arbiter watch the constraints and preferences of the task.
+pub fn with_constraints(options: WorldOptions, constraints: Vec<Formula>) -> WorldOptions {
+    WorldOptions { constraints, ..options }
 }
 
 /// Lets timed literals follow the wall clock, if there are executors.

@@ -42,5 +42,5 @@ pub use events::{Event, Happening};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
-    pub use crate::config::{Site, with_site, with_time_unit};
+    pub use crate::config::{Site, with_constraints, with_site, with_time_unit};
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::ast::{Comparison, Domain, GroundAtom, Signature};
-use lamma_pddl::parse_condition;
+use lamma_pddl::{Name, parse_condition};
 use lamma_planner::interpreter::{
     Change, GroundCondition, GroundExpr, InterpretError, Interpreter, WorldState,
 };
@@ -35,6 +35,10 @@ impl Observable {
     pub fn of(domain: &Domain) -> Self {
         let basic = |p: &&Signature| !domain.axioms.iter().any(|axiom| axiom.head.name == p.name);
         Observable(domain.predicates.iter().filter(basic).chain(&domain.functions).cloned().collect())
+    }
+
+    pub fn has(&self, name: &Name) -> bool {
+        self.0.iter().any(|signature| signature.name == *name)
     }
 
     /// Reads literals and assignments. Of two statements about one fact, the later counts.

@@ -75,6 +75,11 @@ pub(crate) fn footprint(timed: &TimedInterpreter, state: &WorldState, action: &T
     [Moment::Start, Moment::End].into_iter().flat_map(|at| timed.footprint(state, action, at)).collect()
 }
 
+/// Whether the plan lets the step end as soon as it has begun, whatever else happens meanwhile.
+pub(crate) fn ends_by_itself(request: &Request) -> bool {
+    request.act.slot().is_none_or(|slot| slot.flexible) && request.act.waits().end.is_empty()
+}
+
 pub(crate) fn ground_act(act: &Act) -> GroundAct {
     GroundAct::new(act.action.as_str(), act.plain().args)
 }

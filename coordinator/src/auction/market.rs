@@ -156,6 +156,12 @@ impl<'a> Market<'a> {
         terms.actor = Some(robot.name.clone());
         terms.required =
             self.model.required.iter().filter(|(action, _)| robot.can(action)).cloned().collect();
+        if let Some(hinted) = &self.request.hinted {
+            terms.required.extend(hinted.required.iter().filter(|(action, _)| robot.can(action)).cloned());
+            terms.effects = hinted.effects.iter().filter(|(action, _)| robot.can(action)).cloned().collect();
+            terms.predicates.clone_from(&hinted.predicates);
+            terms.functions.clone_from(&hinted.functions);
+        }
         terms.reserve = !self.model.start.values.is_empty();
         terms.expansions = Some(self.expansions);
         terms.prices = self.model.objective.by_name();

@@ -12,6 +12,7 @@ mod award;
 mod bundle;
 mod classes;
 mod coalition;
+mod constrained;
 mod delays;
 mod exchange;
 mod explain;
@@ -63,7 +64,7 @@ impl<'a> Auction<'a> {
     ) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();
-        let course: Course<'a> = Box::pin(async move { delays::plan(request, &inner, &cancel).await });
+        let course: Course<'a> = Box::pin(async move { constrained::plan(request, &inner, &cancel).await });
         Auction { exchange, course: Mutex::new(course) }
     }
 

@@ -17,10 +17,10 @@ use lamma_lm::{
     Subtask,
 };
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::Constraint;
 
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::mission::bans::Ban;
+use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
 use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
 
@@ -85,7 +85,9 @@ fn further_bans(world: &WorldSetup, constraints: &Constraints, subgoals: &[Subgo
         }
     }
     let due = |time: f64| {
-        subgoals.iter().map(move |subgoal| Ban::keeping(&Constraint::Within(time, subgoal.goal.clone())))
+        subgoals.iter().map(move |subgoal| {
+            Ban::carrying(&MissionConstraint::Within { time, goal: subgoal.goal.clone() })
+        })
     };
     bans.extend(constraints.deadline.into_iter().flat_map(due));
     bans

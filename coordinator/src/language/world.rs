@@ -7,11 +7,11 @@ use lamma_lm::world::{Interpretation, Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::Constraint;
 
 use super::author::Author;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::mission::bans::Ban;
+use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
 use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
 
@@ -56,11 +56,14 @@ fn understanding(meaning: Meaning) -> Understanding {
             words: Vec::new(),
         });
     }
-    let deadlines =
-        meaning.steps.iter().filter_map(|step| Some(Constraint::Within(step.deadline?, step.goal.clone())));
-    let constraints = deadlines.chain(meaning.invariants.iter().cloned().map(Constraint::Always));
+    let deadlines = meaning
+        .steps
+        .iter()
+        .filter_map(|step| Some(MissionConstraint::Within { time: step.deadline?, goal: step.goal.clone() }));
+    let constraints = deadlines
+        .chain(meaning.invariants.iter().cloned().map(|condition| MissionConstraint::Always { condition }));
     let forbidden = meaning.forbidden.iter().map(|ban| Ban::matching(ban.action.as_str(), &ban.args));
-    let bans = forbidden.chain(constraints.map(|constraint| Ban::keeping(&constraint))).collect();
+    let bans = forbidden.chain(constraints.map(|constraint| Ban::carrying(&constraint))).collect();
     Understanding { subgoals, goal: ScoreGoal { groups }, assumptions: meaning.assumptions, bans }
 }
 

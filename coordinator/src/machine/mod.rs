@@ -6,6 +6,7 @@
 
 mod absence;
 mod attempts;
+mod constraints;
 mod deadline;
 mod delays;
 mod drive;
@@ -27,6 +28,7 @@ use std::sync::{Arc, OnceLock};
 
 use lamma_pddl::Timing;
 use lamma_pddl::ast::Metric;
+use lamma_pddl::internal::TaskConstraints;
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
@@ -92,6 +94,7 @@ pub struct Coordinator {
     /// Built when an executor's durative step is first seen.
     timed: OnceLock<Option<TimedInterpreter>>,
     metric: Option<Metric>,
+    constraints: Arc<TaskConstraints>,
     fleet: Fleet,
     mission: MissionState,
     phase: Phase,
@@ -119,6 +122,7 @@ impl Coordinator {
             timing: Arc::default(),
             timed: OnceLock::new(),
             metric: None,
+            constraints: Arc::default(),
             fleet: Fleet::new(members),
             mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,

@@ -22,6 +22,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub robot_slots: Option<u16>,
+    /// How long the choice of preferences took before the run began, in milliseconds. It counts as part of the run.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub choice_ms: Option<u64>,
     /// What a plan is chosen by.
     pub objective: Objective,
     /// How much work goes into a plan.
@@ -61,6 +65,7 @@ impl Default for Options {
             best_effort: false,
             recovery: Recovery::Repair,
             robot_slots: None,
+            choice_ms: None,
             objective: Objective::Metric,
             effort: Effort::Normal,
         }

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
+use lamma_pddl::internal::Formula;
 use lamma_planner::WorldState;
 use lamma_protocol::message::Act;
 use lamma_protocol::{Epoch, Tick};
@@ -14,6 +16,19 @@ use crate::plan::team_plan::TeamPlan;
 use crate::baselines::written::Written;
 use crate::mission::result::{ActionResult, Details, FaultResult};
 use crate::mission::understand::Understanding;
+
+/// How the constraints and preferences stand if the run ends now.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ConstraintOutcome {
+    /// A hard constraint that has been broken.
+    pub broken: Option<String>,
+    /// One that still asks for something.
+    pub unmet: Option<String>,
+    /// The preferences that are violated.
+    pub violated: Vec<(Name, Formula)>,
+    /// The names of the preferences in actions, once for each violation; `None` if they were not counted.
+    pub in_actions: Option<Vec<Name>>,
+}
 
 /// The delays that plans allow for.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -80,6 +95,12 @@ pub(crate) struct MissionState {
     /// Where the plan leads, when it is not carried out.
     #[serde(skip)]
     pub planned_state: Option<WorldState>,
+    /// What that plan does to the constraints.
+    #[serde(skip)]
+    pub planned_constraints: Option<ConstraintOutcome>,
+    /// No plan was found with the preferences, so none is planned for.
+    #[serde(default)]
+    pub ignores_preferences: bool,
     /// The plan of the epoch that is being closed.
     #[serde(skip)]
     pub closing: Option<TeamPlan>,
@@ -112,6 +133,8 @@ impl MissionState {
             result: None,
             began: Tick(0),
             planned_state: None,
+            planned_constraints: None,
+            ignores_preferences: false,
             closing: None,
         }
     }

@@ -1,19 +1,17 @@
 //! What nobody may do on the way: "without opening the drawer", "do not use the microwave".
 //!
 //! A ban is a pattern over ground actions. [`restrict`] compiles bans into preconditions, so that a goal which needs a
-//! forbidden action is infeasible. Deadlines, invariants and preferences are stored as bans too, written in PDDL 3, so that they go
-//! wherever a mission's prohibitions go.
+//! forbidden action is infeasible.
 
 use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, Term};
-use lamma_pddl::internal::{Constraint, Formula, all, parse_constraint, preserves};
+use lamma_pddl::internal::{Formula, all, preserves};
 use lamma_protocol::message::Act;
 use serde::{Deserialize, Serialize};
 
-/// The skill of a ban whose object is a constraint. No action can have this name.
-const CONSTRAINT: &str = ":constraints";
+use super::constraints::MissionConstraint;
 
 /// An act that nobody may do to a thing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +26,9 @@ pub struct Ban {
 
 impl std::fmt::Display for Ban {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if let Some(constraint) = self.constraint() {
+            return constraint.fmt(f);
+        }
         write!(f, "{}", self.skill)?;
         self.item.iter().try_for_each(|item| write!(f, " {item}"))?;
         write!(f, " {}", self.object)
@@ -41,39 +42,9 @@ impl Ban {
         Self { skill: action.to_owned(), object: format!("({})", args.join(" ")), item: None }
     }
 
-    /// Forbids breaking a constraint: `always` or `within`.
-    pub(crate) fn keeping(constraint: &Constraint) -> Self {
-        Self { skill: CONSTRAINT.to_owned(), object: constraint.to_string(), item: None }
-    }
-
-    /// Asks for a goal that may be given up.
-    pub(crate) fn preferring(name: &Name, kept: &Condition) -> Self {
-        Self {
-            skill: CONSTRAINT.to_owned(),
-            object: format!("(preference {name} (at end {kept}))"),
-            item: None,
-        }
-    }
-
-    fn preference(&self) -> Option<(Name, Condition)> {
-        let Ok(Formula::Preference(name, body)) =
-            (self.skill == CONSTRAINT).then(|| parse_constraint(&self.object))?
-        else {
-            return None;
-        };
-        if let Formula::Is(Constraint::AtEnd(kept)) = *body { Some((name, kept)) } else { None }
-    }
-
     /// Whether it forbids nothing.
     pub(crate) fn is_preference(&self) -> bool {
-        self.preference().is_some()
-    }
-
-    pub(crate) fn constraint(&self) -> Option<Constraint> {
-        match (self.skill == CONSTRAINT).then(|| parse_constraint(&self.object))? {
-            Ok(Formula::Is(constraint)) => Some(constraint),
-            _ => None,
-        }
+        matches!(self.constraint(), Some(MissionConstraint::Preference { .. }))
     }
 
     /// The forbidden arguments, as given to [`Ban::matching`].
@@ -99,21 +70,27 @@ impl Ban {
 
 /// Each goal that has a deadline, after the logical time by which it is to be reached.
 pub(crate) fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
-    let deadline =
-        |constraint| if let Constraint::Within(time, goal) = constraint { Some((time, goal)) } else { None };
-    bans.iter().filter_map(Ban::constraint).filter_map(deadline).collect()
+    let deadline = |ban: &Ban| match ban.constraint()? {
+        MissionConstraint::Within { time, goal } => Some((time, goal)),
+        _ => None,
+    };
+    bans.iter().filter_map(deadline).collect()
 }
 
-/// Each preference that is planned for, with what it needs at the end.
-pub(crate) fn preferences(bans: &[Ban]) -> Vec<(Name, Condition)> {
-    bans.iter().filter_map(Ban::preference).collect()
+/// Each preference that is planned for.
+pub(crate) fn preferences(bans: &[Ban]) -> Vec<(Name, Formula)> {
+    let preference = |ban: &Ban| match ban.constraint()? {
+        MissionConstraint::Preference { name, constraint } => Some((Name::new(name), constraint)),
+        _ => None,
+    };
+    bans.iter().filter_map(preference).collect()
 }
 
 /// The bans for a person: a line for each constraint, and one for each robot that has prohibitions.
 pub(crate) fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
     const SHOWN: usize = 8;
     let mut by_robot: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for ban in bans.iter().filter(|ban| ban.skill != CONSTRAINT) {
+    for ban in bans.iter().filter(|ban| ban.constraint().is_none()) {
         let pattern = ban.pattern();
         let args = Vec::from_iter(pattern.iter().skip(1).map(|arg| arg.unwrap_or("any")));
         let step = if args.iter().all(|arg| *arg == "any") {
@@ -142,14 +119,16 @@ pub(crate) fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
             _ => format!("{robot} may not {shown}{more}"),
         }
     };
-    let constraints = bans.iter().filter_map(Ban::constraint).map(|constraint| constraint.in_words());
+    let constraints =
+        bans.iter().filter(|ban| ban.constraint().is_some() && !ban.is_preference()).map(Ban::to_string);
     constraints.chain(by_robot.into_iter().map(line)).collect()
 }
 
 /// The domain in which forbidden actions are inapplicable. Its preconditions name objects of the problem.
 pub fn restrict(domain: &Domain, bans: &[Ban]) -> Domain {
-    let invariant =
-        |constraint| if let Constraint::Always(condition) = constraint { Some(condition) } else { None };
+    let invariant = |constraint| {
+        if let MissionConstraint::Always { condition } = constraint { Some(condition) } else { None }
+    };
     let invariants = Vec::from_iter(bans.iter().filter_map(Ban::constraint).filter_map(invariant));
     let mut domain = domain.clone();
     for action in &mut domain.actions {

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{AssignOp, Condition};
-use lamma_pddl::internal::Constraint;
+use lamma_pddl::internal::{Constraint, Formula};
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, Interpreter};
 
 use crate::mission::bans::{Ban, deadlines};
+use crate::mission::constraints::MissionConstraint;
 use crate::mission::understand::Understanding;
 
 /// Dependent steps of a timed plan are a thousandth apart, which makes no plan late.
@@ -77,7 +78,17 @@ impl Understanding {
     /// Its deadlines and invariants.
     #[doc(hidden)]
     pub fn constraints(&self) -> Vec<Constraint> {
-        self.bans.iter().filter_map(Ban::constraint).collect()
+        let hard = |constraint: MissionConstraint| match constraint.formula() {
+            Formula::Is(constraint) => Some(constraint),
+            _ => None,
+        };
+        self.bans.iter().filter_map(Ban::constraint).filter_map(hard).collect()
+    }
+
+    /// The actions that it forbids, without its constraints.
+    #[doc(hidden)]
+    pub fn prohibitions(&self) -> Vec<Ban> {
+        self.bans.iter().filter(|ban| ban.constraint().is_none()).cloned().collect()
     }
 
     /// Whether every sub-goal is due before this time.

@@ -1,6 +1,7 @@
 //! What a coordinator is there for, and the way from there to a plan.
 
 pub(crate) mod bans;
+pub(crate) mod constraints;
 pub(crate) mod deadlines;
 pub(crate) mod instruction;
 pub(crate) mod method;

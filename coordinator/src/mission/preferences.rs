@@ -2,26 +2,32 @@
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
-use lamma_pddl::internal::all;
+use lamma_pddl::internal::{Formula, all};
 
 use super::bans::{Ban, preferences};
+use super::constraints::MissionConstraint;
 use super::understand::Understanding;
 
 impl Understanding {
     /// The same mission, judged by `required` alone. The rest of its goals are those of the preferences.
     #[doc(hidden)]
-    pub fn preferring(mut self, required: &Condition, preferences: &[(Name, Condition)]) -> Self {
+    pub fn preferring(mut self, required: &Condition, preferences: &[(Name, Formula)]) -> Self {
         self.goal = Understanding::of_goal(required).goal;
-        self.bans.extend(preferences.iter().map(|(name, kept)| Ban::preferring(name, kept)));
+        for (name, formula) in preferences {
+            let preference =
+                MissionConstraint::Preference { name: name.to_string(), constraint: formula.clone() };
+            self.bans.push(Ban::carrying(&preference));
+        }
         self
     }
 
     /// The same mission with only its required goals. `None` if it has no others.
     pub(crate) fn without_preferences(&self) -> Option<Self> {
-        let (preferences, required) = (preferences(&self.bans), self.goal.joint());
+        let goals =
+            Vec::from_iter(preferences(&self.bans).into_iter().filter_map(|(_, formula)| formula.as_goal()));
+        let required = self.goal.joint();
         let is_optional = |part: &Condition| {
-            !required.conjuncts().contains(&part)
-                && preferences.iter().any(|(_, kept)| kept.conjuncts().contains(&part))
+            !required.conjuncts().contains(&part) && goals.iter().any(|kept| kept.conjuncts().contains(&part))
         };
         let mut rest = self.clone();
         for subgoal in

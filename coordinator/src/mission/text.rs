@@ -20,6 +20,21 @@ pub(crate) mod condition {
     }
 }
 
+/// A constraint of PDDL 3.
+pub(crate) mod formula {
+    use lamma_pddl::internal::{Formula, parse_constraint};
+
+    use super::{Deserialize, Deserializer, Error, Serializer};
+
+    pub fn serialize<S: Serializer>(formula: &Formula, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(formula)
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Formula, D::Error> {
+        parse_constraint(&String::deserialize(deserializer)?).map_err(D::Error::custom)
+    }
+}
+
 /// Actions, if there are any.
 pub(crate) mod acts {
     use lamma_planner::GroundAct;

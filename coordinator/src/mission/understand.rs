@@ -8,6 +8,7 @@ use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
 
 use crate::mission::bans::Ban;
+use crate::mission::constraints::StoredMission;
 use crate::mission::result::GoalResult;
 
 /// A sub-task with its goal in PDDL.
@@ -87,6 +88,7 @@ impl ScoreGoal {
 
 /// An understood instruction.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "StoredMission", into = "StoredMission")]
 pub struct Understanding {
     /// The sub-tasks, every `after` pointing backwards.
     pub subgoals: Vec<Subgoal>,

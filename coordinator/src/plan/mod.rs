@@ -7,6 +7,7 @@ pub(crate) mod access;
 pub(crate) mod allocation;
 pub(crate) mod award;
 mod causal;
+pub(crate) mod constraints;
 mod counters;
 mod derived;
 pub(crate) mod draft;

@@ -16,6 +16,7 @@ use crate::mission::bans::Ban;
 use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
+use crate::plan::constraints::{ActiveConstraints, Hinted};
 use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
@@ -33,6 +34,9 @@ pub(crate) struct Request {
     pub now: f64,
     pub subgoals: Vec<Subgoal>,
     pub bans: Vec<Ban>,
+    pub constraints: ActiveConstraints,
+    /// Set if the constraints are compiled into the team, the timing, the state and the sub-goals.
+    pub hinted: Option<Arc<Hinted>>,
     /// Pairs of a sub-goal and a member that must not get it.
     pub excluded: BTreeSet<(usize, usize)>,
     /// What is left of the last plan, in a valid order.
@@ -72,6 +76,8 @@ impl Request {
             now: 0.0,
             subgoals: Vec::new(),
             bans: Vec::new(),
+            constraints: ActiveConstraints::default(),
+            hinted: None,
             excluded: BTreeSet::new(),
             kept: Vec::new(),
             delays: BTreeMap::new(),

@@ -4,6 +4,7 @@
 use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::Condition;
+use lamma_pddl::internal::Hints;
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
 use super::bound::JointTask;
@@ -23,11 +24,17 @@ const MOST_LOTS: usize = 40;
 
 /// Why the final goal of a request is unreachable, if that can be proved. No robot is asked.
 pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
+    let mut request = request.written().clone().with_invariants_monitored().ok()?;
+    if !request.constraints.monitors.is_empty() {
+        request = request.with_hints(Hints::Necessary).ok()?;
+    }
+    let request = &request;
     let model = Model::new(request).ok()?;
     let task = Task::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     let prover = Prover { task: &task, focus: &Focus::new(&model), expansions: request.expansions };
     let quick = task.lasting().find_map(|lot| prover.refute_quickly(&task.lots[lot]));
-    quick.or_else(|| prover.refute_together(task.lasting().collect()))
+    let why = quick.or_else(|| prover.refute_together(task.lasting().collect()))?;
+    Some(request.hinted.as_ref().map_or_else(|| why.clone(), |hinted| hinted.explain(&why)))
 }
 
 /// Looks for proofs about the lots of a task.

@@ -4,15 +4,19 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use lamma_pddl::ast::{Domain, Problem};
+use lamma_pddl::ast::{Condition, Domain, Problem};
 use lamma_pddl::check::internal::repair_domain;
-use lamma_pddl::internal::{Compiled, parse_constrained_problem};
-use lamma_pddl::{Report, Source, Timing, check_domain, parse_timed_domain};
+use lamma_pddl::internal::{
+    ConstrainedDomain, ConstrainedProblem, Hints, TaskConstraints, parse_constrained_domain,
+    parse_constrained_problem,
+};
+use lamma_pddl::{Report, Source, Timing};
 use serde_json::Value;
 
+use crate::constrained_task::{ConstrainedTask, SearchTask, WrittenTask};
 use crate::error::{Failure, diagnostics};
 
-/// A planning task as the user gave it.
+/// A planning task, with its hard constraints compiled into it.
 pub struct PddlTask {
     domain: Domain,
     /// The durative actions and timed literals.
@@ -21,9 +25,6 @@ pub struct PddlTask {
     pub problem: Problem,
     /// What is odd about them, as data.
     pub warnings: Vec<Value>,
-    /// The problem's constraints, which are compiled into the task, and its preferences.
-    #[doc(hidden)]
-    pub constraints: Compiled,
 }
 
 impl PddlTask {
@@ -45,21 +46,52 @@ pub fn read_source(path: &Path) -> Result<Source, Failure> {
 
 /// Reads and checks domain and problem; warnings go to standard error, errors are the failure.
 pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
+    let (written, warnings) = read_written(domain, problem)?;
+    if written.constraints.is_empty() {
+        let WrittenTask { domain, problem, timing, .. } = written;
+        return Ok(PddlTask { domain, timing, problem, warnings });
+    }
+    let task = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
+    let SearchTask { domain, mut problem, timing, .. } = task.for_search(&[], Hints::All);
+    if task.validator.broken_at_start().is_some() {
+        problem.to_mut().goal = Condition::Or(Vec::new());
+    }
+    Ok(PddlTask {
+        domain: domain.into_owned(),
+        timing: timing.into_owned(),
+        problem: problem.into_owned(),
+        warnings,
+    })
+}
+
+/// The same with nothing compiled, and the warnings as data.
+#[doc(hidden)]
+pub fn read_written(domain: &Path, problem: &Path) -> Result<(WrittenTask, Vec<Value>), Failure> {
     let (domain_source, problem_source) = (read_source(domain)?, read_source(problem)?);
     let mut warnings = Vec::new();
-    let timed =
-        parse_timed_domain(&domain_source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
-    note(&timed.warnings, &mut warnings)?;
-    let mut timed = timed.value;
+    let domain =
+        parse_constrained_domain(&domain_source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
+    note(&domain.warnings, &mut warnings)?;
+    let mut domain = domain.value;
     let problem = parse_constrained_problem(&problem_source)
         .map_err(|report| Failure::diagnosed(&report, warnings.clone()))?;
     note(&problem.warnings, &mut warnings)?;
-    note(&repair_domain(&mut timed, &domain_source, &problem_source), &mut warnings)?;
-    note(&check_domain(&timed.domain, &domain_source), &mut warnings)?;
-    note(&problem.value.check(&timed.domain, &problem_source), &mut warnings)?;
-    let unsupported = |why: String| Failure::bad_input(format!("{}: {why}", problem_source.name));
-    let (domain, problem, timing, constraints) = problem.value.compiled(timed).map_err(unsupported)?;
-    Ok(PddlTask { domain, timing, problem, warnings, constraints })
+    note(&repair_domain(&mut domain.timed, &domain_source, &problem_source), &mut warnings)?;
+    note(&domain.check(&domain_source), &mut warnings)?;
+    note(&problem.value.check(&domain.timed.domain, &problem_source), &mut warnings)?;
+    Ok((written_task(domain, problem.value, &problem_source)?, warnings))
+}
+
+/// The task of a checked domain and problem.
+pub(crate) fn written_task(
+    domain: ConstrainedDomain,
+    problem: ConstrainedProblem,
+    problem_source: &Source,
+) -> Result<WrittenTask, Failure> {
+    let (constraints, timed) = TaskConstraints::split([&domain.constraints], problem)
+        .map_err(|why| Failure::bad_input(format!("{}: {why}", problem_source.name)))?;
+    let timing = Timing::new(domain.timed.durative, timed.literals);
+    Ok(WrittenTask { domain: domain.timed.domain, problem: timed.problem, timing, constraints })
 }
 
 /// Prints what is repaired in a domain: once for each file, because a run loads its world several times.
@@ -68,8 +100,8 @@ pub(crate) fn warn_of_repairs(domain: &Source, problem: &Source) {
     if !SEEN.lock().unwrap_or_else(PoisonError::into_inner).insert(domain.name.clone()) {
         return;
     }
-    let Ok(mut parsed) = parse_timed_domain(domain) else { return };
-    let report = repair_domain(&mut parsed.value, domain, problem);
+    let Ok(mut parsed) = parse_constrained_domain(domain) else { return };
+    let report = repair_domain(&mut parsed.value.timed, domain, problem);
     if !report.is_empty() {
         eprintln!("{report}");
     }

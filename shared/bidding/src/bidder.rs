@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::AtomicBool;
 
-use lamma_pddl::ast::{Atom, Condition, Domain, GroundAtom, Init, Problem, Signature, Term};
+use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Init, Problem, Signature, Term};
 use lamma_pddl::{Name, Source};
 use lamma_planner::{
     GroundAct, GroundError, GroundLimits, Limits, Outcome, SearchOptions, Task, ground, solve, validate,
@@ -125,7 +125,19 @@ fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Domain {
         for (_, condition) in terms.required.iter().filter(|(of, _)| *of == name) {
             require(action, condition.clone());
         }
+        let added = terms.effects.iter().filter(|(of, _)| *of == name).map(|(_, effect)| effect);
+        if added.clone().next().is_some() {
+            action.effect =
+                Effect::And(action.effect.conjuncts().into_iter().chain(added).cloned().collect());
+        }
     }
+    let declared = |name: &Name, arity: usize| {
+        let params =
+            (0..arity).map(|at| lamma_pddl::ast::TypedName::new(format!("x{at}"), "object")).collect();
+        Signature { name: name.clone(), params, private_to: None }
+    };
+    domain.predicates.extend(terms.predicates.iter().map(|(name, arity)| declared(name, *arity)));
+    domain.functions.extend(terms.functions.iter().map(|name| declared(name, 0)));
     if let Some(actor) = &terms.actor {
         let acts = Name::new("lamma-bidder");
         for action in domain.actions.iter_mut().filter(|action| !action.params.is_empty()) {

@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use lamma_pddl::ast::{Condition, Init, Problem};
+use lamma_pddl::ast::{Condition, Effect, Init, Problem};
+use lamma_pddl::internal::parse_effect;
 use lamma_pddl::{Name, Report, Source, parse_condition, parse_problem};
 use thiserror::Error;
 
@@ -26,6 +27,13 @@ pub struct Terms {
     /// Under a metric: the price of adding one to each function, and that of `total-time`.
     #[doc(hidden)]
     pub prices: Vec<(Name, f64)>,
+    /// Under constraints: more predicates with their arities, more functions without parameters, and more effects by action.
+    #[doc(hidden)]
+    pub predicates: Vec<(Name, usize)>,
+    #[doc(hidden)]
+    pub functions: Vec<Name>,
+    #[doc(hidden)]
+    pub effects: Vec<(Name, Effect)>,
 }
 
 /// A call for bids.
@@ -69,6 +77,17 @@ impl Call {
                     let (action, condition) = rest.split_once(' ').ok_or_else(wrong)?;
                     terms.required.push((Name::new(action), parse_condition(condition)?));
                 }
+                ("predicate", rest) => {
+                    let (name, arity) = rest.split_once(' ').ok_or_else(wrong)?;
+                    terms
+                        .predicates
+                        .push((Name::new(name), arity.parse::<u8>().map_err(|_| wrong())?.into()));
+                }
+                ("function", name) => terms.functions.push(Name::new(name)),
+                ("effect", rest) => {
+                    let (action, effect) = rest.split_once(' ').ok_or_else(wrong)?;
+                    terms.effects.push((Name::new(action), parse_effect(effect)?));
+                }
                 ("without", action) => terms.outline.without.push(Name::new(action)),
                 ("price", rest) => {
                     let (function, price) = rest.split_once(' ').ok_or_else(wrong)?;
@@ -105,6 +124,11 @@ impl fmt::Display for Call {
         }
         for (action, condition) in &terms.required {
             writeln!(f, "; require {action} {}", condition.to_string().replace('\n', " "))?;
+        }
+        terms.predicates.iter().try_for_each(|(name, arity)| writeln!(f, "; predicate {name} {arity}"))?;
+        terms.functions.iter().try_for_each(|name| writeln!(f, "; function {name}"))?;
+        for (action, effect) in &terms.effects {
+            writeln!(f, "; effect {action} {}", effect.to_string().replace('\n', " "))?;
         }
         terms.prices.iter().try_for_each(|(function, price)| writeln!(f, "; price {function} {price}"))?;
         terms.outline.without.iter().try_for_each(|action| writeln!(f, "; without {action}"))?;

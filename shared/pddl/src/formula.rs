@@ -6,7 +6,7 @@ use crate::ast::{ArithmeticOp, Condition, GroundAtom, NumericExpr, Term, TypedNa
 use crate::name::Name;
 use crate::rewrite::Rewrite;
 
-const FALSE: Condition = Condition::Or(Vec::new());
+pub(crate) const FALSE: Condition = Condition::Or(Vec::new());
 
 /// The conjunction.
 pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
@@ -55,52 +55,129 @@ pub(crate) fn equal(left: &Term, right: &Term) -> Condition {
     }
 }
 
-/// The condition with an object for a free variable.
-pub fn substitute(condition: &Condition, variable: &Name, object: &Name) -> Condition {
-    struct Binding<'a>(&'a Name, &'a Name);
-    impl Rewrite for Binding<'_> {
-        fn term(&self, term: &Term) -> Term {
-            match term {
-                Term::Variable(name) if name == self.0 => Term::Constant(self.1.clone()),
-                other => other.clone(),
-            }
+/// The negation normal form, with constants folded.
+pub fn normalised(condition: &Condition) -> Condition {
+    with_polarity(condition, true)
+}
+
+fn with_polarity(condition: &Condition, positive: bool) -> Condition {
+    let each = |parts: &[Condition]| Vec::from_iter(parts.iter().map(|part| with_polarity(part, positive)));
+    match (condition, positive) {
+        (Condition::And(parts), true) | (Condition::Or(parts), false) => all(each(parts)),
+        (Condition::Or(parts), true) | (Condition::And(parts), false) => any(each(parts)),
+        (Condition::Not(inner), _) => with_polarity(inner, !positive),
+        (Condition::Imply(left, right), true) => {
+            any([with_polarity(left, false), with_polarity(right, true)])
         }
-    }
-    let one = |inner: &Condition| Box::new(substitute(inner, variable, object));
-    let each = |parts: &[Condition]| parts.iter().map(|part| *one(part)).collect();
-    match condition {
-        Condition::Exists(own, _) | Condition::Forall(own, _) if own.iter().any(|v| v.name == *variable) => {
-            condition.clone()
+        (Condition::Imply(left, right), false) => {
+            all([with_polarity(left, true), with_polarity(right, false)])
         }
-        Condition::Exists(own, inner) => Condition::Exists(own.clone(), one(inner)),
-        Condition::Forall(own, inner) => Condition::Forall(own.clone(), one(inner)),
-        Condition::And(parts) => Condition::And(each(parts)),
-        Condition::Or(parts) => Condition::Or(each(parts)),
-        Condition::Not(inner) => Condition::Not(one(inner)),
-        Condition::Imply(left, right) => Condition::Imply(one(left), one(right)),
-        leaf => Binding(variable, object).condition(leaf),
+        (Condition::Forall(own, inner), true) | (Condition::Exists(own, inner), false) => {
+            forall(own, with_polarity(inner, positive))
+        }
+        (Condition::Exists(own, inner), true) | (Condition::Forall(own, inner), false) => {
+            exists(own, with_polarity(inner, positive))
+        }
+        (Condition::Equal(left, right), true) => equal(left, right),
+        (Condition::Equal(left, right), false) => not(equal(left, right)),
+        (leaf, true) => leaf.clone(),
+        (leaf, false) => not(leaf.clone()),
     }
 }
 
-/// A closed condition with its variables renamed, so that they cannot capture those of an action.
-pub(crate) fn rename_bound(condition: &Condition) -> Condition {
-    struct Renaming;
-    fn renamed(name: &Name) -> Name {
-        Name::new(format!("{name}--bound"))
+pub(crate) fn forall(variables: &[TypedName], body: Condition) -> Condition {
+    if variables.is_empty() || body == Condition::TRUE {
+        return body;
     }
-    impl Rewrite for Renaming {
-        fn term(&self, term: &Term) -> Term {
-            match term {
-                Term::Variable(name) => Term::Variable(renamed(name)),
-                other => other.clone(),
+    Condition::Forall(variables.to_vec(), Box::new(body))
+}
+
+pub(crate) fn exists(variables: &[TypedName], body: Condition) -> Condition {
+    if variables.is_empty() || body == FALSE {
+        return body;
+    }
+    Condition::Exists(variables.to_vec(), Box::new(body))
+}
+
+/// That a term is of a variable's type.
+pub(crate) fn is_value_of(term: &Term, variable: &TypedName) -> Condition {
+    exists(std::slice::from_ref(variable), equal(&Term::Variable(variable.name.clone()), term))
+}
+
+/// The condition with an object for a free variable.
+pub fn substitute(condition: &Condition, variable: &Name, object: &Name) -> Condition {
+    bind(condition, &[(variable.clone(), Term::Constant(object.clone()))])
+}
+
+/// Terms for variables. Of two for one variable, the later counts.
+pub(crate) struct Binding<'a>(pub &'a [(Name, Term)]);
+
+impl Rewrite for Binding<'_> {
+    fn term(&self, term: &Term) -> Term {
+        let Term::Variable(name) = term else { return term.clone() };
+        self.0.iter().rfind(|(variable, _)| variable == name).map_or(term, |(_, value)| value).clone()
+    }
+}
+
+/// The condition with terms for free variables. No quantifier in it may bind a variable among those terms.
+pub(crate) fn bind(condition: &Condition, values: &[(Name, Term)]) -> Condition {
+    rebuild(condition, values, &mut |variable| variable.clone())
+}
+
+/// The condition with a new name for each quantified variable, so that none captures another.
+pub(crate) fn rename_apart(condition: &Condition, renamed: &mut usize) -> Condition {
+    rebuild(condition, &[], &mut |variable| {
+        *renamed += 1;
+        Name::new(format!("{variable}--{renamed}"))
+    })
+}
+
+fn rebuild(
+    condition: &Condition,
+    values: &[(Name, Term)],
+    rename: &mut dyn FnMut(&Name) -> Name,
+) -> Condition {
+    let mut one = |inner: &Condition| rebuild(inner, values, rename);
+    match condition {
+        Condition::And(parts) => Condition::And(parts.iter().map(one).collect()),
+        Condition::Or(parts) => Condition::Or(parts.iter().map(one).collect()),
+        Condition::Not(inner) => Condition::Not(Box::new(one(inner))),
+        Condition::Imply(left, right) => Condition::Imply(Box::new(one(left)), Box::new(one(right))),
+        Condition::Exists(own, inner) | Condition::Forall(own, inner) => {
+            let mut values = values.to_vec();
+            let mut variables = own.clone();
+            for variable in &mut variables {
+                let name = rename(&variable.name);
+                values.push((std::mem::replace(&mut variable.name, name.clone()), Term::Variable(name)));
+            }
+            let inner = Box::new(rebuild(inner, &values, rename));
+            match condition {
+                Condition::Exists(..) => Condition::Exists(variables, inner),
+                _ => Condition::Forall(variables, inner),
             }
         }
-
-        fn bound(&self, names: &[TypedName]) -> Vec<TypedName> {
-            names.iter().map(|own| TypedName { name: renamed(&own.name), ..own.clone() }).collect()
-        }
+        leaf => Binding(values).condition(leaf),
     }
-    Renaming.condition(condition)
+}
+
+/// The facts or numbers that a leaf reads, each as its name and arguments.
+pub fn reads(leaf: &Condition) -> Vec<(&Name, &[Term])> {
+    match leaf {
+        Condition::Atom(atom) => vec![(&atom.predicate, &atom.args)],
+        Condition::Compare(_, left, right) => {
+            let functions = left.functions().into_iter().chain(right.functions());
+            functions.map(|term| (&term.function, term.args.as_slice())).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The objects and variables in a condition.
+pub fn terms(condition: &Condition) -> impl Iterator<Item = &Term> {
+    condition.leaves().into_iter().flat_map(|leaf| match leaf {
+        Condition::Equal(left, right) => vec![left, right],
+        _ => reads(leaf).into_iter().flat_map(|(_, args)| args).collect(),
+    })
 }
 
 /// The objects of a task with their types.
@@ -140,6 +217,26 @@ impl Objects {
     /// The values of a variable.
     pub fn values(&self, variable: &TypedName) -> impl Iterator<Item = &Name> {
         self.declared.iter().map(|object| &object.name).filter(|object| self.fits(object, variable))
+    }
+
+    /// The condition under which a term can be the value of a variable. `scope` declares the term's variable.
+    pub(crate) fn type_test<'s>(
+        &self,
+        term: &Term,
+        variable: &TypedName,
+        mut scope: impl Iterator<Item = &'s TypedName>,
+    ) -> Condition {
+        let candidates = match term {
+            Term::Constant(object) => vec![object],
+            Term::Variable(name) => {
+                scope.find(|it| it.name == *name).into_iter().flat_map(|it| self.values(it)).collect()
+            }
+        };
+        match candidates.iter().filter(|object| self.fits(object, variable)).count() {
+            fitting if fitting == candidates.len() => Condition::TRUE,
+            0 => FALSE,
+            _ => is_value_of(term, variable),
+        }
     }
 
     /// In how many ways objects can be given to these variables.

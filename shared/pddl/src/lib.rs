@@ -38,10 +38,13 @@ mod walk;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::constraints::{
-        Compiled, ConstrainedProblem, Constraint, Formula, Preference, Preferences, Task, compile, preserves,
+        ActionPreference, Clock, Compiled, ConstrainedDomain, ConstrainedProblem, Constraint, Formula, Hints,
+        Phase, Preference, Task, TaskConstraints, Tracked, compile, preserves, released,
     };
-    pub use crate::formula::{Objects, State, all, any, ground, not, substitute};
-    pub use crate::parse::{parse_constrained_problem, parse_constraint};
+    pub use crate::formula::{Objects, State, all, any, ground, normalised, not, reads, substitute, terms};
+    pub use crate::parse::{
+        parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
+    };
 }
 
 pub use check::{check_domain, check_problem, check_timed_problem};

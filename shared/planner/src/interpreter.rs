@@ -10,6 +10,7 @@ mod axioms;
 mod condition;
 mod error;
 mod ground;
+pub(crate) mod monitor;
 mod query;
 mod scope;
 mod state;

@@ -39,6 +39,14 @@ pub mod task;
 pub mod timed;
 pub mod travel;
 pub mod validate;
+mod validator;
+
+/// For the other crates of the workspace; no part of the API.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+    pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
+}
 
 pub use explain::explain_unreachable;
 pub use ground::{GroundError, GroundLimits, ground};

@@ -10,7 +10,9 @@ use lamma_pddl::ast::{Domain, NumericExpr, Problem};
 
 pub use plan_text::{CostKind, read_plan, read_timed_plan, write_plan, write_timed_plan};
 
-use crate::interpreter::{ActError, InterpretError, Interpreter, Unmet, Violation, WorldState, operate};
+use crate::interpreter::{
+    ActError, Change, InterpretError, Interpreter, Unmet, Violation, WorldState, operate,
+};
 use crate::plan::GroundAct;
 
 /// What there is to say about a plan.
@@ -89,16 +91,11 @@ pub(crate) fn tidy(sum: f64) -> f64 {
 pub fn validate(domain: &Domain, problem: &Problem, acts: &[GroundAct]) -> Result<Verdict, InterpretError> {
     let interpreter = Interpreter::new(domain, &problem.objects)?;
     let goal = interpreter.ground_condition(&problem.goal)?;
-    let mut state = interpreter.initial(&problem.init)?;
-    let mut total_time = 0.0;
-    for (step, act) in acts.iter().enumerate() {
-        match execute(&interpreter, &mut state, act) {
-            // A limit of the interpreter says nothing about the plan.
-            Err(Refusal::NoSuchAction(ActError::TooLarge { .. })) => return Err(InterpretError::TooLarge),
-            Ok(duration) => total_time += duration,
-            Err(reason) => return Ok(Verdict::Impossible { step, act: act.clone(), reason }),
-        }
-    }
+    let start = interpreter.initial(&problem.init)?;
+    let (state, total_time) = match execute_all(&interpreter, start, acts, &mut |_, _, _| {})? {
+        Ok(end) => end,
+        Err(verdict) => return Ok(verdict),
+    };
     let missing = interpreter.missing(&state, &goal);
     if !missing.is_empty() {
         return Ok(Verdict::GoalNotReached { missing });
@@ -110,16 +107,42 @@ pub fn validate(domain: &Domain, problem: &Problem, acts: &[GroundAct]) -> Resul
     Ok(Verdict::Valid { cost: tidy(cost), kind: CostKind::Metric })
 }
 
-/// The duration of the act, which is done.
-fn execute(interpreter: &Interpreter, state: &mut WorldState, act: &GroundAct) -> Result<f64, Refusal> {
+/// The last state and the total time, or the verdict on the first act that is not possible. `observe` gets the index of
+/// each act with the state after it.
+pub(crate) fn execute_all(
+    interpreter: &Interpreter,
+    mut state: WorldState,
+    acts: &[GroundAct],
+    observe: &mut dyn FnMut(usize, &WorldState, &Change),
+) -> Result<Result<(WorldState, f64), Verdict>, InterpretError> {
+    let mut total_time = 0.0;
+    for (step, act) in acts.iter().enumerate() {
+        match execute(interpreter, &mut state, act) {
+            // A limit of the interpreter says nothing about the plan.
+            Err(Refusal::NoSuchAction(ActError::TooLarge { .. })) => return Err(InterpretError::TooLarge),
+            Err(reason) => return Ok(Err(Verdict::Impossible { step, act: act.clone(), reason })),
+            Ok((duration, change)) => {
+                total_time += duration;
+                observe(step, &state, &change);
+            }
+        }
+    }
+    Ok(Ok((state, total_time)))
+}
+
+/// The duration of the act, which is done, and what it has changed.
+fn execute(
+    interpreter: &Interpreter,
+    state: &mut WorldState,
+    act: &GroundAct,
+) -> Result<(f64, Change), Refusal> {
     let action = match interpreter.instantiate(act) {
         Err(ActError::TooLarge { .. }) => interpreter.instantiate_in(state, act),
         action => action,
     };
     let action = action.map_err(Refusal::NoSuchAction)?;
     let duration = interpreter.duration(state, &action).map_err(Refusal::Violation)?;
-    interpreter.apply(state, &action).map_err(Refusal::Violation)?;
-    Ok(duration)
+    Ok((duration, interpreter.apply(state, &action).map_err(Refusal::Violation)?))
 }
 
 impl Interpreter {

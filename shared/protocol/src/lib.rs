@@ -27,6 +27,7 @@ pub mod journal;
 pub mod liveness;
 pub mod machine;
 pub mod message;
+mod monitor;
 mod pace;
 mod payload;
 pub mod record;
@@ -52,6 +53,7 @@ pub use topic::Topic;
 pub mod internal {
     pub use crate::cause::Cause;
     pub use crate::codec::packets::{decode, encode};
+    pub use crate::monitor::{InstanceRecord, MonitorRecord};
     pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, OperatorInput, Packet, Payload};
     pub use crate::released_methods;

@@ -131,6 +131,20 @@ pub enum OperatorInput {
     },
     /// The plan goes on from the time at which [it was paused](crate::Status::paused_at).
     GoOn(Time),
+    /// A constraint that binds from now on.
+    AddRule {
+        /// What it is listed and removed by.
+        id: String,
+        /// In PDDL 3.
+        constraint: String,
+        /// The user's own words, if it was given so.
+        source: Option<String>,
+    },
+    /// Forgets a rule.
+    RemoveRule {
+        /// Its id.
+        id: String,
+    },
 }
 
 /// An object that the world's files do not declare.

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::{AgentId, Epoch, StepIndex};
 use crate::message::{Act, Refusal};
+use crate::monitor::MonitorRecord;
 use crate::pace::Pace;
 use crate::timing::Time;
 
@@ -59,6 +60,9 @@ pub struct Status {
     /// The robots whose step of the last closed epoch was running when this one opened.
     #[doc(hidden)]
     pub carried_over: Vec<AgentId>,
+    /// The problem's constraints and the standing rules, with their states.
+    #[doc(hidden)]
+    pub monitors: Vec<MonitorRecord>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.

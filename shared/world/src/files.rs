@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use lamma_pddl::check::internal::repair_domain;
-use lamma_pddl::{Name, Source, TimedDomain, check_domain, parse_timed_domain};
+use lamma_pddl::internal::{ConstrainedDomain, TaskConstraints, parse_constrained_domain};
+use lamma_pddl::{Name, Source, TimedDomain};
 
 use crate::error::{WorldError, checked};
 use crate::goal::with_goal;
@@ -15,6 +16,7 @@ pub(crate) struct DomainFile {
     pub owner: Option<Name>,
     pub source: Source,
     pub timed: TimedDomain,
+    pub constraints: TaskConstraints,
 }
 
 pub(crate) struct Files {
@@ -78,8 +80,9 @@ fn read(path: &Path) -> Result<Source, WorldError> {
 
 fn domain(path: &Path, owner: Option<Name>, problem: &Source) -> Result<DomainFile, WorldError> {
     let source = read(path)?;
-    let mut timed = parse_timed_domain(&source)?.value;
-    repair_domain(&mut timed, &source, &with_goal(problem));
-    checked(check_domain(&timed.domain, &source))?;
-    Ok(DomainFile { owner, source, timed })
+    let mut read = parse_constrained_domain(&source)?.value;
+    repair_domain(&mut read.timed, &source, &with_goal(problem));
+    checked(read.check(&source))?;
+    let ConstrainedDomain { timed, constraints } = read;
+    Ok(DomainFile { owner, source, timed, constraints })
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
-use lamma_protocol::internal::{ObjectChanges, Output};
+use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output};
 use lamma_protocol::message::{Ack, Grant, Request};
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
@@ -85,6 +85,8 @@ struct Whole {
     open: Vec<Begun>,
     #[serde(default)]
     objects: ObjectChanges,
+    #[serde(default)]
+    monitors: Option<Vec<MonitorRecord>>,
 }
 
 impl Arbiter {
@@ -207,6 +209,7 @@ impl Arbiter {
             steps: self.steps.clone(),
             open: self.open.iter().map(|open| open.begun.clone()).collect(),
             objects: self.objects.clone(),
+            monitors: Some(self.monitor_records()),
         }
     }
 
@@ -226,6 +229,7 @@ impl Arbiter {
         whole.words = table.words().to_vec();
         whole.values = bits_of(state);
         whole.objects = objects;
+        whole.monitors = Some(self.carried_records(before));
         self.become_whole(whole)?;
         self.snapshot()
     }
@@ -260,7 +264,6 @@ impl Arbiter {
         (self.now, self.version, self.epoch, self.lost) = (whole.at, whole.version, whole.epoch, whole.lost);
         (self.progress, self.closed) = (whole.progress, whole.closed);
         (self.requested, self.applied) = (whole.requested, whole.applied);
-        self.numbers.restore(&self.state);
         self.steps = whole.steps;
         for begun in whole.open {
             let act = ground_act(&begun.request.act);
@@ -272,6 +275,8 @@ impl Arbiter {
             });
         }
         self.clock.remember(whole.clock);
+        self.restore_monitors(whole.monitors)?;
+        self.numbers.restore(&self.state);
         self.events.skip_to(whole.judged);
         self.fit_roster();
         self.acks.forget();

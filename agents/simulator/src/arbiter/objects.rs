@@ -186,6 +186,7 @@ impl Arbiter {
         }
         self.adopt(changes, interpreters);
         let change = self.impose(&stated);
+        self.watch_anew();
         self.objects_changed(&change);
         Ok(())
     }
@@ -227,6 +228,7 @@ impl Arbiter {
         self.state.facts.retain(|fact| !fact.args.contains(&name));
         self.state.values.retain(|term, _| !term.args.contains(&name));
         self.numbers.forget(&name);
+        self.watch_anew();
         self.objects_changed(&Change { deleted, ..Change::default() });
         Ok(())
     }
@@ -237,6 +239,9 @@ impl Arbiter {
         }
         if declared.timing.literals.iter().any(|literal| literal.atom.args.contains(name)) {
             return Some("a timed literal of the problem names it".into());
+        }
+        if let Some(why) = self.constraint_naming(name) {
+            return Some(why);
         }
         let mut steps = self.open.iter().map(|open| ground_act(&open.begun.request.act));
         steps.find(|act| act.args.contains(name)).map(|act| format!("the step {act} is open"))

@@ -13,9 +13,10 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::Arbiter;
+use super::monitors::RuleError;
 use super::objects::ObjectError;
 use crate::observation::{Observation, ObservationError};
-use crate::open_step::OpenStep;
+use crate::open_step::{OpenStep, ends_by_itself};
 use crate::record;
 
 /// A robot repeats its report at least every two seconds. After this long without one, its attempt is in doubt.
@@ -49,6 +50,8 @@ enum Rejection {
     Observation(#[from] ObservationError),
     #[error(transparent)]
     Object(#[from] ObjectError),
+    #[error(transparent)]
+    Rule(#[from] RuleError),
     #[error("no attempt `{0}` is open; `lamma status` lists those that are")]
     NoAttempt(String),
     #[error("the attempt `{0}` is running; only one that is in doubt can be resolved")]
@@ -161,6 +164,14 @@ impl Arbiter {
             }
             OperatorInput::Add { object, facts } => self.add_object(object, &facts)?,
             OperatorInput::Remove { name } => self.remove_object(&name)?,
+            OperatorInput::AddRule { id, constraint, source } => {
+                self.add_rule(&id, &constraint, source)?;
+                self.disturbed(None);
+            }
+            OperatorInput::RemoveRule { id } => {
+                self.remove_rule(&id)?;
+                self.disturbed(None);
+            }
             OperatorInput::GoOn(from) => self.paces.go_on(from),
             _ => return Err(Rejection::Unsupported),
         }
@@ -246,6 +257,10 @@ impl Arbiter {
     }
 
     fn may_go_on(&self, open: &OpenStep) -> bool {
+        let times = (open.begun.start, open.begun.end);
+        if ends_by_itself(&open.begun.request) && self.may_end(&open.action, times, Some(open)).is_err() {
+            return false;
+        }
         match open.action.is_durative() {
             true => self.timed.invariant(&self.state, &open.action).is_ok(),
             false => self.timed.apply(&mut self.state.clone(), &open.action, Moment::Start, 0.0).is_ok(),

@@ -1,7 +1,8 @@
 //! The life of a step: it begins, and then ends or is aborted. Durative actions and executors share it.
 
 use lamma_pddl::durative::Moment;
-use lamma_planner::interpreter::{ActError, Change, Violation};
+use lamma_planner::internal::Breach;
+use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::Cause;
@@ -12,7 +13,7 @@ use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
-use crate::open_step::{Begun, OpenStep, Undo, footprint, ground_act};
+use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, footprint, ground_act};
 use crate::record;
 
 /// Why a step cannot begin.
@@ -26,6 +27,8 @@ pub(super) enum BeginError {
     Duration(Fault),
     #[error("it would break an `over all` condition: {0}")]
     Invariant(Violation),
+    #[error("with it, {0}")]
+    Constraint(#[from] Box<Breach>),
 }
 
 impl Arbiter {
@@ -54,7 +57,18 @@ impl Arbiter {
         };
         let duration = self.paces.duration(agent, planned);
         let reserved = footprint(&self.timed, &self.state, &action);
-        let (change, undo) = self.start_effects(&action, planned, duration)?;
+        let end = start + Time::from_units(duration);
+        let (after, change) = self.start_effects(&action, planned, duration)?;
+        self.keeps_constraints(&after, &change, start, !action.is_durative())?;
+        if session.is_some() && ends_by_itself(request) {
+            self.may_end(&action, (start, end), None)?;
+        }
+        // An instantaneous action takes effect at its end.
+        let change = if action.is_durative() { change } else { Change::default() };
+        let undo = Undo::of(&self.state, &change);
+        if action.is_durative() {
+            self.state = after;
+        }
         let name = &self.agents[agent.index()].name;
         let attempt = session.map(|session| Attempt {
             id: format!("{name}-{}-{:08x}", self.requested, session.0 as u32),
@@ -67,7 +81,6 @@ impl Arbiter {
             doubt: None,
             stop: false,
         });
-        let end = start + Time::from_units(duration);
         self.paces.note(agent, request, start, end);
         if action.is_durative() || attempt.is_some() {
             let step = record::step(name, request, (start.units(), end.units()), &change);
@@ -107,6 +120,11 @@ impl Arbiter {
     fn apply_at_once(&mut self, agent: AgentId, request: &Request) -> Result<(), BeginError> {
         let action = self.interpreter.instantiate(&ground_act(&request.act))?;
         let duration = self.paces.duration(agent, self.interpreter.duration(&self.state, &action)?);
+        if !self.watched.monitors.is_empty() {
+            let mut after = self.state.clone();
+            let change = self.interpreter.apply(&mut after, &action)?;
+            self.keeps_constraints(&after, &change, self.time(), true)?;
+        }
         let change = self.interpreter.apply(&mut self.state, &action)?;
         let start = self.clock.start(agent, &request.gates);
         self.paces.note(agent, request, Time::from_units(start), Time::from_units(start + duration));
@@ -115,27 +133,32 @@ impl Arbiter {
         Ok(())
     }
 
-    /// Applies what a durative action does at its start. An instantaneous one is only checked: it takes effect at its end.
+    /// The state after the start of an action, if it may start.
     fn start_effects(
-        &mut self,
+        &self,
         action: &TimedAction,
         planned: f64,
         duration: f64,
-    ) -> Result<(Change, Undo), BeginError> {
+    ) -> Result<(WorldState, Change), BeginError> {
         let mut after = self.state.clone();
         let change = self.timed.apply(&mut after, action, Moment::Start, duration)?;
         let running = self.open.iter().map(|open| &open.action);
         for protected in running.filter(|a| self.timed.invariant(&self.state, a).is_ok()).chain([action]) {
             self.timed.invariant(&after, protected).map_err(BeginError::Invariant)?;
         }
-        if !action.is_durative() {
-            return Ok(Default::default());
-        }
         let fits = self.timed.check_duration(&self.state, action, Moment::Start, planned, SEPARATION);
         fits.map_err(BeginError::Duration)?;
-        let undo = Undo::of(&self.state, &change);
-        self.state = after;
-        Ok((change, undo))
+        Ok((after, change))
+    }
+
+    /// Refuses the end of a simulated step that would break a constraint.
+    fn may_end_now(&self, open: &OpenStep) -> Result<(), BeginError> {
+        if self.watched.monitors.is_empty() {
+            return Ok(());
+        }
+        let mut after = self.state.clone();
+        let change = self.timed.apply(&mut after, &open.action, open.last_moment(), open.duration())?;
+        Ok(self.keeps_constraints(&after, &change, open.begun.end, true)?)
     }
 
     /// Applies the end effects of an open step. A simulated step whose conditions no longer hold is aborted; what an
@@ -147,6 +170,9 @@ impl Arbiter {
             return self.abort(index, Cause::Precondition, &broken.to_string());
         }
         let open = &self.open[index];
+        if !real && let Err(broken) = self.may_end_now(open) {
+            return self.abort(index, Cause::Precondition, &broken.to_string());
+        }
         let (action, moment, duration) = (&open.action, open.last_moment(), open.duration());
         let change = match real {
             true => self.timed.force(&mut self.state, action, moment, duration),
@@ -174,6 +200,7 @@ impl Arbiter {
         let change = begun.undo.in_state(&self.state).apply(&mut self.state);
         let step = record::step(&self.agents[agent.index()].name, &begun.request, times, &change);
         self.write_step(&StepEntry::Aborted { step, reason: cause.reason(details) });
+        self.excuse(begun.reached, &change);
         self.follow(begun.reached, begun.reached, &change);
         if begun.request.epoch == self.epoch {
             self.steps.halted = true;

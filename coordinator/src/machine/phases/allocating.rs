@@ -11,10 +11,13 @@ use lamma_protocol::record::Entry;
 use crate::auction::{Planned, Request, Scope};
 use crate::language::question::Question;
 use crate::machine::phase::Phase;
+use crate::machine::state::ConstraintOutcome;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::mission::bans::{Ban, preferences};
+use crate::mission::constraints::MissionConstraint;
 use crate::mission::result::OutcomeKind;
+use crate::mission::understand::Understanding;
 use crate::plan::allocation::{Cut, NoAllocation};
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
@@ -28,6 +31,9 @@ impl Coordinator {
             return;
         };
         let mut subgoals = understanding.subgoals.clone();
+        if let Some(why) = self.constraint_outcome().broken.filter(|_| self.mission.first_plan.is_none()) {
+            return self.finish(OutcomeKind::Infeasible, Some(format!("before any step, {why}")));
+        }
         for &s in &self.mission.reached_on_the_way {
             // Reached and left behind before this plan: nothing to do, and nothing waits for it.
             subgoals[s].goal = Condition::TRUE;
@@ -49,6 +55,7 @@ impl Coordinator {
             now: self.fleet.view.time(),
             subgoals,
             bans: self.prohibitions().cloned().chain(failing).collect(),
+            constraints: self.active_constraints(&state),
             kept: self.mission.kept.clone(),
             scope: self.scope(),
             rule: self.config.rule,
@@ -90,9 +97,10 @@ impl Coordinator {
         preferring.is_some_and(|understanding| self.judge(&understanding.goal, state).1)
     }
 
-    /// The names of the preferences that were planned for and do not hold.
-    pub(crate) fn given_up(&self, state: &WorldState) -> Vec<String> {
-        let violated = preferences(self.bans()).into_iter().filter(|(_, kept)| !self.reaches(state, kept));
+    /// The names of the preferences that were planned for and are violated.
+    pub(crate) fn given_up(&self, outcome: &ConstraintOutcome) -> Vec<String> {
+        let violated =
+            preferences(self.bans()).into_iter().filter(|planned| outcome.violated.contains(planned));
         violated.map(|(name, _)| name.to_string()).collect()
     }
 
@@ -101,20 +109,19 @@ impl Coordinator {
         if !whole && self.scope() != Scope::KeptOnly && self.wait_for_absent() {
             return;
         }
-        let is_enough =
-            whole || planned.as_ref().is_ok_and(|planned| self.only_preferences_are_open(&planned.end));
-        let required = self
-            .mission
-            .understanding
-            .as_ref()
-            .filter(|_| !is_enough)
-            .and_then(|it| it.without_preferences());
-        if let Some(required) = required {
+        let suffices = |planned: &Planned| {
+            self.only_preferences_are_open(&planned.end)
+                && self.planned_outcome(&planned.plan).is_none_or(|it| it.broken.or(it.unmet).is_none())
+        };
+        let is_enough = whole || planned.as_deref().is_ok_and(suffices);
+        if !is_enough && !self.mission.ignores_preferences && self.bans().iter().any(Ban::is_preference) {
             self.event(
                 EventKind::Note,
                 "no plan was found with the preferences: planning without them".to_owned(),
             );
-            self.mission.understanding = Some(required);
+            let required = self.mission.understanding.as_ref().and_then(Understanding::without_preferences);
+            self.mission.understanding = required.or(self.mission.understanding.take());
+            self.mission.ignores_preferences = true;
             return self.allocate();
         }
         let Planned { plan, end, allocation, awards, origin, left_out, has_traffic, allocator, declined } =
@@ -161,7 +168,7 @@ impl Coordinator {
 
     /// The reachable part is done: the outcome is that of the rest.
     pub(crate) fn finish_in_part(&mut self) {
-        if self.only_preferences_are_open(&self.final_state()) {
+        if self.only_preferences_are_open(&self.final_state()) && self.constraint_outcome().unmet.is_none() {
             return self.finish(OutcomeKind::Success, None);
         }
         let left_out = &self.mission.left_out;
@@ -217,12 +224,20 @@ impl Coordinator {
             .filter_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
             .collect();
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };
-        let forbidden: BTreeSet<String> = self.prohibitions().map(ToString::to_string).collect();
-        let forbidden = if forbidden.is_empty() {
-            String::new()
-        } else {
-            format!(" (forbidden: {})", forbidden.into_iter().collect::<Vec<_>>().join(", "))
-        };
-        self.finish(kind, Some(format!("{why}{lost}{forbidden}")));
+        let mut reason = format!("{why}{lost}");
+        // The auction's reason names the invariants.
+        let deadlines = self
+            .prohibitions()
+            .filter(|ban| matches!(ban.constraint(), Some(MissionConstraint::Within { .. })));
+        let forbidden = self.prohibitions().filter(|ban| ban.constraint().is_none());
+        for (what, bans) in
+            [("forbidden", Vec::from_iter(forbidden)), ("deadline", Vec::from_iter(deadlines))]
+        {
+            let texts: BTreeSet<String> = bans.into_iter().map(Ban::to_string).collect();
+            if !texts.is_empty() {
+                reason += &format!(" ({what}: {})", Vec::from_iter(texts).join(", "));
+            }
+        }
+        self.finish(kind, Some(reason));
     }
 }

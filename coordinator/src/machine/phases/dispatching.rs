@@ -75,6 +75,7 @@ impl Coordinator {
         if self.config.solve_only {
             let everything: Vec<StepIndex> = plan.steps.iter().map(|s| StepIndex(s.len() as u32)).collect();
             self.record(&plan, &everything);
+            self.mission.planned_constraints = self.planned_outcome(&plan);
             self.mission.planned_state = Some(end);
             if !self.mission.left_out.is_empty() {
                 return self.finish_in_part();

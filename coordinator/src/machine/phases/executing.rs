@@ -99,7 +99,8 @@ impl Coordinator {
             return;
         }
         let Some(state) = self.fleet.view.world_state(&self.config.team) else { return };
-        let reached = self.reaches(&state, &self.final_goal());
+        let reached = self.reaches(&state, &self.final_goal())
+            && (self.fleet.standing || self.constraint_outcome().unmet.is_none());
         if reached && self.mission.left_out.is_empty() || self.is_written() {
             return self.finish(OutcomeKind::Success, None);
         }

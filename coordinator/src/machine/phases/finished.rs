@@ -37,7 +37,8 @@ impl Coordinator {
         } else if let Some(plan) = self.mission.closing.take_if(|_| matches!(self.phase, Phase::Waiting)) {
             self.record(&plan, &self.progress());
         }
-        let given_up = self.given_up(&self.final_state());
+        let constraints = self.constraint_outcome();
+        let given_up = self.given_up(&constraints);
         if kind == OutcomeKind::Success && !given_up.is_empty() {
             self.remark(format!("preferences given up: {}", given_up.join(", ")));
         }
@@ -46,11 +47,9 @@ impl Coordinator {
         self.write_outcome(&result);
         self.mission.details.understood.ignored =
             self.mission.understanding.iter().flat_map(|u| u.ignored()).collect();
-        // The metric counts the preferences that were planned for as kept.
-        let metric =
-            self.metric.as_ref().filter(|_| self.mission.first_plan.is_some() && given_up.is_empty());
+        let metric = self.final_metric(&constraints).filter(|_| self.mission.first_plan.is_some());
         self.mission.details.plan.cost =
-            metric.and_then(|metric| Objective::value(metric, &self.final_state(), result.plan.makespan));
+            metric.and_then(|metric| Objective::value(&metric, &self.final_state(), result.plan.makespan));
         let result = FullResult { result, details: self.mission.details.clone() };
         self.mission.result = serde_json::to_string(&result).ok();
         for agent in (0..self.outbox.directives.agents() as u16).map(AgentId) {
@@ -74,12 +73,16 @@ impl Coordinator {
                 let missing = goal.missing.join(", ");
                 (OutcomeKind::GoalNotReached, Some(format!("does not hold at the end: {missing}")))
             }
-            OutcomeKind::Success => match self.missed_deadline() {
+            OutcomeKind::Success => match self.missed_deadline().or_else(|| self.broken_constraint()) {
                 Some(why) => (OutcomeKind::GoalNotReached, Some(why)),
                 None => (kind, reason),
             },
             kind => (kind, reason),
         };
+        let mut time_ms = self.mission.stopwatch.read(self.now);
+        let choice_ms = self.options.choice_ms.unwrap_or(0) as f64;
+        time_ms.plan += choice_ms;
+        time_ms.total += choice_ms;
         RunResult {
             outcome: kind,
             reason,
@@ -87,11 +90,16 @@ impl Coordinator {
             goal,
             understood: self.understood_result(),
             plan: self.plan_result(),
-            time_ms: self.mission.stopwatch.read(self.now),
+            time_ms,
             faults: self.mission.faults.clone(),
             recoveries: self.mission.recoveries.clone(),
             clarification,
         }
+    }
+
+    fn broken_constraint(&self) -> Option<String> {
+        let outcome = (!self.fleet.standing).then(|| self.constraint_outcome())?;
+        outcome.broken.or(outcome.unmet)
     }
 
     /// Why a deadline is not kept.

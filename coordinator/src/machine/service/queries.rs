@@ -187,7 +187,9 @@ impl Service {
         let since_frame =
             status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
         let left = |agent: AgentId| Some((agent.index(), self.tempo().time_left(agent, core.now)?));
+        let state = self.expected_state()?;
         Some(Request {
+            constraints: core.active_constraints(&state),
             busy_for: self.running_attempts().filter_map(|attempt| left(attempt.agent)).collect(),
             timing: core.timing.clone(),
             available: self.roster().available(),
@@ -199,7 +201,7 @@ impl Service {
             cut: if core.config.method.divide { Cut::Parts } else { Cut::Whole },
             ma_pddl: !matches!(core.config.mission, Mission::Divide(_)),
             expansions: core.config.expansions,
-            ..Request::new(self.team().clone(), self.expected_state()?)
+            ..Request::new(self.team().clone(), state)
         })
     }
 }

@@ -11,14 +11,14 @@ use lamma_coordinator::{Team, Understanding, house};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
-use lamma_pddl::internal::{self as pddl3, Constraint, Formula};
+use lamma_pddl::internal::{self as pddl3, Clock, Constraint, Hints, Phase, Tracked, all};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
-use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions};
+use lamma_planner::{GroundLimits, Interpreter, Limits, Outcome, SearchOptions};
 use lamma_team::error::Failure;
 use lamma_team::run::world::World;
 
-use super::constraints::{Deadline, TOLERANCE};
+use super::constraints::{Deadline, Obligations, TOLERANCE};
 use super::monitor::milestones;
 use super::running::Snapshot;
 use crate::result_log::write_file;
@@ -53,6 +53,8 @@ pub struct Situation {
     pub gone: BTreeSet<String>,
     /// The deadlines that have not been met yet.
     pub deadlines: Vec<Deadline>,
+    /// What is left of the constraints.
+    pub obligations: Obligations,
     /// When each robot's last step has ended.
     pub clocks: BTreeMap<String, f64>,
 }
@@ -68,6 +70,7 @@ pub struct Remaining {
     sufficient: Option<Vec<Deadline>>,
     /// The same, such that every plan which is in time keeps them.
     necessary: Vec<Deadline>,
+    obligations: Obligations,
     survivors: Survivors,
 }
 
@@ -76,6 +79,8 @@ struct Task {
     domain: Domain,
     problem: Problem,
     timing: Timing,
+    /// That it has no plan proves nothing.
+    loses_plans: bool,
 }
 
 /// The task as the relaxation for large teams takes it.
@@ -117,22 +122,28 @@ impl Remaining {
         let team = match world {
             World::Household(setup) => house::team(setup),
             World::Team(task) => {
-                Team::of_task(task, &task.agents.iter().map(|agent| agent.name.clone()).collect::<Vec<_>>())
+                let names = Vec::from_iter(task.agents.iter().map(|agent| agent.name.clone()));
+                // A constraint may read a number that nothing else does.
+                match situation.obligations.tracked.is_empty() {
+                    true => Team::of_task(task, &names),
+                    false => Team::of_priced_task(task, &names),
+                }
             }
         };
+        let bans = mission.prohibitions();
         let is_gone = |name: &Name| situation.gone.iter().any(|gone| *name == gone.as_str());
         let left: Vec<usize> = (0..team.members.len()).filter(|m| !is_gone(&team.members[*m].name)).collect();
         let survivors = Survivors {
             team: Arc::new(team.clone()),
             timing: timing.clone(),
             members: left.clone(),
-            bans: mission.bans.clone(),
+            bans: bans.clone(),
             goal: mission.goal.joint(),
         };
         // Packed, the durative actions get the conditions that are added below.
         let (mut packed, mut literals) = (Domain::clone(&team.domain), Vec::new());
         timing.pack(&mut packed, &mut literals);
-        let packed = Arc::new(restrict(&packed, &mission.bans));
+        let packed = Arc::new(restrict(&packed, &bans));
         let (mut domain, mut facts) = Team { domain: packed, ..team.clone() }.joint(&left);
 
         let interpreter = team.interpreter().map_err(Failure::fault)?;
@@ -157,7 +168,10 @@ impl Remaining {
         let timing = Timing::unpack(&mut domain, &mut literals);
 
         let mut objects = team.objects.clone();
-        if !mission.bans.is_empty() || milestones(mission).next().is_some() {
+        if !mission.bans.is_empty()
+            || !situation.obligations.tracked.is_empty()
+            || milestones(mission).next().is_some()
+        {
             // Prohibitions and milestones name objects, which PDDL allows of constants only.
             domain.constants.append(&mut objects);
         }
@@ -219,12 +233,16 @@ impl Remaining {
             snapshot: snapshot.clone(),
             sufficient,
             necessary,
+            obligations: situation.obligations.clone(),
             survivors,
         })
     }
 
     /// Whether the whole mission can be completed.
     pub fn whole(&self) -> Answer {
+        if let Some(broken) = &self.obligations.broken {
+            return Answer::Impossible(broken.clone());
+        }
         let goal = &self.problem.goal;
         let untimed = self.or_relaxed(self.answer(goal), &self.survivors.goal);
         if matches!(untimed, Answer::Impossible(_)) || self.sufficient.as_ref().is_some_and(Vec::is_empty) {
@@ -275,7 +293,13 @@ impl Remaining {
     }
 
     /// The task from a snapshot, with its time counted from there.
-    fn task(&self, from: &Snapshot, goal: &Condition, deadlines: &[Deadline]) -> Result<Task, String> {
+    fn task(
+        &self,
+        from: &Snapshot,
+        goal: &Condition,
+        deadlines: &[Deadline],
+        hints: Hints,
+    ) -> Result<Task, String> {
         let value = |(function, value): (&GroundAtom, &f64)| {
             Init::Value(function.clone(), Decimal(value.to_string()))
         };
@@ -286,34 +310,80 @@ impl Remaining {
         timing.literals.retain(|literal| literal.time >= from.time);
         timing.literals.iter_mut().for_each(|literal| literal.time -= from.time);
         let mut domain = self.domain.clone();
-        let within = |due: &Deadline| Formula::Is(Constraint::Within(due.time.max(0.0), due.goal.clone()));
-        let Problem { objects, init, goal, metric, .. } = &mut problem;
-        let parts = pddl3::Task {
-            domain: &mut domain,
-            timing: &mut timing,
-            objects,
-            init,
-            goal,
-            metric,
-            exempt: None,
+        // A part of the mission need not meet what the constraints ask for at the end.
+        let is_whole = *goal == self.problem.goal;
+        let (clock, origin) = if self.timing.is_empty() {
+            (Clock::Steps(0.0), self.obligations.steps)
+        } else {
+            (Clock::Time(0.0), from.time)
         };
-        pddl3::compile(&Vec::from_iter(deadlines.iter().map(within)), parts)?;
-        Ok(Task { domain, problem, timing })
+        let mut tracked =
+            Vec::from_iter(self.obligations.tracked.iter().map(|tracked| tracked.delayed(-origin)));
+        let interpreter = Interpreter::new(&domain, &problem.objects).map_err(|error| error.to_string())?;
+        for Deadline { time, goal } in deadlines {
+            let ground = interpreter.ground_condition(goal).map_err(|error| error.to_string())?;
+            let phase = if interpreter.holds(&from.state, &ground) {
+                Phase::Met
+            } else {
+                Phase::Pending(Some(*time))
+            };
+            tracked.push(Tracked { constraint: Constraint::Within(time.max(0.0), goal.clone()), phase });
+        }
+        let facts = &from.state.facts;
+        let parts =
+            pddl3::Task { domain: &mut domain, timing: &mut timing, objects: &problem.objects, facts, clock };
+        let compiled = pddl3::compile(&tracked, hints, parts);
+        problem.init.extend(compiled.init);
+        if is_whole {
+            problem.goal = all([problem.goal, all(compiled.goals)]);
+        }
+        Ok(Task { domain, problem, timing, loses_plans: compiled.loses_plans })
     }
 
     fn solve(&self, from: &Snapshot, goal: &Condition, deadlines: &[Deadline]) -> Answer {
         if deadlines.iter().any(|due| due.time < 0.0) {
             return Answer::Impossible("it has passed".into());
         }
-        let Task { domain, problem, timing } = match self.task(from, goal, deadlines) {
-            Ok(task) => task,
-            Err(why) => return Answer::Open(why),
+        let search = |hints| match self.task(from, goal, deadlines, hints) {
+            Ok(task) => (task.search(), task.loses_plans),
+            Err(why) => (Answer::Open(why), false),
         };
+        match search(Hints::All) {
+            (Answer::Impossible(_), true) => match search(Hints::Necessary).0 {
+                Answer::Possible(_) => {
+                    Answer::Open("a plan may need simultaneous steps to keep the constraints".into())
+                }
+                answer => answer,
+            },
+            (answer, _) => answer,
+        }
+    }
+
+    /// Writes the task as PDDL, for another planner to check.
+    pub fn export(&self, folder: &Path) -> Result<(), Failure> {
+        let task = |deadlines| {
+            self.task(&self.snapshot.without_waiting(), &self.problem.goal, deadlines, Hints::Necessary)
+        };
+        let Task { mut domain, problem, timing, .. } =
+            task(&self.necessary).or_else(|_| task(&[])).map_err(Failure::fault)?;
+        if !self.necessary.is_empty() && !domain.requirements.iter().any(|known| *known == ":numeric-fluents")
+        {
+            domain.requirements.extend([":numeric-fluents".into(), ":timed-initial-literals".into()]);
+        }
+        domain.actions.iter_mut().for_each(|action| action.effect = unnested(&action.effect, &[]));
+        write_file(folder, "domain.pddl", &timing.domain_text(&domain))?;
+        write_file(folder, "problem.pddl", &timing.problem_text(&problem))
+    }
+}
+
+impl Task {
+    fn search(&self) -> Answer {
+        let Task { domain, problem, timing, .. } = self;
         let cancel = AtomicBool::new(false);
         let possible = |steps: usize| Answer::Possible(format!("a plan of {steps} steps was left"));
         if !timing.is_empty() {
             let limits = Limits { expansions: Some(TEMPORAL_EXPANSIONS), ..Limits::default() };
-            return match TemporalPlanner::new(&domain, &problem, &timing).plan(&limits, &cancel) {
+            return match TemporalPlanner::new(domain, problem, timing).plan(&limits, &cancel) {
                 Ok(TemporalOutcome::Found(plan)) => {
                     possible(plan.steps.iter().filter(|step| !step.act.args.is_empty()).count())
                 }
@@ -324,7 +394,7 @@ impl Remaining {
             };
         }
         let size = GroundLimits { instances: GROUND_ACTIONS, ..GroundLimits::default() };
-        let task = match lamma_planner::ground(&domain, &problem, &size) {
+        let task = match lamma_planner::ground(domain, problem, &size) {
             Ok(task) => task,
             Err(error) => return Answer::Open(error.to_string()),
         };
@@ -337,20 +407,6 @@ impl Remaining {
             Outcome::Unsolvable(why) => Answer::Impossible(why.to_string()),
             Outcome::GaveUp(why) => Answer::Open(why.to_string()),
         }
-    }
-
-    /// Writes the task as PDDL, for another planner to check.
-    pub fn export(&self, folder: &Path) -> Result<(), Failure> {
-        let task = |deadlines| self.task(&self.snapshot.without_waiting(), &self.problem.goal, deadlines);
-        let Task { mut domain, problem, timing } =
-            task(&self.necessary).or_else(|_| task(&[])).map_err(Failure::fault)?;
-        if !self.necessary.is_empty() && !domain.requirements.iter().any(|known| *known == ":numeric-fluents")
-        {
-            domain.requirements.extend([":numeric-fluents".into(), ":timed-initial-literals".into()]);
-        }
-        domain.actions.iter_mut().for_each(|action| action.effect = unnested(&action.effect, &[]));
-        write_file(folder, "domain.pddl", &timing.domain_text(&domain))?;
-        write_file(folder, "problem.pddl", &timing.problem_text(&problem))
     }
 }
 

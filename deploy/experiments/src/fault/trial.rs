@@ -9,6 +9,7 @@ use lamma_coordinator::Understanding;
 use lamma_coordinator::decompose::score_goal;
 use lamma_coordinator::result::{OutcomeKind, RunResult};
 use lamma_pddl::ast::Condition;
+use lamma_planner::internal::Snapshot;
 use lamma_protocol::message::Act;
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
@@ -83,6 +84,8 @@ pub(super) struct Audit {
     /// The deadlines that were not met.
     pub missed: Vec<Deadline>,
     pub after_faults: Situation,
+    /// A constraint of the problem that was not kept.
+    broken: Option<String>,
 }
 
 /// Runs without faults.
@@ -142,7 +145,7 @@ impl Trial {
         let understood = artefacts::mission(folder).or_else(|| twin.map(|twin| twin.mission.clone()));
         let mission = mission(&spec, &world, understood)?;
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
-        let audit = audit(replay, &story, &mission, faults, &evidence)?;
+        let audit = audit(&spec, replay, &story, &mission, faults, &evidence)?;
         Ok(Trial { spec, world, result, story, took_ms, evidence, mission, audit })
     }
 
@@ -161,7 +164,7 @@ impl Trial {
 
     /// Why the run did not complete its mission. Sub-goals in `excused` may hold before their predecessors.
     pub fn failure(&self, excused: &BTreeSet<usize>) -> Option<String> {
-        let Audit { violation, parts, early, missed, .. } = &self.audit;
+        let Audit { violation, parts, early, missed, broken, .. } = &self.audit;
         let ended = (self.result.outcome != OutcomeKind::Success)
             .then(|| self.result.reason.clone().unwrap_or_default());
         let missing =
@@ -172,7 +175,7 @@ impl Trial {
             .map(|s| format!("\"{}\" was done out of order", self.mission.subgoals[*s].text));
         let late =
             missed.first().map(|Deadline { time, goal }| format!("{goal} did not hold by time {time}"));
-        violation.clone().or(ended).or(missing).or(early).or(late)
+        violation.clone().or(ended).or(missing).or(early).or(late).or(broken.clone())
     }
 }
 
@@ -196,6 +199,7 @@ fn mission(
 }
 
 fn audit(
+    spec: &RunSpec,
     mut replay: Replay<'_>,
     story: &Story,
     mission: &Understanding,
@@ -204,13 +208,16 @@ fn audit(
 ) -> Result<Audit, Failure> {
     let mut monitor = Monitor::new(mission, replay.interpreter()).map_err(Failure::fault)?;
     monitor.observe(replay.interpreter(), replay.state(), false);
-    let mut watch = Watch::new(mission, replay.interpreter(), replay.state()).map_err(Failure::fault)?;
+    let first = Snapshot { interpreter: replay.interpreter(), state: replay.state(), time: 0.0 };
+    let (constraints, is_temporal) = (spec.source.task_constraints()?.formulas, !spec.timing()?.is_empty());
+    let mut watch = Watch::new(mission, &constraints, is_temporal, first).map_err(Failure::fault)?;
     let (before, after) = story.lines.split_at(end_of_faults(story, faults, evidence));
     let violation = follow(&mut replay, &mut monitor, &mut watch, mission, before).err();
     let gone =
         evidence.iter().zip(faults).filter_map(|(one, fault)| one.gone(fault)).map(String::from).collect();
     let snapshot = replay.without(&gone).map_err(Failure::fault)?;
     let after_faults = Situation {
+        obligations: watch.obligations(replay.interpreter(), &snapshot.state),
         snapshot,
         reached: monitor.reached.clone(),
         gone,
@@ -219,7 +226,14 @@ fn audit(
     };
     let violation = violation.or_else(|| follow(&mut replay, &mut monitor, &mut watch, mission, after).err());
     let parts = monitor.parts(replay.interpreter(), replay.state()).map_err(Failure::fault)?;
-    Ok(Audit { violation, parts, early: monitor.early, missed: watch.open(), after_faults })
+    Ok(Audit {
+        violation,
+        parts,
+        early: monitor.early,
+        missed: watch.open(),
+        broken: watch.failure(replay.interpreter()),
+        after_faults,
+    })
 }
 
 fn follow(
@@ -233,7 +247,7 @@ fn follow(
         replay.follow(line)?;
         monitor.observe(replay.interpreter(), replay.state(), matches!(line.entry, Entry::Applied(_)));
         let step = if let Entry::Applied(step) = &line.entry { Some(step) } else { None };
-        watch.observe(replay.interpreter(), replay.state(), step)?;
+        watch.observe(replay.interpreter(), replay.state(), &line.entry)?;
         if let Some(step) = step {
             let act = Act::new(&step.action, std::iter::once(&step.robot).chain(&step.args));
             if let Some(ban) = mission.bans.iter().find(|ban| ban.forbids(&act)) {

@@ -10,16 +10,19 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use lamma_pddl::internal::Hints;
 use lamma_pddl::parse_ground_atom;
+use lamma_planner::internal::PlanSteps;
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{
-    Engine, GaveUp, GroundError, GroundLimits, Limits, Outcome, Plan, SearchOptions, Task, Unsolvable,
-    explain_unreachable, ground, never_together, solve, solve_anytime, write_sas,
+    Engine, GaveUp, GroundError, GroundLimits, Limits, Outcome, Plan, SearchOptions, Task, TimedStep,
+    Unsolvable, explain_unreachable, ground, never_together, solve, solve_anytime, write_sas,
 };
+use lamma_team::constrained_task::{ConstrainedTask, SearchTask};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::pddl_task::{PddlTask, read_task};
-use lamma_team::preferences::{choose, keeping};
+use lamma_team::pddl_task::read_written;
+use lamma_team::preferences::{LONGEST_CHOICE, choose, share_of};
 
 use self::answer::Answer;
 use self::found::Found;
@@ -37,6 +40,9 @@ const STATES_TO_EXPLAIN: usize = 200_000;
 /// some milliseconds.
 const SHORT_FILE_BYTES: u64 = 1 << 18;
 const FEW_OPERATORS: usize = 5_000;
+
+/// The states that a search may expand with only those hints that lose no plan.
+const WITHOUT_HINTS: u64 = 100_000;
 
 /// How to search.
 #[derive(Clone, Copy)]
@@ -106,16 +112,21 @@ impl<'a> Work<'a> {
             self.guard.watch()?;
         }
         // The process ends with this call: giving back what these hold piece by piece would be time lost.
-        let mut task = ManuallyDrop::new(read_task(&self.args.domain, &self.args.problem)?);
-        let has_preferences = !task.constraints.preferences.all.is_empty();
-        if has_preferences {
+        let (written, warnings) = read_written(&self.args.domain, &self.args.problem)?;
+        let written = ManuallyDrop::new(written);
+        self.told().read(&written, warnings);
+        if !written.constraints.is_empty() {
             self.guard.watch()?;
-            let kept = choose(task.domain(), &task.problem, &task.timing, &task.constraints.preferences);
-            task.problem = keeping(&task.problem, &task.constraints.preferences, &kept);
         }
-        self.told().read(&task);
-        if task.is_timed() && !self.args.sas {
-            return self.temporal(search, &task);
+        let whole = ManuallyDrop::new(ConstrainedTask::new(&written).map_err(Failure::bad_input)?);
+        if let Some(breach) = whole.validator.broken_at_start() {
+            return Ok(self.told().unsolvable(&format!("before any step, {breach}")));
+        }
+        let has_preferences = written.constraints.has_preferences();
+        let kept = if has_preferences { self.choose(&whole)? } else { Vec::new() };
+        let task = ManuallyDrop::new(whole.for_search(&kept, Hints::All));
+        if !task.timing.is_empty() && !self.args.sas {
+            return self.temporal(search, &whole, &task);
         }
         if !task.timing.literals.is_empty() {
             return Err(Failure::bad_input(
@@ -123,7 +134,7 @@ impl<'a> Work<'a> {
             ));
         }
         let grounding = GroundLimits { cancel: Some(self.guard.signalled()), ..GroundLimits::default() };
-        let grounded = match ground(task.domain(), &task.problem, &grounding) {
+        let grounded = match ground(&task.domain, &task.problem, &grounding) {
             Ok(grounded) => ManuallyDrop::new(grounded),
             Err(error) => return self.not_grounded(error),
         };
@@ -134,7 +145,7 @@ impl<'a> Work<'a> {
         if self.args.sas {
             return print_sas(&grounded);
         }
-        let (outcome, optimal) = self.search(search, &task, &grounded)?;
+        let (outcome, optimal) = self.search(search, &whole, &grounded)?;
         Ok(match outcome {
             Outcome::Found(_) => {
                 self.told().done(optimal && grounded.warnings.is_empty() && !has_preferences)
@@ -142,11 +153,30 @@ impl<'a> Work<'a> {
             Outcome::Unsolvable(reason) => {
                 self.guard.watch()?;
                 let cause = because(&task, &grounded, &reason);
-                self.told().unsolvable(&cause)
+                self.told().unsolvable(&under_constraints(&whole, &task, &cause))
             }
             Outcome::GaveUp(GaveUp::Cancelled) => self.interrupted(),
             Outcome::GaveUp(limit) => self.told().gave_up(&limit.to_string()),
         })
+    }
+
+    /// The preferences to plan for. The plans found on the way are told, so that the best is the answer if no other comes.
+    fn choose(&self, task: &ConstrainedTask<'_>) -> Result<Vec<bool>, Failure> {
+        let time =
+            self.args.time_limit.map_or(LONGEST_CHOICE, |limit| share_of(Duration::from_secs_f64(limit)));
+        let mut told = Ok(());
+        let choice = choose(task, time, &mut |plan| {
+            let before = std::mem::replace(&mut told, Ok(()));
+            told = before.and_then(|()| self.told().found(Found::new(&task.validator, plan)?));
+        });
+        if !choice.has_plan && task.worthwhile().contains(&true) {
+            eprintln!("note: no search for choosing preferences found a plan, so none is planned for");
+        } else if choice.is_cut_short {
+            eprintln!(
+                "note: the time for choosing preferences ran out, so the best set so far is planned for"
+            );
+        }
+        told.map(|()| choice.kept)
     }
 
     fn not_grounded(&self, error: GroundError) -> Result<u8, Failure> {
@@ -157,26 +187,30 @@ impl<'a> Work<'a> {
         }
     }
 
-    fn temporal(&mut self, search: Search, task: &PddlTask) -> Result<u8, Failure> {
+    /// Hints may lose the plans in which happenings coincide. So if they lead nowhere, the search is repeated with only
+    /// those that lose none, and only that one can prove anything.
+    fn temporal(
+        &mut self,
+        search: Search,
+        whole: &ConstrainedTask<'_>,
+        task: &SearchTask<'_>,
+    ) -> Result<u8, Failure> {
         self.guard.watch()?;
-        let planner = TemporalPlanner::new(task.domain(), &task.problem, &task.timing);
-        let planner = match search {
-            Search::Engine(engine) => planner.engine(engine),
-            Search::Anytime => planner.anytime(),
-        };
-        // The guard answers signals. The search is cancelled only when a plan cannot be written.
-        let (cancel, mut written) = (AtomicBool::new(false), Ok(()));
-        let grounded = |warnings: &[String]| self.told().grounded(warnings);
-        let outcome = planner.on_grounded(&grounded).plan_reporting(&self.limits, &cancel, &mut |plan| {
-            if let Err(failure) = Found::timed(task, plan).and_then(|found| self.told().found(found)) {
-                written = Err(failure);
-                cancel.store(true, Ordering::Relaxed);
-            }
-        });
-        written?;
+        let mut outcome = self.search_in_time(search, whole, task, &self.limits)?;
+        let is_exhausted = matches!(outcome, Ok(TemporalOutcome::Unsolvable(_) | TemporalOutcome::NotFound));
+        let relaxed =
+            (is_exhausted && task.compiled.loses_plans).then(|| whole.for_search(&[], Hints::Necessary));
+        if let Some(relaxed) = &relaxed {
+            let limits = Limits { expansions: Some(WITHOUT_HINTS), ..self.limits.clone() };
+            outcome = self.search_in_time(search, whole, relaxed, &limits)?;
+        }
         Ok(match outcome {
             Ok(TemporalOutcome::Found(_)) => self.told().done(false),
-            Ok(TemporalOutcome::Unsolvable(reason)) => self.told().unsolvable(&reason.to_string()),
+            Ok(TemporalOutcome::Unsolvable(reason)) => self.told().unsolvable(&under_constraints(
+                whole,
+                relaxed.as_ref().unwrap_or(task),
+                &reason.to_string(),
+            )),
             Ok(TemporalOutcome::NotFound) => self.told().gave_up(
                 "no plan was found: no action ordering that was tried meets the conditions, durations and \
                  deadlines; that is no proof that there is none",
@@ -186,12 +220,46 @@ impl<'a> Work<'a> {
         })
     }
 
+    /// How the temporal search ended. Each plan is checked and told.
+    fn search_in_time(
+        &self,
+        search: Search,
+        whole: &ConstrainedTask<'_>,
+        task: &SearchTask<'_>,
+        limits: &Limits,
+    ) -> Result<Result<TemporalOutcome, GroundError>, Failure> {
+        let accepts = |steps: &[TimedStep]| whole.accepts(steps);
+        let planner = TemporalPlanner::new(&task.domain, &task.problem, &task.timing).accepting(&accepts);
+        let planner = match search {
+            Search::Engine(engine) => planner.engine(engine),
+            Search::Anytime => planner.anytime(),
+        };
+        // The guard answers signals. The search is cancelled only when a plan cannot be written.
+        let (cancel, mut written) = (AtomicBool::new(false), Ok(()));
+        let grounded = |warnings: &[String]| self.told().grounded(warnings);
+        let outcome = planner.on_grounded(&grounded).plan_reporting(limits, &cancel, &mut |plan| {
+            let found = Found::new(&whole.validator, PlanSteps::Timed(&plan.steps));
+            if let Err(failure) = found.and_then(|found| self.told().found(found)) {
+                written = Err(failure);
+                cancel.store(true, Ordering::Relaxed);
+            }
+        });
+        written.map(|()| outcome)
+    }
+
     /// How the search ended, and whether no plan is cheaper than the last one found. Each plan is checked and told.
-    fn search(&self, search: Search, task: &PddlTask, grounded: &Task) -> Result<(Outcome, bool), Failure> {
+    fn search(
+        &self,
+        search: Search,
+        task: &ConstrainedTask<'_>,
+        grounded: &Task,
+    ) -> Result<(Outcome, bool), Failure> {
         let mut told = Ok(());
         let mut found = |plan: &Plan| {
             let before = std::mem::replace(&mut told, Ok(()));
-            told = before.and_then(|()| self.told().found(Found::new(task, plan)?));
+            told = before.and_then(|()| {
+                self.told().found(Found::new(&task.validator, PlanSteps::Sequence(&plan.acts))?)
+            });
         };
         let end = match search {
             Search::Engine(engine) => {
@@ -235,8 +303,15 @@ fn print_sas(task: &Task) -> Result<u8, Failure> {
     Ok(exit::SUCCESS)
 }
 
+/// A reason about the task with hints, in the user's terms.
+fn under_constraints(whole: &ConstrainedTask<'_>, task: &SearchTask<'_>, reason: &str) -> String {
+    let has_hard = whole.task.constraints.formulas.iter().any(|formula| !formula.hard().is_empty());
+    let prefix = if has_hard { "no plan keeps the constraints and reaches the goal: " } else { "" };
+    format!("{prefix}{}", task.compiled.in_users_terms(reason))
+}
+
 /// The reason with the cause of each part, where there is a single one, or with the parts that exclude each other.
-fn because(task: &PddlTask, grounded: &Task, reason: &Unsolvable) -> String {
+fn because(task: &SearchTask<'_>, grounded: &Task, reason: &Unsolvable) -> String {
     let Unsolvable::Unreachable(facts) = reason else {
         let apart = never_together(grounded, STATES_TO_EXPLAIN).map(|parts| match &parts[..] {
             [alone] => format!("\n  this part of it never holds: {alone}"),
@@ -246,7 +321,7 @@ fn because(task: &PddlTask, grounded: &Task, reason: &Unsolvable) -> String {
     };
     let causes = facts.iter().filter_map(|fact| {
         let atom = parse_ground_atom(fact).ok()?;
-        let cause = explain_unreachable(task.domain(), &task.problem, &atom)?;
+        let cause = explain_unreachable(&task.domain, &task.problem, &atom)?;
         Some(format!("\n  {fact}: {cause}"))
     });
     format!("{reason}{}", causes.collect::<String>())

@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use std::time::{Duration, Instant};
+
 use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
@@ -11,6 +13,7 @@ use lamma_team::executor::Executors;
 
 use lamma_team::json;
 use lamma_team::launch::{Launched, launch};
+use lamma_team::preferences::share_of;
 use lamma_team::run::events;
 use lamma_team::run::faults::single_faults;
 use lamma_team::run::folder::RunDir;
@@ -25,7 +28,11 @@ use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 
 /// The run that the arguments ask for, checked as far as that needs no world.
 pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
+    let started = Instant::now();
     let mut spec = spec_from(&args.common, source(args)?);
+    if spec.source.has_preferences() {
+        spec.options.choice_ms = u64::try_from(started.elapsed().as_millis()).ok();
+    }
     spec.source.constraints()?.iter().for_each(|line| eprintln!("{line}"));
     // Where nobody reads, the embedded default is not loaded; what else was asked for is checked all the same.
     if spec.instruction().is_some() || !spec.lm.is_built_in() {
@@ -47,14 +54,20 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
         (Some(text), _) => Some(Task::Instruction { text: instruction(text)?, assume: args.common.assume }),
         (None, goal) => goal.clone().map(Task::Condition),
     };
+    let choice = share_of(Duration::try_from_secs_f64(args.common.time_limit).unwrap_or(Duration::MAX));
     if let Some(folder) = &args.world {
-        return WorldSource::of_world(UserWorld::folder(folder)?.with_agent_types(&args.agent_type), task);
+        return WorldSource::of_world_within(
+            UserWorld::folder(folder)?.with_agent_types(&args.agent_type),
+            task,
+            choice,
+        );
     }
     if let Some([domain, problem]) = args.pddl.as_deref() {
         if !args.agent_type.is_empty() {
-            return WorldSource::of_world(
+            return WorldSource::of_world_within(
                 UserWorld::task(domain, problem)?.with_agent_types(&args.agent_type),
                 task,
+                choice,
             );
         }
         if args.instruction.is_some() {
@@ -62,11 +75,7 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
                 "an instruction cannot be used with --pddl alone: add --agent-type auto, or give --goal",
             ));
         }
-        let mut source = WorldSource::pddl(domain, problem)?;
-        if let WorldSource::Pddl(files) = &mut source {
-            files.task = task.or(files.task.take());
-        }
-        return Ok(source);
+        return WorldSource::pddl_within(domain, problem, task, choice);
     }
     if let Some(folder) = &args.codmap {
         return WorldSource::factored(folder, args.privacy);

@@ -6,6 +6,7 @@ mod bad_input;
 mod bench;
 mod browser;
 mod comebacks;
+mod constraints;
 mod endpoint;
 mod executors;
 mod experiments;

@@ -8,7 +8,7 @@ use lamma_coordinator::{Subgoal, Understanding};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
-use lamma_pddl::internal::Constraint;
+use lamma_pddl::internal::{Constraint, Formula, released};
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Source, parse_problem};
 use lamma_protocol::record::{Entry, Line};
@@ -43,10 +43,14 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
             (task.domain, task.objects, task.init, task.goal, task.metric)
         }
     };
-    let (preferences, metric) = spec.source.preferences()?.unwrap_or((Vec::new(), metric));
-    let mut constraints =
-        Vec::from_iter(preferences.iter().map(|it| format!("(preference {} (at end {}))", it.name, it.kept)));
-    if !preferences.is_empty() {
+    let written = spec.source.task_constraints()?.without_action_preferences();
+    let has_preferences = spec.source.has_preferences();
+    let (formulas, metric) = match has_preferences {
+        true => (written.formulas, written.metric),
+        false => (written.formulas.iter().flat_map(Formula::hard).collect(), metric),
+    };
+    let mut constraints = Vec::from_iter(formulas.iter().map(Formula::to_string));
+    if has_preferences {
         require(&mut domain, ":preferences");
     }
     if let Some(mission) = mission {
@@ -63,12 +67,15 @@ pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> 
         if !mission.bans.is_empty() || !milestones.is_empty() {
             require(&mut domain, ":adl");
         }
-        goal = both(&mission.goal.joint(), &Condition::And(milestones));
+        goal = both(
+            &released::without_monitor_facts(&mission.goal.joint(), &domain),
+            &Condition::And(milestones),
+        );
     }
     if !constraints.is_empty() {
         require(&mut domain, ":constraints");
     }
-    if goal == Condition::TRUE && preferences.is_empty() {
+    if goal == Condition::TRUE && formulas.is_empty() {
         return Err(Failure::bad_input("this run has no goal to export"));
     }
     let objects = declare_constants(&mut domain, objects);

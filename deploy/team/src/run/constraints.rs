@@ -1,49 +1,55 @@
 //! The constraints and preferences of a run's PDDL problem.
 
+use std::sync::Arc;
+use std::time::Duration;
+
 use lamma_coordinator::Team;
 use lamma_pddl::ast::{Condition, Init, Problem};
-use lamma_pddl::internal::{Compiled, Constraint, Formula, Preferences, all, parse_constraint};
+use lamma_pddl::internal::{Constraint, Formula, TaskConstraints, all, parse_constraint};
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Timing};
 
-use crate::preferences::{choose, kept_by};
+use crate::constrained_task::{ConstrainedTask, WrittenTask};
+use crate::error::Failure;
+use crate::preferences::choose;
 
 /// A problem's goal, and those of its preferences that are worth keeping.
 pub(crate) struct PreferredGoal {
     pub required: Condition,
-    pub kept: Vec<(Name, Condition)>,
+    pub kept: Vec<(Name, Formula)>,
 }
 
 impl PreferredGoal {
     /// Reads what [`preferred_goal`] has written; `None` for any other goal.
     pub fn parse(text: &str) -> Option<Self> {
-        let at_end = |formula: Formula| {
-            if let Formula::Is(Constraint::AtEnd(goal)) = formula { Some(goal) } else { None }
-        };
-        let preference = |formula: Formula| {
-            if let Formula::Preference(name, body) = formula { Some((name, at_end(*body)?)) } else { None }
+        let preference = |formula: Formula| match formula {
+            Formula::Preference(name, body) => Some((name, *body)),
+            _ => None,
         };
         let Ok(Formula::And(parts)) = parse_constraint(text) else { return None };
         let mut parts = parts.into_iter();
         Some(PreferredGoal {
-            required: at_end(parts.next()?)?,
+            required: parts.next()?.as_goal()?,
             kept: parts.map(preference).collect::<Option<_>>()?,
         })
     }
 
-    /// All that is planned for.
+    /// All that is planned for in the last state.
     pub fn whole(&self) -> Condition {
-        all(std::iter::once(&self.required).chain(self.kept.iter().map(|(_, kept)| kept)).cloned())
+        all(std::iter::once(self.required.clone())
+            .chain(self.kept.iter().filter_map(|(_, kept)| kept.as_goal())))
     }
 }
 
-/// The goal with the preferences that are worth keeping, in PDDL 3; `None` if the problem has no preference.
-pub(super) fn preferred_goal(task: &TeamTask, timing: &Timing, preferences: &Preferences) -> Option<String> {
-    if preferences.all.is_empty() {
-        return None;
-    }
+/// The task of the team as one actor. A team does not plan for preferences in actions.
+fn joint_task(task: &TeamTask, timing: &Timing, constraints: &TaskConstraints) -> WrittenTask {
     let team = Team::of_world(task);
-    let (domain, skills) = team.joint(&Vec::from_iter(0..team.members.len()));
+    // Packed, the durative actions get the conditions on skills too.
+    let (mut packed, mut literals) = ((*team.domain).clone(), Vec::new());
+    timing.pack(&mut packed, &mut literals);
+    let everybody = Vec::from_iter(0..team.members.len());
+    let (mut domain, skills) = Team { domain: Arc::new(packed), ..team }.joint(&everybody);
+    let timing = Timing::unpack(&mut domain, &mut literals);
     let problem = Problem {
         name: domain.name.clone(),
         domain: domain.name.clone(),
@@ -52,36 +58,66 @@ pub(super) fn preferred_goal(task: &TeamTask, timing: &Timing, preferences: &Pre
         goal: task.goal.clone(),
         metric: task.metric.clone(),
     };
-    let kept = choose(&domain, &problem, timing, preferences);
-    let kept = preferences.all.iter().zip(kept).filter(|(_, kept)| *kept);
-    let kept =
-        String::from_iter(kept.map(|(it, _)| format!(" (preference {} (at end {}))", it.name, it.kept)));
-    Some(format!("(and (at end {}){kept})", task.goal))
+    WrittenTask { domain, problem, timing, constraints: constraints.clone().without_action_preferences() }
 }
 
-/// Counts as violated the preferences that the task's goal leaves out.
-pub(super) fn settle_metric(task: &mut TeamTask, preferences: &Preferences) {
-    if !preferences.all.is_empty() {
-        let kept = kept_by(&task.goal, preferences);
-        task.metric = preferences.metric(&|at| kept[at]);
+/// The goal with the preferences that are worth keeping, in PDDL 3; `None` if the problem has no preference.
+pub(super) fn preferred_goal(
+    task: &TeamTask,
+    timing: &Timing,
+    constraints: &TaskConstraints,
+    time: Duration,
+) -> Result<Option<String>, Failure> {
+    if !constraints.has_preferences() {
+        return Ok(None);
     }
+    let written = joint_task(task, timing, constraints);
+    let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
+    let choice = choose(&joint, time, &mut |_| {});
+    let kept = if choice.has_plan { choice.kept } else { joint.worthwhile() };
+    if !choice.has_plan && kept.contains(&true) {
+        eprintln!(
+            "note: no central search for choosing preferences found a plan, so the team plans for all of them"
+        );
+    } else if choice.is_cut_short {
+        eprintln!(
+            "note: the time for choosing preferences ran out, so the team plans for the best set so far"
+        );
+    }
+    let mut parts = vec![Formula::Is(Constraint::AtEnd(task.goal.clone()))];
+    for (preference, _) in joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept) {
+        parts.push(Formula::Preference(preference.name, Box::new(preference.formula)));
+    }
+    Ok(Some(Formula::And(parts).to_string()))
 }
 
 /// A line for each constraint and preference.
-pub(super) fn in_words(task: &TeamTask, compiled: &Compiled) -> Vec<String> {
-    let kept = kept_by(&task.goal, &compiled.preferences);
-    let preferences = compiled.preferences.all.iter().zip(kept).map(|(preference, kept)| {
-        format!(
-            "preference {}, {}: {}",
-            preference.name,
-            if kept { "kept" } else { "left out" },
-            preference.text
-        )
-    });
-    compiled
-        .constraints
-        .iter()
-        .map(|constraint| format!("constraint: {}", constraint.in_words()))
-        .chain(preferences)
-        .collect()
+pub(super) fn in_words(
+    task: &TeamTask,
+    timing: &Timing,
+    constraints: &TaskConstraints,
+    kept: &[(Name, Formula)],
+) -> Result<Vec<String>, Failure> {
+    if constraints.is_empty() {
+        return Ok(Vec::new());
+    }
+    let written = joint_task(task, timing, constraints);
+    let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
+    let hard = constraints.formulas.iter().flat_map(Formula::hard);
+    let mut lines = Vec::from_iter(hard.map(|formula| format!("constraint: {}", formula.in_words())));
+    for preference in joint.preferences {
+        let is_kept =
+            kept.iter().any(|(name, formula)| *name == preference.name && *formula == preference.formula);
+        let how = if is_kept { "kept" } else { "left out" };
+        lines.push(format!("preference {}, {how}: {}", preference.name, preference.formula.in_words()));
+    }
+    for preference in &constraints.in_actions {
+        let names = preference.formula.preferences().into_iter().map(|(_, name, _)| name);
+        lines.extend(
+            names.map(|name| {
+                format!("preference {name}, left out: it is a condition of {}", preference.action)
+            }),
+        );
+    }
+    Ok(lines)
 }

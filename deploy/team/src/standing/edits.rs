@@ -6,6 +6,7 @@ use std::path::Path;
 use lamma_bus::iceoryx::{Space, address_space_limit, spare_by_address_space, team_by_open_files};
 use lamma_bus::process::raise_open_files_limit;
 use lamma_pddl::Name;
+use lamma_pddl::internal::released::is_monitor_fact;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
 use lamma_protocol::internal::AddedRobot;
 use lamma_simulator::Arbiter;
@@ -84,7 +85,7 @@ pub(super) fn adopt_world(
         }
     };
     let present = roster::read(folder).unwrap_or_else(|| roster::declared(&spec));
-    let is_whole = !repaired && present.values().all(|robot| domain_file(folder, robot).is_file());
+    let is_whole = !repaired && present.values().all(|robot| is_usable(&domain_file(folder, robot)));
     if stored.as_ref() == Some(&contents) && spec.options.robot_slots == robot_slots(&spec, bus) && is_whole {
         return Ok(note);
     }
@@ -135,6 +136,13 @@ pub(super) fn adopt_world(
     write_roster(folder, &robots.iter().map(|(slot, robot)| (*slot, robot.name.to_string())).collect())?;
     stored_world::commit(folder).map_err(unwritable)?;
     Ok(note)
+}
+
+/// Whether a robot's domain is there, and has no constraints compiled into it as release adcfa98 wrote them.
+fn is_usable(domain: &Path) -> bool {
+    let is_compiled =
+        |text: String| text.split([' ', '(', ')', '\n']).any(|word| is_monitor_fact(&Name::new(word)));
+    std::fs::read_to_string(domain).is_ok_and(|text| !is_compiled(text))
 }
 
 /// The slots that added robots have used, which newly declared robots must not get. One keeps a name only if the edited

@@ -159,8 +159,10 @@ fn settings(spec: &RunSpec) -> Value {
     let mut spec = RunSpec { id: String::new(), back_ms: None, ..spec.clone() };
     spec.lm.account = None;
     spec.options.robot_slots = None;
+    spec.options.choice_ms = None;
     if let WorldSource::Pddl(files) = &mut spec.source {
         files.agents.clear();
+        files.task = None;
         if files.world.is_some() {
             files.domain.clear();
             files.problem.clear();

@@ -236,7 +236,8 @@ fn briefing(
             let names: Vec<Name> = task.agents.iter().map(|agent| agent.name.clone()).collect();
             let metric = task.metric.clone().filter(|_| spec.options.objective == Objective::Metric);
             Ok(Briefing {
-                team: if metric.is_some() {
+                // A constraint may read a number that nothing else does.
+                team: if metric.is_some() || !spec.source.task_constraints()?.is_empty() {
                     Team::of_priced_task(task, &names)
                 } else {
                     Team::of_task(task, &names)
@@ -268,6 +269,7 @@ pub fn coordinator_parts(
     if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mission {
         write_mission(folder, given);
     }
+    let choice_ms = spec.options.choice_ms.filter(|_| !is_standing(folder)).unwrap_or(0);
     let config = CoordinatorConfig {
         team: Arc::new(team),
         mission,
@@ -281,7 +283,7 @@ pub fn coordinator_parts(
         solve_only: spec.solve_only,
         expansions: EXPANSIONS,
         makespan: makespan_limits(spec, household.is_some()),
-        time_limit_ms: spec.time_limit_ms,
+        time_limit_ms: spec.time_limit_ms - choice_ms.min(spec.time_limit_ms * 3 / 4),
         step_ms: spec.step_ms,
         patience: spec.patience,
     };
@@ -293,7 +295,7 @@ pub fn coordinator_parts(
     let machine = Responsive(match spec.source {
         // The agents tell theirs.
         WorldSource::Factored(_) => machine,
-        _ => machine.with_timing(spec.timing()?),
+        _ => machine.with_timing(spec.timing()?).with_constraints(spec.source.task_constraints()?),
     });
     // Who has nothing to read does not learn the words either.
     let reading = match spec.instruction() {

@@ -1,426 +1,436 @@
-//! Compiles constraints into preconditions and monitor facts, without new actions: the lifted form of Bonassi et al.,
-//! "On planning with qualitative state-trajectory constraints in PDDL3 by compiling them away", ICAPS 2021.
+//! Compiles constraints into hints for search: preconditions and facts, without new actions. It is the lifted form of
+//! Bonassi et al., "On planning with qualitative state-trajectory constraints in PDDL3 by compiling them away", ICAPS 2021.
 //!
-//! The start and the end of a durative action are treated as two actions.
+//! Each start and end of a durative action is taken alone. A plan may need simultaneous happenings, so the hints can lose
+//! plans of a temporal task, and they can admit plans that the monitors reject.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::preferences::{Preference, Preferences};
-use super::regress::{affects, preserves, regress, symbols};
-use super::{Constraint, Formula};
-use crate::ast::{
-    AssignOp, Atom, Comparison, Condition, Decimal, Domain, Effect, FunctionTerm, GroundAtom, Init, Metric,
-    NumericExpr, Signature, Term, TypedName,
-};
+use super::derived::inlined;
+use super::encoding::{Clock, Encoder, Encoding, Observation, Symbols, number};
+use super::exclusion::{Exclusion, Use};
+use super::regress::{Instances, Regression};
+use super::{Constraint, Phase, Tracked};
+use crate::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, GroundAtom, Init, Term, TypedName};
 use crate::durative::{Around, DurativeAction, Moment, TimedEffect};
-use crate::formula::{Objects, State, all, any, not, substitute};
+use crate::formula::{FALSE, Objects, all, any, equal, normalised, not, reads, rename_apart};
 use crate::name::Name;
-use crate::timing::{TimedLiteral, Timing};
+use crate::timing::Timing;
 
-/// Constraints after `forall` is written out, and leaves of one condition.
-const MOST_CONSTRAINTS: usize = 4096;
-const MOST_LEAVES: usize = 1 << 20;
-/// Counts the actions of a task without time.
-const STEPS: &str = "steps-taken";
-/// A timed literal conflicts with a condition at the same time, so a deadline's comes this much later.
-const GRACE: f64 = 0.002;
+/// A static predicate of one argument with up to so many facts is replaced by equalities.
+const MOST_FOLDED: usize = 1024;
 
-/// The parts of a task that compilation changes.
+/// Which hints are wanted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hints {
+    /// All, with each mutual exclusion as a place that steps reserve: to find a plan for a team.
+    Reserving,
+    /// All, to find a plan.
+    All,
+    /// Only those that lose no plan, to prove that there is none.
+    Necessary,
+}
+
+/// The task that gets the hints.
 pub struct Task<'a> {
-    /// Gains preconditions, effects, predicates and constants.
+    /// Gains preconditions, effects, predicates and functions.
     pub domain: &'a mut Domain,
     /// Its durative actions and timed literals.
     pub timing: &'a mut Timing,
-    /// The problem's objects.
+    /// The objects beside the domain's constants.
     pub objects: &'a [TypedName],
-    /// Gains the monitors' initial values.
-    pub init: &'a mut Vec<Init>,
-    /// Gains the monitors of hard constraints.
-    pub goal: &'a mut Condition,
-    /// Becomes the metric of a plan that keeps no preference.
-    pub metric: &'a mut Option<Metric>,
-    /// An action that happens to the team and is no part of a plan.
-    pub exempt: Option<&'a Name>,
+    /// The state that plans start from.
+    pub facts: &'a BTreeSet<GroundAtom>,
+    /// Its time.
+    pub clock: Clock,
 }
 
-/// What is left of the constraints beside the task.
+/// What the hints add to the problem.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Compiled {
-    /// The hard constraints, which every plan of the task now keeps.
-    pub constraints: Vec<Constraint>,
-    /// What they have added to the goal.
-    pub at_end: Vec<Condition>,
-    /// The soft ones.
-    pub preferences: Preferences,
+    /// More of the initial state.
+    pub init: Vec<Init>,
+    /// More goals.
+    pub goals: Vec<Condition>,
+    /// Whether a plan that keeps the constraints may be none of the compiled task. Then its failure proves nothing.
+    pub loses_plans: bool,
+    /// Whether a mutual exclusion has become a reservation.
+    pub reserves: bool,
+    /// Each new predicate, with its constraint.
+    origins: Vec<(Name, Constraint)>,
 }
 
 impl Compiled {
-    /// Another goal for the task, with what the hard constraints require at the end.
-    pub fn required_with(&self, goal: Condition) -> Condition {
-        let missing =
-            Vec::from_iter(self.at_end.iter().filter(|part| !goal.conjuncts().contains(part)).cloned());
-        if missing.is_empty() { goal } else { all([goal, all(missing)]) }
+    /// A text about the compiled task, with constraints in the place of their facts.
+    pub fn in_users_terms(&self, text: &str) -> String {
+        let named = self.origins.iter().filter(|(name, _)| text.contains(name.as_str()));
+        named.fold(text.to_owned(), |text, (name, constraint)| {
+            text.replace(&format!("({name})"), &constraint.to_string())
+        })
     }
 }
 
-/// Changes a checked task so that its plans are those that keep the hard constraints. An error says what is not
-/// supported.
-pub fn compile(formulas: &[Formula], task: Task<'_>) -> Result<Compiled, String> {
-    if formulas.is_empty() {
-        return Ok(Compiled::default());
+/// Changes a checked task so that search prefers plans that keep the constraints from their present phases on.
+pub fn compile(constraints: &[Tracked], hints: Hints, task: Task<'_>) -> Compiled {
+    if constraints.is_empty() {
+        return Compiled::default();
     }
-    let mut compiler = Compiler::new(task);
-    let mut compiled = Compiled::default();
-    compiled.preferences.metric.clone_from(compiler.task.metric);
-    compiled.preferences.check(&formulas.iter().flat_map(preference_names).collect::<Vec<_>>())?;
-    let mut stated = Vec::new();
-    formulas.iter().try_for_each(|formula| write_out(formula, &compiler.objects, &mut stated))?;
-    for Stated { preference, parts } in stated {
-        let mut at_end = Vec::new();
-        for part in &parts {
-            compiler.adopt_objects(part);
-            let monitored = compiler.monitor(part, preference.is_none());
-            at_end.push(monitored.map_err(|why| format!("{part} is not supported here: {why}"))?);
-        }
-        if let Some(name) = preference {
-            let text = Vec::from_iter(parts.iter().map(Constraint::in_words)).join(" and ");
-            compiled.preferences.all.push(Preference { name, kept: all(at_end), text });
-        } else {
-            compiled.at_end.extend(all(at_end).conjuncts().into_iter().cloned());
-            compiled.constraints.extend(parts);
+    let objects = Objects::new(&task.domain.types, task.domain.constants.iter().chain(task.objects));
+    let (domain, timing) = (task.domain.clone(), task.timing.clone());
+    let mut compiler = Compiler::new(&domain, &timing, &objects, &task);
+    for tracked in constraints {
+        if hints != Hints::Reserving || compiler.reserve(tracked, &objects, task.facts).is_none() {
+            compiler.add(tracked, hints);
         }
     }
-    let Task { domain, timing, goal, metric, .. } = compiler.task;
-    *goal = compiled.required_with(goal.clone());
-    for action in &mut domain.actions {
-        if let Some(durative) = timing.durative.iter().find(|durative| durative.name == action.name) {
-            *action = durative.flat();
-        }
-    }
-    *metric = compiled.preferences.metric(&|_| false);
-    Ok(compiled)
+    compiler.finish(task.domain, task.timing)
 }
 
-/// A hard constraint or one preference, without free variables.
-struct Stated {
-    preference: Option<Name>,
-    parts: Vec<Constraint>,
-}
-
-fn preference_names(formula: &Formula) -> Vec<&Name> {
-    match formula {
-        Formula::Is(_) => Vec::new(),
-        Formula::And(parts) => parts.iter().flat_map(preference_names).collect(),
-        Formula::Forall(_, inner) => preference_names(inner),
-        Formula::Preference(name, _) => vec![name],
-    }
-}
-
-fn write_out(formula: &Formula, objects: &Objects, found: &mut Vec<Stated>) -> Result<(), String> {
-    let mut inner = Vec::new();
-    match formula {
-        Formula::Is(constraint) => found.push(Stated { preference: None, parts: vec![constraint.clone()] }),
-        Formula::And(parts) => parts.iter().try_for_each(|part| write_out(part, objects, found))?,
-        Formula::Preference(name, body) => {
-            write_out(body, objects, &mut inner)?;
-            let parts = inner.into_iter().flat_map(|stated| stated.parts).collect();
-            found.push(Stated { preference: Some(name.clone()), parts });
-        }
-        Formula::Forall(variables, body) => {
-            write_out(body, objects, &mut inner)?;
-            if count(&inner).saturating_mul(objects.combinations(variables)) > MOST_CONSTRAINTS {
-                return Err(too_many());
-            }
-            for variable in variables {
-                let bound = |stated: &Stated, object: &Name| Stated {
-                    preference: stated.preference.clone(),
-                    parts: stated
-                        .parts
-                        .iter()
-                        .map(|c| c.map(&|c| substitute(c, &variable.name, object)))
-                        .collect(),
-                };
-                let each = |object| inner.iter().map(move |stated| bound(stated, object));
-                inner = objects.values(variable).flat_map(each).collect();
-            }
-            found.extend(inner);
-        }
-    }
-    if found.len() > MOST_CONSTRAINTS { Err(too_many()) } else { Ok(()) }
-}
-
-fn count(stated: &[Stated]) -> usize {
-    stated.iter().map(|one| one.parts.len()).sum()
-}
-
-fn too_many() -> String {
-    format!("there are more than {MOST_CONSTRAINTS} constraints: move `forall` inside `always` or `at end`")
-}
-
-/// What a constraint adds to one action, or to one end of a durative action.
-struct Addition {
-    required: Condition,
-    /// Monitors with the condition under which they get a value.
+/// An instantaneous action, or the start or end of a durative one, with what the hints add to it.
+struct Happening<'a> {
+    action: &'a Action,
+    at: Moment,
+    effect: Effect,
+    regression: Regression<'a>,
+    required: Vec<Condition>,
     updates: Vec<(Condition, Effect)>,
 }
 
-impl Addition {
-    fn new(required: Condition, updates: Vec<(Condition, Effect)>) -> Self {
-        Addition { required, updates }
-    }
-}
-
 struct Compiler<'a> {
-    task: Task<'a>,
-    objects: Objects,
-    facts: BTreeSet<GroundAtom>,
-    values: BTreeMap<GroundAtom, f64>,
-    monitors: usize,
+    domain: &'a Domain,
+    happenings: Vec<Happening<'a>>,
+    clock: Clock,
+    symbols: Symbols,
+    /// What changes at other times than these happenings, or in a way that they do not show.
+    external: BTreeSet<&'a Name>,
+    changing: BTreeSet<&'a Name>,
+    /// The objects of static predicates of one argument.
+    statics: BTreeMap<Name, Vec<Name>>,
+    /// For each durative action, the invariants that its continuous effects must keep.
+    over_all: BTreeMap<&'a Name, Vec<Condition>>,
+    timing: &'a Timing,
+    renamed: usize,
+    compiled: Compiled,
 }
 
 impl<'a> Compiler<'a> {
-    fn new(task: Task<'a>) -> Self {
-        let objects = Objects::new(&task.domain.types, task.domain.constants.iter().chain(task.objects));
-        let (mut facts, mut values) = (BTreeSet::new(), BTreeMap::new());
-        for item in task.init.iter() {
-            match item {
-                Init::Fact(fact) => drop(facts.insert(fact.clone())),
-                Init::Value(term, value) => drop(values.insert(term.clone(), value.value())),
+    fn new(domain: &'a Domain, timing: &'a Timing, objects: &'a Objects, task: &Task<'_>) -> Self {
+        let mut happenings = Vec::new();
+        let mut external: BTreeSet<&Name> = timing.literals.iter().map(|it| &it.atom.predicate).collect();
+        let mut changing: BTreeSet<&Name> = domain.axioms.iter().map(|axiom| &axiom.head.name).collect();
+        for action in &domain.actions {
+            let durative = timing.durative.iter().find(|durative| durative.name == action.name);
+            let effects = match durative {
+                Some(durative) => [Moment::Start, Moment::End].map(|at| (at, effect_at(durative, at))).into(),
+                None => vec![(Moment::Start, action.effect.clone())],
+            };
+            for (at, effect) in effects {
+                let regression = Regression::new(&effect, "a", Some((objects, &action.params)));
+                happenings.push(Happening {
+                    action,
+                    at,
+                    effect,
+                    regression,
+                    required: Vec::new(),
+                    updates: Vec::new(),
+                });
+            }
+            changing.extend(written(&action.effect));
+            for timed in durative.iter().flat_map(|durative| &durative.effects) {
+                changing.extend(written(&timed.effect));
+                let looks_back = |around: &Around| matches!(around, Around::When(at, _) if *at != timed.at);
+                if timed.continuous().is_some() || timed.around.iter().any(looks_back) {
+                    external.extend(written(&timed.effect));
+                }
             }
         }
-        Compiler { task, objects, facts, values, monitors: 0 }
-    }
-
-    fn initially(&self, condition: &Condition) -> bool {
-        State { objects: &self.objects, facts: &self.facts, values: &self.values }.holds(condition)
-    }
-
-    /// The objects that actions will name become constants, because a robot checks its domain by itself.
-    fn adopt_objects(&mut self, constraint: &Constraint) {
-        let conditions =
-            constraint.conditions().into_iter().filter(|_| !matches!(constraint, Constraint::AtEnd(_)));
-        for term in conditions.flat_map(Condition::leaves).flat_map(terms) {
-            let constants = &mut self.task.domain.constants;
-            let object = self
-                .task
-                .objects
-                .iter()
-                .find(|object| matches!(term, Term::Constant(name) if *name == object.name));
-            let new = object.filter(|object| constants.iter().all(|known| known.name != object.name));
-            constants.extend(new.map(|object| TypedName { private_to: None, ..object.clone() }));
+        changing.extend(&external);
+        let is_static = |name: &Name| !changing.contains(name) && !timing.is_empty();
+        let unary = domain.predicates.iter().filter(|it| it.params.len() == 1 && is_static(&it.name));
+        let mut statics: BTreeMap<Name, Vec<Name>> = unary.map(|it| (it.name.clone(), Vec::new())).collect();
+        for fact in task.facts {
+            if let Some(objects) = statics.get_mut(&fact.predicate) {
+                objects.extend(fact.args.iter().cloned());
+            }
+        }
+        statics.retain(|_, objects| objects.len() <= MOST_FOLDED);
+        Compiler {
+            domain,
+            happenings,
+            clock: task.clock,
+            symbols: Symbols::new(domain),
+            external,
+            changing,
+            statics,
+            over_all: BTreeMap::new(),
+            timing,
+            renamed: 0,
+            compiled: Compiled::default(),
         }
     }
 
-    /// A new fact, named after its role and what it watches.
-    fn fact(&mut self, role: &str, watched: &Condition, initially: bool) -> Atom {
-        const WORDS: usize = 6;
-        self.monitors += 1;
-        let text = watched.to_string();
-        let words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-        let words = Vec::from_iter(words.take(WORDS)).join("-");
-        let name = Name::new(format!("{role}-{}--{words}", self.monitors));
-        self.task.domain.predicates.push(Signature {
-            name: name.clone(),
-            params: Vec::new(),
-            private_to: None,
+    /// Encodes a mutual exclusion by a fact for each free place. `None` for any other constraint.
+    fn reserve(&mut self, tracked: &Tracked, objects: &Objects, facts: &BTreeSet<GroundAtom>) -> Option<()> {
+        let Tracked { constraint: Constraint::Always(invariant), phase: Phase::Idle } = tracked else {
+            return None;
+        };
+        let invariant = inlined(&rename_apart(invariant, &mut self.renamed), self.domain, &mut self.renamed)?;
+        let exclusion = Exclusion::of(&invariant, &self.changing)?;
+        if symbols(&invariant).any(|name| self.external.contains(name)) {
+            return None;
+        }
+        let mut uses = Vec::new();
+        for own in self.happenings.chunk_by(|a, b| std::ptr::eq(a.action, b.action)) {
+            uses.push(exclusion.uses(
+                own[0].action,
+                &Vec::from_iter(own.iter().map(|it| &it.effect)),
+                objects,
+            )?);
+        }
+        let free = exclusion.free_places(objects, facts)?;
+        let predicate = self.symbols.predicate("free", &exclusion.watched(), exclusion.arity(), free);
+        for (own, uses) in self.happenings.chunk_by_mut(|a, b| std::ptr::eq(a.action, b.action)).zip(uses) {
+            for (at, uses) in uses.into_iter().enumerate() {
+                for Use { place, test, is_taken } in uses {
+                    let fact = Atom { predicate: predicate.clone(), args: place };
+                    if is_taken {
+                        own[0].required.push(any([not(test.clone()), Condition::Atom(fact.clone())]));
+                        own[0].updates.push((test, Effect::Delete(fact)));
+                    } else {
+                        own[at].updates.push((test, Effect::Add(fact)));
+                    }
+                }
+            }
+        }
+        self.compiled.origins.push((predicate, tracked.constraint.clone()));
+        self.compiled.reserves = true;
+        self.compiled.loses_plans = true;
+        Some(())
+    }
+
+    fn add(&mut self, tracked: &Tracked, hints: Hints) {
+        match &tracked.constraint {
+            _ if tracked.phase == Phase::Met => return,
+            Constraint::AtEnd(goal) => return self.compiled.goals.push(goal.clone()),
+            _ => {}
+        }
+        let mut is_basic = true;
+        let constraint = tracked.constraint.map(&mut |condition| {
+            let condition = rename_apart(condition, &mut self.renamed);
+            let basic = inlined(&condition, self.domain, &mut self.renamed);
+            is_basic &= basic.is_some();
+            self.folded(&basic.unwrap_or(condition))
         });
-        let fact = GroundAtom { predicate: name.clone(), args: Vec::new() };
-        self.task.init.extend(initially.then_some(Init::Fact(fact)));
-        Atom { predicate: name, args: Vec::new() }
-    }
-
-    /// A fact that holds once `condition` has held.
-    fn seen(&mut self, role: &str, condition: &Condition, when: &Condition) -> Result<Condition, String> {
-        let seen = self.fact(role, condition, self.initially(condition));
-        self.extend(&[condition], &|effect| {
-            let reached = all([not(stays_false(condition, effect)?), when.clone()]);
-            Ok(Addition::new(Condition::TRUE, vec![(reached, Effect::Add(seen.clone()))]))
-        })?;
-        Ok(Condition::Atom(seen))
-    }
-
-    /// A condition that holds in a state up to this time, and in the state before an action that ends by then.
-    fn in_time(&mut self, time: f64, watched: &Condition) -> Condition {
-        if !self.task.timing.is_empty() {
-            let open = self.fact("in-time", watched, true);
-            let atom = GroundAtom { predicate: open.predicate.clone(), args: Vec::new() };
-            self.task.timing.literals.push(TimedLiteral { time: time + GRACE, atom, holds: false });
-            return Condition::Atom(open);
-        }
-        let number = |value: f64| NumericExpr::Number(Decimal(value.to_string()));
-        let steps = FunctionTerm { function: Name::new(STEPS), args: Vec::new() };
-        let Task { domain, init, .. } = &mut self.task;
-        if domain.functions.iter().all(|function| function.name != STEPS) {
-            domain.functions.push(Signature { name: Name::new(STEPS), params: Vec::new(), private_to: None });
-            let term = GroundAtom { predicate: Name::new(STEPS), args: Vec::new() };
-            init.push(Init::Value(term, Decimal("0".into())));
-            for action in &mut domain.actions {
-                let count = Effect::Assign(AssignOp::Increase, steps.clone(), number(1.0));
-                action.effect = Effect::And(vec![action.effect.clone(), count]);
+        let watched = Condition::And(constraint.conditions().into_iter().cloned().collect());
+        let is_external = symbols(&watched).any(|name| self.external.contains(name));
+        let is_regressible =
+            is_basic && self.happenings.iter().all(|it| it.regression.after(&watched).is_some());
+        let is_visible = is_regressible && !is_external;
+        if matches!(self.clock, Clock::Time(_)) && !(is_visible && self.ignores_simultaneity(&constraint)) {
+            if hints == Hints::Necessary {
+                return;
             }
+            self.compiled.loses_plans = true;
         }
-        Condition::Compare(Comparison::LessEqual, NumericExpr::Function(steps), number(time - 1.0))
+        let counts = matches!(self.clock, Clock::Steps(_))
+            && matches!(
+                constraint,
+                Constraint::AlwaysWithin(..) | Constraint::HoldDuring(..) | Constraint::HoldAfter(..)
+            );
+        let observation = if is_visible && !counts { Observation::After } else { Observation::Before };
+        // The state that a plan starts from would fail the test.
+        if observation == Observation::Before && tracked.phase == Phase::Broken && !counts {
+            return;
+        }
+        let mut encoder = Encoder { symbols: &mut self.symbols, clock: self.clock, observation };
+        let Some(encoding) = encoder.encode(&constraint, tracked.phase) else { return };
+        let new = &self.symbols.predicates[self.compiled.origins.len()..];
+        self.compiled.origins.extend(new.iter().map(|it| (it.name.clone(), tracked.constraint.clone())));
+        let is_invariant = matches!(constraint, Constraint::Always(_));
+        if observation == Observation::After || is_invariant && is_regressible {
+            let instances =
+                if tracked.phase == Phase::Broken { Instances::SomeFail } else { Instances::AllHold };
+            self.observe_after(&encoding, instances);
+        }
+        if observation == Observation::Before {
+            let by_all = encoding.counts || !is_basic || is_external && !is_invariant;
+            self.observe_before(&encoding, (!by_all).then_some(&watched));
+            self.compiled.goals.push(encoding.required.clone());
+        }
+        if is_invariant && is_external {
+            self.protect_during(&watched);
+        }
+        self.compiled.goals.push(encoding.accepted);
     }
 
-    /// Makes the actions enforce a hard constraint, or track a soft one. Returns what must hold at the end.
-    fn monitor(&mut self, constraint: &Constraint, hard: bool) -> Result<Condition, String> {
-        if !matches!(constraint, Constraint::AtEnd(_)) {
-            constraint.conditions().into_iter().try_for_each(|condition| self.check(condition))?;
-        }
+    /// Schedules order steps by all that their conditions mention, so what static facts rule out must not be mentioned.
+    fn folded(&self, condition: &Condition) -> Condition {
+        normalised(&condition.map_leaves(true, &|leaf, _| match leaf {
+            Condition::Atom(atom) if self.statics.contains_key(&atom.predicate) => {
+                let objects = self.statics[&atom.predicate].iter().cloned().map(Term::Constant);
+                any(objects.map(|object| all(atom.args.iter().map(|arg| equal(arg, &object)))))
+            }
+            _ => leaf.clone(),
+        }))
+    }
+
+    /// Whether a plan that keeps the constraint keeps its encoding too, with simultaneous happenings taken in any order.
+    fn ignores_simultaneity(&self, constraint: &Constraint) -> bool {
+        let is_safe = |condition: &Condition| self.is_broken_by_single_facts(condition);
+        let negated = |condition: &Condition| normalised(&not(condition.clone()));
         match constraint {
-            Constraint::AtEnd(condition) => Ok(condition.clone()),
-            Constraint::Sometime(condition) => self.seen("sometime", condition, &Condition::TRUE),
-            Constraint::Always(condition) => {
-                let holds = self.initially(condition);
-                self.safety("always", condition, holds, hard, &|effect| preserves(condition, effect))
+            Constraint::AtEnd(_) | Constraint::Sometime(_) => true,
+            Constraint::Always(condition) => is_safe(condition),
+            Constraint::SometimeBefore(condition, _) => is_safe(&negated(condition)),
+            Constraint::AtMostOnce(condition) => is_safe(condition) && is_safe(&negated(condition)),
+            Constraint::Within(_, condition) => is_safe(&negated(condition)),
+            _ => false,
+        }
+    }
+
+    /// Whether no happening can make up for another that makes the condition false: no two may write one fact.
+    fn is_broken_by_single_facts(&self, condition: &Condition) -> bool {
+        let changes = |part: &&Condition| symbols(part).any(|name| self.changing.contains(name));
+        match condition {
+            _ if !changes(&condition) => true,
+            Condition::And(parts) => parts.iter().all(|part| self.is_broken_by_single_facts(part)),
+            Condition::Or(parts) => {
+                parts.iter().filter(changes).count() == 1
+                    && parts.iter().all(|it| self.is_broken_by_single_facts(it))
             }
-            Constraint::Within(time, condition) => {
-                let in_time = self.in_time(*time, condition);
-                if !hard {
-                    return self.seen("within", condition, &in_time);
+            Condition::Forall(_, inner) | Condition::Not(inner) => self.is_broken_by_single_facts(inner),
+            other => matches!(other, Condition::Atom(_)),
+        }
+    }
+
+    fn observe_after(&mut self, encoding: &Encoding, instances: Instances) {
+        for happening in &mut self.happenings {
+            happening.required.extend(happening.regression.preserves(&encoding.required, instances));
+            for (condition, effect) in &encoding.updates {
+                let stays_false = happening.regression.preserves(&not(condition.clone()), Instances::AllHold);
+                happening.updates.extend(stays_false.map(|it| (not(it), effect.clone())));
+            }
+        }
+    }
+
+    /// With `watched`, only the happenings that change it look.
+    fn observe_before(&mut self, encoding: &Encoding, watched: Option<&Condition>) {
+        for happening in &mut self.happenings {
+            let looks = watched.map_or(Condition::TRUE, |watched| happening.regression.touches(watched));
+            happening.required.push(any([not(looks.clone()), encoding.required.clone()]));
+            for (condition, effect) in &encoding.updates {
+                happening.updates.push((all([looks.clone(), condition.clone()]), effect.clone()));
+            }
+        }
+    }
+
+    fn protect_during(&mut self, invariant: &Condition) {
+        for action in &self.timing.durative {
+            let continuous = action.effects.iter().filter(|timed| timed.continuous().is_some());
+            let effect = Effect::And(continuous.map(wrapped).collect());
+            let touches = Regression::new(&effect, "a", None).touches(invariant);
+            self.over_all.entry(&action.name).or_default().push(any([not(touches), invariant.clone()]));
+        }
+    }
+
+    fn finish(mut self, domain: &mut Domain, timing: &mut Timing) -> Compiled {
+        for happening in &mut self.happenings {
+            happening.required.retain(|condition| *condition != Condition::TRUE);
+            happening.updates.retain(|(condition, _)| *condition != FALSE);
+            let count = self
+                .symbols
+                .steps
+                .clone()
+                .map(|steps| Effect::Assign(AssignOp::Increase, steps, number(1.0)));
+            happening.updates.extend(count.map(|count| (Condition::TRUE, count)));
+        }
+        let of_actions = self.happenings.chunk_by(|a, b| std::ptr::eq(a.action, b.action));
+        for (flat, happenings) in domain.actions.iter_mut().zip(of_actions) {
+            let durative = timing.durative.iter_mut().find(|durative| durative.name == flat.name);
+            match (durative, happenings) {
+                (Some(durative), [start, end]) => {
+                    let invariants = all(self.over_all.remove(&flat.name).unwrap_or_default());
+                    extend_durative(durative, [start, end], invariants);
+                    extend_flat(flat, start, end);
                 }
-                // As a precondition, the deadline is one that schedulers plan for.
-                let seen = self.seen("within", condition, &Condition::TRUE)?;
-                self.safety("within", condition, true, hard, &|effect| {
-                    Ok(any([stays_false(condition, effect)?, seen.clone(), in_time.clone()]))
-                })?;
-                Ok(seen)
-            }
-            Constraint::AtMostOnce(condition) => {
-                let seen = self.seen("seen", condition, &Condition::TRUE)?;
-                self.safety("at-most-once", condition, true, hard, &|effect| {
-                    Ok(any([stays_false(condition, effect)?, not(seen.clone()), condition.clone()]))
-                })
-            }
-            Constraint::SometimeBefore(later, earlier) => {
-                let seen = self.seen("seen", earlier, &Condition::TRUE)?;
-                let holds = !self.initially(later);
-                // Until `earlier` has been seen, `later` is false, and has to stay so.
-                self.safety("sometime-before", later, holds, hard, &|effect| {
-                    Ok(any([stays_false(later, effect)?, seen.clone()]))
-                })
-            }
-            Constraint::SometimeAfter(trigger, answer) => {
-                let holds = self.initially(answer) || !self.initially(trigger);
-                let answered = self.fact("sometime-after", trigger, holds);
-                self.extend(&[trigger, answer], &|effect| {
-                    let (trigger, answer) = (regress(trigger, effect)?, regress(answer, effect)?);
-                    let opened = (all([trigger, not(answer.clone())]), Effect::Delete(answered.clone()));
-                    Ok(Addition::new(Condition::TRUE, vec![(answer, Effect::Add(answered.clone())), opened]))
-                })?;
-                Ok(Condition::Atom(answered))
+                _ => happenings
+                    .iter()
+                    .for_each(|only| extend(flat, only.required.clone(), only.updates.clone())),
             }
         }
-    }
-
-    /// A constraint that an action breaks for good unless `allowed` holds before it.
-    fn safety(
-        &mut self,
-        role: &str,
-        watched: &Condition,
-        initially: bool,
-        hard: bool,
-        allowed: &dyn Fn(&Effect) -> Result<Condition, String>,
-    ) -> Result<Condition, String> {
-        if hard && initially {
-            self.extend(&[watched], &|effect| Ok(Addition::new(allowed(effect)?, Vec::new())))?;
-            return Ok(Condition::TRUE);
-        }
-        let kept = self.fact(role, watched, initially);
-        self.extend(&[watched], &|effect| {
-            Ok(Addition::new(Condition::TRUE, vec![(not(allowed(effect)?), Effect::Delete(kept.clone()))]))
-        })?;
-        Ok(Condition::Atom(kept))
-    }
-
-    /// Refuses a condition that something other than the start or end of an action can change.
-    fn check(&self, condition: &Condition) -> Result<(), String> {
-        if self.objects.size(condition) > MOST_LEAVES {
-            return Err(format!("its quantifiers make more than {MOST_LEAVES} facts"));
-        }
-        let Task { domain, timing, .. } = &self.task;
-        for name in condition.leaves().into_iter().flat_map(symbols) {
-            if domain.axioms.iter().any(|axiom| axiom.head.name == *name) {
-                return Err(format!("`{name}` is derived; write its definition instead"));
-            }
-            if timing.literals.iter().any(|literal| literal.atom.predicate == *name) {
-                return Err(format!("a timed literal changes `{name}`; make it a condition of the actions"));
-            }
-        }
-        let spans = |timed: &TimedEffect| {
-            let looks_back = |around: &Around| matches!(around, Around::When(at, _) if *at != timed.at);
-            timed.continuous().is_some() || timed.around.iter().any(looks_back)
-        };
-        let has_span = |action: &&DurativeAction| {
-            action.effects.iter().any(|timed| spans(timed) && affects(&timed.effect, condition))
-        };
-        match timing.durative.iter().find(has_span) {
-            Some(action) => Err(format!(
-                "`{}` changes it continuously, or under a condition at its other end; make it a condition of the action",
-                action.name
-            )),
-            None => Ok(()),
-        }
-    }
-
-    /// Extends each action that may change one of the watched conditions.
-    fn extend(
-        &mut self,
-        watched: &[&Condition],
-        addition: &dyn Fn(&Effect) -> Result<Addition, String>,
-    ) -> Result<(), String> {
-        let matters = |effect: &Effect| watched.iter().any(|condition| affects(effect, condition));
-        let possible = |(condition, _): &(Condition, Effect)| *condition != any([]);
-        let Task { domain, timing, exempt, .. } = &mut self.task;
-        for action in domain.actions.iter_mut().filter(|action| Some(&action.name) != *exempt) {
-            if timing.durative.iter().any(|durative| durative.name == action.name) || !matters(&action.effect)
-            {
-                continue;
-            }
-            let Addition { required, updates } = addition(&action.effect)?;
-            action.precondition = all([action.precondition.clone(), required]);
-            let updates = updates.into_iter().filter(possible);
-            let updates = updates.map(|(condition, effect)| Effect::When(condition, Box::new(effect)));
-            action.effect =
-                Effect::And(action.effect.conjuncts().into_iter().cloned().chain(updates).collect());
-        }
-        for action in timing.durative.iter_mut().filter(|action| Some(&action.name) != *exempt) {
-            for at in [Moment::Start, Moment::End] {
-                let effect = effect_at(&action.with_planned_duration(), at);
-                if !matters(&effect) {
-                    continue;
-                }
-                let Addition { required, updates } = addition(&effect)?;
-                let condition = if at == Moment::Start { &mut action.at_start } else { &mut action.at_end };
-                *condition = all([condition.clone(), required]);
-                let timed = |(when, effect)| TimedEffect { at, around: vec![Around::When(at, when)], effect };
-                action.effects.extend(updates.into_iter().filter(possible).map(timed));
-            }
-        }
-        Ok(())
+        domain.predicates.extend(self.symbols.predicates);
+        domain.functions.extend(self.symbols.functions);
+        timing.literals.extend(self.symbols.literals);
+        self.compiled.goals.retain(|goal| *goal != Condition::TRUE);
+        Compiled { init: self.symbols.init, ..self.compiled }
     }
 }
 
-/// When an effect leaves a false condition false. Unlike its regression this does not read the condition's own facts,
-/// so steps about other objects stay independent.
-fn stays_false(condition: &Condition, effect: &Effect) -> Result<Condition, String> {
-    preserves(&not(condition.clone()), effect)
+fn conditional((condition, effect): (Condition, Effect)) -> Effect {
+    if condition == Condition::TRUE { effect } else { Effect::When(condition, Box::new(effect)) }
 }
 
-fn terms(leaf: &Condition) -> Vec<&Term> {
-    match leaf {
-        Condition::Atom(atom) => atom.args.iter().collect(),
-        Condition::Equal(left, right) => vec![left, right],
-        Condition::Compare(_, left, right) => {
-            left.functions().into_iter().chain(right.functions()).flat_map(|term| &term.args).collect()
-        }
-        _ => Vec::new(),
+fn extend(action: &mut Action, required: Vec<Condition>, updates: Vec<(Condition, Effect)>) {
+    if !required.is_empty() {
+        action.precondition =
+            Condition::And(std::iter::once(action.precondition.clone()).chain(required).collect());
+    }
+    if !updates.is_empty() {
+        let own = action.effect.conjuncts().into_iter().cloned();
+        action.effect = Effect::And(own.chain(updates.into_iter().map(conditional)).collect());
     }
 }
 
-fn effect_at(action: &DurativeAction, at: Moment) -> Effect {
-    let wrapped = |timed: &TimedEffect| {
-        timed.around.iter().rev().fold(timed.effect.clone(), |inner, around| around.wrap(inner))
+fn extend_durative(action: &mut DurativeAction, happenings: [&Happening<'_>; 2], invariants: Condition) {
+    action.over_all = all([action.over_all.clone(), invariants]);
+    for Happening { at, required, updates, .. } in happenings {
+        let condition = if *at == Moment::Start { &mut action.at_start } else { &mut action.at_end };
+        *condition = all([condition.clone(), all(required.clone())]);
+        for (when, effect) in updates.iter().cloned() {
+            let around = Vec::from_iter((when != Condition::TRUE).then_some(Around::When(*at, when)));
+            action.effects.push(TimedEffect { at: *at, around, effect });
+        }
+    }
+}
+
+/// The step that stands for a durative action gets what its end adds in terms of the state before its start.
+fn extend_flat(action: &mut Action, start: &Happening<'_>, end: &Happening<'_>) {
+    let begun = start.updates.iter().cloned().map(conditional).chain([start.effect.clone()]);
+    let begun = Regression::new(&Effect::And(begun.collect()), "b", None);
+    let before = |condition: &Condition| {
+        begun.after(condition).map_or_else(|| condition.clone(), |it| normalised(&it))
     };
-    Effect::And(action.effects.iter().filter(|timed| timed.at == at).map(wrapped).collect())
+    let required = start.required.iter().cloned().chain(end.required.iter().map(before));
+    let later = Vec::from_iter(end.updates.iter().map(|(when, effect)| (before(when), effect.clone())));
+    let ended = Regression::new(&Effect::And(later.iter().cloned().map(conditional).collect()), "c", None);
+    // In one step an add would win over the later delete.
+    let earlier = start.updates.iter().map(|(when, effect)| match effect {
+        Effect::Add(fact) => (all([when.clone(), not(ended.sets(fact, false))]), effect.clone()),
+        _ => (when.clone(), effect.clone()),
+    });
+    extend(action, required.collect(), earlier.chain(later).collect());
+}
+
+fn symbols(condition: &Condition) -> impl Iterator<Item = &Name> {
+    condition.leaves().into_iter().flat_map(reads).map(|(name, _)| name)
+}
+
+fn written(effect: &Effect) -> impl Iterator<Item = &Name> {
+    effect.leaves().into_iter().filter_map(|leaf| match leaf {
+        Effect::Add(atom) | Effect::Delete(atom) => Some(&atom.predicate),
+        Effect::Assign(_, term, _) => Some(&term.function),
+        _ => None,
+    })
+}
+
+fn wrapped(timed: &TimedEffect) -> Effect {
+    timed.around.iter().rev().fold(timed.effect.clone(), |inner, around| around.wrap(inner))
+}
+
+/// The discrete effects of a start or end.
+fn effect_at(action: &DurativeAction, at: Moment) -> Effect {
+    let planned = action.with_planned_duration();
+    let effects = action.effects.iter().zip(&planned.effects);
+    let discrete = effects.filter(|(written, _)| written.at == at && written.continuous().is_none());
+    Effect::And(discrete.map(|(_, timed)| wrapped(timed)).collect())
 }

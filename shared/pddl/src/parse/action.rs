@@ -4,7 +4,9 @@ use super::Parser;
 use super::typed::Declares;
 use crate::ast::{Action, Condition, Effect, TypedName};
 use crate::codes;
+use crate::constraints::ActionPreference;
 use crate::diagnostic::Diagnostic;
+use crate::durative::Moment;
 use crate::name::Name;
 use crate::sexpr::{List, Sexpr};
 use crate::suggest::did_you_mean;
@@ -27,7 +29,12 @@ impl Parser {
     pub(super) fn action(&mut self, list: &List<'_>) -> Option<Action> {
         let known = &[":agent", ":parameters", ":precondition", ":effect"];
         let fields = self.fields(list, known)?;
-        let precondition = fields.get(":precondition").map_or(Some(Condition::TRUE), |c| self.condition(c));
+        let read = fields.get(":precondition").map_or(Some((Condition::TRUE, Vec::new())), |c| self.goal(c));
+        let (precondition, preferred) = read.unzip();
+        for formula in preferred.into_iter().flatten() {
+            let action = fields.name.clone();
+            self.in_actions.push(ActionPreference { action, at: Some(Moment::Start), formula });
+        }
         let effect = fields.get(":effect").map_or(Some(Effect::And(Vec::new())), |e| self.effect(e));
         Some(Action {
             name: fields.name,

@@ -6,10 +6,16 @@ use crate::constraints::{Constraint, Formula};
 use crate::name::Name;
 use crate::sexpr::{List, Sexpr};
 
-const SUPPORTED: &str = "the constraints are `always`, `sometime`, `at end`, `within`, `sometime-before`, \
-                         `sometime-after` and `at-most-once`, under `and`, `forall` and `preference`";
+const SUPPORTED: &str = "the constraints are `always`, `sometime`, `at end`, `within`, `at-most-once`, \
+                         `sometime-before`, `sometime-after`, `always-within`, `hold-during` and `hold-after`, \
+                         under `and`, `forall` and `preference`";
 
 impl Parser {
+    pub(super) fn constraints_section(&mut self, list: &List<'_>) {
+        let read: Vec<_> = list.rest().iter().filter_map(|item| self.constraint(item, true)).collect();
+        self.constraints.get_or_insert_default().extend(read);
+    }
+
     /// `may_prefer` is false inside a preference.
     pub(super) fn constraint(&mut self, sexpr: &Sexpr<'_>, may_prefer: bool) -> Option<Formula> {
         if sexpr.as_list().is_some_and(|list| list.items.is_empty()) {
@@ -46,12 +52,31 @@ impl Parser {
             "within" => {
                 let help = "`(within 10 (open d1))`";
                 let [time, condition] = self.operands(list, "a time and one condition", help)?;
-                let word = time.as_word().filter(|word| !word.text.starts_with('-'));
-                let Some(word) = word else {
-                    self.expected(time.place(), "a time of 0 or more", help);
+                Constraint::Within(self.time(time, help)?, self.condition(condition)?)
+            }
+            "always-within" => {
+                let help = "`(always-within 10 (open d1) (closed d1))`";
+                let [time, first, second] = self.operands(list, "a time and two conditions", help)?;
+                Constraint::AlwaysWithin(
+                    self.time(time, help)?,
+                    self.condition(first)?,
+                    self.condition(second)?,
+                )
+            }
+            "hold-during" => {
+                let help = "`(hold-during 10 20 (open d1))`";
+                let [from, until, condition] = self.operands(list, "two times and one condition", help)?;
+                let (start, end) = (self.time(from, help)?, self.time(until, help)?);
+                if end < start {
+                    self.expected(until.place(), &format!("a time of {start} or more"), help);
                     return None;
-                };
-                Constraint::Within(self.decimal(word)?.value(), self.condition(condition)?)
+                }
+                Constraint::HoldDuring(start, end, self.condition(condition)?)
+            }
+            "hold-after" => {
+                let help = "`(hold-after 10 (open d1))`";
+                let [time, condition] = self.operands(list, "a time and one condition", help)?;
+                Constraint::HoldAfter(self.time(time, help)?, self.condition(condition)?)
             }
             _ => {
                 self.unsupported(head.span, &format!("`{}` as a constraint", head.text), SUPPORTED);
@@ -61,7 +86,7 @@ impl Parser {
         Some(Formula::Is(constraint))
     }
 
-    /// What a goal requires, and what it only prefers.
+    /// What a goal or a precondition requires, and what it only prefers.
     pub(super) fn goal(&mut self, sexpr: &Sexpr<'_>) -> Option<(Condition, Vec<Formula>)> {
         let Some(list) = sexpr.as_list().filter(|_| self.constraints.is_some() && has_preference(sexpr))
         else {
@@ -87,7 +112,15 @@ impl Parser {
         Some((crate::formula::all(required), preferred.concat()))
     }
 
-    fn preference<'t, 's>(&mut self, list: &'t List<'s>) -> Option<(Name, &'t Sexpr<'s>)> {
+    fn time(&mut self, sexpr: &Sexpr<'_>, help: &str) -> Option<f64> {
+        let Some(word) = sexpr.as_word().filter(|word| !word.text.starts_with('-')) else {
+            self.expected(sexpr.place(), "a time of 0 or more", help);
+            return None;
+        };
+        Some(self.decimal(word)?.value())
+    }
+
+    pub(super) fn preference<'t, 's>(&mut self, list: &'t List<'s>) -> Option<(Name, &'t Sexpr<'s>)> {
         if let [body] = list.rest() {
             return Some((Name::new("unnamed"), body));
         }

@@ -59,6 +59,7 @@ impl Parser {
                     }
                 }
                 ":derived" => domain.axioms.extend(self.axiom(list)),
+                ":constraints" if self.constraints.is_some() => self.constraints_section(list),
                 _ => self.unknown_section(head, SECTIONS),
             }
         }
@@ -114,7 +115,7 @@ impl Parser {
 
     pub(super) fn unknown_section(&mut self, head: Word<'_>, known: &[&str]) {
         let unsupported = [
-            (":constraints", "constraints are read in the problem file of an unfactored task"),
+            (":constraints", "constraints are read in an unfactored task"),
             (":preferences", "write `(preference NAME ...)` in the problem's `:goal` or `:constraints`"),
             (":process", "only actions change the world"),
             (":event", "only actions change the world"),

@@ -3,7 +3,9 @@
 use super::Parser;
 use super::numeric::{assign_op, comparison};
 use crate::ast::Condition;
+use crate::constraints::{ActionPreference, Constraint, Formula};
 use crate::durative::{Around, DurationBound, DurativeAction, Moment, TimedEffect, join};
+use crate::name::Name;
 use crate::sexpr::{List, Sexpr};
 
 /// When a condition must hold.
@@ -31,8 +33,9 @@ impl Parser {
             }
         };
         let mut conditions = Vec::new();
+        let action = self.constraints.is_some().then_some(&fields.name);
         let conditions_read =
-            fields.get(":condition").is_none_or(|c| self.timed_condition(c, &mut conditions));
+            fields.get(":condition").is_none_or(|c| self.timed_condition(c, action, &mut conditions));
         let mut effects = Vec::new();
         self.in_durative_effect = true;
         let effects_read =
@@ -111,8 +114,8 @@ impl Parser {
         }
     }
 
-    /// Whether all of it could be read.
-    fn timed_condition(&mut self, sexpr: &Sexpr<'_>, into: &mut Timed) -> bool {
+    /// Whether all of it could be read. With the name of its `action`, it may have preferences.
+    fn timed_condition(&mut self, sexpr: &Sexpr<'_>, action: Option<&Name>, into: &mut Timed) -> bool {
         let Some(list) = sexpr.as_list() else {
             self.expected(sexpr.place(), "a condition", "`(at start (idle ?r))`");
             return false;
@@ -121,18 +124,25 @@ impl Parser {
             return true;
         }
         if list.head_is("and") {
-            let unread = list.rest().iter().filter(|item| !self.timed_condition(item, into));
+            let unread = list.rest().iter().filter(|item| !self.timed_condition(item, action, into));
             return unread.count() == 0;
         }
         if list.head_is("forall") {
             let Some((params, body)) = self.quantifier(list) else { return false };
             let mut inner = Vec::new();
-            let read = self.timed_condition(body, &mut inner);
+            let known = self.in_actions.len();
+            let read = self.timed_condition(body, action, &mut inner);
+            for preference in &mut self.in_actions[known..] {
+                preference.formula = Formula::Forall(params.clone(), Box::new(preference.formula.clone()));
+            }
             let wrap = |(time, c)| (time, Condition::Forall(params.clone(), Box::new(c)));
             into.extend(inner.into_iter().map(wrap));
             return read;
         }
         if list.head_is("preference") {
+            if let Some(action) = action {
+                return self.timed_preference(list, action).is_some();
+            }
             self.unsupported(list.place(), "`preference` (PDDL 3)", "make it a condition, or leave it out");
             return false;
         }
@@ -140,6 +150,24 @@ impl Parser {
         let read = condition.is_some();
         into.extend(condition);
         read
+    }
+
+    /// `(preference NAME (at start (a)))`
+    fn timed_preference(&mut self, list: &List<'_>, action: &Name) -> Option<()> {
+        let (name, body) = self.preference(list)?;
+        let Some(body) = body.as_list() else {
+            self.expected(body.place(), "a condition", "`(at start (idle ?r))`");
+            return None;
+        };
+        let (time, condition) = self.timed(body)?;
+        let at = match time {
+            Time::At(moment) => Some(moment),
+            Time::OverAll => None,
+        };
+        let holds = Formula::Is(Constraint::AtEnd(self.condition(condition)?));
+        let formula = Formula::Preference(name, Box::new(holds));
+        self.in_actions.push(ActionPreference { action: action.clone(), at, formula });
+        Some(())
     }
 
     /// Whether all of it could be read. `around` is what stands around it.
@@ -201,7 +229,7 @@ impl Parser {
         let help = "`(when (at start (condition)) (at end (effect)))`";
         let [condition, body] = self.operands(list, "a condition and an effect", help)?;
         let mut conditions = Vec::new();
-        let read = self.timed_condition(condition, &mut conditions);
+        let read = self.timed_condition(condition, None, &mut conditions);
         for (time, condition) in conditions {
             around.push(Around::When(self.moment(time, list)?, condition));
         }

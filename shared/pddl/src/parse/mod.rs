@@ -17,9 +17,9 @@ mod typed;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use crate::ast::{Condition, Domain, GroundAtom, Problem, Term};
+use crate::ast::{Condition, Domain, Effect, GroundAtom, Problem, Term};
 use crate::codes;
-use crate::constraints::{ConstrainedProblem, Formula};
+use crate::constraints::{ActionPreference, ConstrainedDomain, ConstrainedProblem, Formula, TaskConstraints};
 use crate::diagnostic::{Diagnostic, Parsed, Report};
 use crate::durative::{DurativeAction, TimedDomain};
 use crate::name::{Name, Span};
@@ -38,6 +38,33 @@ pub fn parse_timed_domain(source: &Source) -> Result<Parsed<TimedDomain>, Report
         let domain = parser.domain_file(top)?;
         Some(TimedDomain { domain, durative: std::mem::take(&mut parser.durative) })
     })
+}
+
+/// Reads a domain that may have constraints, and preferences in its actions.
+#[doc(hidden)]
+pub fn parse_constrained_domain(source: &Source) -> Result<Parsed<ConstrainedDomain>, Report> {
+    parse(source, |parser, top| {
+        parser.constraints = Some(Vec::new());
+        let domain = parser.domain_file(top)?;
+        Some(ConstrainedDomain {
+            timed: TimedDomain { domain, durative: std::mem::take(&mut parser.durative) },
+            constraints: TaskConstraints {
+                formulas: parser.constraints.take()?,
+                in_actions: std::mem::take(&mut parser.in_actions),
+                metric: None,
+            },
+        })
+    })
+}
+
+/// Reads one effect, such as `(when (open ?d) (seen))`.
+#[doc(hidden)]
+pub fn parse_effect(text: &str) -> Result<Effect, Report> {
+    let parsed = parse(&Source::new("<effect>", text), |parser, top| {
+        let only = parser.only(top, "an effect such as `(open Fridge_1)`")?;
+        parser.effect(only)
+    });
+    parsed.map(|parsed| parsed.value)
 }
 
 /// Reads a problem that may have timed initial literals.
@@ -110,6 +137,7 @@ fn parse<T>(
         in_continuous_effect: false,
         literals: None,
         constraints: None,
+        in_actions: Vec::new(),
     };
     let value = top.and_then(|top| read(&mut parser, &top));
     match value {
@@ -135,6 +163,8 @@ struct Parser {
     literals: Option<Vec<TimedLiteral>>,
     /// Likewise the constraints and preferences.
     constraints: Option<Vec<Formula>>,
+    /// The preferences in the conditions of actions so far.
+    in_actions: Vec<ActionPreference>,
 }
 
 impl Parser {

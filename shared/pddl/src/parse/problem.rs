@@ -49,10 +49,7 @@ impl Parser {
                         }
                     }
                 }
-                ":constraints" if self.constraints.is_some() => {
-                    let read: Vec<_> = list.rest().iter().filter_map(|c| self.constraint(c, true)).collect();
-                    self.constraints.get_or_insert_default().extend(read);
-                }
+                ":constraints" if self.constraints.is_some() => self.constraints_section(list),
                 ":metric" => problem.metric = self.metric(list),
                 ":requirements" => drop(self.requirements(list)),
                 ":length" => {}

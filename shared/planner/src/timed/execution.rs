@@ -11,7 +11,7 @@ use lamma_pddl::durative::{DURATION, Moment};
 use super::action::{TimedAction, TimedInterpreter, set_fact, with_value};
 use super::footprint::{Footprint, Target, Use};
 use super::verdict::{Fault, Phase, StepFault};
-use crate::interpreter::WorldState;
+use crate::interpreter::{Outcome, WorldState};
 use crate::plan::TimedStep;
 
 /// Something that happens at one point in time.
@@ -41,6 +41,16 @@ pub(super) struct Executed {
     pub event: Event,
     pub time: f64,
     pub uses: Footprint,
+}
+
+/// The state after one moment of a plan.
+pub(crate) struct Progress<'a> {
+    pub state: &'a WorldState,
+    pub time: f64,
+    /// The starts and ends of steps, each with the facts and numbers that it may have changed.
+    pub events: Vec<(usize, Moment, Vec<&'a GroundAtom>)>,
+    /// What timed literals and continuous effects may have changed.
+    pub others: Vec<&'a GroundAtom>,
 }
 
 /// An event and its time in millionths.
@@ -91,6 +101,34 @@ impl<'a> Execution<'a> {
             unfinished: steps.len(),
             agenda: agenda.collect(),
         }
+    }
+
+    /// Executes all moments, and gives the last state with its time. `observe` sees `offset` added to the steps' indices.
+    pub fn finish(
+        mut self,
+        offset: usize,
+        observe: &mut dyn FnMut(Progress<'_>),
+    ) -> Result<(WorldState, f64), StepFault> {
+        while let Some(executed) = self.next_moment()? {
+            let mut progress =
+                Progress { state: &self.state, time: self.time, events: Vec::new(), others: Vec::new() };
+            for Executed { event, uses, .. } in &executed {
+                let written = uses.iter().filter(|(_, how)| how.writes()).map(|(target, _)| target.atom());
+                match event.step() {
+                    Some((step, at)) => progress.events.push((offset + step, at, written.collect())),
+                    None => progress.others.extend(written),
+                }
+            }
+            let running = self.running.values().filter(|_| self.continuous > 0);
+            for effect in running.filter_map(|(action, _)| action.during.as_ref()).flat_map(|it| &it.effects)
+            {
+                if let Outcome::Assign(_, number, _) = &effect.outcome {
+                    progress.others.push(number);
+                }
+            }
+            observe(progress);
+        }
+        Ok((self.state, self.time))
     }
 
     /// Executes the next moment; `None` after the last step has ended.

@@ -20,6 +20,7 @@ mod verdict;
 pub use action::{TimedAction, TimedInterpreter};
 pub use clock::SEPARATION;
 pub use execution::Event;
+pub(crate) use execution::Progress;
 pub use footprint::{Footprint, Target, Use};
 pub use happenings::Happening;
 pub use overlap::{Overlap, plan_overlapping};

@@ -5,12 +5,15 @@ use lamma_pddl::{TimedDomain, Timing};
 
 use super::action::TimedInterpreter;
 use super::clock::SEPARATION;
-use super::execution::Execution;
+use super::execution::{Execution, Progress};
 use super::schedule::Constraints;
 use super::verdict::{Fault, StepFault, TimedVerdict, Validation};
 use crate::interpreter::{ActError, InterpretError, WorldState};
 use crate::plan::{GroundAct, TimedStep};
 use crate::validate::{CostKind, tidy};
+
+/// The last state of a plan and its time, or the verdict on a step that is not possible.
+type Ending = Result<(WorldState, f64), Validation>;
 
 /// Validates a plan of a task without timed literals, at the default tolerance.
 pub fn validate_timed(
@@ -43,13 +46,25 @@ impl TimedInterpreter {
         steps: &[TimedStep],
         tolerance: f64,
     ) -> Result<Validation, InterpretError> {
-        let mut run = Execution::new(self, self.interpreter().initial(&problem.init)?, now, steps, tolerance);
-        loop {
-            match run.next_moment() {
-                Ok(Some(_)) => {}
-                Ok(None) => return self.conclude(problem, &run.state, steps.len(), run.time),
-                Err(fault) => return refuse(steps[fault.step].clone(), fault),
-            }
+        let start = self.interpreter().initial(&problem.init)?;
+        match self.run(start, now, steps, tolerance, &mut |_| {})? {
+            Ok((state, time)) => self.conclude(problem, &state, steps.len(), time),
+            Err(refused) => Ok(refused),
+        }
+    }
+
+    /// Executes a timed plan, and shows each moment to `observe`.
+    pub(crate) fn run(
+        &self,
+        start: WorldState,
+        now: f64,
+        steps: &[TimedStep],
+        tolerance: f64,
+        observe: &mut dyn FnMut(Progress<'_>),
+    ) -> Result<Ending, InterpretError> {
+        match Execution::new(self, start, now, steps, tolerance).finish(0, observe) {
+            Ok(end) => Ok(Ok(end)),
+            Err(fault) => refuse(steps[fault.step].clone(), fault),
         }
     }
 
@@ -60,28 +75,47 @@ impl TimedInterpreter {
         problem: &Problem,
         acts: &[GroundAct],
     ) -> Result<Validation, InterpretError> {
-        let mut state = self.interpreter().initial(&problem.init)?;
+        let start = self.interpreter().initial(&problem.init)?;
+        match self.run_sequence(start, 0.0, acts, &mut |_| {})? {
+            Ok((state, time)) => self.conclude(problem, &state, acts.len(), time),
+            Err(refused) => Ok(refused),
+        }
+    }
+
+    /// Executes a plan without time stamps, and shows each moment to `observe`.
+    pub(crate) fn run_sequence(
+        &self,
+        mut state: WorldState,
+        now: f64,
+        acts: &[GroundAct],
+        observe: &mut dyn FnMut(Progress<'_>),
+    ) -> Result<Ending, InterpretError> {
         let at = |step: usize, start| TimedStep { start, act: acts[step].clone(), duration: None };
         if !self.literals().is_empty() {
             let chain: Vec<_> = (1..acts.len()).map(|step| (step - 1, step)).collect();
             let plan: Vec<_> = acts.iter().map(|act| (act.clone(), None)).collect();
-            return match self.schedule(&state, 0.0, &plan, &Constraints::default().orderings(&chain)) {
-                Ok(steps) => self.validate(problem, &steps, SEPARATION),
+            return match self.schedule(&state, now, &plan, &Constraints::default().orderings(&chain)) {
+                Ok(steps) => self.run(state, now, &steps, SEPARATION, observe),
                 Err(fault) => refuse(at(fault.step, 0.0), fault),
             };
         }
-        let mut time = 0.0;
+        let mut time = now;
         for step in 0..acts.len() {
             let alone = [at(step, time)];
-            let mut run = Execution::new(self, state, time, &alone, SEPARATION);
-            // As in a classical plan, an instantaneous action counts as one unit of time.
-            time = match run.next_moment().and_then(|_| run.next_moment()) {
-                Ok(end) => end.map_or(time + 1.0, |_| run.time),
+            let mut moments = 0;
+            let ended = Execution::new(self, state, time, &alone, SEPARATION).finish(step, &mut |progress| {
+                moments += 1;
+                observe(progress);
+            });
+            let (after, end) = match ended {
+                Ok(end) => end,
                 Err(fault) => return refuse(at(step, time), StepFault { step, ..fault }),
             };
-            state = run.state;
+            state = after;
+            // As in a classical plan, an instantaneous action counts as one unit of time.
+            time = if moments == 1 { time + 1.0 } else { end };
         }
-        self.conclude(problem, &state, acts.len(), time)
+        Ok(Ok((state, time)))
     }
 
     fn conclude(
@@ -106,13 +140,10 @@ impl TimedInterpreter {
     }
 }
 
-fn refuse(
-    wrong: TimedStep,
-    StepFault { step, fault, cause }: StepFault,
-) -> Result<Validation, InterpretError> {
+fn refuse(wrong: TimedStep, StepFault { step, fault, cause }: StepFault) -> Result<Ending, InterpretError> {
     match fault {
         // A limit of the interpreter says nothing about the plan.
         Fault::NoSuchAction(ActError::TooLarge { .. }) => Err(InterpretError::TooLarge),
-        fault => Ok(Validation { verdict: TimedVerdict::Impossible { step, wrong, fault }, cause }),
+        fault => Ok(Err(Validation { verdict: TimedVerdict::Impossible { step, wrong, fault }, cause })),
     }
 }

@@ -184,3 +184,10 @@ impl From<Moment> for Phase {
         if at == Moment::Start { Phase::Start } else { Phase::End }
     }
 }
+
+#[doc(hidden)]
+impl From<TimedVerdict> for Validation {
+    fn from(verdict: TimedVerdict) -> Validation {
+        Validation { verdict, cause: None }
+    }
+}

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use lamma_planner::validate::CostKind;
+use lamma_team::constrained_task::WrittenTask;
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::pddl_task::PddlTask;
 use serde_json::{Value, json};
 
 use super::found::Found;
@@ -29,6 +29,8 @@ pub struct Answer {
     best: Option<Found>,
     /// Whether a plan of less cost is a better one.
     cheap_is_good: bool,
+    /// Then plans come from searches that do not know of each other.
+    has_preferences: bool,
     closed: bool,
 }
 
@@ -46,6 +48,7 @@ impl Answer {
             grounded_ms: None,
             best: None,
             cheap_is_good: true,
+            has_preferences: false,
             closed: false,
         }
     }
@@ -55,9 +58,10 @@ impl Answer {
     }
 
     /// The task was read.
-    pub fn read(&mut self, task: &PddlTask) {
+    pub fn read(&mut self, task: &WrittenTask, warnings: Vec<Value>) {
         self.read_ms = Some(self.elapsed_ms());
-        self.diagnostics.clone_from(&task.warnings);
+        self.diagnostics = warnings;
+        self.has_preferences = task.constraints.has_preferences();
         self.cheap_is_good = task.problem.metric.as_ref().is_none_or(|metric| metric.minimize);
         self.kind = if task.problem.metric.is_some() { CostKind::Metric } else { CostKind::Unit };
     }
@@ -74,10 +78,9 @@ impl Answer {
     /// Another plan. The plan file always holds the best one, whole.
     pub fn found(&mut self, plan: Found) -> Result<(), Failure> {
         // The classical search may count something other than the metric; the temporal one ranks its plans itself.
-        if matches!(plan, Found::Sequence(_))
-            && self.cheap_is_good
-            && self.best.as_ref().is_some_and(|best| best.cost() <= plan.cost())
-        {
+        let is_compared = self.has_preferences || matches!(plan, Found::Sequence(_)) && self.cheap_is_good;
+        let sign = if self.cheap_is_good { 1.0 } else { -1.0 };
+        if is_compared && self.best.as_ref().is_some_and(|best| sign * best.cost() <= sign * plan.cost()) {
             return Ok(());
         }
         if self.announce {
@@ -105,8 +108,11 @@ impl Answer {
         exit::SUCCESS
     }
 
-    /// There is no plan. The exit code.
+    /// The last search has proved that it has no plan. The exit code.
     pub fn unsolvable(&mut self, reason: &str) -> u8 {
+        if self.best.is_some() {
+            return self.done(false);
+        }
         eprintln!("unsolvable: {reason}");
         self.tell("infeasible", Some(reason), false);
         exit::INFEASIBLE
@@ -114,6 +120,9 @@ impl Answer {
 
     /// The search stopped of itself. The exit code.
     pub fn gave_up(&mut self, reason: &str) -> u8 {
+        if self.best.is_some() {
+            return self.done(false);
+        }
         eprintln!("gave up: {reason}");
         self.tell("gave_up", Some(reason), false);
         exit::GAVE_UP

@@ -1,14 +1,10 @@
 //! A plan that was found, with its true cost as the plain interpreter sees it: a sequence of actions, or where the domain
 //! has durative ones, actions with their times.
 
-use std::borrow::Cow;
-
-use lamma_pddl::ast::Problem;
-use lamma_planner::timed::{SEPARATION, TimedInterpreter, TimedPlan, TimedVerdict};
+use lamma_planner::internal::{PlanSteps, Validator};
 use lamma_planner::validate::CostKind;
-use lamma_planner::{GroundAct, Plan, TimedStep, Verdict, validate, write_plan, write_timed_plan};
+use lamma_planner::{GroundAct, Plan, TimedStep, write_plan, write_timed_plan};
 use lamma_team::error::Failure;
-use lamma_team::pddl_task::PddlTask;
 use serde_json::{Value, json};
 
 /// A valid plan.
@@ -20,42 +16,16 @@ pub enum Found {
 }
 
 impl Found {
-    /// The plan of a classical search, validated.
-    pub fn new(task: &PddlTask, plan: &Plan) -> Result<Found, Failure> {
-        // It may keep more preferences than were asked of it.
-        let (preferences, mut problem) = (&task.constraints.preferences, Cow::Borrowed(&task.problem));
-        if !preferences.all.is_empty() {
-            let keeps = |at: usize| {
-                let problem = Problem { goal: preferences.all[at].kept.clone(), ..task.problem.clone() };
-                validate(task.domain(), &problem, &plan.acts).is_ok_and(|verdict| verdict.is_valid())
-            };
-            problem.to_mut().metric = preferences.metric(&keeps);
-        }
-        match validate(task.domain(), &problem, &plan.acts).map_err(Failure::fault)? {
-            Verdict::Valid { cost, .. } => Ok(Found::Sequence(Plan { acts: plan.acts.clone(), cost })),
-            wrong => Err(Failure::fault(format!("the planner found an invalid plan: {wrong}"))),
-        }
-    }
-
-    /// A plan of the temporal planner, which has validated it.
-    pub fn timed(task: &PddlTask, plan: &TimedPlan) -> Result<Found, Failure> {
-        // It too may keep more preferences than were asked of it.
-        let (preferences, mut cost) = (&task.constraints.preferences, plan.cost);
-        if !preferences.all.is_empty() {
-            let timed = TimedInterpreter::new(task.domain(), &task.problem.objects, &task.timing)
-                .map_err(Failure::fault)?;
-            let verdict =
-                |problem: Problem| timed.validate(&problem, &plan.steps, SEPARATION).map(|it| it.verdict);
-            let keeps = |at: usize| {
-                verdict(Problem { goal: preferences.all[at].kept.clone(), ..task.problem.clone() })
-                    .is_ok_and(|it| it.is_valid())
-            };
-            let counted = Problem { metric: preferences.metric(&keeps), ..task.problem.clone() };
-            if let TimedVerdict::Valid { cost: whole, .. } = verdict(counted).map_err(Failure::fault)? {
-                cost = whole;
-            }
-        }
-        Ok(Found::Timed { steps: plan.steps.clone(), cost, makespan: plan.makespan })
+    /// A plan that search has found, validated.
+    pub fn new(validator: &Validator<'_>, plan: PlanSteps<'_>) -> Result<Found, Failure> {
+        let verdict = validator.judge(plan).map_err(Failure::fault)?.verdict;
+        let valid =
+            verdict.map_err(|wrong| Failure::fault(format!("the planner found an invalid plan: {wrong}")))?;
+        let (cost, makespan) = (valid.cost, valid.makespan.unwrap_or_default());
+        Ok(match plan {
+            PlanSteps::Sequence(acts) => Found::Sequence(Plan { acts: acts.to_vec(), cost }),
+            PlanSteps::Timed(steps) => Found::Timed { steps: steps.to_vec(), cost, makespan },
+        })
     }
 
     pub fn cost(&self) -> f64 {

@@ -34,12 +34,17 @@ pub(super) struct Incumbent<'a> {
     /// Why a plan could not be judged.
     pub error: Option<InterpretError>,
     input: &'a Input<'a>,
+    accepts: &'a dyn Fn(&[TimedStep]) -> bool,
     better: &'a mut dyn FnMut(&TimedPlan),
 }
 
 impl<'a> Incumbent<'a> {
-    pub fn new(input: &'a Input<'a>, better: &'a mut dyn FnMut(&TimedPlan)) -> Self {
-        Incumbent { best: None, error: None, input, better }
+    pub fn new(
+        input: &'a Input<'a>,
+        accepts: &'a dyn Fn(&[TimedStep]) -> bool,
+        better: &'a mut dyn FnMut(&TimedPlan),
+    ) -> Self {
+        Incumbent { best: None, error: None, input, accepts, better }
     }
 
     /// Offers a scheduled plan; says whether it is valid.
@@ -111,7 +116,7 @@ impl<'a> Incumbent<'a> {
         };
         timed
             .validate_from(problem, *now, &steps, 0.99 * SEPARATION)
-            .is_ok_and(|found| found.verdict.is_valid())
+            .is_ok_and(|found| found.verdict.is_valid() && (self.accepts)(&steps))
     }
 
     /// A goal that a timed literal achieves holds only if the plan lasts until then.
@@ -134,6 +139,9 @@ impl<'a> Incumbent<'a> {
             self.error = verdict.err();
             return false;
         };
+        if !(self.accepts)(&steps) {
+            return false;
+        }
         let sign = problem.metric.as_ref().map_or(0.0, |metric| if metric.minimize { 1.0 } else { -1.0 });
         let rank = |plan: &TimedPlan| (sign * plan.cost, plan.makespan, plan.steps.len());
         let plan = TimedPlan { steps, cost, makespan };
@@ -153,7 +161,9 @@ impl<'a> Incumbent<'a> {
         steps.iter_mut().filter(|step| is_one_tick(step)).for_each(|step| step.duration = Some(0.0));
         let Input { timed, problem, now, .. } = self.input;
         match timed.validate_from(problem, *now, &steps, 0.99 * SEPARATION).ok()?.verdict {
-            TimedVerdict::Valid { cost, makespan, .. } => Some(TimedPlan { steps, cost, makespan }),
+            TimedVerdict::Valid { cost, makespan, .. } if (self.accepts)(&steps) => {
+                Some(TimedPlan { steps, cost, makespan })
+            }
             _ => None,
         }
     }

@@ -36,6 +36,7 @@ use super::schedule::Constraints;
 use crate::gave_up::GaveUp;
 use crate::ground::GroundError;
 use crate::interpreter::WorldState;
+use crate::plan::TimedStep;
 use crate::search::{Engine, Limits, Meter, Unsolvable};
 use compile::Splitting;
 use incumbent::Incumbent;
@@ -71,6 +72,7 @@ pub struct TemporalPlanner<'a> {
     now: f64,
     options: Options,
     grounded: &'a dyn Fn(&[String]),
+    accepts: &'a dyn Fn(&[TimedStep]) -> bool,
 }
 
 impl<'a> TemporalPlanner<'a> {
@@ -85,6 +87,7 @@ impl<'a> TemporalPlanner<'a> {
             now: 0.0,
             options,
             grounded: &|_| {},
+            accepts: &|_| true,
         }
     }
 
@@ -118,6 +121,12 @@ impl<'a> TemporalPlanner<'a> {
         TemporalPlanner { grounded, ..self }
     }
 
+    /// Takes only plans that pass this test too, such as that of the task's constraints.
+    #[doc(hidden)]
+    pub fn accepting(self, accepts: &'a dyn Fn(&[TimedStep]) -> bool) -> Self {
+        TemporalPlanner { accepts, ..self }
+    }
+
     /// Searches for a plan.
     pub fn plan(&self, limits: &Limits, cancel: &AtomicBool) -> Result<TemporalOutcome, GroundError> {
         self.plan_reporting(limits, cancel, &mut |_| {})
@@ -133,7 +142,7 @@ impl<'a> TemporalPlanner<'a> {
         let mut meter = Meter::new(limits, cancel);
         let input = Input::new(self.domain, &self.problem, self.timing, self.constraints, self.now)
             .map_err(interpreter_error)?;
-        let mut incumbent = Incumbent::new(&input, better);
+        let mut incumbent = Incumbent::new(&input, self.accepts, better);
         let ended = self.search(&input, &mut incumbent, &mut meter);
         match (incumbent.best, ended) {
             (Some(plan), _) => Ok(TemporalOutcome::Found(plan)),

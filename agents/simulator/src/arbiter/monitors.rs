@@ -1,0 +1,299 @@
+//! Constraints: those of the problem, and standing rules. No step may break one. What else breaks one is recorded.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Domain, TypedName};
+use lamma_pddl::durative::Moment;
+use lamma_pddl::internal::{Formula, Objects, Phase, parse_constraint, released};
+use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+use lamma_planner::interpreter::{Change, InterpretError, WorldState};
+use lamma_planner::timed::TimedAction;
+use lamma_protocol::internal::{InstanceRecord, MonitorRecord};
+use lamma_protocol::timing::Time;
+use thiserror::Error;
+
+use super::Arbiter;
+use crate::open_step::OpenStep;
+use crate::record::Entry;
+
+/// Every frame carries the rules.
+const MOST_RULES: usize = 256;
+const MOST_RULE_BYTES: usize = 4096;
+
+/// Why a rule is not added or removed.
+#[derive(Debug, Error)]
+pub(super) enum RuleError {
+    #[error("{0}")]
+    Unreadable(String),
+    #[error(transparent)]
+    World(#[from] InterpretError),
+    #[error("there is another rule `{0}`: remove it first, or give this one another id")]
+    Exists(String),
+    #[error("there is no rule `{0}`; `lamma rule list` shows the rules")]
+    Unknown(String),
+    #[error(
+        "a team may have {MOST_RULES} rules of {MOST_RULE_BYTES} bytes each: use `forall`, or remove a rule"
+    )]
+    Limit,
+    #[error("the state breaks it already: {0}")]
+    Broken(Box<Breach>),
+}
+
+/// The monitors, and what is needed to store them.
+pub(super) struct Watched {
+    pub monitors: Monitors,
+    /// All formulas of the problem. A standing team does not follow all of them.
+    written: Vec<Formula>,
+    /// The objects of the files, if there are formulas.
+    objects: Objects,
+    /// By id, the user's own words for a rule.
+    sources: BTreeMap<String, String>,
+}
+
+impl Watched {
+    pub fn new(written: Vec<Formula>, domain: &Domain, objects: &[TypedName]) -> Self {
+        let all = domain.constants.iter().chain(objects).filter(|_| !written.is_empty());
+        let objects = Objects::new(&domain.types, all);
+        Watched { monitors: Monitors::default(), written, objects, sources: BTreeMap::new() }
+    }
+}
+
+impl Arbiter {
+    /// The time that constraints speak of: without durations, the number of steps.
+    fn constraint_time(&self, time: Time) -> f64 {
+        if self.temporal { time.units() } else { self.applied as f64 }
+    }
+
+    /// Lets the monitors look at the present state.
+    fn with_monitors<T>(&mut self, time: Time, work: impl FnOnce(&mut Monitors, Snapshot<'_>) -> T) -> T {
+        let now =
+            Snapshot { interpreter: &self.interpreter, state: &self.state, time: self.constraint_time(time) };
+        work(&mut self.watched.monitors, now)
+    }
+
+    pub(super) fn watch_problem(&mut self) -> Result<(), InterpretError> {
+        let written = &self.watched.written;
+        let followed = if self.declared.is_some() { Formula::lasting(written) } else { written.clone() };
+        let breaches =
+            self.with_monitors(Time::default(), |monitors, now| monitors.add(PROBLEM, &followed, now))?;
+        self.report(breaches);
+        Ok(())
+    }
+
+    /// The state has changed at this time.
+    pub(super) fn watch(&mut self, time: Time, change: &Change) {
+        let breaches = self.with_monitors(time, |monitors, now| monitors.advance(now, change));
+        self.report(breaches);
+    }
+
+    /// The same for a change that violates nothing: what a lost robot lets go of, or a step that is taken back.
+    pub(super) fn excuse(&mut self, time: Time, change: &Change) {
+        self.with_monitors(time, |monitors, now| monitors.advance_excused(now, change));
+    }
+
+    /// Objects have come or gone, or the whole state is new.
+    pub(super) fn watch_anew(&mut self) {
+        match self.with_monitors(self.time(), Monitors::reread) {
+            Ok(breaches) => self.report(breaches),
+            Err(error) => {
+                self.write(Entry::Fault { text: format!("the constraints cannot be checked: {error}") })
+            }
+        }
+    }
+
+    fn report(&mut self, breaches: Vec<Breach>) {
+        if let Some(first) = breaches.first() {
+            self.write(Entry::Fault { text: first.to_string() });
+        }
+    }
+
+    /// Refuses the state that a happening at this time would lead to. `completes` says whether it is a step's last.
+    pub(super) fn keeps_constraints(
+        &self,
+        after: &WorldState,
+        change: &Change,
+        time: Time,
+        completes: bool,
+    ) -> Result<(), Box<Breach>> {
+        let time = self.constraint_time(time) + f64::from(completes && !self.temporal);
+        let next = Snapshot { interpreter: &self.interpreter, state: after, time };
+        self.watched.monitors.would_break(next, change).map_or(Ok(()), |breach| Err(Box::new(breach)))
+    }
+
+    /// Refuses a step whose end would break a constraint, now or after the open steps that it is not ordered with. An
+    /// executor's work cannot be refused once it is done. `action` has not begun unless it is `own`'s.
+    pub(super) fn may_end(
+        &self,
+        action: &TimedAction,
+        (start, end): (Time, Time),
+        own: Option<&OpenStep>,
+    ) -> Result<(), Box<Breach>> {
+        if self.watched.monitors.is_empty() {
+            return Ok(());
+        }
+        let (mut state, mut monitors) = (self.state.clone(), self.watched.monitors.clone());
+        let duration = (end - start).units();
+        if action.is_durative() && own.is_none() {
+            let change = self.timed.force(&mut state, action, Moment::Start, duration).unwrap_or_default();
+            let time = self.constraint_time(start);
+            monitors.advance(Snapshot { interpreter: &self.interpreter, state: &state, time }, &change);
+        }
+        let mut after_others = state.clone();
+        let others = self.open.iter().filter(|open| own.is_none_or(|own| !std::ptr::eq(*open, own)));
+        for open in others.filter(|open| !self.temporal || open.begun.request.epoch != self.epoch) {
+            let _ = self.timed.force(&mut after_others, &open.action, open.last_moment(), open.duration());
+        }
+        let last = if action.is_durative() { Moment::End } else { Moment::Start };
+        let time = self.constraint_time(end) + f64::from(!self.temporal);
+        for mut state in [state, after_others] {
+            let mut change =
+                self.timed.advance(&mut state, &[(action, duration)], duration).unwrap_or_default();
+            let discrete = self.timed.force(&mut state, action, last, duration).unwrap_or_default();
+            change = Change { values: [change.values, discrete.values].concat(), ..discrete };
+            let next = Snapshot { interpreter: &self.interpreter, state: &state, time };
+            monitors.would_break(next, &change).map_or(Ok(()), |breach| Err(Box::new(breach)))?;
+        }
+        Ok(())
+    }
+
+    /// Adding the same rule again is no error, so a client may repeat it.
+    pub(super) fn add_rule(
+        &mut self,
+        id: &str,
+        constraint: &str,
+        source: Option<String>,
+    ) -> Result<(), RuleError> {
+        let rules = self.watched.monitors.iter().filter(|monitor| monitor.id() != PROBLEM).count();
+        let bytes = [id, constraint, source.as_deref().unwrap_or_default()].map(str::len);
+        if bytes.iter().any(|&bytes| bytes > MOST_RULE_BYTES) {
+            return Err(RuleError::Limit);
+        }
+        let formula =
+            parse_constraint(constraint).map_err(|report| RuleError::Unreadable(report.to_string()))?;
+        let formulas = [formula];
+        match self.watched.monitors.iter().find(|monitor| monitor.id() == id) {
+            Some(known) if known.formulas() == formulas => return Ok(()),
+            known if known.is_some() || id == PROBLEM => return Err(RuleError::Exists(id.into())),
+            _ if rules >= MOST_RULES => return Err(RuleError::Limit),
+            _ => {}
+        }
+        let breaches = self.with_monitors(self.time(), |monitors, now| monitors.add(id, &formulas, now))?;
+        if let Some(breach) = breaches.into_iter().next() {
+            self.watched.monitors.remove(id);
+            return Err(RuleError::Broken(Box::new(breach)));
+        }
+        self.watched.sources.extend(source.map(|source| (id.to_owned(), source)));
+        Ok(())
+    }
+
+    pub(super) fn remove_rule(&mut self, id: &str) -> Result<(), RuleError> {
+        self.watched.sources.remove(id);
+        let removed = (id != PROBLEM).then(|| self.watched.monitors.remove(id)).flatten();
+        removed.map(drop).ok_or_else(|| RuleError::Unknown(id.into()))
+    }
+
+    /// Why an object cannot be removed, if a constraint names it.
+    pub(super) fn constraint_naming(&self, object: &Name) -> Option<String> {
+        Some(match self.watched.monitors.naming(object)? {
+            (PROBLEM, formula) => {
+                format!("the constraint {formula} names it; edit the world's files while the team is down")
+            }
+            (id, formula) => format!("the rule {id}, {formula}, names it; remove the rule first"),
+        })
+    }
+
+    pub(super) fn monitor_records(&self) -> Vec<MonitorRecord> {
+        self.watched.monitors.iter().map(|monitor| self.record_of(monitor)).collect()
+    }
+
+    fn record_of(&self, monitor: &Monitor) -> MonitorRecord {
+        let instance = |instance: Instance| {
+            let (phase, due) = instance.phase.parts();
+            let objects = instance.objects.iter().map(Name::to_string).collect();
+            InstanceRecord {
+                clause: instance.clause as u32,
+                objects,
+                phase: phase.into(),
+                due,
+                is_violated: instance.is_violated,
+            }
+        };
+        MonitorRecord {
+            id: monitor.id().to_owned(),
+            constraint: monitor
+                .formulas()
+                .first()
+                .filter(|_| monitor.id() != PROBLEM)
+                .map(Formula::to_string),
+            source: self.watched.sources.get(monitor.id()).cloned(),
+            origin: monitor.origin(),
+            instances: monitor.memory().into_iter().map(instance).collect(),
+        }
+    }
+
+    /// The records with which this new arbiter goes on from `before`. A constraint that is edited begins anew.
+    pub(super) fn carried_records(&self, before: &Arbiter) -> Vec<MonitorRecord> {
+        let mut records = before.monitor_records();
+        records.retain(|record| record.id != PROBLEM);
+        let old = before.watched.monitors.iter().find(|monitor| monitor.id() == PROBLEM);
+        let new = self.watched.monitors.iter().find(|monitor| monitor.id() == PROBLEM);
+        records.splice(..0, new.map(|new| self.record_of(&new.continuing(old))));
+        records
+    }
+
+    /// Takes the monitors of a snapshot whose state is this arbiter's. One of release adcfa98 has none, but facts.
+    pub(super) fn restore_monitors(&mut self, records: Option<Vec<MonitorRecord>>) -> Result<(), String> {
+        let problem = self.watched.monitors.remove(PROBLEM).map(|monitor| monitor.continuing(None));
+        self.watched.monitors = Monitors::default();
+        let Some(records) = records else {
+            problem.into_iter().for_each(|problem| self.adopt_monitor_facts(problem));
+            return Ok(());
+        };
+        self.watched.monitors.extend(problem.clone());
+        for MonitorRecord { id, constraint, source, origin, instances } in records {
+            let misfit =
+                |why: String| format!("the rule {id} does not fit the world ({why}): remove the rule first");
+            let monitor = match constraint.as_deref().map(parse_constraint) {
+                None => problem.clone(),
+                Some(Err(report)) => return Err(misfit(report.to_string())),
+                Some(Ok(formula)) => Some(
+                    Monitor::new(&id, &[formula], origin, &self.interpreter)
+                        .map_err(|e| misfit(e.to_string()))?,
+                ),
+            };
+            let Some(mut monitor) = monitor else { continue };
+            monitor.remember(instances.into_iter().filter_map(|record| {
+                let phase = Phase::from_parts(&record.phase, record.due)?;
+                let objects = record.objects.iter().map(Name::new).collect();
+                Some(Instance {
+                    clause: record.clause as usize,
+                    objects,
+                    phase,
+                    is_violated: record.is_violated,
+                })
+            }));
+            self.watched.monitors.insert(monitor);
+            self.watched.sources.extend(source.map(|source| (id, source)));
+        }
+        self.watch_anew();
+        Ok(())
+    }
+
+    fn adopt_monitor_facts(&mut self, mut problem: Monitor) {
+        let phases =
+            released::phases(&self.watched.written, &self.watched.objects, self.temporal, &self.state.facts);
+        let is_monitor = |name: &Name| released::is_monitor_fact(name) && !self.observable.has(name);
+        let deleted = self.state.facts.iter().filter(|fact| is_monitor(&fact.predicate)).cloned().collect();
+        self.state.facts.retain(|fact| !is_monitor(&fact.predicate));
+        self.state
+            .values
+            .retain(|term, _| term.predicate != "steps-taken" || self.observable.has(&term.predicate));
+        self.facts.change(&Change { deleted, ..Change::default() });
+        self.with_monitors(self.time(), |monitors, now| {
+            problem.adopt(&phases, now);
+            monitors.insert(problem);
+        });
+        self.watch_anew();
+    }
+}

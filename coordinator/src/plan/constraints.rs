@@ -1,0 +1,215 @@
+//! Constraints in planning: compiled into the request as hints, and judged on the states of the plan that comes of it.
+
+use std::sync::Arc;
+
+use lamma_pddl::ast::{Condition, Domain, Effect, Init, Problem};
+use lamma_pddl::internal::{
+    Clock, Compiled, Constraint, Formula, Hints, Task, TaskConstraints, Tracked, all, compile,
+};
+use lamma_pddl::{Name, Timing};
+use lamma_planner::internal::{Judgement, Monitors, PROBLEM, PlanSteps, Snapshot, Validator};
+use lamma_planner::interpreter::InterpretError;
+use lamma_planner::{GroundAct, TimedStep};
+
+use super::request::Request;
+use super::team_plan::{TeamPlan, ground_act};
+use crate::mission::bans::Ban;
+use crate::mission::constraints::MissionConstraint;
+use crate::team::{Member, Team};
+
+/// The id of the monitor for an instruction's invariants.
+const INSTRUCTION: &str = "of the instruction";
+/// The constraints that a reason names.
+const MOST_NAMED: usize = 5;
+
+/// The constraints that a plan must keep, and the preferences that it is judged by.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ActiveConstraints {
+    /// Those of the problem and the standing rules, after the state that the plan starts from.
+    pub monitors: Monitors,
+    /// The time of that state as constraints count it: without durations, in steps.
+    pub clock: f64,
+    /// The task's own, with the metric that counts violations.
+    pub task: Arc<TaskConstraints>,
+    /// The preferences about more than the last state that are planned for. The others are among the sub-goals.
+    pub preferred: Vec<(Name, Formula)>,
+}
+
+/// What the hints have added to a request.
+#[derive(Debug)]
+pub(crate) struct Hinted {
+    /// The request without them.
+    pub written: Request,
+    pub compiled: Compiled,
+    /// What a robot must add to its own domain to bid: preconditions and effects by action, and their symbols.
+    pub required: Vec<(Name, Condition)>,
+    pub effects: Vec<(Name, Effect)>,
+    pub predicates: Vec<(Name, usize)>,
+    pub functions: Vec<Name>,
+}
+
+impl Request {
+    /// The request in the user's own actions, state and goals.
+    pub fn written(&self) -> &Request {
+        self.hinted.as_ref().map_or(self, |hinted| &hinted.written)
+    }
+
+    /// The same request with the mission's invariants among its monitors. One that does not hold yet binds once it does.
+    pub fn with_invariants_monitored(mut self) -> Result<Request, InterpretError> {
+        let invariant = |ban: &Ban| match ban.constraint()? {
+            MissionConstraint::Always { condition } => Some(Formula::Is(Constraint::Always(condition))),
+            _ => None,
+        };
+        let invariants = Vec::from_iter(self.bans.iter().filter_map(invariant));
+        if !invariants.is_empty() {
+            self.bans.retain(|ban| invariant(ban).is_none());
+            let interpreter = self.team.interpreter()?;
+            let now =
+                Snapshot { interpreter: &interpreter, state: &self.state, time: self.constraints.clock };
+            self.constraints.monitors.add(INSTRUCTION, &invariants, now)?;
+        }
+        Ok(self)
+    }
+
+    /// What is left of the hard constraints and of the preferences that are planned for.
+    fn tracked(&self, hints: Hints) -> Result<Vec<Tracked>, InterpretError> {
+        let ActiveConstraints { monitors, clock, preferred, .. } = &self.constraints;
+        let interpreter = self.team.interpreter()?;
+        let now = Snapshot { interpreter: &interpreter, state: &self.state, time: *clock };
+        let mut tracked = monitors.tracked(now);
+        if hints != Hints::Necessary && !preferred.is_empty() {
+            let open = monitors.preferences(now).into_iter().filter(|preference| !preference.is_lost);
+            let wanted =
+                open.filter(|it| preferred.iter().any(|(name, own)| *name == it.name && *own == it.formula));
+            tracked.extend(wanted.flat_map(|preference| preference.parts));
+        }
+        Ok(tracked)
+    }
+
+    /// The request with its constraints compiled in. What they ask for at the end is part of its last lasting sub-goal.
+    pub fn with_hints(&self, hints: Hints) -> Result<Request, InterpretError> {
+        let (mut domain, mut timing) = (Domain::clone(&self.team.domain), Timing::clone(&self.timing));
+        let clock =
+            if timing.is_empty() { Clock::Steps(self.constraints.clock) } else { Clock::Time(self.now) };
+        let task = Task {
+            domain: &mut domain,
+            timing: &mut timing,
+            objects: &self.team.objects,
+            facts: &self.state.facts,
+            clock,
+        };
+        let compiled = compile(&self.tracked(hints)?, hints, task);
+        let mut request = self.clone();
+        for item in &compiled.init {
+            match item {
+                Init::Fact(fact) => request.state.facts.extend([fact.clone()]),
+                Init::Value(term, value) => request.state.values.extend([(term.clone(), value.value())]),
+            }
+        }
+        let last =
+            request.subgoals.iter_mut().max_by_key(|subgoal| (subgoal.lasting, subgoal.meant_for.is_empty()));
+        if let Some(subgoal) = last.filter(|_| !compiled.goals.is_empty()) {
+            subgoal.goal = all([subgoal.goal.clone(), all(compiled.goals.clone())]);
+        }
+        request.hinted = Some(Arc::new(Hinted::new(self, compiled, &domain)));
+        request.team = Arc::new(with_domain(&self.team, domain));
+        request.timing = Arc::new(timing);
+        Ok(request)
+    }
+}
+
+impl Hinted {
+    /// Whether a predicate is one of the hints'.
+    pub fn has(&self, predicate: &Name) -> bool {
+        self.predicates.iter().any(|(name, _)| name == predicate)
+    }
+
+    /// A reason in the user's terms, with the constraints under which it holds.
+    pub fn explain(&self, why: &str) -> String {
+        let mut named = Vec::new();
+        // Rules come last, and are what a user is least likely to think of.
+        for monitor in self.written.constraints.monitors.iter().rev() {
+            named.extend(monitor.formulas().iter().flat_map(Formula::hard).map(
+                |formula| match monitor.id() {
+                    PROBLEM | INSTRUCTION => format!("constraint: {}", formula.in_words()),
+                    id => format!("rule {id}: {}", formula.in_words()),
+                },
+            ));
+        }
+        let more = named.len().saturating_sub(MOST_NAMED);
+        named.truncate(MOST_NAMED);
+        named.extend((more > 0).then(|| format!("and {more} more")));
+        let why = self.compiled.in_users_terms(why);
+        if named.is_empty() { why } else { format!("{why} ({})", named.join("; ")) }
+    }
+
+    fn new(written: &Request, compiled: Compiled, domain: &Domain) -> Self {
+        let before = &written.team.domain;
+        let (mut required, mut effects) = (Vec::new(), Vec::new());
+        for (action, old) in domain.actions.iter().zip(&before.actions) {
+            let conditions =
+                action.precondition.conjuncts().into_iter().skip(old.precondition.conjuncts().len());
+            required.extend(conditions.map(|condition| (action.name.clone(), condition.clone())));
+            let added = action.effect.conjuncts().into_iter().skip(old.effect.conjuncts().len());
+            effects.extend(added.map(|effect| (action.name.clone(), effect.clone())));
+        }
+        let predicates = domain.predicates[before.predicates.len()..].iter();
+        Hinted {
+            written: written.clone(),
+            compiled,
+            required,
+            effects,
+            predicates: predicates.map(|it| (it.name.clone(), it.params.len())).collect(),
+            functions: domain.functions[before.functions.len()..].iter().map(|it| it.name.clone()).collect(),
+        }
+    }
+}
+
+/// The team with another version of its actions. Members that share a domain still do.
+fn with_domain(team: &Team, domain: Domain) -> Team {
+    let mut shared: Vec<(&Arc<Domain>, Arc<Domain>)> = Vec::new();
+    let mut members = Vec::new();
+    for member in &team.members {
+        let known =
+            shared.iter().find(|(old, _)| Arc::ptr_eq(old, &member.domain)).map(|(_, new)| new.clone());
+        let own = known.unwrap_or_else(|| {
+            let actions = domain.actions.iter().filter(|action| member.can(&action.name)).cloned().collect();
+            let own = Arc::new(Domain { actions, ..domain.clone() });
+            shared.push((&member.domain, own.clone()));
+            own
+        });
+        members.push(Member { name: member.name.clone(), domain: own });
+    }
+    Team { members, domain: Arc::new(domain), ..team.clone() }
+}
+
+/// Validates a team's plan on the states of the task as written. Its sub-goals are not looked at.
+pub(crate) fn judge(request: &Request, plan: &TeamPlan) -> Result<Judgement, InterpretError> {
+    let Request { team, timing, state, now, constraints, metric, .. } = request.written();
+    let problem = Problem {
+        name: Name::new("for-the-team"),
+        domain: team.domain.name.clone(),
+        objects: team.objects.clone(),
+        init: Vec::new(),
+        goal: Condition::TRUE,
+        metric: metric.clone(),
+    };
+    // The monitors have the formulas already.
+    let task = TaskConstraints {
+        formulas: Vec::new(),
+        in_actions: constraints.task.in_actions.clone(),
+        metric: metric.as_ref().and(constraints.task.metric.clone()),
+    };
+    let validator = Validator::new(&team.domain, &problem, timing, &task)?;
+    let validator = validator.resumed(state, *now, constraints.clock, constraints.monitors.clone());
+    if timing.is_empty() {
+        let acts: Vec<GroundAct> = plan.timeline.iter().map(|step| ground_act(&step.act)).collect();
+        return validator.judge(PlanSteps::Sequence(&acts));
+    }
+    let timed = |step: &super::team_plan::TimedStep| TimedStep {
+        start: now + step.start,
+        act: ground_act(&step.act),
+        duration: (step.duration > 0.0).then_some(step.duration),
+    };
+    validator.judge(PlanSteps::Timed(&Vec::from_iter(plan.timeline.iter().map(timed))))
+}
