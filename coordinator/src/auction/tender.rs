@@ -10,7 +10,7 @@ use lamma_bidding::internal::price;
 use lamma_bidding::schema::minimise_time;
 use lamma_pddl::ast::Init;
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
-use lamma_structure::Finding;
+use lamma_structure::{Finding, JobId, RobotId};
 
 use super::exchange::Stage;
 use super::market::{Book, Market};
@@ -38,11 +38,11 @@ struct Tender<'a, 'm> {
     /// For each job.
     books: Vec<Book>,
     /// Jobs that have only bids which the scheduler cannot represent.
-    unfit: BTreeMap<usize, Unfit>,
+    unfit: BTreeMap<JobId, Unfit>,
     /// Jobs that were planned centrally.
-    central: BTreeSet<usize>,
+    central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
-    asked: BTreeSet<usize>,
+    asked: BTreeSet<RobotId>,
 }
 
 /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
@@ -73,8 +73,8 @@ pub(super) async fn hold(
     let solution = solve(&mut tender.catalogue, &frame, budget)?;
     let trial = market.draft.trial(model, &solution.acts).ok_or(Unfit::InvalidPlan)?;
     let is_confirmed = tender.confirm(&solution).await;
-    let is_open = |job: &usize| !goals[*job].lot.holds(model, &trial.state);
-    let unscheduled = tender.unscheduled(&Vec::from_iter((0..goals.len()).filter(is_open)));
+    let is_open = |job: &JobId| !goals[*job].lot.holds(model, &trial.state);
+    let unscheduled = tender.unscheduled(&Vec::from_iter(JobId::all(goals.len()).filter(is_open)));
     for (&lot, book) in lots.iter().zip(tender.awarded(&solution)) {
         market.books[lot] = book;
     }
@@ -152,12 +152,12 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    fn without_recipe(&self) -> Vec<usize> {
-        (0..self.books.len()).filter(|&job| !self.catalogue.has_recipe(job)).collect()
+    fn without_recipe(&self) -> Vec<JobId> {
+        JobId::all(self.books.len()).filter(|&job| !self.catalogue.has_recipe(job)).collect()
     }
 
     /// Why a job is not scheduled.
-    fn cause(&self, job: usize) -> Unfit {
+    fn cause(&self, job: JobId) -> Unfit {
         let analysis = self.catalogue.analysis;
         let goal = self.catalogue.goals[job].lot.goal.to_string();
         if self.catalogue.has_recipe(job) {
@@ -174,7 +174,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     /// Why these jobs are left open while the others are scheduled.
-    fn unscheduled(&self, open: &[usize]) -> Option<Unfit> {
+    fn unscheduled(&self, open: &[JobId]) -> Option<Unfit> {
         let cause = Box::new(self.cause(*open.first()?));
         Some(Unfit::SomeJobs { count: open.len(), total: self.books.len(), cause })
     }
@@ -196,7 +196,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             let book = &mut books[id.job];
             book.winners.extend((!book.is_kept).then_some(self.catalogue.analysis.members[*robot]));
         }
-        for job in 0..books.len() {
+        for job in JobId::all(books.len()) {
             let whole =
                 std::iter::successors(included_in[job], |&other| included_in[other]).take(books.len()).last();
             books[job].winners = books[whole.unwrap_or(job)].winners.clone();
@@ -207,8 +207,8 @@ impl<'a, 'm> Tender<'a, 'm> {
     /// Finds recipes for the jobs.
     async fn collect(&mut self, kept: &[KeptStep]) -> Result<(), Unfit> {
         let mut chains = self.catalogue.kept_chains(kept);
-        let (carried, others): (Vec<usize>, Vec<usize>) =
-            (0..self.books.len()).partition(|&job| self.catalogue.carriers[job].is_some());
+        let (carried, others): (Vec<JobId>, Vec<JobId>) =
+            JobId::all(self.books.len()).partition(|&job| self.catalogue.carriers[job].is_some());
         for mut jobs in [carried, others] {
             for &job in &jobs {
                 self.books[job].is_kept =
@@ -238,9 +238,9 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     /// The robots that are asked for a job in a round.
-    fn bidders(&mut self, job: usize, most: usize, is_wide: bool, is_first: bool) -> Vec<usize> {
+    fn bidders(&mut self, job: JobId, most: usize, is_wide: bool, is_first: bool) -> Vec<RobotId> {
         let (analysis, goal, book) = (self.catalogue.analysis, &self.catalogue.goals[job], &self.books[job]);
-        let was_asked = |robot: &usize| {
+        let was_asked = |robot: &RobotId| {
             [
                 book.bids.contains_key(&analysis.members[*robot]),
                 book.refusals.contains_key(&analysis.members[*robot]),
@@ -253,7 +253,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             .iter()
             .filter_map(|object| analysis.robot(object))
             .filter(|robot| goal.eligible.contains(robot));
-        let mut robots: Vec<usize> = self.catalogue.carriers[job].into_iter().chain(named).collect();
+        let mut robots: Vec<RobotId> = self.catalogue.carriers[job].into_iter().chain(named).collect();
         if is_wide && self.catalogue.has_recipe(job) || self.catalogue.included_in[job].is_some() {
             return Vec::new();
         }
@@ -263,12 +263,12 @@ impl<'a, 'm> Tender<'a, 'm> {
             }
             // The robots take turns, so that they plan in parallel.
             robots = goal.eligible.clone();
-            robots.rotate_left(job % goal.eligible.len().max(1));
+            robots.rotate_left(job.0 % goal.eligible.len().max(1));
             let near = self.catalogue.robots_near(job);
             robots.sort_by_key(|robot| !near.contains(robot));
         }
         let (able, has_recipe) = (self.catalogue.able(job), self.catalogue.has_recipe(job));
-        let class = |catalogue: &Catalogue<'_>, robot: usize| {
+        let class = |catalogue: &Catalogue<'_>, robot: RobotId| {
             if has_recipe || is_wide {
                 self.market.kinds[analysis.members[robot]]
             } else {
@@ -294,8 +294,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         chosen
     }
 
-    async fn ask(&mut self, jobs: &[usize], most: usize, is_wide: bool, is_first: bool) {
-        let mut calls: Vec<(usize, usize, Excerpt)> = Vec::new();
+    async fn ask(&mut self, jobs: &[JobId], most: usize, is_wide: bool, is_first: bool) {
+        let mut calls: Vec<(JobId, RobotId, Excerpt)> = Vec::new();
         for &job in jobs {
             for robot in self.bidders(job, most, is_wide, is_first) {
                 calls.push((job, robot, self.catalogue.excerpt(job, &[robot], is_wide)));
@@ -323,7 +323,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    fn enter(&mut self, job: usize, chain: Chain) {
+    fn enter(&mut self, job: JobId, chain: Chain) {
         match self.catalogue.add(job, chain) {
             Ok(()) => drop(self.unfit.remove(&job)),
             Err(unfit) if !self.catalogue.has_recipe(job) => drop(self.unfit.insert(job, unfit)),
@@ -331,7 +331,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    async fn send(&mut self, calls: Vec<(usize, &Excerpt)>) -> Vec<Result<Vec<GroundAct>, String>> {
+    async fn send(&mut self, calls: Vec<(RobotId, &Excerpt)>) -> Vec<Result<Vec<GroundAct>, String>> {
         let (market, members) = (self.market, &self.catalogue.analysis.members);
         self.asked.extend(calls.iter().map(|call| call.0));
         let text = |at: usize| {
@@ -344,7 +344,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     /// Plans the jobs without a recipe for several robots together.
-    fn plan_centrally(&mut self, jobs: &[usize], is_wide: bool) {
+    fn plan_centrally(&mut self, jobs: &[JobId], is_wide: bool) {
         // Goals tend to be listed in the order of work, and a later one may include the earlier.
         for &job in jobs.iter().rev() {
             if self.catalogue.has_recipe(job) || self.unfit.contains_key(&job) {
@@ -358,7 +358,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    fn plan_for(&mut self, job: usize, robots: &[usize], is_wide: bool) {
+    fn plan_for(&mut self, job: JobId, robots: &[RobotId], is_wide: bool) {
         let (market, analysis) = (self.market, self.catalogue.analysis);
         let excerpt = self.catalogue.excerpt(job, robots, is_wide);
         let members: Vec<usize> = robots.iter().map(|&robot| analysis.members[robot]).collect();
@@ -420,14 +420,14 @@ impl<'a, 'm> Tender<'a, 'm> {
         let mut busy = BTreeSet::new();
         for &(id, robot) in solution.tasks.iter().filter(|(id, _)| !self.books[id.job].is_kept) {
             busy.insert(robot);
-            if self.central.contains(&id.job) || !self.asked.contains(&robot) {
-                let call = self.catalogue.confirmation(id.job, id.recipe, id.task, robot);
+            if self.central.contains(&JobId(id.job)) || !self.asked.contains(&robot) {
+                let call = self.catalogue.confirmation(JobId(id.job), id.recipe, id.task, robot);
                 self.asked.extend(call.as_ref().map(|call| call.robot));
                 calls.extend(call);
             }
         }
         for (robot, &target) in
-            solution.targets.iter().enumerate().filter(|(robot, _)| !self.asked.contains(robot))
+            RobotId::each(&solution.targets).filter(|(robot, _)| !self.asked.contains(robot))
         {
             let is_new = busy.contains(&robot) || self.market.request.kept.is_empty();
             let target = target.filter(|_| {

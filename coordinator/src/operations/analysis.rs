@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
 use lamma_structure::{
-    Clock, Place, Robot, Structure, Time, Windows, World, anonymous, requirements, symbols,
+    Clock, Place, Robot, RobotId, Structure, Time, Windows, World, anonymous, requirements, symbols,
 };
 
 use super::unfit::Unfit;
@@ -24,7 +24,7 @@ pub(crate) struct Analysis<'a> {
     pub members: Vec<usize>,
     /// By member.
     pub delays: &'a BTreeMap<usize, Delay>,
-    robots: BTreeMap<Name, usize>,
+    robots: BTreeMap<Name, RobotId>,
     /// The objects that name places.
     pub places: BTreeSet<Name>,
     /// Objects that belong to one robot, such as its slots or grippers.
@@ -42,7 +42,7 @@ pub(crate) struct Goal {
     /// Its objects other than places and robots.
     pub things: BTreeSet<Name>,
     /// The robots that may work on it, ascending.
-    pub eligible: Vec<usize>,
+    pub eligible: Vec<RobotId>,
 }
 
 /// A model's world in one state, still without robots.
@@ -99,7 +99,7 @@ impl<'a> Analysis<'a> {
         let windows = Windows::new(&model.timing, &request.state, request.now, world.clock);
         let mut structure = Structure::of(&world, windows, &model.objective).map_err(Unfit::World)?;
         let map = &mut structure.map;
-        let mut order = Vec::from_iter(0..members.len());
+        let mut order = Vec::from_iter(RobotId::all(members.len()));
         if map.has_traffic() {
             // Like the places, so that their names do not decide ties.
             order.sort_by_key(|&robot| map.starts[robot]);
@@ -108,8 +108,8 @@ impl<'a> Analysis<'a> {
         let members = Vec::from_iter(order.into_iter().map(|robot| members[robot]));
         world.robots = members.iter().map(robot).collect();
         let mut analysis = Analysis {
-            robots: world.robots.iter().enumerate().map(|(at, robot)| (robot.name.clone(), at)).collect(),
-            places: (0..map.places.len()).flat_map(|place| map.objects(place)).cloned().collect(),
+            robots: RobotId::each(&world.robots).map(|(at, robot)| (robot.name.clone(), at)).collect(),
+            places: map.all_places().flat_map(|place| map.objects(place)).cloned().collect(),
             owners: BTreeMap::new(),
             relevant: model.premises.clone(),
             omitted: Vec::new(),
@@ -172,21 +172,26 @@ impl<'a> Analysis<'a> {
         actions.find_map(unfit).cloned().map(Unfit::Action)
     }
 
+    /// All robots, ascending.
+    pub fn all_robots(&self) -> impl Iterator<Item = RobotId> + use<> {
+        RobotId::all(self.members.len())
+    }
+
     /// The robot that a member is, if it is available.
-    pub fn robot_of(&self, member: usize) -> Option<usize> {
+    pub fn robot_of(&self, member: usize) -> Option<RobotId> {
         self.robot(self.model.team.members.get(member).map(|member| &member.name)?)
     }
 
-    pub fn name(&self, robot: usize) -> &Name {
+    pub fn name(&self, robot: RobotId) -> &Name {
         &self.world.robots[robot].name
     }
 
-    pub fn robot(&self, name: &Name) -> Option<usize> {
+    pub fn robot(&self, name: &Name) -> Option<RobotId> {
         self.robots.get(name).copied()
     }
 
     /// A robot's step that still runs, and the ticks for which it is expected to.
-    pub fn overdue(&self, robot: usize) -> Option<(&GroundAct, Time)> {
+    pub fn overdue(&self, robot: RobotId) -> Option<(&GroundAct, Time)> {
         let overdue = self.delays.get(&self.members[robot])?.overdue.as_ref()?;
         Some((&overdue.act, self.map.clock.ticks(overdue.left).max(1)))
     }
@@ -202,7 +207,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// Whether a fact or number is about this robot or what belongs to it.
-    pub fn is_own(&self, atom: &GroundAtom, robot: usize) -> bool {
+    pub fn is_own(&self, atom: &GroundAtom, robot: RobotId) -> bool {
         atom.args.iter().any(|arg| self.owner(arg) == Some(self.members[robot]))
     }
 
@@ -212,7 +217,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// The robot that a fact locates, if it is one that moves.
-    pub fn traveller(&self, fact: &GroundAtom) -> Option<usize> {
+    pub fn traveller(&self, fact: &GroundAtom) -> Option<RobotId> {
         let robot = self.robot(fact.args.get(*self.map.roles.positions.get(&fact.predicate)?)?)?;
         self.map.is_mobile(robot).then_some(robot)
     }
@@ -221,7 +226,7 @@ impl<'a> Analysis<'a> {
     pub fn place_in<'l>(
         &self,
         literals: impl IntoIterator<Item = &'l Literal>,
-        robot: usize,
+        robot: RobotId,
     ) -> Option<Place> {
         let mut own = literals
             .into_iter()
@@ -230,19 +235,19 @@ impl<'a> Analysis<'a> {
     }
 
     /// The step of an act, with this robot as its actor.
-    pub fn action(&self, act: &GroundAct, robot: usize) -> Option<GroundAction> {
+    pub fn action(&self, act: &GroundAct, robot: RobotId) -> Option<GroundAction> {
         self.world.robots[robot].skills.get(&act.action)?;
         self.world.instantiate(&self.by(act, robot))
     }
 
     /// An act with this robot as its actor.
-    pub fn by(&self, act: &GroundAct, robot: usize) -> GroundAct {
+    pub fn by(&self, act: &GroundAct, robot: RobotId) -> GroundAct {
         let args = [self.name(robot)].into_iter().chain(act.args.iter().skip(1));
         GroundAct { action: act.action.clone(), args: args.cloned().collect() }
     }
 
     /// What a robot brings about for good by arriving at a place, if anything reads it.
-    pub fn marks(&self, robot: usize, place: Place) -> Vec<Literal> {
+    pub fn marks(&self, robot: RobotId, place: Place) -> Vec<Literal> {
         let (graph, roles) = (self.map.graph(robot), &self.map.roles);
         let edge = graph.incoming[place].first().map(|&edge| &graph.edges[edge]);
         let Some(action) = edge.and_then(|edge| self.action(&edge.act, robot)) else { return Vec::new() };
@@ -257,7 +262,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// The robots whose final place a lot states.
-    pub fn ends<'l>(&'l self, lot: &'l Lot) -> impl Iterator<Item = (usize, Place)> + 'l {
+    pub fn ends<'l>(&'l self, lot: &'l Lot) -> impl Iterator<Item = (RobotId, Place)> + 'l {
         requirements(&lot.ground).into_iter().filter_map(|literal| {
             let robot = self.traveller(&literal.atom)?;
             Some((robot, self.place_in([literal], robot)?))
@@ -310,7 +315,7 @@ impl<'a> Analysis<'a> {
         let mut unique = objects_in(self.world.domain);
         unique.extend(self.windows.facts().flat_map(|fact| &fact.args).cloned());
         let mut numbers = BTreeMap::new();
-        let groups = traits.into_iter().enumerate().map(|(robot, mut traits)| {
+        let groups = RobotId::each(traits).map(|(robot, mut traits)| {
             traits.sort();
             let kind =
                 (&self.world.robots[robot].skills, self.map.graph_of[robot], self.map.is_mobile(robot));

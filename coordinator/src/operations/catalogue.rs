@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, GroundCondition, Literal};
-use lamma_structure::{Paths, Place, fillers, requirements};
+use lamma_structure::{JobId, Paths, Place, RobotId, fillers, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::chain::{Chain, Work};
@@ -33,24 +33,24 @@ pub(crate) struct Catalogue<'a> {
     /// For each robot: its group in the sandbox's state.
     groups: Vec<usize>,
     /// For each job: the robot that holds its object.
-    pub carriers: Vec<Option<usize>>,
+    pub carriers: Vec<Option<RobotId>>,
     /// For each job: another one whose steps reach its goal on the way, as the last stage of a part does its first.
-    pub included_in: Vec<Option<usize>>,
+    pub included_in: Vec<Option<JobId>>,
     /// The jobs by the first literal of their goals.
-    wanting: BTreeMap<&'a Literal, Vec<usize>>,
+    wanting: BTreeMap<&'a Literal, Vec<JobId>>,
 }
 
 /// A task that its robot is asked to plan itself.
 pub(crate) struct Confirmation {
-    pub robot: usize,
+    pub robot: RobotId,
     pub excerpt: Excerpt,
 }
 
 impl<'a> Catalogue<'a> {
     pub fn new(analysis: &'a Analysis<'a>, goals: &'a [Goal]) -> Self {
         let (index, sandbox) = (Index::new(analysis, goals), Sandbox::new(analysis));
-        let mut wanting: BTreeMap<&Literal, Vec<usize>> = BTreeMap::new();
-        for (job, goal) in goals.iter().enumerate() {
+        let mut wanting: BTreeMap<&Literal, Vec<JobId>> = BTreeMap::new();
+        for (job, goal) in JobId::each(goals) {
             requirements(&goal.lot.ground)
                 .into_iter()
                 .take(1)
@@ -71,26 +71,26 @@ impl<'a> Catalogue<'a> {
         }
     }
 
-    pub fn has_recipe(&self, job: usize) -> bool {
+    pub fn has_recipe(&self, job: JobId) -> bool {
         !self.recipes[job].is_empty() || self.included_in[job].is_some()
     }
 
     /// The robots that share a fact with a job's objects.
-    pub fn robots_near(&self, job: usize) -> BTreeSet<usize> {
+    pub fn robots_near(&self, job: JobId) -> BTreeSet<RobotId> {
         self.index.robots_near(&self.goals[job])
     }
 
-    pub fn group(&self, robot: usize) -> usize {
+    pub fn group(&self, robot: RobotId) -> usize {
         self.groups[robot]
     }
 
     /// The robots that have a part in some recipe of a job, and can get there.
-    pub fn able(&self, job: usize) -> BTreeSet<usize> {
+    pub fn able(&self, job: JobId) -> BTreeSet<RobotId> {
         let map = &self.analysis.map;
         let modes = self.recipes[job].iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
         let able = modes.flat_map(|mode| {
             // Kinds of robot may have different facts for one place.
-            let has_places = |&robot: &usize| {
+            let has_places = |&robot: &RobotId| {
                 let mut places = mode.operations.iter().filter_map(|operation| operation.demands.place);
                 places.all(|place| {
                     map.starts[robot] == Some(place) || !map.graph(robot).incoming[place].is_empty()
@@ -102,27 +102,27 @@ impl<'a> Catalogue<'a> {
     }
 
     /// What some robots are shown of a job.
-    pub fn excerpt(&mut self, job: usize, robots: &[usize], is_wide: bool) -> Excerpt {
+    pub fn excerpt(&mut self, job: JobId, robots: &[RobotId], is_wide: bool) -> Excerpt {
         let placed: Vec<_> = robots.iter().map(|&robot| (robot, self.analysis.map.starts[robot])).collect();
         self.index.excerpt(&self.sandbox, &mut self.paths, &self.goals[job], &placed, is_wide)
     }
 
     /// Whether a robot can get to where a job's objects are.
-    pub fn reaches(&mut self, robot: usize, job: usize) -> bool {
+    pub fn reaches(&mut self, robot: RobotId, job: JobId) -> bool {
         let places = self.index.places_of(&self.goals[job]);
         !self.analysis.map.is_mobile(robot) || places.into_iter().all(|place| self.can_go(robot, place))
     }
 
-    pub fn can_go(&mut self, robot: usize, place: Place) -> bool {
+    pub fn can_go(&mut self, robot: RobotId, place: Place) -> bool {
         let map = &self.analysis.map;
         map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)).is_some()
     }
 
     /// Adds the recipe of a chain, unless one with the same actions covers its robot.
-    pub fn add(&mut self, job: usize, chain: Chain) -> Result<(), Unfit> {
+    pub fn add(&mut self, job: JobId, chain: Chain) -> Result<(), Unfit> {
         let actions = |chain: &Chain| Vec::from_iter(chain.acts().map(|act| act.action.clone()));
         let covers = |recipe: &Recipe| {
-            let has = |robot: &usize| {
+            let has = |robot: &RobotId| {
                 recipe.tasks.iter().all(|task| task.modes.iter().any(|mode| mode.robots.contains(robot)))
             };
             actions(&recipe.chain) == actions(&chain) && chain.robots().iter().all(has)
@@ -152,7 +152,7 @@ impl<'a> Catalogue<'a> {
     /// Lets the robots finish the jobs that they carry, so that all other jobs are planned for robots with free hands.
     pub fn unload(&mut self) {
         let (analysis, start) = (self.analysis, self.sandbox.log.len());
-        for (job, goal) in self.goals.iter().enumerate().filter(|(job, _)| self.carriers[*job].is_some()) {
+        for (job, goal) in JobId::each(self.goals).filter(|(job, _)| self.carriers[*job].is_some()) {
             let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || analysis.places.contains(arg);
             for (robot, work) in self.recipes[job].iter().take(1).flat_map(|recipe| &recipe.chain.steps) {
                 if let Work::Act(act) = work {
@@ -167,19 +167,19 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The work steps of the last plan, each with the job that shares most objects with it.
-    pub fn kept_chains(&self, kept: &[KeptStep]) -> BTreeMap<usize, Chain> {
+    pub fn kept_chains(&self, kept: &[KeptStep]) -> BTreeMap<JobId, Chain> {
         let analysis = self.analysis;
-        let mut jobs_of: BTreeMap<&Name, Vec<usize>> = BTreeMap::new();
-        for (job, goal) in self.goals.iter().enumerate() {
+        let mut jobs_of: BTreeMap<&Name, Vec<JobId>> = BTreeMap::new();
+        for (job, goal) in JobId::each(self.goals) {
             goal.lot.objects.iter().for_each(|object| jobs_of.entry(object).or_default().push(job));
         }
-        let (mut chains, mut broken) = (BTreeMap::<usize, Chain>::new(), BTreeSet::new());
+        let (mut chains, mut broken) = (BTreeMap::<JobId, Chain>::new(), BTreeSet::new());
         for (position, step) in kept.iter().enumerate() {
             let act: GroundAct = ground_act(&step.act);
             if analysis.omitted.contains(&act.action) {
                 continue;
             }
-            let mut scores: BTreeMap<usize, f64> = BTreeMap::new();
+            let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();
             for (object, jobs) in act.args.iter().filter_map(|arg| jobs_of.get_key_value(arg)) {
                 let weight = if analysis.places.contains(*object) { 0.1 } else { 1.0 } / jobs.len() as f64;
                 jobs.iter().for_each(|&job| *scores.entry(job).or_default() += weight);
@@ -200,13 +200,13 @@ impl<'a> Catalogue<'a> {
 
     /// The teams that a job is planned for if no robot can do it alone: the moving robots of each group with each of the
     /// nearest stationary ones, and at last all together.
-    pub fn coalitions(&mut self, job: usize) -> (Vec<Vec<usize>>, Vec<usize>) {
+    pub fn coalitions(&mut self, job: JobId) -> (Vec<Vec<RobotId>>, Vec<RobotId>) {
         let (analysis, goal, map) = (self.analysis, &self.goals[job], &self.analysis.map);
         let near = self.index.robots_near(goal);
-        let mut robots: Vec<usize> = goal.eligible.iter().copied().chain(self.carriers[job]).collect();
+        let mut robots: Vec<RobotId> = goal.eligible.iter().copied().chain(self.carriers[job]).collect();
         robots.sort_by_key(|robot| (self.carriers[job] != Some(*robot), !near.contains(robot)));
         robots.dedup();
-        let takes_partner = |robot: usize| {
+        let takes_partner = |robot: RobotId| {
             let mut others = analysis
                 .model
                 .skills(analysis.members[robot])
@@ -221,10 +221,11 @@ impl<'a> Catalogue<'a> {
             *left = left.saturating_sub(1);
             is_wanted
         });
-        let is_station = |robot: &usize| {
+        let is_station = |robot: &RobotId| {
             map.starts[*robot].is_some() && !map.is_mobile(*robot) && self.carriers[job] != Some(*robot)
         };
-        let (mut stations, mut others): (Vec<usize>, Vec<usize>) = robots.into_iter().partition(is_station);
+        let (mut stations, mut others): (Vec<RobotId>, Vec<RobotId>) =
+            robots.into_iter().partition(is_station);
         others.truncate(COALITION);
         let guide = others.iter().find(|&&robot| map.is_mobile(robot));
         if let Some((&guide, &place)) = guide.zip(self.index.places_of(goal).first()) {
@@ -241,10 +242,10 @@ impl<'a> Catalogue<'a> {
     /// The call in which a robot plans a task of a recipe, from the state in which the task starts.
     pub fn confirmation(
         &mut self,
-        job: usize,
+        job: JobId,
         recipe: usize,
         task: usize,
-        robot: usize,
+        robot: RobotId,
     ) -> Option<Confirmation> {
         let (analysis, goal) = (self.analysis, &self.goals[job]);
         let Recipe { chain, tasks, .. } = &self.recipes[job][recipe];
@@ -269,7 +270,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The call in which a robot plans its way to a place.
-    pub fn journey(&mut self, robot: usize, place: Place) -> Confirmation {
+    pub fn journey(&mut self, robot: RobotId, place: Place) -> Confirmation {
         let analysis = self.analysis;
         let atom = lamma_structure::personal(&analysis.map.places[place], analysis.name(robot));
         let lot = Lot::new(analysis.model, 0, GroundCondition::Literal(Literal { atom, holds: true }));

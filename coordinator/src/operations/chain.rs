@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, GroundAction, Literal};
-use lamma_structure::{Place, margins};
+use lamma_structure::{Place, RobotId, margins};
 
 use super::analysis::{Analysis, Goal};
 use super::outline::Excerpt;
@@ -25,7 +25,7 @@ pub(super) enum Work {
 /// The steps for one job, each with its robot.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Chain {
-    pub(super) steps: Vec<(usize, Work)>,
+    pub(super) steps: Vec<(RobotId, Work)>,
     /// How long the plan takes, travel included, or what it costs.
     pub cost: f64,
     /// For steps that are kept from the last plan: their positions in it.
@@ -39,7 +39,7 @@ pub(super) struct Replayed {
     pub action: Option<GroundAction>,
     pub deltas: Vec<Delta>,
     /// The actor, and then the robots that take part.
-    pub robots: Vec<usize>,
+    pub robots: Vec<RobotId>,
 }
 
 /// The name of a step's action, for a message.
@@ -50,7 +50,7 @@ pub(super) fn action_of(step: Option<&Replayed>) -> Name {
 
 /// Steps of a chain that stay with one robot.
 pub(super) struct Part {
-    pub robot: usize,
+    pub robot: RobotId,
     pub steps: Vec<usize>,
 }
 
@@ -94,7 +94,7 @@ impl Chain {
     }
 
     /// The robots that act in it.
-    pub fn robots(&self) -> BTreeSet<usize> {
+    pub fn robots(&self) -> BTreeSet<RobotId> {
         self.steps.iter().map(|(robot, _)| *robot).collect()
     }
 
@@ -115,7 +115,7 @@ impl Chain {
 pub(super) fn replay(
     analysis: &Analysis<'_>,
     sandbox: &mut Sandbox<'_>,
-    robot: usize,
+    robot: RobotId,
     work: &Work,
 ) -> Option<Replayed> {
     match work {
@@ -177,13 +177,13 @@ pub(super) fn parts(
     analysis: &Analysis<'_>,
     goal: &Goal,
     steps: &[Replayed],
-    carrier: Option<usize>,
+    carrier: Option<RobotId>,
 ) -> Result<Vec<Part>, Unfit> {
     let holds = holds(analysis, &Vec::from_iter(steps));
     let wanted = goal.lot.ground.literals();
     let mut parts: Vec<Part> = Vec::new();
     // For each robot: its latest part, and its facts that are not as they were.
-    let mut open: BTreeMap<usize, (usize, BTreeSet<&GroundAtom>)> = BTreeMap::new();
+    let mut open: BTreeMap<RobotId, (usize, BTreeSet<&GroundAtom>)> = BTreeMap::new();
     let mut carrier = carrier;
     for (at, step) in steps.iter().enumerate() {
         for &robot in &step.robots {
@@ -219,7 +219,7 @@ pub(super) fn parts(
             }
         }
     }
-    let is_named = |robot: usize| goal.lot.objects.contains(analysis.name(robot));
+    let is_named = |robot: RobotId| goal.lot.objects.contains(analysis.name(robot));
     let left =
         open.iter().filter(|(robot, _)| !is_named(**robot)).find_map(|(_, (_, changed))| changed.first());
     let Some(&atom) = left else { return Ok(parts) };

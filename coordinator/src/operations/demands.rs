@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAction, WorldState};
-use lamma_structure::{Interval, Place, Time, anonymous, margins, requirements, units};
+use lamma_structure::{Interval, Place, RobotId, Time, anonymous, margins, requirements, units};
 
 use super::analysis::{Analysis, Goal};
 use super::sandbox::{Delta, Sandbox};
@@ -76,7 +76,7 @@ impl Demands {
 pub(super) struct Meter<'a> {
     pub analysis: &'a Analysis<'a>,
     pub goal: &'a Goal,
-    pub robot: usize,
+    pub robot: RobotId,
     /// Whether the robot holds the job's object at the start.
     pub is_loaded: bool,
     /// Its facts that the task has changed so far.

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lamma_pddl::Name;
 use lamma_planner::{Countdown, GroundAct, WorldState};
 use lamma_schedule::{Effort, OperationId, Schedule};
-use lamma_structure::{Place, Time, margins, requirements};
+use lamma_structure::{JobId, Place, RobotId, Time, margins, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
@@ -46,11 +46,11 @@ pub(crate) struct Solution {
     /// Valid one after the other.
     pub acts: Vec<GroundAct>,
     /// The first operation of each task, with its robot.
-    pub tasks: Vec<(OperationId, usize)>,
+    pub tasks: Vec<(OperationId, RobotId)>,
     /// For each robot: the first place that it has to be at.
     pub targets: Vec<Option<Place>>,
     /// The jobs that have a recipe and fit nowhere.
-    pub left_out: Vec<usize>,
+    pub left_out: Vec<JobId>,
     /// The objective, with the makespan as it is routed.
     value: f64,
     makespan: Time,
@@ -135,7 +135,8 @@ fn attempt(
     let schedule =
         &lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
     let stops = stops(analysis, recipes, translation, schedule);
-    let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
+    let left_out =
+        schedule.left_out.iter().copied().map(JobId).filter(|&job| !recipes[job].is_empty()).collect();
     let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
     if !analysis.map.has_traffic() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
@@ -149,8 +150,8 @@ fn attempt(
     let makespan = routed.as_ref().map_or(Time::MAX, |routed| routed.makespan);
     let is_crowded = makespan as f64 > CROWDED * schedule.makespan as f64;
     if is_crowded && seed == 0 && !budget.is_online && !settings.keeps_routes && !stop() {
-        let dispatched = scheduled.dispatched(&traffic, &stops, (DISPATCHING * effort) as u64, &cancelled);
-        if let Some(better) = dispatched.filter(|dispatched| dispatched.makespan < makespan) {
+        let effort = (DISPATCHING * effort) as u64;
+        if let Some(better) = scheduled.dispatched(&traffic, &stops, makespan, effort, &cancelled) {
             return Ok(better);
         }
     }
@@ -164,7 +165,7 @@ struct Scheduled<'a> {
     frame: &'a Frame,
     translation: &'a Translation<'a>,
     schedule: &'a Schedule,
-    left_out: Vec<usize>,
+    left_out: Vec<JobId>,
 }
 
 impl Scheduled<'_> {
@@ -186,7 +187,7 @@ impl Scheduled<'_> {
         if let Some(robot) = frame.reserves.stranded(analysis, &replay.state) {
             return Err(Unfit::Stranded { robot: analysis.name(robot).clone() });
         }
-        let tasks = stops.iter().enumerate().flat_map(|(robot, stops)| {
+        let tasks = RobotId::each(stops).flat_map(|(robot, stops)| {
             stops.iter().filter_map(move |stop| Some((stop.operation.filter(|id| id.index == 0)?, robot)))
         });
         let ends = starts.iter().map(|start| match start.what {
@@ -208,17 +209,19 @@ impl Scheduled<'_> {
         Ok((solution, replay.state))
     }
 
-    /// The same jobs, by the robots that the router chooses. Hand-overs are left out if they turn out not to work.
+    /// The same jobs, by the robots that the router chooses, if that beats a `known` makespan.
+    /// Hand-overs are left out if they turn out not to work.
     fn dispatched(
         &self,
         traffic: &Traffic<'_>,
         stops: &[Vec<Stop>],
+        known: Time,
         effort: u64,
         cancelled: &(dyn Fn() -> bool + Sync),
     ) -> Option<Solution> {
         let trips = trips(self.analysis, self.translation, stops)?;
         for hands_over in [true, false] {
-            let (stops, routes) = traffic.dispatch(stops, &trips, hands_over, effort, cancelled)?;
+            let (stops, routes) = traffic.dispatch(stops, &trips, hands_over, known, effort, cancelled)?;
             let Ok((solution, end)) = self.replayed(&stops, traffic.starts(&stops, &routes)) else {
                 continue;
             };
@@ -266,7 +269,7 @@ impl Replay<'_> {
         }
     }
 
-    fn failure(&self, act: &GroundAct, robot: usize) -> Unfit {
+    fn failure(&self, act: &GroundAct, robot: RobotId) -> Unfit {
         let margins = self.analysis.action(act, robot).map(|action| margins(&action.precondition));
         let mut compared = margins.into_iter().flatten().flat_map(|margin| margin.factors.into_keys());
         let action = act.action.clone();
@@ -276,14 +279,14 @@ impl Replay<'_> {
         }
     }
 
-    fn apply(&mut self, act: &GroundAct, robot: usize) -> Option<()> {
+    fn apply(&mut self, act: &GroundAct, robot: RobotId) -> Option<()> {
         let (model, act) = (self.analysis.model, self.analysis.by(act, robot));
         model.interpreter.apply(&mut self.state, &model.step(&act)?.action).ok()?;
         self.acts.push(act);
         Some(())
     }
 
-    fn prepare_and_do(&mut self, act: &GroundAct, robot: usize, place: Option<Place>) -> Option<()> {
+    fn prepare_and_do(&mut self, act: &GroundAct, robot: RobotId, place: Option<Place>) -> Option<()> {
         let analysis = self.analysis;
         self.apply(act, robot).or_else(|| {
             let step = analysis.model.step(&analysis.by(act, robot))?;
@@ -305,7 +308,7 @@ impl Replay<'_> {
     }
 
     /// Does the step with another slot or item, or leaves it out if it is not needed any more.
-    fn mend(&mut self, act: &GroundAct, robot: usize, goal: Option<&Goal>) -> Option<()> {
+    fn mend(&mut self, act: &GroundAct, robot: RobotId, goal: Option<&Goal>) -> Option<()> {
         let analysis = self.analysis;
         let Some(goal) = goal else {
             // A battery that is fuller than planned may refuse a refill.

@@ -7,7 +7,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::Literal;
 use lamma_planner::interpreter::Outcome;
 use lamma_schedule::TaskOperation;
-use lamma_structure::{Paths, Place};
+use lamma_structure::{Paths, Place, RobotId};
 
 use super::analysis::{Analysis, Goal};
 use super::chain::{Chain, Hold, Part, Replayed, Work, action_of, holds, parts, replay};
@@ -29,7 +29,7 @@ pub(super) struct Recipe {
 
 pub(super) struct Task {
     /// The robot that has it in the chain.
-    pub robot: usize,
+    pub robot: RobotId,
     /// For each operation: its step in the chain.
     pub steps: Vec<usize>,
     pub modes: Vec<Mode>,
@@ -46,7 +46,7 @@ pub(super) struct Task {
 #[derive(Clone)]
 pub(super) struct Mode {
     /// Ascending.
-    pub robots: Vec<usize>,
+    pub robots: Vec<RobotId>,
     pub operations: Vec<Operation>,
 }
 
@@ -78,7 +78,7 @@ struct Trial<'a> {
 
 impl<'a: 'b, 'b> Builder<'a, 'b> {
     /// The recipe of a chain that starts in the sandbox's state.
-    pub fn recipe(&mut self, chain: Chain, carrier: Option<usize>) -> Result<Recipe, Unfit> {
+    pub fn recipe(&mut self, chain: Chain, carrier: Option<RobotId>) -> Result<Recipe, Unfit> {
         let start = self.sandbox.log.len();
         let steps = chain.replay(self.analysis, self.sandbox, self.goal);
         let changed = self.sandbox.log[start..].iter().filter(|delta| !delta.is_number);
@@ -101,7 +101,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         &mut self,
         chain: &Chain,
         steps: &[Replayed],
-        carrier: Option<usize>,
+        carrier: Option<RobotId>,
     ) -> Result<Vec<Task>, Unfit> {
         let shared = steps.iter().find(|step| step.robots.len() > 1);
         if !self.analysis.model.partners_are_busy && shared.is_some() {
@@ -181,18 +181,18 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         outcome.map(|(atom, holds)| Literal { atom: atom.clone(), holds }).collect()
     }
 
-    fn is_named(&self, robot: usize) -> bool {
+    fn is_named(&self, robot: RobotId) -> bool {
         self.goal.lot.objects.contains(self.analysis.name(robot))
     }
 
     fn modes(&mut self, chain: &Chain, steps: &[Replayed], part: &Part, task: &Task) -> Option<Vec<Mode>> {
-        let mut groups: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut groups: BTreeMap<usize, Vec<RobotId>> = BTreeMap::new();
         if task.is_loaded || self.is_named(part.robot) {
             groups.insert(0, vec![part.robot]);
         } else {
             let own = (!chain.kept.is_empty()).then_some(part.robot);
-            let robots: BTreeSet<usize> = self.goal.eligible.iter().copied().chain(own).collect();
-            let suits = |robot: &usize| !task.is_joint || self.groups[*robot] == self.groups[part.robot];
+            let robots: BTreeSet<RobotId> = self.goal.eligible.iter().copied().chain(own).collect();
+            let suits = |robot: &RobotId| !task.is_joint || self.groups[*robot] == self.groups[part.robot];
             robots
                 .into_iter()
                 .filter(suits)
@@ -350,7 +350,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
 fn link(tasks: &mut [Task], steps: &[Replayed]) -> Option<()> {
     let mut previous: Option<TaskOperation> = None;
     for (at, step) in steps.iter().enumerate() {
-        let find = |&robot: &usize| {
+        let find = |&robot: &RobotId| {
             let mut own = tasks.iter().enumerate().filter(|(_, task)| task.robot == robot);
             own.find_map(|(task, own)| {
                 Some(TaskOperation { task, index: own.steps.iter().position(|&step| step == at)? })

@@ -9,7 +9,7 @@ use lamma_bidding::schema::objects_in;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, GroundAtom, Init, Problem, TypedName};
 use lamma_planner::Literal;
-use lamma_structure::{Paths, Place, personal};
+use lamma_structure::{Paths, Place, RobotId, personal};
 
 use super::analysis::{Analysis, Goal};
 use super::sandbox::Sandbox;
@@ -29,7 +29,7 @@ pub(crate) struct Excerpt {
     pub problem: Problem,
     pub outline: Outline,
     /// For each way: its robot and its target.
-    pub(super) targets: Vec<(usize, Place)>,
+    pub(super) targets: Vec<(RobotId, Place)>,
 }
 
 /// The relevant facts and numbers of a world, by object.
@@ -66,7 +66,7 @@ impl<'a> Index<'a> {
             named: objects_in(world.domain),
             has_carrying: moved.into_iter().any(|to| map.roles.positions.contains_key(&to.predicate)),
         };
-        for place in 0..map.places.len() {
+        for place in map.all_places() {
             map.objects(place).take(1).for_each(|object| index.places.entry(object).or_default().push(place));
         }
         let wanted: BTreeSet<&Name> = goals.iter().flat_map(|goal| &goal.things).collect();
@@ -99,13 +99,13 @@ impl<'a> Index<'a> {
     }
 
     /// The robots that share a fact with the goal's objects.
-    pub fn robots_near(&self, goal: &Goal) -> BTreeSet<usize> {
+    pub fn robots_near(&self, goal: &Goal) -> BTreeSet<RobotId> {
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
         facts.flat_map(|fact| &fact.args).filter_map(|arg| self.analysis.robot(arg)).collect()
     }
 
     /// The robot that holds one of the goal's objects.
-    pub fn carrier(&self, goal: &Goal) -> Option<usize> {
+    pub fn carrier(&self, goal: &Goal) -> Option<RobotId> {
         let analysis = self.analysis;
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
         let changing = facts.filter(|fact| !analysis.map.roles.is_monotone(&fact.predicate));
@@ -126,7 +126,7 @@ impl<'a> Index<'a> {
         sandbox: &Sandbox<'_>,
         paths: &mut Paths<'_>,
         goal: &Goal,
-        robots: &[(usize, Option<Place>)],
+        robots: &[(RobotId, Option<Place>)],
         is_wide: bool,
     ) -> Excerpt {
         let (analysis, map) = (self.analysis, &self.analysis.map);
@@ -138,7 +138,7 @@ impl<'a> Index<'a> {
         if self.unplaced.len() <= UNPLACED * breadth {
             self.unplaced.iter().for_each(|object| view.show(object));
         }
-        let mobile: Vec<(usize, Place)> = robots
+        let mobile: Vec<(RobotId, Place)> = robots
             .iter()
             .filter(|robot| map.is_mobile(robot.0))
             .filter_map(|&(robot, at)| Some((robot, at?)))
@@ -185,7 +185,7 @@ impl<'a> Index<'a> {
         Excerpt { problem, outline: Outline { without: analysis.omitted.clone(), ways }, targets }
     }
 
-    fn ways(&self, paths: &mut Paths<'_>, robot: usize, origins: &BTreeSet<Place>, to: Place) -> Vec<Way> {
+    fn ways(&self, paths: &mut Paths<'_>, robot: RobotId, origins: &BTreeSet<Place>, to: Place) -> Vec<Way> {
         let (analysis, name) = (self.analysis, self.analysis.name(robot));
         let position =
             |place: Place| Literal { atom: personal(&analysis.map.places[place], name), holds: true };

@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 
 use lamma_schedule as schedule;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
-use lamma_structure::{Edge, Interval, Paths, Place, Time, personal};
+use lamma_structure::{Edge, Interval, Paths, Place, RobotId, Time, personal};
 
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
@@ -72,7 +72,7 @@ struct Translator<'a> {
     resources: Resources<'a>,
     /// Each counter, and whether it is negated.
     dimensions: Vec<(&'a Counter, bool)>,
-    groups: BTreeMap<&'a [usize], usize>,
+    groups: BTreeMap<&'a [RobotId], usize>,
 }
 
 pub(super) fn translate<'a>(
@@ -99,8 +99,7 @@ pub(super) fn translate<'a>(
     let networks = (0..analysis.map.graphs.len())
         .map(|graph| translator.network(paths, graph, &mut translation.passages));
     translation.problem.networks = networks.collect();
-    let mut robots: Vec<_> =
-        (0..analysis.members.len()).map(|robot| translator.robot(robot, frame)).collect();
+    let mut robots: Vec<_> = analysis.all_robots().map(|robot| translator.robot(robot, frame)).collect();
     translator.start_with_loads(jobs, &mut robots);
     if settings.keeps_routes {
         keep_routes(jobs, &translation, &mut robots);
@@ -120,7 +119,10 @@ pub(super) fn translate<'a>(
     problem.resources =
         vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
-    translator.groups.into_iter().for_each(|(robots, group)| problem.groups[group] = robots.to_vec());
+    translator
+        .groups
+        .into_iter()
+        .for_each(|(robots, group)| problem.groups[group] = robots.iter().map(|robot| robot.0).collect());
     problem.makespan_weight = makespan_weight(analysis.model.objective.per_tick(analysis.map.clock));
     (problem.robots, problem.initial_first) = (robots, frame.kept_first);
     translation
@@ -134,7 +136,7 @@ pub(crate) fn makespan_weight(per_tick: f64) -> f64 {
 impl<'a> Translator<'a> {
     fn new(analysis: &'a Analysis<'a>, jobs: &'a [Vec<Recipe>], frame: &Frame, settings: Settings) -> Self {
         let map = &analysis.map;
-        let mobile = (0..map.starts.len()).filter(|&robot| map.is_mobile(robot));
+        let mobile = analysis.all_robots().filter(|&robot| map.is_mobile(robot));
         let mut places: BTreeSet<Place> =
             mobile.flat_map(|robot| [map.starts[robot], frame.ends[robot]]).flatten().collect();
         let mut limited: BTreeMap<(&Counter, bool), usize> = BTreeMap::new();
@@ -338,7 +340,7 @@ impl<'a> Translator<'a> {
         network
     }
 
-    fn robot(&self, robot: usize, frame: &Frame) -> schedule::Robot {
+    fn robot(&self, robot: RobotId, frame: &Frame) -> schedule::Robot {
         let (analysis, map, name) = (self.analysis, &self.analysis.map, self.analysis.name(robot));
         let (state, shift) = (analysis.world.state, map.shifts[robot]);
         let charge = map
@@ -387,7 +389,7 @@ impl<'a> Translator<'a> {
 
 /// Makes the kept steps the robots' initial routes.
 fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut [schedule::Robot]) {
-    let mut kept: Vec<(usize, OperationId, usize)> = Vec::new();
+    let mut kept: Vec<(usize, OperationId, RobotId)> = Vec::new();
     for (job, recipes) in jobs.iter().enumerate() {
         let Some(recipe) = recipes.first().filter(|recipe| !recipe.chain.kept.is_empty()) else { continue };
         let own = recipe.tasks.iter().enumerate().map(|(task, spec)| {

@@ -3,7 +3,7 @@
 //! A plan that may be replaced at any step has to keep the reserve at every step, on detours and when making way too.
 
 use lamma_planner::WorldState;
-use lamma_structure::{Battery, Paths, Refill, margins, personal};
+use lamma_structure::{Battery, Paths, Refill, RobotId, margins, personal};
 
 use super::analysis::Analysis;
 use crate::plan::lots::Lot;
@@ -37,14 +37,14 @@ impl Reserves {
     /// For a plan after which the lots in `ending` hold.
     pub fn new(analysis: &Analysis<'_>, paths: &mut Paths<'_>, ending: &[&Lot], is_online: bool) -> Self {
         let of_robot = |robot| Self::of_robot(analysis, paths, ending, robot, is_online).unwrap_or_default();
-        Reserves { robots: (0..analysis.members.len()).map(of_robot).collect() }
+        Reserves { robots: analysis.all_robots().map(of_robot).collect() }
     }
 
     fn of_robot(
         analysis: &Analysis<'_>,
         paths: &mut Paths<'_>,
         ending: &[&Lot],
-        robot: usize,
+        robot: RobotId,
         is_online: bool,
     ) -> Option<Reserve> {
         let (map, state) = (&analysis.map, analysis.world.state);
@@ -71,7 +71,7 @@ impl Reserves {
     }
 
     /// A robot whose reserve is binding, and that lacks it in this state.
-    pub(super) fn stranded(&self, analysis: &Analysis<'_>, state: &WorldState) -> Option<usize> {
+    pub(super) fn stranded(&self, analysis: &Analysis<'_>, state: &WorldState) -> Option<RobotId> {
         state.facts.iter().find_map(|fact| {
             let robot = analysis.traveller(fact).filter(|&robot| self.robots[robot].is_binding)?;
             let way = analysis
@@ -104,16 +104,20 @@ pub(crate) fn lacks_reserve_in_traffic(request: &Request) -> Option<bool> {
     let analysis =
         Analysis::new(request, &model, &model.start, &[]).ok().filter(|it| it.map.has_traffic())?;
     let map = &analysis.map;
-    Some(charge(&analysis, 0, &model.start)? + TOLERANCE < map.reserve(map.graph_of[0], map.starts[0]))
+    let robot = analysis.all_robots().next()?;
+    Some(
+        charge(&analysis, robot, &model.start)? + TOLERANCE
+            < map.reserve(map.graph_of[robot], map.starts[robot]),
+    )
 }
 
-fn charge(analysis: &Analysis<'_>, robot: usize, state: &WorldState) -> Option<f64> {
+fn charge(analysis: &Analysis<'_>, robot: RobotId, state: &WorldState) -> Option<f64> {
     let battery = analysis.map.graph(robot).battery.as_ref()?;
     Some(battery.level(analysis.name(robot), state)? - battery.floor)
 }
 
 /// The charge that a lot demands of a robot.
-fn least_charge(analysis: &Analysis<'_>, lot: &Lot, robot: usize) -> Option<f64> {
+fn least_charge(analysis: &Analysis<'_>, lot: &Lot, robot: RobotId) -> Option<f64> {
     let battery = analysis.map.graph(robot).battery.as_ref()?;
     let function = personal(&battery.function, analysis.name(robot));
     let bounds = margins(&lot.ground).into_iter().filter_map(|mut margin| {
@@ -129,7 +133,7 @@ fn least_charge(analysis: &Analysis<'_>, lot: &Lot, robot: usize) -> Option<f64>
 fn highest_charge(
     analysis: &Analysis<'_>,
     paths: &mut Paths<'_>,
-    robot: usize,
+    robot: RobotId,
     battery: &Battery,
     refill: &Refill,
 ) -> Option<f64> {

@@ -4,7 +4,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, GroundAction, WorldState};
-use lamma_structure::{Join, personal, requirements};
+use lamma_structure::{Join, RobotId, personal, requirements};
 
 use super::analysis::Analysis;
 
@@ -32,7 +32,7 @@ pub(super) struct Sandbox<'a> {
 impl<'a> Sandbox<'a> {
     pub fn new(analysis: &'a Analysis<'a>) -> Self {
         let mut state = analysis.world.state.clone();
-        for robot in 0..analysis.members.len() {
+        for robot in analysis.all_robots() {
             if let Some(battery) = &analysis.map.graph(robot).battery {
                 state.values.insert(personal(&battery.function, analysis.name(robot)), battery.sign * FULL);
             }
@@ -118,7 +118,7 @@ impl<'a> Sandbox<'a> {
     pub fn apply_like(
         &mut self,
         act: &GroundAct,
-        robot: usize,
+        robot: RobotId,
         fixed: impl Fn(&Name) -> bool,
     ) -> Option<Vec<Delta>> {
         let analysis = self.analysis;
@@ -134,7 +134,7 @@ pub(super) fn instances(
     analysis: &Analysis<'_>,
     state: &WorldState,
     act: &GroundAct,
-    robot: usize,
+    robot: RobotId,
     fixed: impl Fn(&Name) -> bool,
 ) -> Vec<GroundAct> {
     let (world, own, nothing) = (&analysis.world, analysis.by(act, robot), Default::default());

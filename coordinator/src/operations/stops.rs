@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
 use lamma_schedule::{Activity, ActivityId, Kind, OperationId, Schedule};
-use lamma_structure::{Edge, Interval, Paths, Place, Time};
+use lamma_structure::{Edge, Interval, Paths, Place, RobotId, Time};
 
 use super::analysis::Analysis;
 use super::chain::Work;
@@ -33,7 +33,7 @@ pub(super) struct Stop {
 /// Something that a robot starts at a time.
 pub(super) struct Start<'a> {
     pub time: Time,
-    pub robot: usize,
+    pub robot: RobotId,
     pub what: Doing<'a>,
 }
 
@@ -49,8 +49,8 @@ pub(super) fn stops(
     translation: &Translation<'_>,
     schedule: &Schedule,
 ) -> Vec<Vec<Stop>> {
-    let mut doers: BTreeMap<(usize, usize), usize> = BTreeMap::new();
-    for (robot, activities) in schedule.activities.iter().enumerate() {
+    let mut doers: BTreeMap<(usize, usize), RobotId> = BTreeMap::new();
+    for (robot, activities) in RobotId::each(&schedule.activities) {
         for activity in activities {
             if let Kind::Operation(id) = activity.kind {
                 doers.insert((id.job, id.task), robot);
@@ -72,7 +72,7 @@ pub(super) fn stops(
             args: act.args.iter().map(|arg| doer(arg).unwrap_or_else(|| arg.clone())).collect(),
         }
     };
-    let stop = |robot: usize, here: Option<Place>, Activity { kind, start, duration, after }: &Activity| {
+    let stop = |robot: RobotId, here: Option<Place>, Activity { kind, start, duration, after }: &Activity| {
         let (start, duration, after, window) = (*start, *duration, after.clone(), Interval::ALWAYS);
         let idle = Stop {
             place: here,
@@ -138,7 +138,7 @@ pub(super) fn stops(
             }
         }
     };
-    let own = |(robot, activities): (usize, &Vec<Activity>)| {
+    let own = |(robot, activities): (RobotId, &Vec<Activity>)| {
         let mut here = analysis.map.starts[robot].filter(|_| analysis.map.is_mobile(robot));
         let stops = activities.iter().map(|activity| {
             let stop = stop(robot, here, activity);
@@ -147,7 +147,7 @@ pub(super) fn stops(
         });
         stops.collect()
     };
-    schedule.activities.iter().enumerate().map(own).collect()
+    RobotId::each(&schedule.activities).map(own).collect()
 }
 
 /// The stops at their planned times, and the best ways between them.
@@ -158,7 +158,7 @@ pub(super) fn on_best_ways<'a: 's, 's>(
     frame: &Frame,
 ) -> Vec<Start<'s>> {
     let mut starts = Vec::new();
-    for (robot, stops) in stops.iter().enumerate() {
+    for (robot, stops) in RobotId::each(stops) {
         let (mut here, mut time) = (analysis.map.starts[robot], frame.ready[robot]);
         for stop in stops.iter().map(Some).chain([None]) {
             let target = stop.map_or(frame.ends[robot], |stop| stop.place);

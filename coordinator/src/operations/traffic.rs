@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_schedule::NEVER;
-use lamma_structure::{Edge, Place, Zone};
+use lamma_structure::{Edge, Place, RobotId, Zone};
 use lamma_traffic as traffic;
 
 use super::analysis::Analysis;
@@ -35,7 +35,7 @@ impl<'a> Traffic<'a> {
         let mut first = BTreeMap::new();
         let cell =
             |place| map.room.get(&place).map_or(place, |(counter, _)| *first.entry(counter).or_insert(place));
-        let cells: Vec<Place> = (0..map.places.len()).map(cell).collect();
+        let cells: Vec<Place> = map.all_places().map(cell).collect();
         let leaving = map.graphs.iter().map(|graph| {
             let mut leaving: Vec<Vec<&Edge>> = vec![Vec::new(); cells.len() + 1];
             let edges =
@@ -59,10 +59,9 @@ impl<'a> Traffic<'a> {
         this.problem.capacity = this.capacity();
         this.problem.zones = map.zones.iter().map(|zone| this.zone(zone)).collect();
         this.problem.graphs = this.graphs(frame);
-        let routed =
-            robots.iter().enumerate().map(|(robot, spec)| this.robot(robot, spec, &stops[robot], frame));
+        let routed = RobotId::each(robots).map(|(robot, spec)| this.robot(robot, spec, &stops[robot], frame));
         this.problem.robots = routed.collect();
-        (0..robots.len()).for_each(|robot| this.block_overdue_move(robot));
+        analysis.all_robots().for_each(|robot| this.block_overdue_move(robot));
         this
     }
 
@@ -79,18 +78,19 @@ impl<'a> Traffic<'a> {
         match traffic::route(&self.problem, effort, cancelled) {
             Ok(routes) => Ok(self.starts(stops, &routes)),
             Err(traffic::NoRoutes::Unreachable { robot }) if robot < stops.len() => {
-                Err(Unfit::Unreachable { robot: self.analysis.name(robot).clone() })
+                Err(Unfit::Unreachable { robot: self.analysis.name(RobotId(robot)).clone() })
             }
             Err(_) => Err(Unfit::NoRoutes),
         }
     }
 
-    /// Lets the router choose who does which trip. Gives each robot's new stops, and the routes through them.
+    /// Lets the router choose who does which trip, to beat a `known` makespan. Gives each robot's new stops, and the routes through them.
     pub fn dispatch(
         &self,
         stops: &[Vec<Stop>],
         trips: &[traffic::Trip],
         hands_over: bool,
+        known: traffic::Time,
         effort: u64,
         cancelled: &(dyn Fn() -> bool + Sync),
     ) -> Option<(Vec<Vec<Stop>>, traffic::Routes)> {
@@ -105,7 +105,7 @@ impl<'a> Traffic<'a> {
                 && place(trip.robot, cell)
                     .is_some_and(|place| can_hand_over(self.analysis, stops, trip, place))
         };
-        let dispatched = traffic::dispatch(&self.problem, trips, &is_possible, effort, cancelled)?;
+        let dispatched = traffic::dispatch(&self.problem, trips, &is_possible, known, effort, cancelled)?;
         let stop = |visit: &traffic::Visit| {
             let stop = &stops[visit.stop.robot][visit.stop.stop];
             let elsewhere = visit.elsewhere.and_then(|cell| place(visit.stop.robot, cell));
@@ -121,7 +121,7 @@ impl<'a> Traffic<'a> {
         'a: 's,
     {
         let mut starts = Vec::new();
-        for (robot, (stops, steps)) in stops.iter().zip(&routes.steps).enumerate() {
+        for (robot, (stops, steps)) in RobotId::each(stops.iter().zip(&routes.steps)) {
             let leaving = &self.leaving[self.analysis.map.graph_of[robot]];
             starts.extend(steps.iter().map(|step| match *step {
                 traffic::Step::Move { from, edge, start } => {
@@ -137,7 +137,7 @@ impl<'a> Traffic<'a> {
 
     /// Robots that have no place are at an extra one.
     fn cell(&self, place: Option<Place>) -> traffic::Place {
-        place.map_or(self.cells.len(), |place| self.cells[place]) as traffic::Place
+        place.map_or(self.cells.len(), |place| self.cells[place].0) as traffic::Place
     }
 
     fn capacity(&self) -> Vec<u32> {
@@ -184,7 +184,7 @@ impl<'a> Traffic<'a> {
 
     fn robot(
         &self,
-        robot: usize,
+        robot: RobotId,
         spec: &lamma_schedule::Robot,
         stops: &[Stop],
         frame: &Frame,
@@ -222,7 +222,7 @@ impl<'a> Traffic<'a> {
         }
     }
 
-    fn block_overdue_move(&mut self, robot: usize) {
+    fn block_overdue_move(&mut self, robot: RobotId) {
         let analysis = self.analysis;
         let Some((act, left)) = analysis.overdue(robot) else { return };
         let is_it = |edge: &&Edge| analysis.by(&edge.act, robot) == *act;

@@ -2,7 +2,7 @@
 
 use lamma_planner::GroundAct;
 use lamma_schedule::NEVER;
-use lamma_structure::{Place, requirements};
+use lamma_structure::{Place, RobotId, requirements};
 use lamma_traffic::Trip;
 
 use super::analysis::Analysis;
@@ -21,7 +21,7 @@ pub(super) fn trips(
         return None;
     }
     let mut trips: Vec<Trip> = Vec::new();
-    for (robot, stops) in stops.iter().enumerate() {
+    for (robot, stops) in RobotId::each(stops) {
         let mut open_tasks = 0;
         for (index, stop) in stops.iter().enumerate() {
             let id = stop.operation?;
@@ -30,11 +30,12 @@ pub(super) fn trips(
             }
             let mode = translation.mode(id);
             if open_tasks == 0 {
-                trips.push(Trip { robot, stops: index..index, candidates: mode.robots.clone() });
+                let candidates = mode.robots.iter().map(|robot| robot.0).collect();
+                trips.push(Trip { robot: robot.0, stops: index..index, candidates });
             }
             let trip = trips.last_mut()?;
             trip.stops.end = index + 1;
-            trip.candidates.retain(|robot| mode.robots.binary_search(robot).is_ok());
+            trip.candidates.retain(|&robot| mode.robots.binary_search(&RobotId(robot)).is_ok());
             open_tasks += usize::from(id.index == 0);
             open_tasks -= usize::from(id.index + 1 == mode.operations.len());
         }
@@ -64,10 +65,11 @@ pub(super) fn relocated(analysis: &Analysis<'_>, stop: &Stop, place: Place) -> S
 
 /// Whether a trip's last step can be done at this place, and leaves there what its first step needs.
 pub(super) fn can_hand_over(analysis: &Analysis<'_>, stops: &[Vec<Stop>], trip: &Trip, place: Place) -> bool {
+    let robot = RobotId(trip.robot);
     let action = |stop: &Stop| {
         let has_window = stop.window.from > 0 || stop.window.until < NEVER;
-        let action = analysis.action(relocated(analysis, stop, place).acts.first()?, trip.robot)?;
-        let is_there = analysis.place_in(requirements(&action.precondition), trip.robot) == Some(place);
+        let action = analysis.action(relocated(analysis, stop, place).acts.first()?, robot)?;
+        let is_there = analysis.place_in(requirements(&action.precondition), robot) == Some(place);
         (is_there && !has_window).then_some(action)
     };
     let [first, last] = &stops[trip.robot][trip.stops.clone()] else { return false };

@@ -21,8 +21,7 @@ pub(crate) struct Whereabouts<'a>(BTreeMap<&'a Name, Vec<Tie>>);
 impl<'a> Whereabouts<'a> {
     pub fn new(analysis: &'a Analysis<'a>) -> Self {
         let map = &analysis.map;
-        let places =
-            (0..map.places.len()).flat_map(|place| map.objects(place).map(move |name| (name, place)));
+        let places = map.all_places().flat_map(|place| map.objects(place).map(move |name| (name, place)));
         let places: BTreeMap<&Name, Place> = places.collect();
         let mut ties: BTreeMap<&Name, Vec<Tie>> = BTreeMap::new();
         let changing = analysis.world.state.facts.iter().map(|fact| (fact, Tie::Now as fn(Place) -> Tie));

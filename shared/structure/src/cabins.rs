@@ -9,7 +9,8 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::Literal;
 
 use crate::enablers::Enablers;
-use crate::map::{Edge, Place};
+use crate::ids::Place;
+use crate::map::Edge;
 
 /// An edge with the changing literals that it requires beside position, room and vehicle.
 pub(crate) type Gated = (Edge, Vec<Literal>);

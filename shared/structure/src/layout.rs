@@ -33,7 +33,7 @@ impl Layout {
         let map = Structure::at_start(world).unwrap_or_default().map;
         let mut layout = Layout::default();
         let mut numbers: BTreeMap<Vec<Name>, usize> = BTreeMap::new();
-        let number = (0..map.places.len()).map(|place| {
+        let number = map.all_places().map(|place| {
             *numbers.entry(map.objects(place).cloned().collect()).or_insert_with_key(|objects| {
                 layout.places.push(objects.clone());
                 layout.places.len() - 1

@@ -12,11 +12,9 @@ use lamma_planner::{GroundAct, Literal};
 use crate::battery::Battery;
 use crate::clock::{Clock, Time};
 use crate::enablers::Enablers;
+use crate::ids::{Place, RobotId};
 use crate::roles::Roles;
 use crate::windows::Interval;
-
-/// An index into [`Map::places`].
-pub type Place = usize;
 
 /// How the robots of a world get around. It has no places if they do not.
 #[derive(Clone, Debug, Default)]
@@ -135,24 +133,29 @@ impl Map {
         self.numbers.get(fact).copied()
     }
 
+    /// All places, ascending.
+    pub fn all_places(&self) -> impl Iterator<Item = Place> + Clone + use<> {
+        Place::all(self.places.len())
+    }
+
     /// The objects that name a place.
     pub fn objects(&self, place: Place) -> impl Iterator<Item = &Name> {
         self.places[place].args.iter().filter(|arg| !arg.as_str().is_empty())
     }
 
     /// The graph of a robot.
-    pub fn graph(&self, robot: usize) -> &Graph {
+    pub fn graph(&self, robot: RobotId) -> &Graph {
         &self.graphs[self.graph_of[robot]]
     }
 
     /// See [`Battery::reserves`]; 0 without a battery or a place.
     pub fn reserve(&self, graph: usize, place: Option<Place>) -> f64 {
         let reserves = self.graphs[graph].battery.as_ref().map(|battery| &battery.reserves);
-        reserves.zip(place).and_then(|(reserves, place)| reserves.get(place).copied()).unwrap_or(0.0)
+        reserves.zip(place).and_then(|(reserves, place)| reserves.get(place.0).copied()).unwrap_or(0.0)
     }
 
     /// Whether a robot is at a place and has moves.
-    pub fn is_mobile(&self, robot: usize) -> bool {
+    pub fn is_mobile(&self, robot: RobotId) -> bool {
         self.starts[robot].is_some() && !self.graph(robot).edges.is_empty()
     }
 
@@ -179,7 +182,7 @@ impl Map {
     }
 
     /// Puts the robots into this order of their present numbers.
-    pub fn reorder_robots(&mut self, order: &[usize]) {
+    pub fn reorder_robots(&mut self, order: &[RobotId]) {
         self.graph_of = order.iter().map(|&robot| self.graph_of[robot]).collect();
         self.starts = order.iter().map(|&robot| self.starts[robot]).collect();
         self.shifts = order.iter().map(|&robot| self.shifts[robot]).collect();

@@ -13,9 +13,10 @@ use crate::battery::Battery;
 use crate::cabins::{Gated, Trip, trips};
 use crate::clock::Time;
 use crate::enablers::Enablers;
+use crate::ids::Place;
 use crate::join::Join;
 use crate::linear::{Linear, margins, repetitions, shift};
-use crate::map::{Edge, Graph, Map, Place, Ride, Vehicle};
+use crate::map::{Edge, Graph, Map, Ride, Vehicle};
 use crate::objective::Objective;
 use crate::reserves::reserves;
 use crate::roles::Roles;
@@ -180,7 +181,7 @@ impl<'a> Mapper<'a> {
         let places = &mut self.map.places;
         *self.map.numbers.entry(fact).or_insert_with_key(|fact| {
             places.push(fact.clone());
-            places.len() - 1
+            Place(places.len() - 1)
         })
     }
 
@@ -467,7 +468,8 @@ pub fn symbols(action: &Action) -> Vec<&Name> {
 fn has_cycle(graph: &Graph) -> bool {
     let mut outgoing = vec![0_usize; graph.incoming.len()];
     graph.edges.iter().for_each(|edge| outgoing[edge.from] += 1);
-    let mut dead_ends: Vec<Place> = (0..outgoing.len()).filter(|&place| outgoing[place] == 0).collect();
+    let mut dead_ends: Vec<Place> =
+        Place::all(outgoing.len()).filter(|&place| outgoing[place] == 0).collect();
     while let Some(place) = dead_ends.pop() {
         for from in graph.incoming[place].iter().map(|&edge| graph.edges[edge].from) {
             outgoing[from] -= 1;

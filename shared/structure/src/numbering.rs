@@ -3,7 +3,8 @@
 //! Searches break ties by these numbers, and in traffic a tie decides much. So a plan does not depend on what places are
 //! called or in which order they are declared, unless they look exactly alike.
 
-use crate::map::{Map, Place};
+use crate::ids::Place;
+use crate::map::Map;
 
 /// How many moves far a place's surroundings count.
 const ROUNDS: usize = 16;
@@ -12,10 +13,10 @@ impl Map {
     #[must_use]
     pub(crate) fn renumbered(mut self) -> Map {
         let colours = self.colours();
-        let mut order = Vec::from_iter(0..self.places.len());
+        let mut order = Vec::from_iter(self.all_places());
         order.sort_by_key(|&place| colours[place]);
-        let mut number = vec![0; order.len()];
-        order.iter().enumerate().for_each(|(new, &old)| number[old] = new);
+        let mut number = vec![Place(0); order.len()];
+        Place::each(&order).for_each(|(new, &old)| number[old] = new);
         self.places = order.iter().map(|&old| self.places[old].clone()).collect();
         for place in self.numbers.values_mut().chain(self.starts.iter_mut().flatten()) {
             *place = number[*place];
@@ -48,7 +49,7 @@ impl Map {
         let own = |place: Place| {
             mix(robots[place], self.room.get(&place).map_or(0, |(_, room)| u64::from(*room) + 1))
         };
-        let mut colours = Vec::from_iter((0..self.places.len()).map(own));
+        let mut colours = Vec::from_iter(self.all_places().map(own));
         for _ in 0..ROUNDS {
             let mut next = Vec::from_iter(colours.iter().map(|&colour| mix(colour, 0)));
             for edge in self.graphs.iter().flat_map(|graph| &graph.edges) {

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
 use crate::clock::Time;
-use crate::map::{Edge, Graph, Map, Place};
+use crate::ids::Place;
+use crate::map::{Edge, Graph, Map};
 use crate::objective::Objective;
 
 /// What a tick counts for where the objective does not care about time.
@@ -89,7 +90,7 @@ impl<'a> Paths<'a> {
                 }
                 let rest = ways[place];
                 for arc in &incoming[place] {
-                    let from = arc.from as usize;
+                    let from = Place(arc.from as usize);
                     let time = arc.time + Time::from(rest.time);
                     let cost = arc.cost + f64::from(rest.cost);
                     let weight = cost + per_tick * time as f64;
@@ -110,7 +111,7 @@ fn arcs(graph: &Graph) -> Vec<Vec<Arc>> {
     let arc = |&number: &usize| {
         let edge = &graph.edges[number];
         Arc {
-            from: edge.from as u32,
+            from: edge.from.0 as u32,
             edge: number as u32,
             time: edge.time + edge.preparation,
             cost: edge.cost,

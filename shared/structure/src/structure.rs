@@ -62,8 +62,7 @@ impl Structure {
 
     fn places(&self) -> Option<String> {
         let map = &self.map;
-        let places: BTreeSet<Vec<&Name>> =
-            (0..map.places.len()).map(|at| map.objects(at).collect()).collect();
+        let places: BTreeSet<Vec<&Name>> = map.all_places().map(|at| map.objects(at).collect()).collect();
         let edges = map.graphs.iter().flat_map(|graph| &graph.edges);
         let lanes: BTreeSet<_> = edges.map(|edge| (edge.from, edge.to)).collect();
         Some(format!(

@@ -33,7 +33,7 @@ fn map(name: &str) -> Map {
 }
 
 fn place(map: &Map, name: &str) -> Place {
-    (0..map.places.len()).find(|&place| map.objects(place).any(|object| object == name)).unwrap()
+    map.all_places().find(|&place| map.objects(place).any(|object| object == name)).unwrap()
 }
 
 fn edge<'a>(map: &'a Map, from: &str, to: &str) -> &'a Edge {
@@ -112,7 +112,7 @@ fn a_station_is_taken_and_given_back() {
 fn the_picker_of_a_hand_over_has_a_place_and_no_moves() {
     let world = load("hand-over");
     let map = map("hand-over");
-    for (robot, agent) in world.task.agents.iter().enumerate() {
+    for (robot, agent) in RobotId::each(&world.task.agents) {
         assert!(map.starts[robot].is_some());
         assert_eq!(map.is_mobile(robot), agent.name != "arm");
     }

@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
 
-use crate::map::{Map, Place, Zone};
+use crate::ids::Place;
+use crate::map::{Map, Zone};
 
 /// A fact or a counter, and whether a move makes it true or greater.
 pub(crate) type Change = (GroundAtom, bool);

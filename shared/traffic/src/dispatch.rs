@@ -26,18 +26,30 @@ struct Parameters {
     detour_weight: f64,
     /// The search ends after so many orders for each trip without a gain.
     patience: usize,
+    /// It also ends if, after this share of its effort, its best order takes so many times as long as the known routes.
+    trial: f64,
+    hopeless: f64,
     /// The share of the effort that is left for improving the routes.
     polishing: f64,
 }
 
-const PARAMETERS: Parameters =
-    Parameters { tried: 4, noise: 1.0, most_pushes: 1, detour_weight: 0.4, patience: 10, polishing: 0.2 };
+const PARAMETERS: Parameters = Parameters {
+    tried: 4,
+    noise: 1.0,
+    most_pushes: 1,
+    detour_weight: 0.4,
+    patience: 10,
+    trial: 0.2,
+    hopeless: 1.15,
+    polishing: 0.2,
+};
 
-/// Routes for the least makespan; `None` if none were found within `effort`. The trips must cover all stops.
+/// Routes with a makespan below `known`; `None` if none were found within `effort`. The trips must cover all stops.
 pub fn dispatch(
     problem: &Problem,
     trips: &[Trip],
     can_hand_over: CanHandOver<'_>,
+    known: Time,
     effort: u64,
     cancelled: &(dyn Fn() -> bool + Sync),
 ) -> Option<Dispatched> {
@@ -47,7 +59,7 @@ pub fn dispatch(
     let model = Model::new(problem, &work).ok()?;
     let router = Router::new(problem, &model, can_hand_over, &work);
     let mut dispatcher = Dispatcher { model: &model, trips, router, work: &work, limit: effort - polishing };
-    let turns = Vec::from_iter(dispatcher.search(&mut random)?.into_iter().map(|choice| choice.turn));
+    let turns = Vec::from_iter(dispatcher.search(known, &mut random)?.into_iter().map(|choice| choice.turn));
 
     let (reassigned, visits) = reassigned(problem, &turns);
     let model = Model::new(&reassigned, &work).ok()?;
@@ -61,7 +73,8 @@ pub fn dispatch(
     });
     let routes = retime::schedule(&model, links.collect::<Option<Vec<_>>>()?.into_iter())?;
     let routes = improve::improve(&model, routes, polishing, &work, &mut random);
-    (!work.was_cancelled()).then(|| Dispatched { visits, routes: action::to_routes(&routes) })
+    (!work.was_cancelled() && action::makespan(&routes) < known)
+        .then(|| Dispatched { visits, routes: action::to_routes(&routes) })
 }
 
 /// The problem in which each robot has the stops that the turns give it, and what those stand for.
@@ -104,13 +117,17 @@ struct Dispatcher<'a> {
 }
 
 impl Dispatcher<'_> {
-    fn search(&mut self, random: &mut Random) -> Option<Vec<Choice>> {
+    fn search(&mut self, known: Time, random: &mut Random) -> Option<Vec<Choice>> {
         let mut best: Option<Vec<Choice>> = None;
         let mut stalled = 0;
         while !self.is_over() && stalled < PARAMETERS.patience * self.trips.len() {
-            let known = best.as_deref().unwrap_or_default();
-            let kept = known[..random.below(known.len())].to_vec();
             let bound = best.as_deref().map_or(Time::MAX, makespan);
+            let is_tried = self.work.spent() as f64 > PARAMETERS.trial * self.limit as f64;
+            if is_tried && bound as f64 > PARAMETERS.hopeless * known as f64 {
+                return None;
+            }
+            let choices = best.as_deref().unwrap_or_default();
+            let kept = choices[..random.below(choices.len())].to_vec();
             stalled += 1;
             if let Some(order) = self.complete(kept, bound, random) {
                 stalled = if makespan(&order) < bound { 0 } else { stalled };

@@ -4,7 +4,7 @@ use lamma_schedule::Random;
 
 use super::builders::{robot, solve, stop, undirected};
 use super::checker::check;
-use crate::{Dispatched, Place, Problem, Robot, Step, Trip, Visit, dispatch};
+use crate::{Dispatched, Place, Problem, Robot, Step, Time, Trip, Visit, dispatch};
 
 /// A corridor of eight places with two dead ends of four.
 #[rustfmt::skip]
@@ -26,7 +26,7 @@ fn deliveries(problem: &mut Problem, ways: &[(Place, Place)]) -> Vec<Trip> {
 
 /// The result, checked: its routes keep the rules, and each load gets from its first stop to its last, by candidates.
 fn dispatched(problem: &Problem, trips: &[Trip], hands_over: bool, effort: u64) -> Dispatched {
-    let result = dispatch(problem, trips, &|_, _| hands_over, effort, &|| false).unwrap();
+    let result = dispatch(problem, trips, &|_, _| hands_over, Time::MAX, effort, &|| false).unwrap();
     let mut reassigned = problem.clone();
     let mut timed = Vec::new();
     for (robot, visits) in result.visits.iter().enumerate() {
@@ -70,7 +70,7 @@ fn a_load_is_handed_to_the_robot_that_cannot_make_way() {
     let line = [(0, 1), (1, 2), (2, 3), (3, 4)];
     let mut problem = undirected(&line, vec![robot(0, None), robot(3, None)]);
     let trips = deliveries(&mut problem, &[(0, 4)]);
-    assert_eq!(dispatch(&problem, &trips, &|_, _| false, 100_000, &|| false), None);
+    assert_eq!(dispatch(&problem, &trips, &|_, _| false, Time::MAX, 100_000, &|| false), None);
     let result = dispatched(&problem, &trips, true, 100_000);
     assert_eq!(Vec::from_iter(result.visits.iter().map(Vec::len)), [2, 2]);
 }
