@@ -191,7 +191,8 @@ impl<'a, 'm> Tender<'a, 'm> {
 
     /// The books with their winners. A job that another includes is won with it.
     fn awarded(self, solution: &Solution) -> Vec<Book> {
-        let (mut books, included_in) = (self.books, &self.catalogue.included_in);
+        let mut books = self.books;
+        let included_in = &self.catalogue.included_in;
         for (id, robot) in &solution.tasks {
             let book = &mut books[id.job];
             book.winners.extend((!book.is_kept).then_some(self.catalogue.analysis.members[*robot]));
@@ -239,7 +240,9 @@ impl<'a, 'm> Tender<'a, 'm> {
 
     /// The robots that are asked for a job in a round.
     fn bidders(&mut self, job: JobId, most: usize, is_wide: bool, is_first: bool) -> Vec<RobotId> {
-        let (analysis, goal, book) = (self.catalogue.analysis, &self.catalogue.goals[job], &self.books[job]);
+        let analysis = self.catalogue.analysis;
+        let goal = &self.catalogue.goals[job];
+        let book = &self.books[job];
         let was_asked = |robot: &RobotId| {
             [
                 book.bids.contains_key(&analysis.members[*robot]),
@@ -267,7 +270,8 @@ impl<'a, 'm> Tender<'a, 'm> {
             let near = self.catalogue.robots_near(job);
             robots.sort_by_key(|robot| !near.contains(robot));
         }
-        let (able, has_recipe) = (self.catalogue.able(job), self.catalogue.has_recipe(job));
+        let able = self.catalogue.able(job);
+        let has_recipe = self.catalogue.has_recipe(job);
         let class = |catalogue: &Catalogue<'_>, robot: RobotId| {
             if has_recipe || is_wide {
                 self.market.kinds[analysis.members[robot]]
@@ -302,9 +306,11 @@ impl<'a, 'm> Tender<'a, 'm> {
             }
         }
         let bids = self.send(calls.iter().map(|(_, robot, excerpt)| (*robot, excerpt)).collect()).await;
-        let (analysis, goals) = (self.catalogue.analysis, self.catalogue.goals);
+        let analysis = self.catalogue.analysis;
+        let goals = self.catalogue.goals;
         for ((job, robot, excerpt), bid) in calls.into_iter().zip(bids) {
-            let (book, member) = (&mut self.books[job], analysis.members[robot]);
+            let book = &mut self.books[job];
+            let member = analysis.members[robot];
             match bid.and_then(|acts| {
                 Chain::of(analysis, &excerpt, &goals[job], &acts)
                     .ok_or_else(|| "its plan is not valid".to_owned())
@@ -332,12 +338,14 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     async fn send(&mut self, calls: Vec<(RobotId, &Excerpt)>) -> Vec<Result<Vec<GroundAct>, String>> {
-        let (market, members) = (self.market, &self.catalogue.analysis.members);
+        let market = self.market;
+        let members = &self.catalogue.analysis.members;
         self.asked.extend(calls.iter().map(|call| call.0));
         let text = |at: usize| {
             let (robot, excerpt) = calls[at];
             let mut terms = market.terms(members[robot]);
-            (terms.reserve, terms.outline) = (false, excerpt.outline.clone());
+            terms.reserve = false;
+            terms.outline = excerpt.outline.clone();
             Ok(Call::new(terms, excerpt.problem.clone()).to_string())
         };
         market.exchange_calls(&Vec::from_iter(calls.iter().map(|call| members[call.0])), text).await
@@ -359,7 +367,8 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     fn plan_for(&mut self, job: JobId, robots: &[RobotId], is_wide: bool) {
-        let (market, analysis) = (self.market, self.catalogue.analysis);
+        let market = self.market;
+        let analysis = self.catalogue.analysis;
         let excerpt = self.catalogue.excerpt(job, robots, is_wide);
         let members: Vec<usize> = robots.iter().map(|&robot| analysis.members[robot]).collect();
         let (mut domain, skills) = market.model.team.joint(&members);
@@ -385,7 +394,8 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     fn frame(&mut self, lots: &[usize], ending: &[usize]) -> Frame {
-        let (market, analysis) = (self.market, self.catalogue.analysis);
+        let market = self.market;
+        let analysis = self.catalogue.analysis;
         let mut ends = vec![None; analysis.members.len()];
         for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.task.lots[lot])) {
             // One that is out of reach, or taken, is left to the sale of its lot, which says why.
@@ -394,7 +404,8 @@ impl<'a, 'm> Tender<'a, 'm> {
                 ends[robot].get_or_insert(place);
             }
         }
-        let (request, deadlines) = (market.request, crate::mission::bans::deadlines(&market.request.bans));
+        let request = market.request;
+        let deadlines = crate::mission::bans::deadlines(&market.request.bans);
         let deadline = |&lot: &usize| {
             let goal = &request.subgoals[market.task.lots[lot].subgoal].goal;
             let own = deadlines.iter().filter(|(_, due)| due == goal);

@@ -84,7 +84,8 @@ impl<'a> Analysis<'a> {
         state: &'a WorldState,
         lots: &[Lot],
     ) -> Result<Self, Unfit> {
-        let (team, members) = (&*model.team, &request.available[..]);
+        let team = &*model.team;
+        let members = &request.available[..];
         if team.travel.is_some() {
             return Err(Unfit::TravelTable);
         }
@@ -248,7 +249,8 @@ impl<'a> Analysis<'a> {
 
     /// What a robot brings about for good by arriving at a place, if anything reads it.
     pub fn marks(&self, robot: RobotId, place: Place) -> Vec<Literal> {
-        let (graph, roles) = (self.map.graph(robot), &self.map.roles);
+        let graph = self.map.graph(robot);
+        let roles = &self.map.roles;
         let edge = graph.incoming[place].first().map(|&edge| &graph.edges[edge]);
         let Some(action) = edge.and_then(|edge| self.action(&edge.act, robot)) else { return Vec::new() };
         let is_mark = |literal: &&Literal| {
@@ -295,7 +297,8 @@ impl<'a> Analysis<'a> {
 
     /// For each robot a number, equal for those that can do the same work in the same way in this state.
     pub fn groups(&self, state: &WorldState) -> Vec<usize> {
-        let (roles, statics) = (&self.map.roles, &self.model.statics);
+        let roles = &self.map.roles;
+        let statics = &self.model.statics;
         let facts = statics.facts.iter().chain(&state.facts).filter(|fact| self.traveller(fact).is_none());
         let numbers = statics.values.iter().chain(&state.values).filter(|(function, _)| {
             !roles.batteries.contains_key(&function.predicate) && !roles.tallies.contains(&function.predicate)

@@ -48,7 +48,8 @@ pub(crate) struct Confirmation {
 
 impl<'a> Catalogue<'a> {
     pub fn new(analysis: &'a Analysis<'a>, goals: &'a [Goal]) -> Self {
-        let (index, sandbox) = (Index::new(analysis, goals), Sandbox::new(analysis));
+        let index = Index::new(analysis, goals);
+        let sandbox = Sandbox::new(analysis);
         let mut wanting: BTreeMap<&Literal, Vec<JobId>> = BTreeMap::new();
         for (job, goal) in JobId::each(goals) {
             requirements(&goal.lot.ground)
@@ -151,7 +152,8 @@ impl<'a> Catalogue<'a> {
 
     /// Lets the robots finish the jobs that they carry, so that all other jobs are planned for robots with free hands.
     pub fn unload(&mut self) {
-        let (analysis, start) = (self.analysis, self.sandbox.log.len());
+        let analysis = self.analysis;
+        let start = self.sandbox.log.len();
         for (job, goal) in JobId::each(self.goals).filter(|(job, _)| self.carriers[*job].is_some()) {
             let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || analysis.places.contains(arg);
             for (robot, work) in self.recipes[job].iter().take(1).flat_map(|recipe| &recipe.chain.steps) {
@@ -201,7 +203,9 @@ impl<'a> Catalogue<'a> {
     /// The teams that a job is planned for if no robot can do it alone: the moving robots of each group with each of the
     /// nearest stationary ones, and at last all together.
     pub fn coalitions(&mut self, job: JobId) -> (Vec<Vec<RobotId>>, Vec<RobotId>) {
-        let (analysis, goal, map) = (self.analysis, &self.goals[job], &self.analysis.map);
+        let analysis = self.analysis;
+        let goal = &self.goals[job];
+        let map = &self.analysis.map;
         let near = self.index.robots_near(goal);
         let mut robots: Vec<RobotId> = goal.eligible.iter().copied().chain(self.carriers[job]).collect();
         robots.sort_by_key(|robot| (self.carriers[job] != Some(*robot), !near.contains(robot)));
@@ -247,7 +251,8 @@ impl<'a> Catalogue<'a> {
         task: usize,
         robot: RobotId,
     ) -> Option<Confirmation> {
-        let (analysis, goal) = (self.analysis, &self.goals[job]);
+        let analysis = self.analysis;
+        let goal = &self.goals[job];
         let Recipe { chain, tasks, .. } = &self.recipes[job][recipe];
         let task = &tasks[task];
         let first = &task.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];

@@ -77,7 +77,8 @@ impl Chain {
                 continue;
             }
             let robot = analysis.robot(act.args.first()?)?;
-            let (action, objective) = (analysis.action(act, robot)?, &analysis.model.objective);
+            let action = analysis.action(act, robot)?;
+            let objective = &analysis.model.objective;
             let ticks = analysis.world.ticks(&action, analysis.world.state).unwrap_or(0);
             chain.cost += objective.cost(&action) + objective.time * analysis.map.clock.units(ticks);
             chain.steps.push((robot, Work::Act(act.clone())));
@@ -215,7 +216,8 @@ pub(super) fn parts(
                 }
             }
             if lets_go && carrier == Some(robot) {
-                (carrier, *changed) = (None, BTreeSet::new());
+                carrier = None;
+                *changed = BTreeSet::new();
             }
         }
     }

@@ -89,7 +89,9 @@ pub(super) type Capacities = BTreeMap<(usize, Name, Name), usize>;
 impl Meter<'_> {
     /// The demands that can be read before the step is done in this state.
     pub fn before(&self, action: &GroundAction, state: &WorldState) -> Option<Demands> {
-        let (analysis, robot, name) = (self.analysis, self.robot, self.analysis.name(self.robot));
+        let analysis = self.analysis;
+        let robot = self.robot;
+        let name = self.analysis.name(self.robot);
         let place = analysis.place_in(requirements(&action.precondition), robot);
         let exit = analysis.place_in(action.literal_effects().map(|(_, literal)| literal), robot).or(place);
         let duration = analysis.world.ticks(action, state)?;
@@ -150,7 +152,8 @@ impl Meter<'_> {
         for predicate in predicates {
             let differing =
                 |meter: &Self| meter.changed.iter().filter(|fact| fact.predicate == *predicate).count();
-            let (before, mut is_written) = (differing(self), false);
+            let before = differing(self);
+            let mut is_written = false;
             for fact in written().filter(|fact| fact.predicate == *predicate) {
                 is_written = true;
                 match self.changed.iter().position(|known| known == fact) {
@@ -158,7 +161,8 @@ impl Meter<'_> {
                     None => self.changed.push(fact.clone()),
                 }
             }
-            let (counter, level) = (Counter::Facts(predicate.clone()), before.min(1) as f64);
+            let counter = Counter::Facts(predicate.clone());
+            let level = before.min(1) as f64;
             if !is_written {
                 demands.limits.extend((!self.is_loaded).then_some(Limit {
                     counter,
@@ -205,7 +209,8 @@ impl Meter<'_> {
 
     /// Whether a fact is about the robot's readiness for any job, not about this one.
     fn is_token(&self, fact: &GroundAtom) -> bool {
-        let (analysis, goal) = (self.analysis, self.goal);
+        let analysis = self.analysis;
+        let goal = self.goal;
         analysis.is_own(fact, self.robot)
             && !analysis.map.roles.is_monotone(&fact.predicate)
             && !analysis.map.roles.locates(fact, analysis.name(self.robot))

@@ -280,7 +280,8 @@ impl Replay<'_> {
     }
 
     fn apply(&mut self, act: &GroundAct, robot: RobotId) -> Option<()> {
-        let (model, act) = (self.analysis.model, self.analysis.by(act, robot));
+        let model = self.analysis.model;
+        let act = self.analysis.by(act, robot);
         model.interpreter.apply(&mut self.state, &model.step(&act)?.action).ok()?;
         self.acts.push(act);
         Some(())

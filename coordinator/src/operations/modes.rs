@@ -108,10 +108,12 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             return Err(Unfit::BusyPartner { action: action_of(shared) });
         }
         let parts = parts(self.analysis, self.goal, steps, carrier)?;
-        let (holds, mut done) = (holds(self.analysis, &Vec::from_iter(steps)), 0);
+        let holds = holds(self.analysis, &Vec::from_iter(steps));
+        let mut done = 0;
         let mut tasks: Vec<Task> = Vec::new();
         for part in &parts {
-            let (first, last) = (part.steps[0], part.steps[part.steps.len() - 1]);
+            let first = part.steps[0];
+            let last = part.steps[part.steps.len() - 1];
             steps[done..first]
                 .iter()
                 .flat_map(|step| &step.deltas)
@@ -233,7 +235,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         steps: &[Replayed],
         part: &Part,
     ) -> Option<Vec<Operation>> {
-        let (start, mut operations) = (self.sandbox.log.len(), Vec::new());
+        let start = self.sandbox.log.len();
+        let mut operations = Vec::new();
         let span = part.steps[0]..=part.steps[part.steps.len() - 1];
         for (at, step) in span.clone().zip(&steps[span]) {
             let work = &chain.steps[at].1;
@@ -288,7 +291,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             }
             return;
         };
-        let (robot, start) = (trial.meter.robot, self.sandbox.log.len());
+        let robot = trial.meter.robot;
+        let start = self.sandbox.log.len();
         let mut tried: Vec<Demands> = Vec::new();
         for work in self.alternatives(&trial, next) {
             let Some(step) = replay(self.analysis, self.sandbox, robot, &work) else { continue };
@@ -318,7 +322,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
 
     /// The step itself, and the like at other stations or places, the nearest first.
     fn alternatives(&mut self, trial: &Trial<'_>, work: &Work) -> Vec<Work> {
-        let (analysis, robot) = (self.analysis, trial.meter.robot);
+        let analysis = self.analysis;
+        let robot = trial.meter.robot;
         let act = match work {
             Work::Act(act) => act,
             Work::Visit(_) => return Vec::from_iter(analysis.map.is_mobile(robot).then(|| work.clone())),

@@ -52,7 +52,9 @@ pub(super) struct Index<'a> {
 
 impl<'a> Index<'a> {
     pub fn new(analysis: &'a Analysis<'a>, goals: &[Goal]) -> Self {
-        let (world, map, statics) = (&analysis.world, &analysis.map, &analysis.model.statics);
+        let world = &analysis.world;
+        let map = &analysis.map;
+        let statics = &analysis.model.statics;
         let work = || world.domain.actions.iter().filter(|action| map.roles.is_work(&action.name));
         let moved = work().flat_map(lamma_bidding::schema::destinations);
         let mut index = Index {
@@ -129,7 +131,8 @@ impl<'a> Index<'a> {
         robots: &[(RobotId, Option<Place>)],
         is_wide: bool,
     ) -> Excerpt {
-        let (analysis, map) = (self.analysis, &self.analysis.map);
+        let analysis = self.analysis;
+        let map = &self.analysis.map;
         let breadth = if is_wide { WIDER } else { 1 };
         let mut view = View { index: self, sandbox, shown: BTreeSet::new(), followed: FOLLOWED * breadth };
         view.shown.extend(robots.iter().map(|&(robot, _)| analysis.name(robot)));
@@ -154,7 +157,8 @@ impl<'a> Index<'a> {
         }
         let mut places = view.places();
         places.truncate(MOST_PLACES);
-        let (mut ways, mut targets) = (Vec::new(), Vec::new());
+        let mut ways = Vec::new();
+        let mut targets = Vec::new();
         for &(robot, at) in &mobile {
             let origins: BTreeSet<Place> = places.iter().copied().chain([at]).collect();
             for &to in &places {
@@ -186,7 +190,8 @@ impl<'a> Index<'a> {
     }
 
     fn ways(&self, paths: &mut Paths<'_>, robot: RobotId, origins: &BTreeSet<Place>, to: Place) -> Vec<Way> {
-        let (analysis, name) = (self.analysis, self.analysis.name(robot));
+        let analysis = self.analysis;
+        let name = self.analysis.name(robot);
         let position =
             |place: Place| Literal { atom: personal(&analysis.map.places[place], name), holds: true };
         let arrival = analysis.marks(robot, to).into_iter().chain([position(to)]);
@@ -221,7 +226,8 @@ impl<'v> View<'v> {
 
     /// What holds of an object, unless it concerns a robot that is not shown.
     fn atoms(&self, object: &Name) -> BTreeSet<&'v GroundAtom> {
-        let (analysis, state) = (self.index.analysis, &self.sandbox.state);
+        let analysis = self.index.analysis;
+        let state = &self.sandbox.state;
         let changed =
             self.sandbox.log.iter().map(|delta| &delta.atom).filter(|atom| atom.args.contains(object));
         let all = self.index.about.get(object).into_iter().flatten().copied().chain(changed);
@@ -257,7 +263,8 @@ impl<'v> View<'v> {
 
     /// Shows the nearest landmarks of each sort that an anchor lacks, and the places from which it can be worked on.
     fn show_landmarks(&mut self, paths: &mut Paths<'_>, graph: usize, anchors: &[Place], count: usize) {
-        let (index, analysis) = (self.index, self.index.analysis);
+        let index = self.index;
+        let analysis = self.index.analysis;
         for &anchor in anchors {
             for landmarks in index.landmarks.values() {
                 let way_from = paths.to(graph, anchor);
@@ -284,7 +291,8 @@ impl<'v> View<'v> {
 
     /// The facts and numbers about the shown objects alone.
     fn init(&self) -> Vec<Init> {
-        let (statics, state) = (&self.index.analysis.model.statics, &self.sandbox.state);
+        let statics = &self.index.analysis.model.statics;
+        let state = &self.sandbox.state;
         let changed = self.sandbox.log.iter().map(|delta| &delta.atom);
         let about = self.shown.iter().filter_map(|object| self.index.about.get(object)).flatten().copied();
         let all = about.chain(self.index.global.iter().copied()).chain(changed);

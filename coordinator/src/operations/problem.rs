@@ -86,7 +86,8 @@ pub(super) fn translate<'a>(
     let mut translation =
         Translation { problem: schedule::Problem::default(), modes: Vec::new(), passages: Vec::new() };
     for (recipes, deadline) in jobs.iter().zip(&frame.deadlines) {
-        let (mut job, mut modes) = (schedule::Job::default(), Vec::new());
+        let mut job = schedule::Job::default();
+        let mut modes = Vec::new();
         for recipe in recipes {
             let (tasks, own): (Vec<_>, Vec<_>) =
                 recipe.tasks.iter().map(|task| translator.task(task, *deadline)).unzip();
@@ -124,7 +125,8 @@ pub(super) fn translate<'a>(
         .into_iter()
         .for_each(|(robots, group)| problem.groups[group] = robots.iter().map(|robot| robot.0).collect());
     problem.makespan_weight = makespan_weight(analysis.model.objective.per_tick(analysis.map.clock));
-    (problem.robots, problem.initial_first) = (robots, frame.kept_first);
+    problem.robots = robots;
+    problem.initial_first = frame.kept_first;
     translation
 }
 
@@ -184,7 +186,8 @@ impl<'a> Translator<'a> {
 
     /// A task with a mode for each unit of its resources and each combination of its operations' windows.
     fn task(&mut self, task: &'a Task, deadline: Option<Time>) -> (schedule::Task, Vec<&'a Mode>) {
-        let (mut modes, mut origins) = (Vec::new(), Vec::new());
+        let mut modes = Vec::new();
+        let mut origins = Vec::new();
         let choices = task
             .modes
             .iter()
@@ -192,7 +195,8 @@ impl<'a> Translator<'a> {
         for (mode, choice) in choices {
             let next = self.groups.len();
             let group = *self.groups.entry(&mode.robots).or_insert(next);
-            let (mut timed, mut held) = (vec![Vec::<schedule::Operation>::new()], 0);
+            let mut timed = vec![Vec::<schedule::Operation>::new()];
+            let mut held = 0;
             for (at, operation) in mode.operations.iter().enumerate() {
                 let mut plain = self.operation(mode, at, choice);
                 held += plain.takes.len() as isize - plain.gives.len() as isize;
@@ -264,7 +268,8 @@ impl<'a> Translator<'a> {
         graph: usize,
         passages: &mut Vec<&'a Edge>,
     ) -> schedule::Network {
-        let (map, sites) = (&self.analysis.map, self.sites.len() + 1);
+        let map = &self.analysis.map;
+        let sites = self.sites.len() + 1;
         let mut network =
             schedule::Network { sites, legs: vec![Leg::default(); sites * sites], ..Default::default() };
         let mut rides: BTreeMap<(Place, Place), Vec<schedule::Passage>> = BTreeMap::new();
@@ -341,8 +346,11 @@ impl<'a> Translator<'a> {
     }
 
     fn robot(&self, robot: RobotId, frame: &Frame) -> schedule::Robot {
-        let (analysis, map, name) = (self.analysis, &self.analysis.map, self.analysis.name(robot));
-        let (state, shift) = (analysis.world.state, map.shifts[robot]);
+        let analysis = self.analysis;
+        let map = &self.analysis.map;
+        let name = self.analysis.name(robot);
+        let state = analysis.world.state;
+        let shift = map.shifts[robot];
         let charge = map
             .graph(robot)
             .battery

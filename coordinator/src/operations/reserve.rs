@@ -47,7 +47,8 @@ impl Reserves {
         robot: RobotId,
         is_online: bool,
     ) -> Option<Reserve> {
-        let (map, state) = (&analysis.map, analysis.world.state);
+        let map = &analysis.map;
+        let state = analysis.world.state;
         let battery = map.graph(robot).battery.as_ref().filter(|battery| !battery.refills.is_empty())?;
         let charge = charge(analysis, robot, state)?;
         let slack = charge - map.reserve(map.graph_of[robot], map.starts[robot]);

@@ -137,7 +137,9 @@ pub(super) fn instances(
     robot: RobotId,
     fixed: impl Fn(&Name) -> bool,
 ) -> Vec<GroundAct> {
-    let (world, own, nothing) = (&analysis.world, analysis.by(act, robot), Default::default());
+    let world = &analysis.world;
+    let own = analysis.by(act, robot);
+    let nothing = Default::default();
     let Some(action) = world.action(&act.action).filter(|_| world.robots[robot].skills.contains(&act.action))
     else {
         return Vec::new();

@@ -73,7 +73,10 @@ pub(super) fn stops(
         }
     };
     let stop = |robot: RobotId, here: Option<Place>, Activity { kind, start, duration, after }: &Activity| {
-        let (start, duration, after, window) = (*start, *duration, after.clone(), Interval::ALWAYS);
+        let start = *start;
+        let duration = *duration;
+        let after = after.clone();
+        let window = Interval::ALWAYS;
         let idle = Stop {
             place: here,
             exit: here,
@@ -88,14 +91,15 @@ pub(super) fn stops(
         };
         match *kind {
             Kind::Operation(id) => {
-                let (operation, spec) = (translation.operation(id), translation.spec(id));
+                let operation = translation.operation(id);
+                let spec = translation.spec(id);
                 let place = operation.demands.place.or(here);
                 let act = match &operation.work {
                     Some(Work::Act(act)) => Some(cast(id, act)),
                     Some(Work::Visit(_)) | None => None,
                 };
-                let (exit, window) =
-                    (operation.demands.exit.or(place), Interval { from: spec.earliest, until: spec.latest });
+                let exit = operation.demands.exit.or(place);
+                let window = Interval { from: spec.earliest, until: spec.latest };
                 Stop {
                     place,
                     exit,
@@ -159,7 +163,8 @@ pub(super) fn on_best_ways<'a: 's, 's>(
 ) -> Vec<Start<'s>> {
     let mut starts = Vec::new();
     for (robot, stops) in RobotId::each(stops) {
-        let (mut here, mut time) = (analysis.map.starts[robot], frame.ready[robot]);
+        let mut here = analysis.map.starts[robot];
+        let mut time = frame.ready[robot];
         for stop in stops.iter().map(Some).chain([None]) {
             let target = stop.map_or(frame.ends[robot], |stop| stop.place);
             if let Some((from, to)) = here.zip(target) {
@@ -170,7 +175,8 @@ pub(super) fn on_best_ways<'a: 's, 's>(
             }
             if let Some(stop) = stop {
                 starts.push(Start { time: stop.start.max(time), robot, what: Doing::Stop(stop) });
-                (here, time) = (stop.exit.or(here), stop.start.max(time) + stop.duration);
+                here = stop.exit.or(here);
+                time = stop.start.max(time) + stop.duration;
             }
         }
     }

@@ -61,9 +61,12 @@ pub(crate) fn search(
             smoothed(model, timeline, &timeline.times, per_tick),
         )
     };
-    let (mut best, mut least) = (timeline.clone(), rank(&timeline));
+    let mut best = timeline.clone();
+    let mut least = rank(&timeline);
     let mut value = least.2;
-    let (mut clock, mut times, mut edit) = (Clock::default(), Times::default(), Edit::default());
+    let mut clock = Clock::default();
+    let mut times = Times::default();
+    let mut edit = Edit::default();
     let mut neighbourhood = Neighbourhood::new(model, &timeline);
     let events: usize = timeline.itineraries.iter().map(|itinerary| itinerary.events.len() + 2).sum();
     let mut work = 0.0;
@@ -91,7 +94,8 @@ pub(crate) fn search(
         value = changed;
         let ranked = rank(&timeline);
         if ranked < least {
-            (best, least) = (timeline.clone(), ranked);
+            best = timeline.clone();
+            least = ranked;
             work += 4.0 * events as f64;
         }
     }
@@ -104,7 +108,8 @@ fn cost(timeline: &Timeline) -> f64 {
 
 /// The objective, with terms that reward progress off the critical path too: other robots' ends, and less work.
 fn smoothed(model: &Model<'_>, timeline: &Timeline, times: &Times, per_tick: f64) -> f64 {
-    let (makespan, robots) = (times.makespan().max(1) as f64, times.ends.len().max(1) as f64);
+    let makespan = times.makespan().max(1) as f64;
+    let robots = times.ends.len().max(1) as f64;
     let powers: f64 = times.ends.iter().map(|&end| (end as f64 / makespan).powi(4)).sum();
     let norm = makespan * (powers / robots).sqrt().sqrt();
     let busy: f64 = timeline.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();

@@ -62,7 +62,8 @@ fn choose(
             if own().any(|choice| model.tasks[task].apart.contains(&choice.task)) {
                 continue;
             }
-            let (mut after, mut ends) = (own().next_back().map_or(progress[robot], |c| c.after), Vec::new());
+            let mut after = own().next_back().map_or(progress[robot], |c| c.after);
+            let mut ends = Vec::new();
             for operation in &model.operations[model.modes[mode].operations.clone()] {
                 after.visit(model.network(robot), &operation.spec);
                 let released = operation.after.iter().map(|&step| end_of(step)).max().unwrap_or(0);
@@ -91,7 +92,8 @@ pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[us
         itinerary.update(model, route.robot, &vehicles).then_some(itinerary)
     });
     let itineraries = itineraries.collect::<Option<Vec<_>>>()?;
-    let (mut clock, mut alone) = (Clock::default(), Times::default());
+    let mut clock = Clock::default();
+    let mut alone = Times::default();
     if !clock.run(model, &itineraries, None, &mut alone) {
         return None;
     }
@@ -118,7 +120,8 @@ fn first_come(
     ranked.iter().zip(1..).for_each(|(&job, rank)| rank_of[job] = rank);
     let mut takes = vec![Vec::new(); model.problem.resources.len()];
     for (robot, itinerary) in itineraries.iter().enumerate() {
-        let (mut held, mut since) = (0_usize, 0);
+        let mut held = 0_usize;
+        let mut since = 0;
         for (index, event) in itinerary.events.iter().enumerate() {
             match event.action {
                 Action::Take { resource, .. } => {

@@ -94,7 +94,8 @@ impl Edit {
         for resource in resources {
             self.order(timeline, resource);
             let mut new = self.takes.iter().filter(|take| take.0 == resource).peekable();
-            let (order, old) = (&mut timeline.orders[resource], &self.orders[self.orders.len() - 1].1);
+            let order = &mut timeline.orders[resource];
+            let old = &self.orders[self.orders.len() - 1].1;
             order.clear();
             for &other in old.iter().filter(|other| !self.is_changed(other.robot as usize)) {
                 while let Some(take) = new.next_if(|take| take.1 < timeline.times.at(other).time) {
@@ -109,7 +110,8 @@ impl Edit {
 
     fn estimate_takes(&mut self, model: &Model<'_>, timeline: &Timeline, robot: usize, turn: Turn) {
         let itinerary = &timeline.itineraries[robot];
-        let (mut now, mut last) = (model.problem.robots[robot].ready, -1);
+        let mut now = model.problem.robots[robot].ready;
+        let mut last = -1;
         for (index, event) in itinerary.events.iter().enumerate() {
             now += event.delay;
             match event.action {

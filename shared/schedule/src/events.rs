@@ -87,15 +87,20 @@ impl Itinerary {
         let Some((outcome, recharges)) = evaluate(model, robot, &self.operations) else { return false };
         self.events.clear();
         self.activities.clear();
-        (self.rest, self.busy, self.cost) = (0, 0, outcome.cost);
-        let (network, spec) = (model.network(robot), &model.problem.robots[robot]);
+        self.rest = 0;
+        self.busy = 0;
+        self.cost = outcome.cost;
+        let network = model.network(robot);
+        let spec = &model.problem.robots[robot];
         let mut writer =
             Writer { itinerary: self, network, vehicles, at: spec.start, position: 0, tag: 0, rides: 0 };
         let mut recharges = recharges.iter().peekable();
         for position in 0..=writer.itinerary.operations.len() {
             let number = writer.itinerary.operations.get(position).copied();
             let step = number.map_or(model.steps + robot, |number| model.operations[number].step);
-            (writer.position, writer.tag, writer.rides) = (position, step * TAGS, 0);
+            writer.position = position;
+            writer.tag = step * TAGS;
+            writer.rides = 0;
             while let Some(recharge) = recharges.next_if(|recharge| recharge.before == position) {
                 writer.recharge(recharge);
             }
@@ -134,13 +139,15 @@ impl Writer<'_> {
     }
 
     fn activity(&mut self, kind: Kind, duration: Time) {
-        let (events, offset) = (self.itinerary.events.len(), self.itinerary.rest);
+        let events = self.itinerary.events.len();
+        let offset = self.itinerary.rest;
         self.itinerary.activities.push(Entry { kind, position: self.position, events, offset, duration });
         self.pass(duration);
     }
 
     fn travel(&mut self, to: Site) {
-        let (network, leg) = (self.network, self.network.leg(self.at, to));
+        let network = self.network;
+        let leg = self.network.leg(self.at, to);
         self.at = resolve(to, self.at);
         let Some(journey) = leg.journey else { return self.pass(Time::from(leg.time)) };
         let journey = &network.journeys[journey.get() as usize - 1];
@@ -168,7 +175,8 @@ impl Writer<'_> {
     }
 
     fn operation(&mut self, model: &Model<'_>, number: usize) {
-        let (operation, spec) = (&model.operations[number], &model.operations[number].spec);
+        let operation = &model.operations[number];
+        let spec = &model.operations[number].spec;
         self.travel(spec.site);
         operation.after.iter().for_each(|&step| self.event(Action::Await(step), 0));
         for &resource in &spec.takes {

@@ -121,11 +121,14 @@ impl Inserter {
         mut least: f64,
         random: &mut Option<&mut Random>,
     ) -> Option<Insertion> {
-        let (network, mode) = (model.network(route.robot), &model.modes[number]);
+        let network = model.network(route.robot);
+        let mode = &model.modes[number];
         let FlatMode { operations, split, .. } = mode;
-        let (head, tail) = (operations.start..*split, *split..operations.end);
+        let head = operations.start..*split;
+        let tail = *split..operations.end;
         let opening = &model.operations[head.start].spec;
-        let (base, mut best) = (weighing.of(route.outcome), None);
+        let base = weighing.of(route.outcome);
+        let mut best = None;
         for (first, gap) in route.gaps.iter().enumerate() {
             self.work += 1;
             if gap.before.time > opening.latest {

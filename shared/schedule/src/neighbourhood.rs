@@ -95,12 +95,14 @@ impl<'a> Neighbourhood<'a> {
     pub fn follow(&mut self, timeline: &Timeline) {
         self.critical_takes.clear();
         self.critical_visits.clear();
-        let (times, itineraries) = (&timeline.times, &timeline.itineraries);
+        let times = &timeline.times;
+        let itineraries = &timeline.itineraries;
         let last = (0..times.ends.len()).max_by_key(|&robot| times.ends[robot]);
         let last = last.map(|robot| EventId::new(robot, itineraries[robot].events.len()));
         let mut next = times.late.or(last);
         while let Some(end) = next {
-            let (robot, index) = (end.robot as usize, end.index as usize);
+            let robot = end.robot as usize;
+            let index = end.index as usize;
             let itinerary = &itineraries[robot];
             let position = |event: usize| {
                 let activity =
@@ -165,7 +167,8 @@ impl<'a> Neighbourhood<'a> {
         let (length, reach) = if has_setup { (1 + random.below(3), order.len()) } else { (1, 3) };
         let distance = if random.chance(0.5) { 1 } else { 1 + random.below(reach) };
         if random.chance(PARAMETERS.earlier_turn) {
-            let (first, end) = (at.checked_sub(distance)?, (at + length).min(order.len()));
+            let first = at.checked_sub(distance)?;
+            let end = (at + length).min(order.len());
             order[first..end].rotate_left(distance);
         } else {
             let first = at.checked_sub(length)?;
@@ -209,13 +212,15 @@ impl<'a> Neighbourhood<'a> {
     ) -> Option<Placement> {
         let model = self.model;
         let own = &model.operations[model.modes[mode].operations.clone()];
-        let (first, last) = (&own[0], &own[own.len() - 1]);
+        let first = &own[0];
+        let last = &own[own.len() - 1];
         let present = &timeline.itineraries[robot].operations;
         let apart = &model.tasks[first.task].apart;
         if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].task)) {
             return None;
         }
-        let (spec, itinerary) = (&model.problem.robots[robot], edit.original(timeline, robot));
+        let spec = &model.problem.robots[robot];
+        let itinerary = edit.original(timeline, robot);
         let closed = if model.problem.initial_first { spec.initial.len() } else { 0 };
         let (mut at, mut free, mut load, mut tied): (_, _, Load, _) =
             (spec.start, spec.ready, spec.load, false);
@@ -232,7 +237,9 @@ impl<'a> Neighbourhood<'a> {
                 break;
             }
             at = if operation.spec.exit == ANYWHERE { at } else { operation.spec.exit };
-            (free, load, tied) = (start + entry.duration, load + operation.spec.load, operation.spec.tied);
+            free = start + entry.duration;
+            load = load + operation.spec.load;
+            tied = operation.spec.tied;
         }
         let leg = |from, to| Time::from(model.network(robot).leg(from, to).time);
         let next = before.map_or(spec.end, |op| model.operations[op].spec.site);
@@ -342,7 +349,8 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let (task, at) = (self.operation(timeline, visit).task, visit.position);
+        let task = self.operation(timeline, visit).task;
+        let at = visit.position;
         let distance = 1 + random.below(2) * random.below(3);
         let forward = random.chance(PARAMETERS.later);
         let span = if forward { at..at + distance + 1 } else { at.checked_sub(distance)?..at + 1 };

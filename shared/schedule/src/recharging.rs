@@ -93,7 +93,8 @@ pub(crate) fn plan(
     robot: usize,
     operations: &[usize],
 ) -> Option<(Outcome, Vec<Recharge>)> {
-    let (network, spec) = (model.network(robot), &model.problem.robots[robot]);
+    let network = model.network(robot);
+    let spec = &model.problem.robots[robot];
     let value = |label: &Label| label.cost + model.problem.makespan_weight * label.time as f64;
     let end = Operation { latest: spec.horizon, ..Operation::at(spec.end, 0) };
     let first_spare = spec.spare.min(spec.charge - to_charger(network, spec.start));
@@ -108,7 +109,8 @@ pub(crate) fn plan(
             let is_last = before == operations.len();
             (!is_last || done.charge.max(0.0) + TOLERANCE >= reserve(model, robot, done.at)).then_some(done)
         };
-        let (direct, mut ready) = (labels.len(), labels);
+        let direct = labels.len();
+        let mut ready = labels;
         search.recharge(&mut ready, 0, before, operation.site);
         next.extend(ready.iter().filter_map(arrives));
         if next.is_empty() {

@@ -54,12 +54,14 @@ pub(crate) fn evaluate(
     robot: usize,
     operations: &[usize],
 ) -> Option<(Outcome, Vec<Recharge>)> {
-    let (network, spec) = (model.network(robot), &model.problem.robots[robot]);
+    let network = model.network(robot);
+    let spec = &model.problem.robots[robot];
     let is_charged = spec.charge.max(0.0) >= spec.final_charge;
     if operations.is_empty() && resolve(spec.end, spec.start) == spec.start && is_charged {
         return Some(Default::default());
     }
-    let (mut progress, mut needed) = (Progress::start(model, robot), 0.0_f64);
+    let mut progress = Progress::start(model, robot);
+    let mut needed = 0.0_f64;
     for (at, &number) in operations.iter().enumerate() {
         let operation = &model.operations[number].spec;
         let untied = operation.tied && operations.get(at + 1) != Some(&(number + 1));
@@ -133,7 +135,8 @@ impl Clone for Route {
     fn clone_from(&mut self, other: &Self) {
         self.operations.clone_from(&other.operations);
         self.gaps.clone_from(&other.gaps);
-        (self.robot, self.outcome) = (other.robot, other.outcome);
+        self.robot = other.robot;
+        self.outcome = other.outcome;
     }
 }
 
@@ -147,7 +150,8 @@ impl Route {
     pub fn update(&mut self, model: &Model<'_>) -> bool {
         let Some((outcome, _)) = evaluate(model, self.robot, &self.operations) else { return false };
         self.outcome = outcome;
-        let (network, robot) = (model.network(self.robot), &model.problem.robots[self.robot]);
+        let network = model.network(self.robot);
+        let robot = &model.problem.robots[self.robot];
         let closed = if model.problem.initial_first { robot.initial.len() } else { 0 };
         let mut before = Progress::start(model, self.robot);
         self.gaps.clear();
@@ -158,9 +162,12 @@ impl Route {
             self.gaps.push(Gap { before, is_open: !operation.tied && at + 1 >= closed, ..Gap::default() });
         }
         let last = &mut self.gaps[self.operations.len()];
-        (last.next, last.latest, last.most_load) = (robot.end, robot.horizon, Load::UNLIMITED);
+        last.next = robot.end;
+        last.latest = robot.horizon;
+        last.most_load = Load::UNLIMITED;
         for (at, &number) in self.operations.iter().enumerate().rev() {
-            let (operation, rest) = (&model.operations[number].spec, self.gaps[at + 1]);
+            let operation = &model.operations[number].spec;
+            let rest = self.gaps[at + 1];
             let leg = network.leg(rest.before.at, rest.next);
             let span = operation.duration + Time::from(leg.time);
             let gap = &mut self.gaps[at];

@@ -149,7 +149,8 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     search.removed = search.jobs.clone();
     search.removed.sort_by_key(|&job| std::cmp::Reverse(search.alone[job]));
     search.recreate(&mut current, &Weighing::new(model, bound, 3), false);
-    let (mut candidate, mut best) = (current.clone(), current.clone());
+    let mut candidate = current.clone();
+    let mut best = current.clone();
     let count = search.jobs.len() as f64;
     // Annealing on the timeline gets the other half.
     let factor = if model.is_coupled { effort.factor / 2.0 } else { effort.factor };
@@ -163,7 +164,8 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let busy = current.routes.iter().filter(|route| !route.operations.is_empty()).count().max(1) as f64;
     let scale =
         (current.cost() + model.problem.makespan_weight * current.makespan() as f64 * busy.sqrt()) / count;
-    let (mut value, mut least) = (current.smoothed(model), best.objective(model));
+    let mut value = current.smoothed(model);
+    let mut least = best.objective(model);
     // Only the effort since all jobs have fitted cools the search.
     let mut complete_since = 0.0;
     for round in 0_u64.. {
@@ -204,8 +206,9 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
 
 impl<'a> Search<'a> {
     fn new(model: &'a Model<'a>, random: &'a mut Random, start: &Solution) -> Self {
-        let (mut inserter, mut alone, mut jobs) =
-            (Inserter::default(), vec![0; model.jobs.len()], Vec::new());
+        let mut inserter = Inserter::default();
+        let mut alone = vec![0; model.jobs.len()];
+        let mut jobs = Vec::new();
         // With such a scale, the earliest end wins.
         let weighing = Weighing::new(model, 1, 0);
         for job in (0..model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
@@ -369,7 +372,8 @@ impl<'a> Search<'a> {
     fn prefers_left_out(&self, candidate: &Solution, current: &Solution) -> Option<bool> {
         let absences =
             |solution: &Solution| solution.left_out.iter().map(|&job| 1 + self.absences[job]).sum::<u64>();
-        let (new, old) = (absences(candidate), absences(current));
+        let new = absences(candidate);
+        let old = absences(current);
         (new != old).then_some(candidate.left_out.len() < current.left_out.len() || new < old)
     }
 }

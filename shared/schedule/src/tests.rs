@@ -4,7 +4,8 @@ use super::*;
 
 fn line(sites: usize) -> Network {
     let leg = |at: usize| {
-        let (from, to) = (at / sites, at % sites);
+        let from = at / sites;
+        let to = at % sites;
         let length = if from == ANYWHERE || to == ANYWHERE { 0 } else { from.abs_diff(to) };
         Leg { time: 10 * length as u32, cost: 0.0, energy: length as f32, journey: None }
     };
@@ -85,7 +86,8 @@ fn a_robot_recharges_only_where_it_must() {
         let mut problem = problem(1, 7, vec![vec![Operation::at(6, 1)]]);
         problem.robots[0].charge = charge;
         let fixed = |constant| OfCharge { constant, factor: 0.0 };
-        let (charge, duration) = (fixed(10.0), fixed(100.0));
+        let charge = fixed(10.0);
+        let duration = fixed(100.0);
         let charger =
             Charger { site: 3, most_charge: f64::INFINITY, charge, duration, cost: 0.0, holds: Vec::new() };
         problem.networks[0].chargers.push(charger);
@@ -107,24 +109,30 @@ fn random_schedules_respect_travel_loads_windows_and_resources() {
             let mut operations = delivery(1 + random.below(5), 1 + random.below(5), 2.0);
             let station = vec![random.below(2)];
             let drop = &mut operations[1];
-            (drop.takes, drop.gives, drop.duration) = (station.clone(), station, 15);
+            drop.takes = station.clone();
+            drop.gives = station;
+            drop.duration = 15;
             drop.earliest = random.below(100) as Time;
             operations
         };
         let mut problem = problem(3, 6, (0..6).map(&mut job).collect());
         problem.resources = vec![Resource::default(); 2];
         let schedule = solved(&problem);
-        let (mut uses, mut done) = (Vec::new(), 0);
+        let mut uses = Vec::new();
+        let mut done = 0;
         for activities in &schedule.activities {
-            let (mut at, mut free, mut load) = (1, 0, Load::default());
+            let mut at = 1;
+            let mut free = 0;
+            let mut load = Load::default();
             for activity in activities {
                 let Kind::Operation(id) = activity.kind else { panic!("{activity:?}") };
                 let operation = &problem.jobs[id.job].recipes[0].tasks[0].modes[0].operations[id.index];
                 let arrival = free + 10 * operation.site.abs_diff(at) as Time;
                 assert!(activity.start >= arrival.max(operation.earliest), "seed {seed}");
                 assert!(load.fits(&operation.most_load), "seed {seed}");
-                (at, free, load) =
-                    (operation.site, activity.start + activity.duration, load + operation.load);
+                at = operation.site;
+                free = activity.start + activity.duration;
+                load = load + operation.load;
                 uses.extend(operation.takes.iter().map(|&resource| (resource, activity.start, free)));
                 done += 1;
             }

@@ -108,12 +108,13 @@ impl Clock {
         times.ends.resize(itineraries.len(), 0);
         times.signals.clear();
         times.signals.resize(model.steps, None);
-        (times.lateness, times.late) = (0, None);
+        times.lateness = 0;
+        times.late = None;
         while let Some(robot) = self.runnable.pop() {
             let itinerary = &itineraries[robot];
             let done = &times.moments[robot];
-            let (first, mut now) =
-                (done.len(), done.last().map_or(problem.robots[robot].ready, |last| last.time));
+            let first = done.len();
+            let mut now = done.last().map_or(problem.robots[robot].ready, |last| last.time);
             for (index, event) in itinerary.events.iter().enumerate().skip(first) {
                 let id = EventId::new(robot, index);
                 let Some(moment) = self.pass(model, id, event.action, now + event.delay, orders, times)

@@ -106,7 +106,8 @@ pub fn has_actor(action: &Action, terms: &[Term]) -> bool {
 
 /// The atoms about its actor that an action may delete, and those that it may add.
 pub fn own_changes(action: &Action) -> (Vec<&Atom>, Vec<&Atom>) {
-    let (mut deleted, mut added) = (Vec::new(), Vec::new());
+    let mut deleted = Vec::new();
+    let mut added = Vec::new();
     for effect in effects(&action.effect) {
         match effect {
             Effect::Delete(atom) if has_actor(action, &atom.args) => deleted.push(atom),
@@ -126,7 +127,8 @@ pub fn destinations(action: &Action) -> Vec<&Atom> {
 
 /// The atoms that an action may add, and those that it may delete.
 pub(crate) fn changes(action: &Action) -> (Vec<&Atom>, Vec<&Atom>) {
-    let (mut added, mut deleted) = (Vec::new(), Vec::new());
+    let mut added = Vec::new();
+    let mut deleted = Vec::new();
     for effect in effects(&action.effect) {
         match effect {
             Effect::Add(atom) => added.push(atom),

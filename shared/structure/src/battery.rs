@@ -119,7 +119,8 @@ impl Battery {
         objective: &Objective,
         action: &GroundAction,
     ) -> Option<Refill> {
-        let (robot, state) = (action.act.args.first()?, world.state);
+        let robot = action.act.args.first()?;
+        let state = world.state;
         let function = personal(&self.function, robot);
         let (gain, factor) = self.of_level(&function, shift(action, &function)?.times(self.sign), state)?;
         let (units, per_level) = self.of_level(&function, Linear::of(&action.duration)?, state)?;

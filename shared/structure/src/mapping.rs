@@ -143,7 +143,8 @@ impl<'a> Mapper<'a> {
     /// For each robot the number of its graph, and for each graph its first robot. Robots share a graph if they have the
     /// same pace and actions for getting around, and the same static facts, numbers and prices that those read.
     fn classes(&self) -> (Vec<usize>, Vec<usize>) {
-        let (world, roles) = (self.world, &self.map.roles);
+        let world = self.world;
+        let roles = &self.map.roles;
         let actions = world.domain.actions.iter().filter(|action| !roles.is_work(&action.name));
         let read: BTreeSet<&Name> = actions.flat_map(symbols).collect();
         let mut traits: BTreeMap<&Name, Vec<(GroundAtom, u64)>> =
@@ -163,7 +164,8 @@ impl<'a> Mapper<'a> {
             }
         }
         let named = objects_in(world.domain);
-        let (mut numbers, mut representatives) = (BTreeMap::new(), Vec::new());
+        let mut numbers = BTreeMap::new();
+        let mut representatives = Vec::new();
         let graph_of = world.robots.iter().enumerate().map(|(at, robot)| {
             let skills: Vec<&Name> = robot.skills.iter().filter(|skill| !roles.is_work(skill)).collect();
             let mut own = traits.remove(&robot.name).unwrap_or_default();
@@ -192,7 +194,8 @@ impl<'a> Mapper<'a> {
         interpreter: &Interpreter,
         crowded: &BTreeSet<Name>,
     ) -> Result<(Graph, Vec<Literal>), Unfit> {
-        let (world, roles) = (self.world, self.map.roles.clone());
+        let world = self.world;
+        let roles = self.map.roles.clone();
         let enablers = Enablers::new(world, &roles, robot);
         let mut battery = Battery::of(world, &roles, self.objective, robot);
         let mut gated: Vec<Gated> = Vec::new();
@@ -211,7 +214,8 @@ impl<'a> Mapper<'a> {
                 };
                 if let Some((battery, action)) = battery.as_mut().zip(action) {
                     let (energy, least) = battery.demand(&robot.name, &action, world.state);
-                    (edge.energy, battery.floor) = (energy, battery.floor.max(least - energy));
+                    edge.energy = energy;
+                    battery.floor = battery.floor.max(least - energy);
                 }
                 if crowded.contains(&schema.name) {
                     self.map.room.entry(edge.to).or_insert((self.map.places[edge.to].clone(), 1));
@@ -234,7 +238,8 @@ impl<'a> Mapper<'a> {
     /// Replaces the moves into each cabin by trips through it. One with a robot in it stays a place.
     fn ride_through_cabins(&mut self, gated: &mut Vec<Gated>, enablers: &Enablers) {
         let mut trips = trips(gated, &self.map.places, enablers);
-        let (state, robots) = (self.world.state, &self.world.robots);
+        let state = self.world.state;
+        let robots = &self.world.robots;
         trips.retain(|Trip { cabin, .. }| {
             let is_inside =
                 |robot: &Robot| state.facts.contains(&personal(&self.map.places[*cabin], &robot.name));
@@ -262,22 +267,27 @@ impl<'a> Mapper<'a> {
     }
 
     fn edge(&mut self, action: &GroundAction) -> Option<Gated> {
-        let (robot, roles) = (action.act.args.first()?, &self.map.roles);
+        let robot = action.act.args.first()?;
+        let roles = &self.map.roles;
         let required = requirements(&action.precondition);
         let made: Vec<&Literal> = action.literal_effects().map(|(_, literal)| literal).collect();
         let position = |literals: &[&Literal]| {
             let own = literals.iter().find(|literal| literal.holds && roles.locates(&literal.atom, robot))?;
             Some(anonymous(&own.atom, robot))
         };
-        let (from, to) = (position(&required)?, position(&made)?);
+        let from = position(&required)?;
+        let to = position(&made)?;
         let time = self.world.ticks(action, self.world.state).filter(|_| from != to)?;
         let is_reversed = |literal: &Literal| {
             made.iter().any(|other| other.atom == literal.atom && other.holds != literal.holds)
         };
         let names_target =
             |atom: &GroundAtom| atom.args.iter().any(|arg| to.args.contains(arg) && !from.args.contains(arg));
-        let (mut gates, mut lane, mut boarded) = (Vec::new(), BTreeSet::new(), None);
-        let (mut room, mut level) = (None, None);
+        let mut gates = Vec::new();
+        let mut lane = BTreeSet::new();
+        let mut boarded = None;
+        let mut room = None;
+        let mut level = None;
         for &literal in required.iter().filter(|literal| !roles.locates(&literal.atom, robot)) {
             let predicate = &literal.atom.predicate;
             if made.contains(&literal)
@@ -319,7 +329,8 @@ impl<'a> Mapper<'a> {
             }
         }
         let changes = self.zone_changes(action, &required);
-        let (from, to) = (self.place(from), self.place(to));
+        let from = self.place(from);
+        let to = self.place(to);
         changes.into_iter().for_each(|(change, limit)| self.borders.add((from, to), change, limit));
         self.map.room.extend(room.map(|room| (to, room)));
         if let Some((level, next)) = level {
@@ -344,7 +355,8 @@ impl<'a> Mapper<'a> {
 
     /// What a move changes that may count the robots in a zone, each with how often it could be done now.
     fn zone_changes(&self, action: &GroundAction, required: &[&Literal]) -> Vec<(Change, Option<u32>)> {
-        let (roles, robot) = (&self.map.roles, &action.act.args[0]);
+        let roles = &self.map.roles;
+        let robot = &action.act.args[0];
         let changes = action.effects.iter().filter_map(|effect| match &effect.outcome {
             Outcome::Literal(Literal { atom, holds }) if roles.zones.contains(&atom.predicate) => {
                 let is_taken = required.iter().any(|needed| needed.atom == *atom && needed.holds != *holds);
@@ -364,7 +376,8 @@ impl<'a> Mapper<'a> {
 
     /// How many more robots a counter lets in; `None` if the move does not ask it.
     fn room_left(&self, action: &GroundAction, counter: &GroundAtom) -> Option<u32> {
-        let (change, values) = (shift(action, counter)?, &self.world.state.values);
+        let change = shift(action, counter)?;
+        let values = &self.world.state.values;
         if change.factor(counter) != 0.0 {
             // A number that is assigned is a flag.
             let mut bounds = margins(&action.precondition);

@@ -74,14 +74,16 @@ impl<'a> Paths<'a> {
     }
 
     fn tree(&mut self, graph: usize, target: Place) -> &[Way] {
-        let (map, per_tick) = (self.map, self.per_tick);
+        let map = self.map;
+        let per_tick = self.per_tick;
         self.trees.entry((graph, target)).or_insert_with(|| {
             let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&map.graphs[graph]));
             let edges = &map.graphs[graph].edges;
             let mut ways =
                 vec![Way { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
             let mut weights = vec![f64::INFINITY; ways.len()];
-            (ways[target].time, weights[target]) = (0, 0.0);
+            ways[target].time = 0;
+            weights[target] = 0.0;
             // The bits of floats that are not negative are ordered as their values.
             let mut open = BinaryHeap::from([Reverse((0, target))]);
             while let Some(Reverse((bits, place))) = open.pop() {

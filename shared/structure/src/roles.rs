@@ -130,7 +130,8 @@ impl Roles {
     }
 
     fn find_zones(&mut self, schemas: &[Schema<'_>]) {
-        let (mut taken, mut others) = (BTreeSet::new(), BTreeSet::new());
+        let mut taken = BTreeSet::new();
+        let mut others = BTreeSet::new();
         for schema in schemas {
             let way = schema.transitions().into_iter().find(|(from, to)| from.predicate == to.predicate);
             for &(atom, value) in &schema.writes {

@@ -43,7 +43,8 @@ impl<'a> Schema<'a> {
         };
         let requires: Vec<Valued<'a>> =
             action.precondition.conjuncts().into_iter().filter_map(required).collect();
-        let (mut all, mut assigns) = (Vec::new(), Vec::new());
+        let mut all = Vec::new();
+        let mut assigns = Vec::new();
         for effect in action.effect.leaves() {
             match effect {
                 Effect::Add(atom) => all.push((atom, true)),

@@ -62,7 +62,8 @@ impl Transitions {
             })
         });
         self.incoming[to].push((from, time));
-        let (a, b) = (self.root(from), self.root(to));
+        let a = self.root(from);
+        let b = self.root(to);
         [a, b, from, to].into_iter().for_each(|node| self.component[node] = a.min(b));
     }
 
@@ -80,7 +81,8 @@ impl Transitions {
 
     /// The time until all `wanted` facts hold, from the sorted facts `own`; infinite if one never does.
     pub fn between(&mut self, own: &[GroundAtom], wanted: &[GroundAtom]) -> f64 {
-        let (mut sum, mut jump) = (0.0, 0.0);
+        let mut sum = 0.0;
+        let mut jump = 0.0;
         for fact in wanted.iter().filter(|fact| own.binary_search(fact).is_err()) {
             let time = self.nodes.get(fact).map_or(f64::INFINITY, |&to| {
                 let incoming = |node: usize| self.incoming[node].iter().copied();

@@ -49,7 +49,8 @@ impl Variables {
     /// Those of a domain.
     pub fn of(domain: &Domain) -> Self {
         let mut changing = fluents(&domain.actions);
-        let (mut invariants, mut unexplained) = (BTreeSet::new(), BTreeSet::new());
+        let mut invariants = BTreeSet::new();
+        let mut unexplained = BTreeSet::new();
         for predicate in domain.predicates.iter().filter(|predicate| changing.contains(&predicate.name)) {
             let arity = predicate.params.len();
             let mut explained = false;

@@ -33,8 +33,10 @@ impl Borders {
         let edges = map.graphs.iter().flat_map(|graph| &graph.edges).filter(|_| !self.limits.is_empty());
         edges.for_each(|edge| leaving[edge.from].push(edge.to));
         let zone = |(change, &room): (&Change, &u32)| {
-            let (entries, exits) = (&self.moves[change], self.moves.get(&(change.0.clone(), !change.1))?);
-            let (mut places, mut open) = (BTreeSet::new(), Vec::from_iter(entries.iter().map(|way| way.1)));
+            let entries = &self.moves[change];
+            let exits = self.moves.get(&(change.0.clone(), !change.1))?;
+            let mut places = BTreeSet::new();
+            let mut open = Vec::from_iter(entries.iter().map(|way| way.1));
             while let Some(place) = open.pop() {
                 if places.insert(place) {
                     open.extend(leaving[place].iter().filter(|&&to| !exits.contains(&(place, to))));
