@@ -159,7 +159,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     /// Why a job is not scheduled.
     fn cause(&self, job: JobId) -> Unfit {
         let analysis = self.catalogue.analysis;
-        let goal = self.catalogue.goals[job].lot.goal.to_string();
+        let goal = self.catalogue.goals[job].text();
         if self.catalogue.has_recipe(job) {
             return Unfit::LeftOut { goal };
         }

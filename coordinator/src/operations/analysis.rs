@@ -69,6 +69,16 @@ pub(crate) fn robot(model: &Model, member: usize) -> Robot {
     }
 }
 
+impl Goal {
+    /// In PDDL, for a message.
+    pub fn text(&self) -> String {
+        match self.lot.goal.conjuncts()[..] {
+            [only] => only.to_string(),
+            _ => self.lot.goal.to_string(),
+        }
+    }
+}
+
 impl std::ops::Deref for Analysis<'_> {
     type Target = Structure;
 

@@ -269,14 +269,22 @@ impl Replay<'_> {
         }
     }
 
+    /// Why a step fails: for a number without a value, for a robot's heading or the like, or else for another job.
     fn failure(&self, act: &GroundAct, robot: RobotId) -> Unfit {
-        let margins = self.analysis.action(act, robot).map(|action| margins(&action.precondition));
-        let mut compared = margins.into_iter().flatten().flat_map(|margin| margin.factors.into_keys());
         let action = act.action.clone();
-        match compared.find(|number| !self.state.values.contains_key(number)) {
-            Some(number) => Unfit::NoValue { action, number },
-            None => Unfit::StepFails { action },
+        let Some(step) = self.analysis.action(act, robot) else { return Unfit::StepFails { action } };
+        let mut compared =
+            margins(&step.precondition).into_iter().flat_map(|margin| margin.factors.into_keys());
+        if let Some(number) = compared.find(|number| !self.state.values.contains_key(number)) {
+            return Unfit::NoValue { action, number };
         }
+        let mut missing = requirements(&step.precondition);
+        missing.retain(|literal| self.state.facts.contains(&literal.atom) != literal.holds);
+        let cause = self.analysis.map.roles.unfit.iter().find(|unfit| {
+            matches!(unfit, lamma_structure::Unfit::SecondState { predicate, .. }
+                if missing.iter().any(|literal| literal.atom.predicate == *predicate))
+        });
+        cause.map_or(Unfit::StepFails { action }, |cause| Unfit::Action(cause.clone()))
     }
 
     fn apply(&mut self, act: &GroundAct, robot: RobotId) -> Option<()> {

@@ -88,7 +88,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         };
         let changes = changed.map(|delta| now(&delta.atom)).collect();
         self.sandbox.roll_back(start);
-        let steps = steps.ok_or_else(|| Unfit::InvalidBid { goal: self.goal.lot.goal.to_string() });
+        let steps = steps.ok_or_else(|| Unfit::InvalidBid { goal: self.goal.text() });
         let tasks = steps.and_then(|steps| self.tasks(&chain, &steps, carrier));
         self.sandbox.roll_back(start);
         // An action that fits no pattern is the cause behind whatever it has led to.

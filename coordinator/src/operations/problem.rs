@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 
 use lamma_schedule as schedule;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
-use lamma_structure::{Edge, Interval, Paths, Place, RobotId, Time, personal};
+use lamma_structure::{Battery, Edge, Interval, Paths, Place, Refill, RobotId, Time, personal};
 
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
@@ -318,31 +318,28 @@ impl<'a> Translator<'a> {
                     NonZeroU32::new(network.journeys.len() as u32);
             }
         }
-        // The scheduler counts charge from the floor.
-        for (battery, refill) in map.graphs[graph]
-            .battery
-            .iter()
-            .flat_map(|battery| battery.refills.iter().map(move |r| (battery, r)))
-        {
-            let from_floor = |(constant, factor): (f64, f64), less: f64| OfCharge {
-                constant: constant + factor * battery.floor - less,
-                factor,
-            };
-            let place = refill.place.as_ref().map(|fact| map.place(fact));
-            network.chargers.push(schedule::Charger {
-                site: self.site(place.flatten()),
-                most_charge: if place == Some(None) {
-                    f64::NEG_INFINITY
-                } else {
-                    refill.most - battery.floor
-                },
-                charge: from_floor(refill.level, battery.floor),
-                duration: from_floor(refill.duration, 0.0),
-                cost: refill.cost,
-                holds: self.resources.of(&refill.holds, 0),
-            });
+        if let Some(battery) = &map.graphs[graph].battery {
+            network.chargers = battery.refills.iter().map(|refill| self.charger(battery, refill)).collect();
         }
         network
+    }
+
+    /// The scheduler counts charge from the floor.
+    fn charger(&self, battery: &Battery, refill: &Refill) -> schedule::Charger {
+        let from_floor = |(constant, factor): (f64, f64), less: f64| OfCharge {
+            constant: constant + factor * battery.floor - less,
+            factor,
+        };
+        let place = refill.place.as_ref().map(|fact| self.analysis.map.place(fact));
+        let is_off_the_map = place == Some(None);
+        schedule::Charger {
+            site: self.site(place.flatten()),
+            most_charge: if is_off_the_map { f64::NEG_INFINITY } else { refill.most - battery.floor },
+            charge: from_floor(refill.level, battery.floor),
+            duration: from_floor(refill.duration, 0.0),
+            cost: refill.cost,
+            holds: self.resources.of(&refill.holds, 0),
+        }
     }
 
     fn robot(&self, robot: RobotId, frame: &Frame) -> schedule::Robot {

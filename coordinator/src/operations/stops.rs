@@ -72,86 +72,85 @@ pub(super) fn stops(
             args: act.args.iter().map(|arg| doer(arg).unwrap_or_else(|| arg.clone())).collect(),
         }
     };
-    let stop = |robot: RobotId, here: Option<Place>, Activity { kind, start, duration, after }: &Activity| {
-        let start = *start;
-        let duration = *duration;
-        let after = after.clone();
-        let window = Interval::ALWAYS;
-        let idle = Stop {
-            place: here,
-            exit: here,
-            acts: Vec::new(),
-            operation: None,
-            start,
-            duration,
-            window,
-            after,
-            energy: 0.0,
-            refill: None,
-        };
-        match *kind {
-            Kind::Operation(id) => {
-                let operation = translation.operation(id);
-                let spec = translation.spec(id);
-                let place = operation.demands.place.or(here);
-                let act = match &operation.work {
-                    Some(Work::Act(act)) => Some(cast(id, act)),
-                    Some(Work::Visit(_)) | None => None,
-                };
-                let exit = operation.demands.exit.or(place);
-                let window = Interval { from: spec.earliest, until: spec.latest };
-                Stop {
-                    place,
-                    exit,
-                    acts: Vec::from_iter(act),
-                    operation: Some(id),
-                    window,
-                    energy: spec.energy,
-                    ..idle
-                }
-            }
-            Kind::Ride(passage) => {
-                let edge = translation.passages[passage];
-                Stop {
-                    place: Some(edge.from),
-                    exit: Some(edge.to),
-                    acts: edge.acts().cloned().collect(),
-                    energy: edge.energy,
-                    ..idle
-                }
-            }
-            Kind::Recharge { charger, repeats, charge } => {
-                let Some(refill) =
-                    analysis.map.graph(robot).battery.as_ref().map(|battery| &battery.refills[charger])
-                else {
-                    return idle;
-                };
-                let place = refill
-                    .place
-                    .as_ref()
-                    .and_then(|fact| analysis.map.place(fact))
-                    .filter(|_| here.is_some())
-                    .or(here);
-                Stop {
-                    place,
-                    exit: place,
-                    acts: vec![refill.act.clone(); repeats],
-                    refill: Some(charge),
-                    ..idle
-                }
-            }
-        }
-    };
     let own = |(robot, activities): (RobotId, &Vec<Activity>)| {
         let mut here = analysis.map.starts[robot].filter(|_| analysis.map.is_mobile(robot));
         let stops = activities.iter().map(|activity| {
-            let stop = stop(robot, here, activity);
+            let stop = stop(analysis, translation, robot, here, activity, &cast);
             here = stop.exit;
             stop
         });
         stops.collect()
     };
     RobotId::each(&schedule.activities).map(own).collect()
+}
+
+/// The stop of a robot that is `here` before the activity. `cast` puts the robots that do an operation into its act.
+fn stop(
+    analysis: &Analysis<'_>,
+    translation: &Translation<'_>,
+    robot: RobotId,
+    here: Option<Place>,
+    activity: &Activity,
+    cast: &impl Fn(OperationId, &GroundAct) -> GroundAct,
+) -> Stop {
+    let idle = Stop {
+        place: here,
+        exit: here,
+        acts: Vec::new(),
+        operation: None,
+        start: activity.start,
+        duration: activity.duration,
+        window: Interval::ALWAYS,
+        after: activity.after.clone(),
+        energy: 0.0,
+        refill: None,
+    };
+    match activity.kind {
+        Kind::Operation(id) => {
+            let operation = translation.operation(id);
+            let spec = translation.spec(id);
+            let place = operation.demands.place.or(here);
+            let act = match &operation.work {
+                Some(Work::Act(act)) => Some(cast(id, act)),
+                Some(Work::Visit(_)) | None => None,
+            };
+            let exit = operation.demands.exit.or(place);
+            let window = Interval { from: spec.earliest, until: spec.latest };
+            Stop {
+                place,
+                exit,
+                acts: Vec::from_iter(act),
+                operation: Some(id),
+                window,
+                energy: spec.energy,
+                ..idle
+            }
+        }
+        Kind::Ride(passage) => {
+            let edge = translation.passages[passage];
+            Stop {
+                place: Some(edge.from),
+                exit: Some(edge.to),
+                acts: edge.acts().cloned().collect(),
+                energy: edge.energy,
+                ..idle
+            }
+        }
+        Kind::Recharge { charger, repeats, charge } => {
+            let Some(refill) =
+                analysis.map.graph(robot).battery.as_ref().map(|battery| &battery.refills[charger])
+            else {
+                return idle;
+            };
+            let place = refill
+                .place
+                .as_ref()
+                .and_then(|fact| analysis.map.place(fact))
+                .filter(|_| here.is_some())
+                .or(here);
+            Stop { place, exit: place, acts: vec![refill.act.clone(); repeats], refill: Some(charge), ..idle }
+        }
+    }
 }
 
 /// The stops at their planned times, and the best ways between them.

@@ -104,7 +104,7 @@ impl Model {
             partners_are_busy: !request.ma_pddl,
             has_absent: request.available.len() < team.members.len(),
             actions: Mutex::default(),
-            unused_metric: objective.as_ref().err().cloned(),
+            unused_metric: objective.as_ref().err().map(ToString::to_string),
             objective: objective.unwrap_or_default(),
             team: Arc::new(team),
             timing,

@@ -44,14 +44,19 @@ impl Clock {
     pub fn for_times(durations: impl Iterator<Item = f64>, points: impl Iterator<Item = f64>) -> Clock {
         let thousandths = |time: f64| (time * TICKS).round() as u64;
         let mut divisor = points.map(thousandths).fold(0, gcd);
-        let mut longest: f64 = 0.0;
-        for duration in durations.filter(|duration| duration.is_finite()) {
-            divisor = gcd(divisor, thousandths(duration));
-            longest = longest.max(duration);
-        }
+        let mut durations =
+            Vec::from_iter(durations.filter(|duration| duration.is_finite() && *duration > 0.0));
+        divisor = durations.iter().copied().map(thousandths).fold(divisor, gcd);
         let mut scale = (divisor as f64 / TICKS).max(1.0);
-        while longest / scale * TICKS > LONGEST_STEP {
-            scale *= 10.0;
+        let longest = durations.iter().copied().fold(0.0, f64::max);
+        if longest / scale * TICKS > LONGEST_STEP {
+            // One huge duration may stand for "no way", and must not make all the others look alike.
+            durations.sort_by(f64::total_cmp);
+            durations.dedup();
+            let median = durations[(durations.len() - 1) / 2];
+            while longest / scale * TICKS > LONGEST_STEP && median >= 10.0 * scale {
+                scale *= 10.0;
+            }
         }
         Clock { scale }
     }
@@ -129,6 +134,11 @@ mod tests {
     fn a_tight_window_keeps_the_ticks_short() {
         assert_eq!(clock(&[100.0], &[300.0]).units(1), 0.1);
         assert_eq!(clock(&[100.0], &[300.01]).units(1), 0.001);
+    }
+
+    #[test]
+    fn one_huge_duration_leaves_the_others_their_ticks() {
+        assert_eq!(clock(&[2.0, 3.0, 1e9, 1e9, 1e9], &[]).ticks(3.0), 3_000);
     }
 
     #[test]

@@ -47,6 +47,20 @@ impl Map {
     }
 }
 
+/// What a move needs beside its robot's position.
+struct Needs {
+    /// Changing literals, such as an open door.
+    gates: Vec<Literal>,
+    /// The names in what it holds while it runs.
+    lane: BTreeSet<Name>,
+    /// Where its vehicle is before and after.
+    boarded: Option<(Literal, Literal)>,
+    /// What counts the room at its target, and for how many more robots there is some.
+    room: Option<(GroundAtom, u32)>,
+    /// Where that counter is made of objects: the fact that it replaces, and the next.
+    level: Option<(GroundAtom, GroundAtom)>,
+}
+
 struct Mapper<'a> {
     world: &'a World<'a>,
     windows: &'a Windows,
@@ -278,6 +292,38 @@ impl<'a> Mapper<'a> {
         let from = position(&required)?;
         let to = position(&made)?;
         let time = self.world.ticks(action, self.world.state).filter(|_| from != to)?;
+        let Needs { gates, lane, boarded, room, level } = self.needs(action, &from, &to)?;
+        let changes = self.zone_changes(action, &required);
+        let from = self.place(from);
+        let to = self.place(to);
+        changes.into_iter().for_each(|(change, limit)| self.borders.add((from, to), change, limit));
+        self.map.room.extend(room.map(|room| (to, room)));
+        if let Some((level, next)) = level {
+            self.levels.entry(to).or_default().insert(level, next);
+        }
+        let next = self.lanes.len() as u32;
+        let edge = Edge {
+            from,
+            to,
+            act: action.act.clone(),
+            leaving: None,
+            time,
+            preparation: 0,
+            vacates_at_start: false,
+            cost: self.objective.cost(action),
+            energy: 0.0,
+            lane: (!lane.is_empty()).then(|| *self.lanes.entry(lane).or_insert(next)),
+            ride: boarded.map(|(before, after)| self.ride(before, after)),
+        };
+        Some((edge, gates))
+    }
+
+    /// What a move between these anonymous positions needs.
+    fn needs(&self, action: &GroundAction, from: &GroundAtom, to: &GroundAtom) -> Option<Needs> {
+        let robot = action.act.args.first()?;
+        let roles = &self.map.roles;
+        let required = requirements(&action.precondition);
+        let made: Vec<&Literal> = action.literal_effects().map(|(_, literal)| literal).collect();
         let is_reversed = |literal: &Literal| {
             made.iter().any(|other| other.atom == literal.atom && other.holds != literal.holds)
         };
@@ -328,29 +374,7 @@ impl<'a> Mapper<'a> {
                 lane.extend(counter.args.iter().chain([&counter.predicate]).cloned());
             }
         }
-        let changes = self.zone_changes(action, &required);
-        let from = self.place(from);
-        let to = self.place(to);
-        changes.into_iter().for_each(|(change, limit)| self.borders.add((from, to), change, limit));
-        self.map.room.extend(room.map(|room| (to, room)));
-        if let Some((level, next)) = level {
-            self.levels.entry(to).or_default().insert(level, next);
-        }
-        let next = self.lanes.len() as u32;
-        let edge = Edge {
-            from,
-            to,
-            act: action.act.clone(),
-            leaving: None,
-            time,
-            preparation: 0,
-            vacates_at_start: false,
-            cost: self.objective.cost(action),
-            energy: 0.0,
-            lane: (!lane.is_empty()).then(|| *self.lanes.entry(lane).or_insert(next)),
-            ride: boarded.map(|(before, after)| self.ride(before, after)),
-        };
-        Some((edge, gates))
+        Some(Needs { gates, lane, boarded, room, level })
     }
 
     /// What a move changes that may count the robots in a zone, each with how often it could be done now.

@@ -6,6 +6,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{AssignOp, Effect, FunctionTerm, GroundAtom, Metric, NumericExpr};
 use lamma_planner::interpreter::{GroundExpr, Outcome};
 use lamma_planner::{GroundAction, WorldState};
+use thiserror::Error;
 
 use crate::clock::{Clock, TICKS};
 use crate::linear::Linear;
@@ -23,6 +24,23 @@ pub struct Objective {
     pub prices: BTreeMap<GroundAtom, f64>,
 }
 
+/// Why a metric is no sum of costs. The makespan is minimised instead.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum UnusableMetric {
+    /// It multiplies or divides functions by each other.
+    #[error("it is not linear")]
+    NotLinear,
+    /// `total-time` has a negative weight.
+    #[error("it rewards a longer plan")]
+    RewardsTime,
+    /// A step could have a negative cost.
+    #[error("an action can improve or reset `{0}`, so steps have no fixed cost")]
+    Improvable(Name),
+    /// The cost of a step depends on the steps before it.
+    #[error("what an action adds to `{0}` depends on the state")]
+    StateDependent(Name),
+}
+
 impl Default for Objective {
     /// The makespan.
     fn default() -> Self {
@@ -36,25 +54,23 @@ impl Objective {
         metric: &Metric,
         statics: Statics<'_>,
         effects: impl IntoIterator<Item = &'a Effect>,
-    ) -> Result<Objective, String> {
-        let linear =
-            Linear::of(&ground(&metric.expression, &statics.state.values)).ok_or("it is not linear")?;
+    ) -> Result<Objective, UnusableMetric> {
+        let linear = Linear::of(&ground(&metric.expression, &statics.state.values))
+            .ok_or(UnusableMetric::NotLinear)?;
         let mut prices = linear.times(if metric.minimize { 1.0 } else { -1.0 }).factors;
         let time = prices.remove(&total_time()).unwrap_or(0.0);
         if time < 0.0 {
-            return Err("it rewards a longer plan".into());
+            return Err(UnusableMetric::RewardsTime);
         }
         prices.retain(|function, price| *price != 0.0 && statics.changing.contains(&function.predicate));
         for effect in effects.into_iter().flat_map(Effect::leaves) {
             let Effect::Assign(op, FunctionTerm { function, .. }, amount) = effect else { continue };
             for (_, price) in prices.iter().filter(|(priced, _)| priced.predicate == *function) {
                 if *op != if *price > 0.0 { AssignOp::Increase } else { AssignOp::Decrease } {
-                    return Err(format!(
-                        "an action can improve or reset `{function}`, so steps have no fixed cost"
-                    ));
+                    return Err(UnusableMetric::Improvable(function.clone()));
                 }
                 if amount.functions().iter().any(|term| statics.changing.contains(&term.function)) {
-                    return Err(format!("what an action adds to `{function}` depends on the state"));
+                    return Err(UnusableMetric::StateDependent(function.clone()));
                 }
             }
         }
