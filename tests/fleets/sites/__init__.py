@@ -1,0 +1,1 @@
+"""Delivery worlds with one ordinary change each, and weak greedy dispatchers' plans for them."""
