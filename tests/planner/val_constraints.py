@@ -43,7 +43,7 @@ TIMED = """(:durative-action go :parameters (?r - robot ?x ?y - room) :duration 
   :condition (and (at start (in ?r ?x)) {preference})
   :effect (and (at start (not (in ?r ?x))) (at end (in ?r ?y))))
 (:durative-action work :parameters (?r - robot ?x - room) :duration (= ?duration 1)
-  :condition (over all (in ?r ?x)) :effect (and (at end (done ?x)) (at end (increase (load ?r) 1)))))"""
+  :condition (at start (in ?r ?x)) :effect (and (at end (done ?x)) (at end (increase (load ?r) 1)))))"""
 CLASSICAL = """(:action go :parameters (?r - robot ?x ?y - room) :precondition (and (in ?r ?x) {preference})
   :effect (and (not (in ?r ?x)) (in ?r ?y)))
 (:action work :parameters (?r - robot ?x - room) :precondition (in ?r ?x)
