@@ -72,7 +72,8 @@ impl Parser {
         let has_list = list.rest().iter().any(|item| item.as_list().is_some());
         if has_list && TRAJECTORY.iter().any(|word| head.is(word)) {
             let what = format!("`{}` (PDDL 3) in this place", head.text);
-            let help = "constraints stand in `:constraints` and are not nested; preferences stand there, in `:goal` or in a precondition";
+            let help =
+                "constraints stand in `:constraints`, unnested; preferences also in goals and conditions";
             self.unsupported(head.span, &what, help);
             return None;
         }
