@@ -2,6 +2,7 @@
 //! may lose plans.
 
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
 use lamma_pddl::internal::Hints;
 use lamma_pddl::{TimedLiteral, Timing};
@@ -11,11 +12,17 @@ use lamma_protocol::internal::Awaited;
 
 use super::delays;
 use super::exchange::Exchange;
+use crate::optimise::plan_jointly;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::constraints::{Hinted, judge};
+use crate::plan::lots::lots;
+use crate::plan::model::Model;
 use crate::plan::request::{Planned, Request};
+use crate::plan::task::Task;
 use crate::plan::team_plan::TeamPlan;
 use crate::proof::refute::refute;
+
+const LONGEST_PROOF: Duration = Duration::from_secs(5);
 
 pub(super) async fn plan(
     request: Request,
@@ -63,7 +70,7 @@ async fn attempt(
                 return Err(NoAllocation::Infeasible(hinted.explain(&why)));
             }
             Err(NoAllocation::Infeasible(why)) => {
-                return Err(match refute(written, cancel) {
+                return Err(match refute(written, cancel).or_else(|| refute_in_time(written, cancel)) {
                     Some(proof) => NoAllocation::Infeasible(proof),
                     None => gave_up(hinted.explain(&format!(
                         "no plan was found, which does not prove that there is none: {why}"
@@ -77,6 +84,9 @@ async fn attempt(
     for part in &mut planned.left_out {
         part.proved &= is_exact;
         part.why = hinted.explain(&part.why);
+    }
+    for declined in &mut planned.declined {
+        declined.reason = hinted.compiled.in_users_terms(&declined.reason);
     }
     if !is_exact {
         planned.allocation.lower_bound = 0.0;
@@ -97,6 +107,17 @@ async fn attempt(
     planned.end.values.retain(|term, _| !hinted.functions.contains(&term.predicate));
     renumber_literals(&mut planned.plan, &timing, &hinted);
     Ok(planned)
+}
+
+/// A proof from joint search with only the hints that lose no plan. [`refute`] does not search in a temporal task.
+fn refute_in_time(written: &Request, cancel: &AtomicBool) -> Option<String> {
+    let request = (!written.timing.is_empty()).then(|| written.with_hints(Hints::Necessary))?.ok()?;
+    let model = Model::new(&request).ok()?;
+    let task = Task::new(&request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
+    match plan_jointly(&task, Countdown::from(LONGEST_PROOF.min(written.time / 4))) {
+        Err(NoAllocation::Infeasible(why)) => Some(request.hinted.as_ref()?.explain(&why)),
+        _ => None,
+    }
 }
 
 fn gave_up(why: impl ToString) -> NoAllocation {

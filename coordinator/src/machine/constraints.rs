@@ -104,8 +104,10 @@ impl Coordinator {
         let judgement = judge(&request, plan).ok()?;
         let mut outcome =
             ConstraintOutcome::of(&judgement.monitors, self.snapshot_of(judgement.end.as_ref()?));
-        outcome.in_actions =
-            judgement.verdict.ok().map(|valid| valid.violated[outcome.violated.len()..].to_vec());
+        outcome.in_actions = judgement
+            .verdict
+            .ok()
+            .map(|valid| valid.violated.into_iter().skip(outcome.violated.len()).collect());
         Some(outcome)
     }
 

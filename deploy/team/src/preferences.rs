@@ -29,10 +29,12 @@ pub fn share_of(limit: Duration) -> Duration {
 pub struct Choice {
     /// See [`ConstrainedTask::preferences`].
     pub kept: Vec<bool>,
-    /// Whether any search has found a plan. If not, nothing is kept.
+    /// Whether any search has found a plan.
     pub has_plan: bool,
     /// Whether the time ran out before all sets were tried that would have been.
     pub is_cut_short: bool,
+    /// The preferences beside the kept ones of which nothing is known, since no search with them has ended.
+    pub untried: Vec<usize>,
 }
 
 /// Chooses within `time`, and calls `better` with each plan that is better than all before.
@@ -46,8 +48,9 @@ pub fn choose(task: &ConstrainedTask<'_>, time: Duration, better: &mut dyn FnMut
         worthwhile,
         deadline: Instant::now() + time,
         tried: BTreeSet::new(),
+        decided: none.clone(),
         value: f64::INFINITY,
-        choice: Choice { kept: none.clone(), has_plan: false, is_cut_short: false },
+        choice: Choice { kept: none.clone(), has_plan: false, is_cut_short: false, untried: Vec::new() },
         better,
     };
     if open.is_empty() {
@@ -61,7 +64,7 @@ pub fn choose(task: &ConstrainedTask<'_>, time: Duration, better: &mut dyn FnMut
             open.iter().enumerate().for_each(|(bit, &at)| kept[at] = set >> bit & 1 == 1);
             chooser.improves(kept);
         }
-        return chooser.choice;
+        return chooser.finish();
     }
     // Until a whole round has changed nothing.
     let mut unchanged = 0;
@@ -73,7 +76,7 @@ pub fn choose(task: &ConstrainedTask<'_>, time: Duration, better: &mut dyn FnMut
         kept[at] = !kept[at];
         unchanged = if chooser.improves(kept) { 1 } else { unchanged + 1 };
     }
-    chooser.choice
+    chooser.finish()
 }
 
 struct Chooser<'a> {
@@ -82,6 +85,8 @@ struct Chooser<'a> {
     is_exhaustive: bool,
     deadline: Instant,
     tried: BTreeSet<Vec<bool>>,
+    /// The preferences of the sets whose search has ended with a plan or a proof.
+    decided: Vec<bool>,
     /// The metric of the best plan, with the sign that makes less better.
     value: f64,
     choice: Choice,
@@ -89,6 +94,16 @@ struct Chooser<'a> {
 }
 
 impl Chooser<'_> {
+    fn finish(mut self) -> Choice {
+        let is_untried = |at: &usize| self.worthwhile[*at] && !self.decided[*at] && !self.choice.kept[*at];
+        self.choice.untried = (0..self.decided.len()).filter(is_untried).collect();
+        self.choice
+    }
+
+    fn decide(&mut self, kept: &[bool]) {
+        self.decided.iter_mut().zip(kept).for_each(|(decided, kept)| *decided |= kept);
+    }
+
     /// Plans for a set, and says whether that gives the best plan so far.
     fn improves(&mut self, kept: Vec<bool>) -> bool {
         let left = self.deadline.saturating_duration_since(Instant::now());
@@ -106,6 +121,12 @@ impl Chooser<'_> {
             let accepts = |steps: &[TimedStep]| self.task.accepts(steps);
             let outcome =
                 TemporalPlanner::new(&domain, &problem, &timing).accepting(&accepts).plan(&limits, &cancel);
+            if matches!(
+                outcome,
+                Ok(TemporalOutcome::Found(_) | TemporalOutcome::Unsolvable(_) | TemporalOutcome::NotFound)
+            ) {
+                self.decide(&kept);
+            }
             return matches!(outcome, Ok(TemporalOutcome::Found(plan)) if self.offer(PlanSteps::Timed(&plan.steps), kept));
         }
         let grounding = limits.for_grounding(&cancel);
@@ -115,6 +136,9 @@ impl Chooser<'_> {
             true => solve_anytime(&grounded, &limits, &cancel, &mut |_| {}).outcome,
             false => solve(&grounded, &SearchOptions::default(), &limits, &cancel),
         };
+        if !matches!(outcome, Outcome::GaveUp(_)) {
+            self.decide(&kept);
+        }
         matches!(outcome, Outcome::Found(plan) if self.offer(PlanSteps::Sequence(&plan.acts), kept))
     }
 

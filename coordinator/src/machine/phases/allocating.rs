@@ -75,7 +75,11 @@ impl Coordinator {
             Scope::Everything
         } else if recovering && matches!(self.options.recovery, Recovery::None | Recovery::Retry) {
             Scope::KeptOnly
-        } else if recovering || self.options.best_effort || !self.mission.faults.is_empty() {
+        } else if recovering
+            || self.plans_for_preferences()
+            || self.options.best_effort
+            || !self.mission.faults.is_empty()
+        {
             Scope::BestEffort
         } else {
             Scope::Everything
@@ -88,6 +92,11 @@ impl Coordinator {
 
     fn prohibitions(&self) -> impl Iterator<Item = &Ban> {
         self.bans().iter().filter(|ban| !ban.is_preference())
+    }
+
+    /// Then a plan may leave out what it cannot reach. If that is more than preferences, the next is made without them.
+    fn plans_for_preferences(&self) -> bool {
+        !self.mission.ignores_preferences && self.bans().iter().any(Ban::is_preference)
     }
 
     /// Whether the mission has preferences, and all that it requires besides holds.
@@ -114,7 +123,7 @@ impl Coordinator {
                 && self.planned_outcome(&planned.plan).is_none_or(|it| it.broken.or(it.unmet).is_none())
         };
         let is_enough = whole || planned.as_deref().is_ok_and(suffices);
-        if !is_enough && !self.mission.ignores_preferences && self.bans().iter().any(Ban::is_preference) {
+        if !is_enough && self.plans_for_preferences() {
             self.event(
                 EventKind::Note,
                 "no plan was found with the preferences: planning without them".to_owned(),

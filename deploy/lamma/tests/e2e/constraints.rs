@@ -250,3 +250,26 @@ fn a_preference_in_a_precondition_counts_for_each_step() {
     let (code, result) = attempt(&folder, "solve", "problem.pddl", &[]);
     assert_eq!((code, &result["plan"]["cost"]), (0, &validate(&folder, "problem.pddl", "found").1["cost"]));
 }
+
+#[test]
+fn what_a_temporal_constraint_has_used_up_is_a_proof_beside_constraints_that_give_none() {
+    let folder = case("false-conflict", "used-up");
+    edit(&folder, "problem.pddl", "(door w1-0 w1-1)", "(door w1-0 w1-1) (door w1-1 w1-0)");
+    edit(&folder, "problem.pddl", "(:goal (and", "(:goal (and (in r1 w1-0)");
+    edit(&folder, "problem.pddl", "(:constraints", "(:constraints (at-most-once (in r1 w1-0))");
+    edit(&folder, "problem.pddl", "(mopped w1-1)", "(mopped w1-0)");
+    assert_eq!(attempt(&folder, "solve", "problem.pddl", &[]).0, 0);
+    let team = Team::up(&folder, &["--world", "."]);
+    assert_eq!(team.achieve("(in r1 w1-1)")["state"], "done");
+    let mission = team.achieve("(in r1 w1-0)");
+    assert_eq!(mission["state"], "blocked", "{mission:#}");
+}
+
+#[test]
+fn a_team_plans_for_the_preferences_that_there_was_no_time_to_try() {
+    let folder = case("preferences-time-limit", "untried");
+    let args = ["solve", "--pddl", "domain.pddl", "problem.pddl", "--agent-type", "robot", "--bus", "inproc"];
+    let done = output(&folder, &[&args[..], &["--time-limit", "0.001"]].concat());
+    let told = String::from_utf8_lossy(&done.stderr);
+    assert!(told.contains("so the team plans for those too") && !told.contains("left out"), "{told}");
+}

@@ -74,10 +74,13 @@ pub(super) fn preferred_goal(
     let written = joint_task(task, timing, constraints);
     let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
     let choice = choose(&joint, time, &mut |_| {});
-    let kept = if choice.has_plan { choice.kept } else { joint.worthwhile() };
-    if !choice.has_plan && kept.contains(&true) {
+    // The auction takes on worlds that are too large for central search.
+    let mut kept = choice.kept;
+    choice.untried.iter().for_each(|&at| kept[at] = true);
+    if !choice.untried.is_empty() {
+        let count = choice.untried.len();
         eprintln!(
-            "note: no central search for choosing preferences found a plan, so the team plans for all of them"
+            "note: no central search has ended for {count} of the preferences, so the team plans for those too"
         );
     } else if choice.is_cut_short {
         eprintln!(
