@@ -46,16 +46,12 @@ fn bans(mission: &Open) -> Option<&[Ban]> {
     mission.understanding.as_ref().map(|understanding| understanding.bans.as_slice())
 }
 
-fn competes(mission: &Open) -> bool {
-    mission.is(State::Running) || mission.is(State::Queued)
-}
-
 /// The competing missions by rank, then earliest due time, then age. A mission inherits the due time of a later one
 /// that it conflicts with, so these two keep their order.
 fn in_order(store: &Store) -> Vec<&Open> {
     let mut due_by_subject: BTreeMap<&String, Tick> = BTreeMap::new();
     let mut order = Vec::new();
-    for mission in store.submitted().rev().filter(|mission| competes(mission)) {
+    for mission in store.submitted().rev().filter(|mission| mission.competes()) {
         let inherited = mission.subjects.iter().filter_map(|subject| due_by_subject.get(subject).copied());
         let due = inherited.chain(mission.due()).min();
         due_by_subject.extend(mission.subjects.iter().filter_map(|subject| Some((subject, due?))));
@@ -73,7 +69,7 @@ pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, Str
     let mut admission = Admission::default();
     let mut planned: Vec<&Open> = Vec::new();
     // A mission with a step in doubt keeps its place: another one about its objects would only wait at the arbiter.
-    let unsettled = store.submitted().filter(|mission| !competes(mission) && !mission.attempts.is_empty());
+    let unsettled = store.submitted().filter(|mission| !mission.competes() && !mission.attempts.is_empty());
     let mut claims: BTreeMap<&String, &Open> = unsettled
         .flat_map(|mission| mission.subjects.iter().map(move |subject| (subject, mission)))
         .collect();
@@ -155,7 +151,7 @@ pub(super) fn age(store: &mut Store, finished: Key) {
             && mission.key < ahead.key
             && rank(mission) == rank(ahead)
     };
-    let oldest = store.submitted().find(|m| competes(m) && (rank(m) < rank(ahead) || passed_in_queue(m)));
+    let oldest = store.submitted().find(|m| m.competes() && (rank(m) < rank(ahead) || passed_in_queue(m)));
     if let Some(key) = oldest.map(|mission| mission.key) {
         store.edit(key, |mission| mission.overtaken += 1);
     }

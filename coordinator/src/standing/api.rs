@@ -68,6 +68,15 @@ pub enum Request {
     },
     /// Ends the team's processes. Open missions continue when it is resumed.
     Down,
+    /// Lets no new step begin. It is answered once that holds; steps in flight end.
+    Pause,
+    /// Ends a pause.
+    Resume,
+    /// Lists events, oldest first; up to 1,000 in one answer.
+    Events {
+        /// Only those after this cursor.
+        after: Option<u64>,
+    },
 }
 
 /// What a mission is to achieve.
@@ -110,6 +119,12 @@ pub struct Submission {
     /// The mission should be done this long after its submission. That is planned for, and aborts nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline_ms: Option<u64>,
+    /// The mission starts this long after its submission. Its other times count from then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after_ms: Option<u64>,
+    /// The mission recurs with this period until it is cancelled. Its occurrences are the missions `ID/1`, `ID/2`, ….
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub every_ms: Option<u64>,
 }
 
 impl Submission {
@@ -122,6 +137,8 @@ impl Submission {
             assume: false,
             time_limit_ms: None,
             deadline_ms: None,
+            after_ms: None,
+            every_ms: None,
         }
     }
 }
@@ -237,11 +254,57 @@ pub struct Answer {
     pub missions: Vec<MissionStatus>,
     /// In roster order.
     pub robots: Vec<RobotStatus>,
+    /// For `status` and `pause`: whether the team is paused.
+    #[serde(default)]
+    pub paused: bool,
+    /// For `events`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub events: Vec<Event>,
+}
+
+/// A change of a mission's state, or of the team's.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Event {
+    /// Its number in the life of the team, from 1.
+    pub cursor: u64,
+    /// When it happened, counted from the team's first start.
+    pub time_ms: u64,
+    /// What happened.
+    #[serde(flatten)]
+    pub kind: EventKind,
+}
+
+/// What an [`Event`] tells of.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "type", rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum EventKind {
+    /// A mission has entered a state.
+    #[non_exhaustive]
+    Mission {
+        /// The mission.
+        id: String,
+        /// Its new state.
+        state: State,
+        /// The beginning of its reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
+    },
+    /// The team was paused or resumed.
+    #[non_exhaustive]
+    Team {
+        /// Whether it is paused now.
+        paused: bool,
+    },
+    /// A kind that a later version has added.
+    #[serde(other)]
+    Unknown,
 }
 
 impl From<MissionStatus> for Answer {
     fn from(mission: MissionStatus) -> Self {
-        Answer { missions: vec![mission], robots: Vec::new() }
+        Answer { missions: vec![mission], ..Answer::default() }
     }
 }
 

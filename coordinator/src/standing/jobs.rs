@@ -119,7 +119,8 @@ impl Standing {
             true => (true, i64::from(mission.key <= self.jobs.last_checked)),
             false => (false, -i64::from(mission.status.submission.priority)),
         };
-        let mission = self.store.submitted().filter(is_due).min_by_key(turn)?;
+        let mission =
+            self.store.submitted().filter(|mission| !mission.is_dormant).filter(is_due).min_by_key(turn)?;
         let job = match &mission.understanding {
             None => StandingJob::Read(mission.status.submission.clone(), self.core.expected_state()?.facts),
             Some(task) => {

@@ -7,7 +7,7 @@ use lamma_protocol::{AgentId, Epoch};
 use serde::{Deserialize, Serialize};
 
 use super::Standing;
-use super::api::{MissionStatus, State};
+use super::api::{Event, MissionStatus, State};
 use super::lineup::Lineup;
 use super::store::{Changes, Store};
 use crate::machine::service::Activity;
@@ -32,6 +32,10 @@ struct Contents {
     /// The plan of earlier records is void.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     start_over: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    paused: Option<bool>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    events: Vec<Event>,
 }
 
 /// The record that voids the plan and takes all of so many robots off duty: for a team that has lost part of its state.
@@ -42,6 +46,8 @@ pub fn standstill_record(robots: u16) -> String {
         leaving: BTreeSet::new(),
         off_duty: (0..robots).map(AgentId).collect(),
         start_over: true,
+        paused: None,
+        events: Vec::new(),
     };
     // Numbers do encode.
     serde_json::to_string(&Record::Changed(contents)).unwrap_or_default()
@@ -76,6 +82,7 @@ impl Standing {
         }
         let whole = self.journalled.bytes >= SNAPSHOT_AFTER;
         let changes = self.store.take_changes();
+        let events = self.store.events.take_new(self.core.now());
         self.journalled.off_duty.clone_from(&self.core.roster().off_duty);
         let contents = Contents {
             missions: if whole { self.store.snapshot() } else { changes },
@@ -83,6 +90,8 @@ impl Standing {
             leaving: self.leaving.clone(),
             off_duty: self.journalled.off_duty.clone(),
             start_over: false,
+            paused: Some(self.pause.is_on),
+            events: if whole { self.store.events.snapshot() } else { events },
         };
         let record = if whole { Record::Whole(contents) } else { Record::Changed(contents) };
         // Names, numbers and texts do encode.
@@ -103,6 +112,8 @@ impl Standing {
                 }
             };
             self.store.apply(contents.missions);
+            self.store.events.restore(contents.events);
+            self.pause.is_on = contents.paused.unwrap_or(self.pause.is_on);
             self.leaving = contents.leaving;
             off_duty = contents.off_duty;
             core = contents.core.or(core).filter(|_| !contents.start_over);

@@ -54,8 +54,10 @@ impl Standing {
             return;
         }
         let (now, has_takers) = (self.core.now(), !self.takers().is_empty());
-        let queued =
-            self.store.submitted().filter(|mission| mission.is(State::Queued) && mission.hold.is_none());
+        let queued = self
+            .store
+            .submitted()
+            .filter(|mission| mission.is(State::Queued) && mission.competes() && mission.hold.is_none());
         let first_due = queued.filter_map(Open::due).min();
         let released = self.agents().into_iter().find_map(|agent| {
             let own = self.commitments(agent);

@@ -7,6 +7,7 @@
 mod admission;
 mod api;
 mod deadlines;
+mod events;
 mod failures;
 mod idle;
 mod jobs;
@@ -15,6 +16,7 @@ mod lineup;
 mod loads;
 mod lookahead;
 mod objects;
+mod pause;
 mod progress;
 mod range;
 mod requests;
@@ -22,6 +24,7 @@ mod robots;
 mod rounds;
 mod schedule;
 mod store;
+mod timers;
 mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -35,8 +38,8 @@ use crate::machine::service::Service;
 use crate::machine::work::{Done, WorkDone};
 use crate::machine::{Coordinator, map_job};
 pub use api::{
-    Answer, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState, RobotStatus,
-    State, Submission, Ticket,
+    Answer, Event, EventKind, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState,
+    RobotStatus, State, Submission, Ticket,
 };
 use failures::Failures;
 use idle::Setbacks;
@@ -45,6 +48,7 @@ use jobs::Jobs;
 pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journalled;
 use lineup::Lineup;
+use pause::Pause;
 use progress::Progress;
 use robots::Ranges;
 use rounds::Rounds;
@@ -118,6 +122,7 @@ pub struct Standing {
     leaving: BTreeSet<AgentId>,
     /// Clients that wait for the arbiter, by the number of their intervention.
     intervening: BTreeMap<u64, Ticket>,
+    pause: Pause,
     /// When the team was told to go down.
     stopping: Option<Tick>,
     notices: VecDeque<Notice>,
@@ -153,6 +158,7 @@ impl Standing {
             journalled: Journalled::default(),
             leaving: BTreeSet::new(),
             intervening: BTreeMap::new(),
+            pause: Pause::default(),
             stopping: None,
             notices: VecDeque::new(),
             outputs: VecDeque::new(),
@@ -204,8 +210,10 @@ impl Machine for Standing {
         self.follow_objects();
         self.answer_interventions();
         self.take_up_deferred();
+        self.start_due_missions();
         self.follow();
         self.schedule();
+        self.keep_pause();
         self.go_down();
         self.start_jobs();
         self.persist();

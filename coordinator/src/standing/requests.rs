@@ -9,11 +9,12 @@ use lamma_protocol::internal::{Object, OperatorInput};
 use super::Standing;
 use super::api::{Answer, Notice, Objective, Rejection, Request, State, Submission, Ticket};
 use super::store::MAX_OPEN;
+use super::timers::check_times;
 use crate::machine::service::Activity;
 use crate::mission::understand::Understanding;
 use crate::team::problem::joint_problem;
 
-const MAX_ID_BYTES: usize = 128;
+pub(super) const MAX_ID_BYTES: usize = 128;
 const MAX_TEXT_BYTES: usize = 16 << 10;
 /// How long running steps may take to end when the team goes down. Those that do not are in doubt when it is resumed.
 const DRAIN_MS: u64 = 10_000;
@@ -27,11 +28,14 @@ impl Standing {
             Request::Submit(submission) => self.submit(submission),
             Request::Status { id } => self.status(id.as_deref()),
             Request::Wait { id } => self.mission(&id),
-            Request::Cancel { id } => {
-                for key in self.store.keys(|mission| mission.id() == id && !mission.is(State::Cancelling)) {
-                    self.withdraw(key, None);
-                }
-                self.mission(&id)
+            Request::Cancel { id } => self.cancel(&id),
+            Request::Pause => return self.pause(ticket),
+            Request::Resume => {
+                self.set_paused(false);
+                Ok(Answer::default())
+            }
+            Request::Events { after } => {
+                self.store.events.after(after).map(|events| Answer { events, ..Answer::default() })
             }
             Request::Observe { observations } => {
                 return self.forward(ticket, OperatorInput::Observe(observations));
@@ -76,7 +80,18 @@ impl Standing {
         self.store.find(id).cloned().map(Answer::from).ok_or_else(unknown)
     }
 
-    fn submit(&mut self, submission: Submission) -> Result<Answer, Rejection> {
+    fn cancel(&mut self, id: &str) -> Result<Answer, Rejection> {
+        let open = self.store.submitted().find(|mission| mission.id() == id);
+        let keys = open.map(|mission| [Some(mission.key), self.open_occurrence(mission)]);
+        for key in keys.into_iter().flatten().flatten() {
+            if !self.store.is(key, State::Cancelling) {
+                self.withdraw(key, None);
+            }
+        }
+        self.mission(id)
+    }
+
+    pub(super) fn submit(&mut self, submission: Submission) -> Result<Answer, Rejection> {
         let (id, text) = (submission.id.clone(), submission.objective.text());
         if let Ok(known) = self.mission(&id) {
             return Ok(known);
@@ -90,6 +105,7 @@ impl Standing {
                 format!("an instruction or goal must not be empty or longer than {MAX_TEXT_BYTES} bytes");
             return Err(Rejection::BadRequest(why));
         }
+        check_times(&submission)?;
         if self.store.submitted().count() >= MAX_OPEN {
             return Err(Rejection::Limit(format!(
                 "{MAX_OPEN} missions are open: wait for some, or cancel them"
@@ -102,6 +118,7 @@ impl Standing {
             Objective::Instruction(_) => None,
         };
         let key = self.store.add(submission, self.core.now());
+        self.set_timer(key);
         if let Some(understanding) = understanding {
             self.understand(key, understanding);
         }
@@ -131,7 +148,8 @@ impl Standing {
             Some(id) => self.mission(id)?.missions,
             None => self.store.all().cloned().collect(),
         };
-        Ok(Answer { missions, robots: self.robot_statuses(&self.agents()) })
+        let robots = self.robot_statuses(&self.agents());
+        Ok(Answer { missions, robots, paused: self.pause.is_on, ..Answer::default() })
     }
 
     /// Passes a request on to the arbiter. It is answered when a frame shows it, and so once it is journalled there.

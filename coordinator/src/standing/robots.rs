@@ -171,7 +171,7 @@ impl Standing {
         }
         self.duty_changed();
         self.schedule();
-        Ok(Answer { missions: Vec::new(), robots: self.robot_statuses(&[agent]) })
+        Ok(Answer { robots: self.robot_statuses(&[agent]), ..Answer::default() })
     }
 
     pub(super) fn release_leavers(&mut self) {

@@ -105,9 +105,7 @@ impl Standing {
         if !self.core.prepare_epoch() {
             return;
         }
-        let has_work =
-            self.store.open().any(|mission| mission.is(State::Queued) || mission.is(State::Running));
-        if !has_work || self.stopping.is_some() {
+        if !self.store.open().any(Open::competes) || self.stopping.is_some() || self.pause.is_on {
             return;
         }
         let now = self.core.now();

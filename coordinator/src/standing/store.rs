@@ -8,6 +8,7 @@ use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::api::{MissionStatus, State, Submission};
+use super::events::EventLog;
 use crate::auction::KeptStep;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
@@ -32,7 +33,14 @@ pub(super) fn idle_key(agent: AgentId) -> Key {
 pub(super) struct Open {
     pub key: Key,
     pub status: MissionStatus,
+    /// When it was submitted or, with a delay or a period, when it starts.
     pub submitted: Tick,
+    /// It waits for that time. A recurring mission always does.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_dormant: bool,
+    /// How often it has recurred.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub occurrences: u64,
     /// When it entered its state.
     pub since: Tick,
     /// `None` until its instruction is read.
@@ -73,6 +81,10 @@ pub(super) struct Open {
     /// The plan that was made for it beside the others.
     #[serde(skip)]
     pub prepared: Vec<KeptStep>,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 /// What keeps a queued mission from being admitted, beside other missions.
@@ -131,12 +143,18 @@ impl Open {
         self.status.state == state
     }
 
+    /// Whether it is in the plan, or wants to be.
+    pub fn competes(&self) -> bool {
+        !self.is_dormant && (self.is(State::Running) || self.is(State::Queued))
+    }
+
     pub fn age_ms(&self, now: Tick) -> f64 {
         now.since_us(self.submitted) as f64 / 1e3
     }
 
     pub fn is_overdue(&self, now: Tick) -> bool {
-        self.status.submission.time_limit_ms.is_some_and(|limit| self.age_ms(now) >= limit as f64)
+        !self.is_dormant
+            && self.status.submission.time_limit_ms.is_some_and(|limit| self.age_ms(now) >= limit as f64)
     }
 }
 
@@ -156,6 +174,7 @@ pub(super) struct Store {
     ended: Vec<(Key, MissionStatus)>,
     /// Changes that clients and the record have not been told.
     pub news: Vec<MissionStatus>,
+    pub events: EventLog,
 }
 
 impl Store {
@@ -182,6 +201,8 @@ impl Store {
             key,
             status,
             submitted: now,
+            is_dormant: false,
+            occurrences: 0,
             since: now,
             understanding: None,
             subjects: BTreeSet::new(),
@@ -201,6 +222,7 @@ impl Store {
             prepared: Vec::new(),
         };
         if !mission.is_idle_job() {
+            self.events.push_mission(&mission.status);
             self.news.push(mission.status.clone());
         }
         self.open.insert(key, mission);
@@ -243,7 +265,11 @@ impl Store {
         let Some(mission) = self.open.get_mut(&key) else { return };
         let visible = |status: &MissionStatus| (status.state, status.reason.clone(), status.outcome);
         let before = visible(&mission.status);
+        let state = mission.status.state;
         change(mission);
+        if !mission.is(state) && !mission.is_idle_job() {
+            self.events.push_mission(&mission.status);
+        }
         if visible(&mission.status) != before && !mission.is_idle_job() {
             self.news.push(mission.status.clone());
         }
@@ -265,13 +291,14 @@ impl Store {
         let Some(mission) = self.open.remove(&key).filter(|mission| !mission.is_idle_job()) else { return };
         let total_ms = Some(mission.age_ms(now));
         let status = MissionStatus { state, outcome: Some(outcome), reason, total_ms, ..mission.status };
+        self.events.push_mission(&status);
         self.news.push(status.clone());
         self.ended.push((key, status.clone()));
         self.apply(Changes { open: Vec::new(), finished: vec![(key, status)] });
     }
 
     pub fn has_changes(&self) -> bool {
-        !self.edited.is_empty() || !self.ended.is_empty()
+        !self.edited.is_empty() || !self.ended.is_empty() || self.events.has_new()
     }
 
     pub fn take_changes(&mut self) -> Changes {

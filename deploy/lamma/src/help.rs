@@ -10,7 +10,10 @@ const GROUPS: [(&str, &[&str]); 8] = [
     ("Worlds and tasks", &["new", "show", "list", "run", "solve"]),
     (
         "Standing teams",
-        &["up", "submit", "status", "cancel", "observe", "resolve", "add", "remove", "leave", "join", "down"],
+        &[
+            "up", "submit", "status", "events", "cancel", "observe", "resolve", "add", "remove", "leave",
+            "join", "pause", "resume", "down",
+        ],
     ),
     ("PDDL tools", &["plan", "validate", "explain"]),
     ("Looking at runs", &["top", "logs", "report", "export"]),

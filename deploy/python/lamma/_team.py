@@ -11,13 +11,15 @@ import subprocess
 import sysconfig
 import time
 import uuid
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 # Seconds for a request, restarts of the coordinator included.
 _TIMEOUT = 30.0
+# Seconds between two requests for new events.
+_EVENT_POLL = 0.1
 
 
 class LammaError(Exception):
@@ -66,6 +68,20 @@ class Status:
 
     missions: list[Mission]
     robots: list[Robot]
+    paused: bool = False
+
+
+@dataclass(frozen=True)
+class Event:
+    """A change. The `type` "mission" has `id`, `state` and `reason`; the `type` "team" has `paused`."""
+
+    cursor: int
+    type: str
+    time_ms: int
+    id: str | None = None
+    state: str | None = None
+    reason: str | None = None
+    paused: bool | None = None
 
 
 class Team:
@@ -98,10 +114,13 @@ class Team:
         assume: bool = False,
         time_limit: float | None = None,
         deadline: float | None = None,
+        after: float | None = None,
+        every: float | None = None,
     ) -> Mission:
         """Hand in an instruction or a PDDL goal. It is on disk when this returns.
 
-        `deadline` is planned for, and `time_limit` aborts; both are seconds from now.
+        `deadline` is planned for, and `time_limit` aborts; both are seconds from its start, which is `after` seconds
+        from now. With `every`, it recurs with that period until it is cancelled.
         """
         return self._call(
             "submit",
@@ -112,6 +131,8 @@ class Team:
             assume=assume,
             time_limit_ms=None if time_limit is None else round(time_limit * 1000),
             deadline_ms=None if deadline is None else round(deadline * 1000),
+            after_ms=None if after is None else round(after * 1000),
+            every_ms=None if every is None else round(every * 1000),
         ).missions[0]
 
     def wait(self, id: str, timeout: float | None = None) -> Mission:
@@ -163,6 +184,34 @@ class Team:
         """Forget an object or a robot with its facts, unless an open mission or step needs it."""
         self._call("remove", name=name)
 
+    def pause(self) -> None:
+        """Let no new step begin. Running steps end: this is not an emergency stop."""
+        self._call("pause")
+
+    def resume(self) -> None:
+        """Let a paused team go on."""
+        self._call("resume")
+
+    def events(self, after: int | None = None, *, follow: bool = False) -> Iterator[Event]:
+        """Yield the events after a cursor, or all that are kept. With `follow`, go on until the team is down."""
+        was_up = False
+        while True:
+            try:
+                events = [Event(**_known(event, Event)) for event in self._ask("events", after=after).get("events", [])]
+            except LammaError as error:
+                if error.code == "down" and follow and was_up:
+                    return
+                raise
+            was_up = True
+            yield from events
+            if events:
+                after = events[-1].cursor
+            elif follow:
+                after = after or 0
+                time.sleep(_EVENT_POLL)
+            else:
+                return
+
     def down(self) -> None:
         """End the team's processes. Open missions go on when it is resumed."""
         command("down", f"--run={self.run_dir}")
@@ -183,6 +232,15 @@ class Team:
         self.down()
 
     def _call(self, kind: str, **fields: object) -> Status:
+        answer = self._ask(kind, **fields)
+        missions = [{**mission, "team": self} for mission in answer["missions"]]
+        return Status(
+            [Mission(**_known(mission, Mission)) for mission in missions],
+            [Robot(**_known(robot, Robot)) for robot in answer["robots"]],
+            answer.get("paused", False),
+        )
+
+    def _ask(self, kind: str, **fields: object) -> Any:
         request = json.dumps({"version": 1, "type": kind, **fields}).encode() + b"\n"
         deadline = time.monotonic() + _TIMEOUT
         while True:
@@ -197,11 +255,7 @@ class Team:
                 time.sleep(0.02)
         if answer["type"] == "error":
             raise LammaError(answer["code"], answer["message"])
-        missions = [{**mission, "team": self} for mission in answer["missions"]]
-        return Status(
-            [Mission(**_known(mission, Mission)) for mission in missions],
-            [Robot(**_known(robot, Robot)) for robot in answer["robots"]],
-        )
+        return answer
 
     def _exchange(self, request: bytes) -> Any:
         with socket.socket(socket.AF_UNIX) as connection:

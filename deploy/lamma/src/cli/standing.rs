@@ -37,9 +37,8 @@ pub struct UpArgs {
 fn for_up(arg: Arg) -> Arg {
     let arg = arg.required_unless_present(Resettable::Reset);
     match arg.get_id().as_str() {
-        "instruction" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort" | "plan_file" => {
-            arg.hide(true)
-        }
+        "instruction" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort" | "plan_file"
+        | "no_improve" | "makespan_limit" => arg.hide(true),
         "time_limit" => arg.help("Time limit of each planning round, in seconds"),
         "back" => arg.help("Restart a robot this many seconds after its process has died [default: 1]"),
         "run_dir" => {
@@ -86,6 +85,12 @@ pub struct SubmitArgs {
     /// Deadline, in seconds after the submission: the mission is planned to meet it, and goes on if it cannot.
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub deadline: Option<f64>,
+    /// Start the mission this many seconds from now; its deadline and time limit count from then.
+    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    pub after: Option<f64>,
+    /// Repeat the mission with this period until it is cancelled, as the missions ID/1, ID/2 and so on.
+    #[arg(long, value_name = "SECONDS", value_parser = seconds, conflicts_with = "wait")]
+    pub every: Option<f64>,
 }
 
 /// What became of a step.
@@ -175,6 +180,27 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
+    /// Let no new step begin. Running steps end: this is not an emergency stop.
+    Pause {
+        #[command(flatten)]
+        client: ClientArgs,
+    },
+    /// Let a paused team go on.
+    Resume {
+        #[command(flatten)]
+        client: ClientArgs,
+    },
+    /// Print a standing team's events as JSON lines.
+    Events {
+        /// Only events after this cursor [default: all that are kept].
+        #[arg(long, value_name = "CURSOR")]
+        after: Option<u64>,
+        /// Keep printing new events until the team goes down.
+        #[arg(long)]
+        follow: bool,
+        #[command(flatten)]
+        client: ClientArgs,
+    },
     /// Shut down a standing team. Its open missions continue when it is resumed.
     Down {
         #[command(flatten)]
@@ -193,6 +219,9 @@ impl ClientCommand {
         | Self::Join { client, .. }
         | Self::Add { client, .. }
         | Self::Remove { client, .. }
+        | Self::Pause { client }
+        | Self::Resume { client }
+        | Self::Events { client, .. }
         | Self::Down { client }) = self;
         client
     }

@@ -1,5 +1,6 @@
-//! `lamma submit`, `status`, `cancel`, `observe`, `resolve`, `leave`, `join`, `add`, `remove` and `down`.
+//! The commands that speak to a standing team: `lamma submit`, `status`, `down` and the others.
 
+use std::io::Write;
 use std::time::{Duration, Instant};
 
 use lamma_team::error::Failure;
@@ -17,6 +18,8 @@ use crate::out::say;
 const RECENT: usize = 20;
 /// How long `submit --deadline` waits for the plan, to say whether it meets the deadline.
 const PLAN_WAIT: Duration = Duration::from_secs(3);
+/// How often `events --follow` asks for more.
+const EVENT_POLL: Duration = Duration::from_millis(100);
 
 /// Sends the command's request to the team and prints the answer.
 pub fn client(command: ClientCommand) -> Result<u8, Failure> {
@@ -34,6 +37,9 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         ClientCommand::Join { robot, .. } => Request::Join { robot },
         ClientCommand::Add { name, object_type, facts, .. } => Request::Add { name, object_type, facts },
         ClientCommand::Remove { name, .. } => Request::Remove { name },
+        ClientCommand::Pause { .. } => Request::Pause,
+        ClientCommand::Resume { .. } => Request::Resume,
+        ClientCommand::Events { after, follow, .. } => return events(&mut client, after, follow),
         ClientCommand::Down { .. } => Request::Down,
     };
     let answer = match request {
@@ -44,6 +50,8 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
     match (format, request) {
         (Format::Json, _) => say(json!(answer)),
         (Format::Text, Request::Down) => say("the team is down"),
+        (Format::Text, Request::Pause) if answer.paused => say("the team is paused; running steps will end"),
+        (Format::Text, Request::Pause | Request::Resume) => say("the team goes on"),
         (Format::Text, Request::Observe { .. } | Request::Resolve { .. }) => {
             say("the world state is updated")
         }
@@ -54,6 +62,32 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
     Ok(exit::SUCCESS)
 }
 
+fn events(client: &mut Client, mut after: Option<u64>, follow: bool) -> Result<u8, Failure> {
+    let mut was_up = false;
+    loop {
+        let events = match client.call(&Request::Events { after }) {
+            Err(ClientError::Down(_)) if was_up && follow => return Ok(exit::SUCCESS),
+            answer => answer.map_err(ClientError::failure)?.events,
+        };
+        was_up = true;
+        for event in &events {
+            let line = serde_json::to_string(event).map_err(Failure::fault)?;
+            // Without a reader, following would go on for ever.
+            if writeln!(std::io::stdout(), "{line}").is_err() {
+                return Ok(exit::SUCCESS);
+            }
+        }
+        match events.last() {
+            Some(last) => after = Some(last.cursor),
+            None if follow => {
+                after.get_or_insert(0);
+                std::thread::sleep(EVENT_POLL);
+            }
+            None => return Ok(exit::SUCCESS),
+        }
+    }
+}
+
 fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, Failure> {
     let objective =
         args.goal.map_or(Objective::Instruction(args.instruction.unwrap_or_default()), Objective::Goal);
@@ -62,12 +96,14 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     (submission.priority, submission.assume) = (args.priority, args.assume);
     submission.time_limit_ms = args.time_limit.map(|seconds| (seconds * 1e3) as u64);
     submission.deadline_ms = args.deadline.map(|seconds| (seconds * 1e3) as u64);
+    submission.after_ms = args.after.map(|seconds| (seconds * 1e3) as u64);
+    submission.every_ms = args.every.map(|seconds| (seconds * 1e3) as u64);
     let accepted = client.call(&Request::Submit(submission)).map_err(ClientError::failure)?.missions.pop();
     let mut mission = accepted.ok_or_else(|| Failure::fault("the team's response names no mission"))?;
     if mission.submission.objective != objective {
         eprintln!("note: the id {id} belongs to an earlier mission, so nothing new is started");
     }
-    if args.deadline.is_some() {
+    if args.deadline.is_some() && args.after.or(args.every).is_none() {
         mission = once_planned(client, mission).map_err(ClientError::failure)?;
         if let Some(why) = mission.reason.as_ref().filter(|_| args.wait && mission.outcome.is_none()) {
             eprintln!("note: {}", plain(why));
@@ -115,6 +151,9 @@ fn describe(mission: &MissionStatus, width: usize) -> String {
 }
 
 fn print(answer: &Answer) {
+    if answer.paused {
+        say("the team is paused");
+    }
     let older =
         answer.missions.iter().filter(|mission| mission.state.is_final()).count().saturating_sub(RECENT);
     if older > 0 {

@@ -122,3 +122,8 @@ fn batteries_deadlines_and_the_wall_clock() {
 fn an_executor_reports_only_what_it_knows() {
     python(ISOLATED, "numpy", &["unittest", "-b", "test_executor"]);
 }
+
+#[test]
+fn pauses_timed_missions_and_events() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_operating"]);
+}

@@ -28,7 +28,8 @@ pub use client::{Client, ClientError};
 pub use coordinator::coordinate;
 pub use folder::TeamDir;
 pub use lamma_coordinator::standing::{
-    Answer, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus, State, Submission,
+    Answer, Event, EventKind, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus, State,
+    Submission,
 };
 pub use supervisor::{start, supervise};
 pub use wire::fresh_id;

@@ -1,0 +1,50 @@
+//! Pausing the whole team: no new step begins, and those in flight end.
+
+use super::Standing;
+use super::api::{Answer, EventKind, Notice, Ticket};
+use super::store::Open;
+use crate::machine::service::Activity;
+
+const REASON: &str = "the team is paused: `lamma resume` lets it go on";
+
+#[derive(Debug, Default)]
+pub(super) struct Pause {
+    pub is_on: bool,
+    /// Clients that are answered once no step can begin.
+    waiting: Vec<Ticket>,
+}
+
+impl Standing {
+    pub(super) fn pause(&mut self, ticket: Ticket) {
+        self.set_paused(true);
+        self.pause.waiting.push(ticket);
+    }
+
+    pub(super) fn set_paused(&mut self, paused: bool) {
+        if self.pause.is_on == paused {
+            return;
+        }
+        self.pause.is_on = paused;
+        self.store.events.push(EventKind::Team { paused });
+        for key in self.store.keys(|mission| mission.status.reason.as_deref() == Some(REASON)) {
+            self.store.edit(key, |mission| mission.status.reason = None);
+        }
+    }
+
+    /// A new epoch fences the steps that robots were given. No plan is made in it until the team is resumed.
+    pub(super) fn keep_pause(&mut self) {
+        if self.pause.is_on {
+            self.core.interrupt();
+            let is_held = |mission: &Open| mission.competes() && mission.hold.is_none();
+            for key in self.store.keys(|m| is_held(m) && m.status.reason.as_deref() != Some(REASON)) {
+                self.store.edit(key, |mission| mission.status.reason = Some(REASON.into()));
+            }
+        }
+        if !self.pause.is_on || self.core.activity() == Activity::Idle {
+            let answer = Answer { paused: self.pause.is_on, ..Answer::default() };
+            for ticket in std::mem::take(&mut self.pause.waiting) {
+                self.notices.push_back(Notice::Answer(ticket, Ok(answer.clone())));
+            }
+        }
+    }
+}
