@@ -41,7 +41,7 @@ impl Machine for Coordinator {
                 }
                 Task::Ask(question) => Some(job(question)),
                 // Only a standing team asks for it.
-                Task::Alone(_) => None,
+                Task::Alone(_) | Task::ReadRule(_) => None,
             });
             if output.is_some() {
                 return output;

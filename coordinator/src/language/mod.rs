@@ -2,4 +2,5 @@
 
 pub(crate) mod author;
 pub(crate) mod question;
+pub(crate) mod rule;
 pub(crate) mod world;

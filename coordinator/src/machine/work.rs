@@ -7,6 +7,7 @@ use lamma_protocol::message::PlanResult;
 use crate::auction::{Auction, Planned, Progress, Request, plan_alone};
 use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
+use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
 use crate::mission::understand::Understood;
 use crate::plan::allocation::NoAllocation;
 
@@ -20,6 +21,8 @@ pub(crate) enum Task {
     Resume(Auction<'static>, Vec<PlanResult>),
     /// A whole auction, whose bids the worker computes itself, so that no robot is held up.
     Alone(Box<Request>),
+    /// Only a standing team asks for it; see [`run_rule_reading`].
+    ReadRule(RuleReading),
 }
 
 /// What comes back from [`Work`].
@@ -31,6 +34,7 @@ pub(crate) enum Done {
     Replied(Reply),
     Resumed(Progress<'static>),
     Alone(Result<Box<Planned>, NoAllocation>),
+    RuleRead(Result<RuleMeaning, NoRule>),
 }
 
 impl Work {
@@ -40,6 +44,7 @@ impl Work {
             Task::Ask(question) => Done::Replied(question.ask(author, cancel)),
             Task::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
             Task::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
+            Task::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
         })
     }
 }
@@ -47,9 +52,20 @@ impl Work {
 /// Does work that needs no language model, and gives any other back.
 pub fn run_without_model(work: Work, cancel: &AtomicBool) -> Result<WorkDone, Box<Work>> {
     match work.0 {
-        Task::Ask(_) => Err(Box::new(work)),
+        Task::Ask(_) | Task::ReadRule(_) => Err(Box::new(work)),
         Task::Resume(auction, bids) => Ok(WorkDone(Done::Resumed(auction.resume(bids)))),
         Task::Alone(request) => Ok(WorkDone(Done::Alone(plan_alone(*request, cancel)))),
+    }
+}
+
+/// Has `read` do the work if it is the reading of a rule, and gives any other back.
+pub fn run_rule_reading(
+    work: Work,
+    read: impl FnOnce(&RuleReading) -> Result<RuleMeaning, NoRule>,
+) -> Result<WorkDone, Box<Work>> {
+    match &work.0 {
+        Task::ReadRule(reading) => Ok(WorkDone(Done::RuleRead(read(reading)))),
+        _ => Err(Box::new(work)),
     }
 }
 
@@ -58,7 +74,7 @@ impl WorkDone {
     pub fn understood(&self) -> Option<&Understood> {
         match &self.0 {
             Done::Replied(Reply::Understood(understood)) => Some(understood),
-            Done::Replied(_) | Done::Resumed(_) | Done::Alone(_) => None,
+            Done::Replied(_) | Done::Resumed(_) | Done::Alone(_) | Done::RuleRead(_) => None,
         }
     }
 }

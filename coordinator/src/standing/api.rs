@@ -77,6 +77,46 @@ pub enum Request {
         /// Only those after this cursor.
         after: Option<u64>,
     },
+    /// Adds a rule that binds every mission until it is removed. The same id and text again change nothing.
+    AddRule {
+        /// Chosen by the client.
+        id: String,
+        /// What it says.
+        #[serde(flatten)]
+        text: RuleText,
+    },
+    /// Lists the rules.
+    Rules,
+    /// Removes a rule.
+    RemoveRule {
+        /// The rule.
+        id: String,
+    },
+}
+
+/// A rule as it is handed in.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum RuleText {
+    /// A prohibition in plain English.
+    Instruction(String),
+    /// A PDDL 3 constraint.
+    Constraint(String),
+}
+
+/// A rule as clients see it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RuleStatus {
+    /// Its id.
+    pub id: String,
+    /// The user's words, if it was given in English.
+    pub instruction: Option<String>,
+    /// What it demands of the states, in PDDL 3.
+    pub constraint: Option<String>,
+    /// The actions that it forbids, such as `(drive * * bay3)`.
+    pub forbids: Vec<String>,
 }
 
 /// What a mission is to achieve.
@@ -257,6 +297,9 @@ pub struct Answer {
     /// For `status` and `pause`: whether the team is paused.
     #[serde(default)]
     pub paused: bool,
+    /// For `status` and the requests about rules: all rules, oldest first.
+    #[serde(default)]
+    pub rules: Vec<RuleStatus>,
     /// For `events`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub events: Vec<Event>,

@@ -85,7 +85,7 @@ struct LongPlan {
     key: Key,
     generation: u64,
     available: Vec<usize>,
-    lacks_robots: bool,
+    is_restricted: bool,
 }
 
 #[derive(Debug, Default)]
@@ -171,14 +171,14 @@ impl Standing {
             key: mission.key,
             generation: self.scheduling.generation,
             available: request.available.clone(),
-            lacks_robots: self.lacks_robots(),
+            is_restricted: self.is_restricted(),
         });
         self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Alone(Box::new(request))))));
     }
 
     /// The plan is kept by the next auction, as far as it still works then.
     pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
-        let Some(LongPlan { key, generation, lacks_robots, .. }) =
+        let Some(LongPlan { key, generation, is_restricted, .. }) =
             self.jobs.long_plan.take_if(|long| long.job == job)
         else {
             return;
@@ -194,7 +194,7 @@ impl Standing {
                 self.store.set(key, State::Queued, None, self.core.now());
             }
             Err(NoAllocation::Infeasible(why)) => self.block(key, OutcomeKind::Infeasible, why, generation),
-            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if lacks_robots => {
+            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if is_restricted => {
                 self.block(key, OutcomeKind::GaveUp, why, generation);
             }
             Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => {

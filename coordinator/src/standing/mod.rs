@@ -22,6 +22,7 @@ mod range;
 mod requests;
 mod robots;
 mod rounds;
+mod rules;
 mod schedule;
 mod store;
 mod timers;
@@ -39,7 +40,7 @@ use crate::machine::work::{Done, WorkDone};
 use crate::machine::{Coordinator, map_job};
 pub use api::{
     Answer, Event, EventKind, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState,
-    RobotStatus, State, Submission, Ticket,
+    RobotStatus, RuleStatus, RuleText, State, Submission, Ticket,
 };
 use failures::Failures;
 use idle::Setbacks;
@@ -50,8 +51,10 @@ use journal::Journalled;
 use lineup::Lineup;
 use pause::Pause;
 use progress::Progress;
+use requests::Forwarded;
 use robots::Ranges;
 use rounds::Rounds;
+use rules::UnreadRule;
 use schedule::Scheduling;
 use store::Store;
 pub use store::{MAX_FINISHED, MAX_OPEN};
@@ -68,7 +71,8 @@ pub mod internal {
     pub use super::deadlines::SPOKEN_UNIT;
     pub use super::idle::{IDLE_ROBOT, IdleRule};
     pub use super::journal::{open_missions, standstill_record};
-    pub use crate::machine::work::run_without_model;
+    pub use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
+    pub use crate::machine::work::{run_rule_reading, run_without_model};
     use crate::team::Team;
 
     /// What `world.toml` says about a standing team.
@@ -121,7 +125,8 @@ pub struct Standing {
     /// Robots that go off duty when their steps are done.
     leaving: BTreeSet<AgentId>,
     /// Clients that wait for the arbiter, by the number of their intervention.
-    intervening: BTreeMap<u64, Ticket>,
+    intervening: BTreeMap<u64, (Ticket, Forwarded)>,
+    unread_rule: Option<UnreadRule>,
     pause: Pause,
     /// When the team was told to go down.
     stopping: Option<Tick>,
@@ -158,6 +163,7 @@ impl Standing {
             journalled: Journalled::default(),
             leaving: BTreeSet::new(),
             intervening: BTreeMap::new(),
+            unread_rule: None,
             pause: Pause::default(),
             stopping: None,
             notices: VecDeque::new(),
@@ -202,6 +208,7 @@ impl Machine for Standing {
             Input::Done(job, StandingDone::Core(WorkDone(Done::Alone(planned)))) => {
                 self.planned_alone(job, planned)
             }
+            Input::Done(_, StandingDone::Core(WorkDone(Done::RuleRead(meaning)))) => self.rule_read(meaning),
             Input::Done(job, StandingDone::Core(done)) => self.core.input(Input::Done(job, done)),
             Input::Done(_, StandingDone::Read(understood)) => self.read(*understood),
             Input::Done(_, StandingDone::Checked(impossible)) => self.checked(impossible),

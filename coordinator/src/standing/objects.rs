@@ -92,6 +92,10 @@ impl Standing {
                     || !self.core.view().is_readable()
                     || self.core.activity() == Activity::Granting
             }
+            Request::AddRule { .. } | Request::RemoveRule { .. } => {
+                !self.deferred.is_empty() || self.must_defer_rule()
+            }
+            Request::Rules => self.core.view().frame().is_none(),
             Request::Submit(_) | Request::Leave { .. } | Request::Join { .. } => self.generation.is_none(),
             _ => false,
         }

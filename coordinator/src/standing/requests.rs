@@ -19,6 +19,32 @@ const MAX_TEXT_BYTES: usize = 16 << 10;
 /// How long running steps may take to end when the team goes down. Those that do not are in doubt when it is resumed.
 const DRAIN_MS: u64 = 10_000;
 
+/// What kind of request the arbiter has to answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Forwarded {
+    AddRule,
+    RemoveRule,
+    Other,
+}
+
+pub(super) fn check_id(id: &str, of: &str) -> Result<(), Rejection> {
+    if id.is_empty() || id.len() > MAX_ID_BYTES || id.contains(char::is_control) {
+        let why = format!("a {of} id has 1 to {MAX_ID_BYTES} bytes and no control characters");
+        return Err(Rejection::BadRequest(why));
+    }
+    Ok(())
+}
+
+pub(super) fn check_text(text: &str) -> Result<(), Rejection> {
+    if text.trim().is_empty() || text.len() > MAX_TEXT_BYTES {
+        let why = format!(
+            "an instruction, goal or constraint must not be empty or longer than {MAX_TEXT_BYTES} bytes"
+        );
+        return Err(Rejection::BadRequest(why));
+    }
+    Ok(())
+}
+
 impl Standing {
     pub(super) fn request(&mut self, ticket: Ticket, request: Request) {
         if self.must_defer(&request) {
@@ -29,6 +55,12 @@ impl Standing {
             Request::Status { id } => self.status(id.as_deref()),
             Request::Wait { id } => self.mission(&id),
             Request::Cancel { id } => self.cancel(&id),
+            Request::AddRule { id, text } => match self.add_rule(ticket, id, text).transpose() {
+                Some(answer) => answer,
+                None => return,
+            },
+            Request::Rules => Ok(self.list_rules()),
+            Request::RemoveRule { id } => return self.forward(ticket, OperatorInput::RemoveRule { id }),
             Request::Pause => return self.pause(ticket),
             Request::Resume => {
                 self.set_paused(false);
@@ -96,15 +128,8 @@ impl Standing {
         if let Ok(known) = self.mission(&id) {
             return Ok(known);
         }
-        if id.is_empty() || id.len() > MAX_ID_BYTES || id.contains(char::is_control) {
-            let why = format!("a mission id has 1 to {MAX_ID_BYTES} bytes and no control characters");
-            return Err(Rejection::BadRequest(why));
-        }
-        if text.trim().is_empty() || text.len() > MAX_TEXT_BYTES {
-            let why =
-                format!("an instruction or goal must not be empty or longer than {MAX_TEXT_BYTES} bytes");
-            return Err(Rejection::BadRequest(why));
-        }
+        check_id(&id, "mission")?;
+        check_text(text)?;
         check_times(&submission)?;
         if self.store.submitted().count() >= MAX_OPEN {
             return Err(Rejection::Limit(format!(
@@ -128,19 +153,30 @@ impl Standing {
     /// Parses a condition and checks it against the world.
     pub(super) fn condition(&self, text: &str) -> Result<Condition, String> {
         let goal = parse_condition(text).map_err(|report| report.to_string())?;
-        let team = self.core.team();
-        let mut problem = joint_problem(team, &Default::default(), &[], &goal);
-        problem.init.clear();
-        let report = check_problem(&team.domain, &problem, &Source::new("<goal>", text));
-        if let Some(error) = report.errors().next() {
-            let help = error.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
-            return Err(format!("in the goal: {}{help}", error.message));
-        }
-        if let Some(gone) = self.pending_removals().find(|name| named_objects(&goal).contains(name)) {
-            return Err(format!("in the goal: {gone} is being removed"));
-        }
+        self.check_condition(&goal, text, "goal")?;
         self.core.interpreter().ground_condition(&goal).map_err(|error| error.to_string())?;
         Ok(goal)
+    }
+
+    /// Checks the names and types in a condition of the `text`, which is a goal or a rule.
+    pub(super) fn check_condition(
+        &self,
+        condition: &Condition,
+        text: &str,
+        what: &str,
+    ) -> Result<(), String> {
+        let team = self.core.team();
+        let mut problem = joint_problem(team, &Default::default(), &[], condition);
+        problem.init.clear();
+        let report = check_problem(&team.domain, &problem, &Source::new(format!("<{what}>"), text));
+        if let Some(error) = report.errors().next() {
+            let help = error.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
+            return Err(format!("in the {what}: {}{help}", error.message));
+        }
+        if let Some(gone) = self.pending_removals().find(|name| named_objects(condition).contains(name)) {
+            return Err(format!("in the {what}: {gone} is being removed"));
+        }
+        Ok(())
     }
 
     fn status(&self, id: Option<&str>) -> Result<Answer, Rejection> {
@@ -149,13 +185,18 @@ impl Standing {
             None => self.store.all().cloned().collect(),
         };
         let robots = self.robot_statuses(&self.agents());
-        Ok(Answer { missions, robots, paused: self.pause.is_on, ..Answer::default() })
+        Ok(Answer { missions, robots, paused: self.pause.is_on, ..self.list_rules() })
     }
 
     /// Passes a request on to the arbiter. It is answered when a frame shows it, and so once it is journalled there.
-    fn forward(&mut self, ticket: Ticket, intervention: OperatorInput) {
+    pub(super) fn forward(&mut self, ticket: Ticket, intervention: OperatorInput) {
+        let kind = match intervention {
+            OperatorInput::AddRule { .. } => Forwarded::AddRule,
+            OperatorInput::RemoveRule { .. } => Forwarded::RemoveRule,
+            _ => Forwarded::Other,
+        };
         if let Some(number) = self.core.intervene(intervention) {
-            self.intervening.insert(number, ticket);
+            self.intervening.insert(number, (ticket, kind));
         } else {
             let why = format!("{MAX_INTERVENTIONS} observations are waiting for the simulator: try again");
             self.notices.push_back(Notice::Answer(ticket, Err(Rejection::Limit(why))));
@@ -172,11 +213,14 @@ impl Standing {
         while let Some(waiting) =
             self.intervening.first_entry().filter(|first| *first.key() <= status.handled)
         {
-            let answer = match status.rejected.iter().find(|(number, _)| number == waiting.key()) {
-                Some((_, why)) => Err(Rejection::BadRequest(why.clone())),
-                None => Ok(Answer::default()),
+            let (number, (ticket, kind)) = waiting.remove_entry();
+            let answer = match (status.rejected.iter().find(|(rejected, _)| *rejected == number), kind) {
+                (Some((_, why)), Forwarded::RemoveRule) => Err(Rejection::NotFound(why.clone())),
+                (Some((_, why)), _) => Err(Rejection::BadRequest(why.clone())),
+                (None, Forwarded::Other) => Ok(Answer::default()),
+                (None, _) => Ok(self.list_rules()),
             };
-            self.notices.push_back(Notice::Answer(waiting.remove(), answer));
+            self.notices.push_back(Notice::Answer(ticket, answer));
         }
     }
 

@@ -31,8 +31,8 @@ pub(super) struct Rounds {
     offer: Offer,
     /// The generation of the circumstances when the round began.
     generation: u64,
-    /// A robot has been out since then. It may be back by the time the verdict is read.
-    pub lacks_robots: bool,
+    /// A robot has been out since then, or a rule in force. That may be over by the time the verdict is read.
+    pub is_restricted: bool,
 }
 
 /// To whom the newcomers are offered.
@@ -150,7 +150,7 @@ impl Standing {
         let time_limit_ms = if running.len() > 1 { limit.min(SHARED_PLANNING_MS) } else { limit };
         self.rounds.began = now;
         self.rounds.generation = self.scheduling.generation;
-        self.rounds.lacks_robots = self.lacks_robots();
+        self.rounds.is_restricted = self.is_restricted();
         let kept = self.kept_steps(&lineup);
         let is_new_task = lineup != self.lineup;
         self.core.plan_round(Round {
@@ -240,7 +240,7 @@ impl Standing {
     fn no_plan(&mut self, kind: OutcomeKind, why: String) {
         let (suspects, others) = self.take_suspects();
         match Vec::from_iter(suspects.iter().copied())[..] {
-            [key] if others.is_empty() && (kind == OutcomeKind::Infeasible || self.rounds.lacks_robots) => {
+            [key] if others.is_empty() && (kind == OutcomeKind::Infeasible || self.rounds.is_restricted) => {
                 self.block(key, kind, why, self.rounds.generation);
             }
             [key] if others.is_empty() => self.give_up(key, kind, why),

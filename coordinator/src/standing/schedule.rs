@@ -49,7 +49,7 @@ impl Standing {
             return;
         }
         self.end_rests();
-        self.rounds.lacks_robots |= self.lacks_robots();
+        self.rounds.is_restricted |= self.is_restricted();
         self.release_leavers();
         self.watch_circumstances();
         self.look_at_robots();
@@ -160,9 +160,11 @@ impl Standing {
         self.core.roster().is_short_handed() || !self.leaving.is_empty()
     }
 
-    /// Whether any robot is out. A search that gives up then ends no mission: that robot may be needed, or in the way.
-    pub(super) fn lacks_robots(&self) -> bool {
-        self.is_short_handed() || !self.core.roster().off_duty.is_empty()
+    /// Whether a robot is out or a rule is in force. A search that gives up then ends no mission, since that may change.
+    pub(super) fn is_restricted(&self) -> bool {
+        self.is_short_handed()
+            || !self.core.roster().off_duty.is_empty()
+            || self.core.rules().next().is_some()
     }
 
     /// No plan was found for the mission in the circumstances of `generation`.
@@ -175,6 +177,7 @@ impl Standing {
             Vec::from_iter(roster.off_duty.union(&roster.resting).map(|agent| self.core.name_of(*agent)));
         let why =
             if out.is_empty() { why } else { format!("{why} (off duty or resting: {})", out.join(", ")) };
+        let why = if self.core.roster().available().is_empty() { why } else { self.with_rules_named(why) };
         let outdated = generation != self.scheduling.generation;
         let settled = !outdated && !self.is_short_handed();
         self.store.set(key, State::Blocked, Some(why), self.core.now());

@@ -63,12 +63,23 @@ class Robot:
 
 
 @dataclass(frozen=True)
+class Rule:
+    """A standing rule: a PDDL 3 constraint, patterns of forbidden actions, or both."""
+
+    id: str
+    instruction: str | None
+    constraint: str | None
+    forbids: list[str] = field(hash=False)
+
+
+@dataclass(frozen=True)
 class Status:
     """The open and recently finished missions, and the robots."""
 
     missions: list[Mission]
     robots: list[Robot]
     paused: bool = False
+    rules: list[Rule] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -184,6 +195,22 @@ class Team:
         """Forget an object or a robot with its facts, unless an open mission or step needs it."""
         self._call("remove", name=name)
 
+    def add_rule(self, instruction: str | None = None, *, constraint: str | None = None, id: str | None = None) -> Rule:
+        """Add a prohibition in English or a PDDL 3 constraint. It binds every mission until it is removed."""
+        id = f"rule-{uuid.uuid4().hex[:8]}" if id is None else id
+        for rule in self._call("add_rule", id=id, instruction=instruction, constraint=constraint).rules:
+            if rule.id == id:
+                return rule
+        raise LammaError("not_found", f"the rule {id} was removed at once")
+
+    def rules(self) -> list[Rule]:
+        """List the rules, oldest first."""
+        return self._call("rules").rules
+
+    def remove_rule(self, id: str) -> None:
+        """Remove a rule. The missions that it has blocked go on."""
+        self._call("remove_rule", id=id)
+
     def pause(self) -> None:
         """Let no new step begin. Running steps end: this is not an emergency stop."""
         self._call("pause")
@@ -238,6 +265,7 @@ class Team:
             [Mission(**_known(mission, Mission)) for mission in missions],
             [Robot(**_known(robot, Robot)) for robot in answer["robots"]],
             answer.get("paused", False),
+            [Rule(**_known(rule, Rule)) for rule in answer.get("rules", [])],
         )
 
     def _ask(self, kind: str, **fields: object) -> Any:

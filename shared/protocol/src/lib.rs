@@ -30,6 +30,7 @@ pub mod message;
 mod monitor;
 mod pace;
 mod payload;
+mod prohibition;
 pub mod record;
 pub mod repeat;
 mod retime;
@@ -56,6 +57,7 @@ pub mod internal {
     pub use crate::monitor::{InstanceRecord, MonitorRecord};
     pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, OperatorInput, Packet, Payload};
+    pub use crate::prohibition::{Argument, Prohibition};
     pub use crate::released_methods;
     pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};
     pub use crate::typed::{Input, Output};

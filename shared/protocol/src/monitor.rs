@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::prohibition::Prohibition;
+
 /// The constraints of the problem, or one standing rule, and what the states so far have left of them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MonitorRecord {
@@ -11,6 +13,8 @@ pub struct MonitorRecord {
     pub constraint: Option<String>,
     /// The rule in the user's own words, if it was given so.
     pub source: Option<String>,
+    /// The actions that the rule forbids beside its constraint.
+    pub prohibitions: Vec<Prohibition>,
     /// When it was added. Its times count from then.
     pub origin: f64,
     /// The instances that are not as they begin.

@@ -10,6 +10,7 @@ use crate::attempt::ExecutorReport;
 use crate::id::{AgentId, Revision};
 use crate::liveness::Liveness;
 use crate::message::{Ack, Directive, Grant, Message, Outcome, Report, Request, Verdict};
+use crate::prohibition::Prohibition;
 use crate::timing::Time;
 use crate::topic::Topic;
 use crate::wire;
@@ -139,6 +140,8 @@ pub enum OperatorInput {
         constraint: String,
         /// The user's own words, if it was given so.
         source: Option<String>,
+        /// The actions that it forbids beside that.
+        prohibitions: Vec<Prohibition>,
     },
     /// Forgets a rule.
     RemoveRule {

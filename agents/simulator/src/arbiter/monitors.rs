@@ -9,7 +9,8 @@ use lamma_pddl::internal::{Formula, Objects, Phase, parse_constraint, released};
 use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
 use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
-use lamma_protocol::internal::{InstanceRecord, MonitorRecord};
+use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition};
+use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use thiserror::Error;
 
@@ -20,6 +21,7 @@ use crate::record::Entry;
 /// Every frame carries the rules.
 const MOST_RULES: usize = 256;
 const MOST_RULE_BYTES: usize = 4096;
+const MOST_PROHIBITIONS: usize = 256;
 
 /// Why a rule is not added or removed.
 #[derive(Debug, Error)]
@@ -33,11 +35,13 @@ pub(super) enum RuleError {
     #[error("there is no rule `{0}`; `lamma rule list` shows the rules")]
     Unknown(String),
     #[error(
-        "a team may have {MOST_RULES} rules of {MOST_RULE_BYTES} bytes each: use `forall`, or remove a rule"
+        "a team may have {MOST_RULES} rules of {MOST_RULE_BYTES} bytes and {MOST_PROHIBITIONS} forbidden actions each: use `forall`, or remove a rule"
     )]
     Limit,
     #[error("the state breaks it already: {0}")]
     Broken(Box<Breach>),
+    #[error("the running step {0} would break it: add it when that step has ended")]
+    Running(Act),
 }
 
 /// The monitors, and what is needed to store them.
@@ -49,13 +53,21 @@ pub(super) struct Watched {
     objects: Objects,
     /// By id, the user's own words for a rule.
     sources: BTreeMap<String, String>,
+    /// By id, the actions that a rule forbids.
+    prohibitions: BTreeMap<String, Vec<Prohibition>>,
 }
 
 impl Watched {
     pub fn new(written: Vec<Formula>, domain: &Domain, objects: &[TypedName]) -> Self {
         let all = domain.constants.iter().chain(objects).filter(|_| !written.is_empty());
         let objects = Objects::new(&domain.types, all);
-        Watched { monitors: Monitors::default(), written, objects, sources: BTreeMap::new() }
+        Watched {
+            monitors: Monitors::default(),
+            written,
+            objects,
+            sources: BTreeMap::new(),
+            prohibitions: BTreeMap::new(),
+        }
     }
 }
 
@@ -163,17 +175,20 @@ impl Arbiter {
         id: &str,
         constraint: &str,
         source: Option<String>,
+        prohibitions: Vec<Prohibition>,
     ) -> Result<(), RuleError> {
         let rules = self.watched.monitors.iter().filter(|monitor| monitor.id() != PROBLEM).count();
         let bytes = [id, constraint, source.as_deref().unwrap_or_default()].map(str::len);
-        if bytes.iter().any(|&bytes| bytes > MOST_RULE_BYTES) {
+        if bytes.iter().any(|&bytes| bytes > MOST_RULE_BYTES) || prohibitions.len() > MOST_PROHIBITIONS {
             return Err(RuleError::Limit);
         }
         let formula =
             parse_constraint(constraint).map_err(|report| RuleError::Unreadable(report.to_string()))?;
         let formulas = [formula];
         match self.watched.monitors.iter().find(|monitor| monitor.id() == id) {
-            Some(known) if known.formulas() == formulas => return Ok(()),
+            Some(known) if known.formulas() == formulas && self.prohibitions_of(id) == prohibitions => {
+                return Ok(());
+            }
             known if known.is_some() || id == PROBLEM => return Err(RuleError::Exists(id.into())),
             _ if rules >= MOST_RULES => return Err(RuleError::Limit),
             _ => {}
@@ -183,12 +198,40 @@ impl Arbiter {
             self.watched.monitors.remove(id);
             return Err(RuleError::Broken(Box::new(breach)));
         }
+        // An executor need not obey a request to stop, so the rule could not be promised.
+        let breaks_it = |open: &&OpenStep| {
+            let end = self.may_end(&open.action, (open.begun.start, open.begun.end), Some(open));
+            end.is_err() || self.is_forbidden(&open.begun.request.act, &prohibitions)
+        };
+        if let Some(step) = self.open.iter().find(breaks_it).map(|open| open.begun.request.act.plain()) {
+            self.watched.monitors.remove(id);
+            return Err(RuleError::Running(step));
+        }
         self.watched.sources.extend(source.map(|source| (id.to_owned(), source)));
+        self.watched.prohibitions.insert(id.to_owned(), prohibitions);
         Ok(())
+    }
+
+    fn prohibitions_of(&self, id: &str) -> &[Prohibition] {
+        self.watched.prohibitions.get(id).map_or(&[], Vec::as_slice)
+    }
+
+    fn is_forbidden(&self, act: &Act, prohibitions: &[Prohibition]) -> bool {
+        let is_of_type = |object: &str, kind: &str| {
+            self.interpreter.objects_of(&Name::new(kind)).any(|name| *name == object)
+        };
+        prohibitions.iter().any(|prohibition| prohibition.forbids(act, is_of_type))
+    }
+
+    /// The id of a rule that forbids this action.
+    pub(super) fn rule_against(&self, act: &Act) -> Option<&str> {
+        let mut rules = self.watched.prohibitions.iter();
+        rules.find(|(_, prohibitions)| self.is_forbidden(act, prohibitions)).map(|(id, _)| id.as_str())
     }
 
     pub(super) fn remove_rule(&mut self, id: &str) -> Result<(), RuleError> {
         self.watched.sources.remove(id);
+        self.watched.prohibitions.remove(id);
         let removed = (id != PROBLEM).then(|| self.watched.monitors.remove(id)).flatten();
         removed.map(drop).ok_or_else(|| RuleError::Unknown(id.into()))
     }
@@ -227,6 +270,7 @@ impl Arbiter {
                 .filter(|_| monitor.id() != PROBLEM)
                 .map(Formula::to_string),
             source: self.watched.sources.get(monitor.id()).cloned(),
+            prohibitions: self.prohibitions_of(monitor.id()).to_vec(),
             origin: monitor.origin(),
             instances: monitor.memory().into_iter().map(instance).collect(),
         }
@@ -251,7 +295,7 @@ impl Arbiter {
             return Ok(());
         };
         self.watched.monitors.extend(problem.clone());
-        for MonitorRecord { id, constraint, source, origin, instances } in records {
+        for MonitorRecord { id, constraint, source, prohibitions, origin, instances } in records {
             let misfit =
                 |why: String| format!("the rule {id} does not fit the world ({why}): remove the rule first");
             let monitor = match constraint.as_deref().map(parse_constraint) {
@@ -274,6 +318,7 @@ impl Arbiter {
                 })
             }));
             self.watched.monitors.insert(monitor);
+            self.watched.prohibitions.insert(id.clone(), prohibitions);
             self.watched.sources.extend(source.map(|source| (id, source)));
         }
         self.watch_anew();

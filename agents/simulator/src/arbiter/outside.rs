@@ -164,8 +164,8 @@ impl Arbiter {
             }
             OperatorInput::Add { object, facts } => self.add_object(object, &facts)?,
             OperatorInput::Remove { name } => self.remove_object(&name)?,
-            OperatorInput::AddRule { id, constraint, source } => {
-                self.add_rule(&id, &constraint, source)?;
+            OperatorInput::AddRule { id, constraint, source, prohibitions } => {
+                self.add_rule(&id, &constraint, source, prohibitions)?;
                 self.disturbed(None);
             }
             OperatorInput::RemoveRule { id } => {

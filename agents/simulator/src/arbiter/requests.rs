@@ -156,6 +156,8 @@ impl Arbiter {
             Some(format!("{} has no skill {}", spec.name, act.action))
         } else if act.args.first() != Some(&spec.name) {
             Some(format!("{} cannot act for somebody else", spec.name))
+        } else if let Some(rule) = self.rule_against(&request.act) {
+            Some(format!("the rule {rule} forbids it"))
         } else if slot.is_none() && !self.timed.literals().is_empty() {
             Some("a step needs a start time in a world with timed literals".into())
         } else if session.is_some() && slot.is_some_and(|slot| slot.overlapped) {

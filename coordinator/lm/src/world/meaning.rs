@@ -160,10 +160,12 @@ impl Draft {
     }
 
     /// The meaning, or a question that ends with `advice`.
-    pub fn finish(mut self, assume: bool, advice: impl FnOnce() -> String) -> Interpretation {
+    pub fn finish(mut self, request: &WorldRequest<'_>, advice: impl FnOnce() -> String) -> Interpretation {
+        let restricts = !self.meaning.forbidden.is_empty() || !self.meaning.invariants.is_empty();
+        let says_something = !self.meaning.steps.is_empty() || request.vocabulary.is_for_rule && restricts;
         let problem = if self.meaning.steps.len() > MOST_GOALS {
             format!("That makes more than {MOST_GOALS} sub-goals: split the instruction.")
-        } else if !self.meaning.steps.is_empty() && (assume || self.gaps.is_empty()) {
+        } else if says_something && (request.assume || self.gaps.is_empty()) {
             self.meaning.assumptions.extend(self.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
             let mut seen = BTreeSet::new();
             self.meaning.forbidden.retain(|ban| seen.insert((ban.action.clone(), ban.args.clone())));

@@ -27,6 +27,8 @@ pub struct Vocabulary {
     pub(super) comments: BTreeMap<Name, String>,
     pub(super) aliases: BTreeMap<Name, Vec<String>>,
     pub(super) phrases: Vec<(Signature, String)>,
+    /// An instruction is a standing rule, and need not name anything to do.
+    pub(super) is_for_rule: bool,
 }
 
 impl Vocabulary {
@@ -43,6 +45,7 @@ impl Vocabulary {
             comments: BTreeMap::new(),
             aliases: BTreeMap::new(),
             phrases: Vec::new(),
+            is_for_rule: false,
         }
     }
 
@@ -120,6 +123,13 @@ impl Vocabulary {
     #[must_use]
     pub fn at_start(self, time_unit: Option<Duration>) -> Self {
         Self { time_unit, ..self }
+    }
+
+    /// The same words for a standing rule, which may consist of prohibitions alone.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_rule(self) -> Self {
+        Self { is_for_rule: true, ..self }
     }
 
     /// Adds the actions of each robot.

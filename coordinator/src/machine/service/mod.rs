@@ -3,6 +3,7 @@
 //! This file has the commands, and `queries` what may be read.
 
 mod queries;
+mod rules;
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -195,7 +195,7 @@ impl Service {
             available: self.roster().available(),
             now: status.time + since_frame.unwrap_or(0.0),
             subgoals,
-            bans: task.bans.clone(),
+            bans: [task.bans.clone(), self.rule_bans()].concat(),
             is_online: true,
             rule: core.config.rule,
             cut: if core.config.method.divide { Cut::Parts } else { Cut::Whole },

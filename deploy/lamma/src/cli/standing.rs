@@ -38,7 +38,7 @@ fn for_up(arg: Arg) -> Arg {
     let arg = arg.required_unless_present(Resettable::Reset);
     match arg.get_id().as_str() {
         "instruction" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort" | "plan_file"
-        | "no_improve" | "makespan_limit" => arg.hide(true),
+        | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
         "time_limit" => arg.help("Time limit of each planning round, in seconds"),
         "back" => arg.help("Restart a robot this many seconds after its process has died [default: 1]"),
         "run_dir" => {
@@ -100,6 +100,36 @@ pub enum StepOutcome {
     Done,
     /// The action had no effect.
     Failed,
+}
+
+#[derive(Debug, Subcommand)]
+pub enum RuleCommand {
+    /// Add a rule. It is refused if the state or a running step breaks it.
+    Add {
+        /// A prohibition in plain English, such as "No robot may enter bay3".
+        #[arg(required_unless_present = "constraint", conflicts_with = "constraint")]
+        instruction: Option<String>,
+        /// A PDDL 3 constraint instead, such as "(always (not (tote-at tote1 bay3)))".
+        #[arg(long)]
+        constraint: Option<String>,
+        /// Rule id; the same rule again changes nothing [default: a random one].
+        #[arg(long)]
+        id: Option<String>,
+        #[command(flatten)]
+        client: ClientArgs,
+    },
+    /// List the rules, each as it was understood.
+    List {
+        #[command(flatten)]
+        client: ClientArgs,
+    },
+    /// Remove a rule. The missions that it has blocked go on.
+    Remove {
+        /// Rule id.
+        id: String,
+        #[command(flatten)]
+        client: ClientArgs,
+    },
 }
 
 // The commands that speak to a team that is up.
@@ -180,6 +210,9 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
+    /// Add, list or remove rules that bind every mission of a standing team.
+    #[command(subcommand)]
+    Rule(RuleCommand),
     /// Let no new step begin. Running steps end: this is not an emergency stop.
     Pause {
         #[command(flatten)]
@@ -219,6 +252,11 @@ impl ClientCommand {
         | Self::Join { client, .. }
         | Self::Add { client, .. }
         | Self::Remove { client, .. }
+        | Self::Rule(
+            RuleCommand::Add { client, .. }
+            | RuleCommand::List { client }
+            | RuleCommand::Remove { client, .. },
+        )
         | Self::Pause { client }
         | Self::Resume { client }
         | Self::Events { client, .. }

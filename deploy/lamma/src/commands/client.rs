@@ -5,13 +5,15 @@ use std::time::{Duration, Instant};
 
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::standing::internal::fresh_rule_id;
 use lamma_team::standing::{
-    Answer, Client, ClientError, MissionStatus, Objective, Request, State, Submission, TeamDir, fresh_id,
+    Answer, Client, ClientError, MissionStatus, Objective, Request, RuleStatus, RuleText, State, Submission,
+    TeamDir, fresh_id,
 };
 use lamma_team::text::plain;
 use serde_json::json;
 
-use crate::cli::{ClientCommand, Format, StepOutcome, SubmitArgs};
+use crate::cli::{ClientCommand, Format, RuleCommand, StepOutcome, SubmitArgs};
 use crate::out::say;
 
 /// Finished missions in the text of `lamma status`.
@@ -37,6 +39,13 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         ClientCommand::Join { robot, .. } => Request::Join { robot },
         ClientCommand::Add { name, object_type, facts, .. } => Request::Add { name, object_type, facts },
         ClientCommand::Remove { name, .. } => Request::Remove { name },
+        ClientCommand::Rule(RuleCommand::Add { instruction, constraint, id, .. }) => {
+            let text = constraint
+                .map_or(RuleText::Instruction(instruction.unwrap_or_default()), RuleText::Constraint);
+            Request::AddRule { id: id.unwrap_or_else(fresh_rule_id), text }
+        }
+        ClientCommand::Rule(RuleCommand::List { .. }) => Request::Rules,
+        ClientCommand::Rule(RuleCommand::Remove { id, .. }) => Request::RemoveRule { id },
         ClientCommand::Pause { .. } => Request::Pause,
         ClientCommand::Resume { .. } => Request::Resume,
         ClientCommand::Events { after, follow, .. } => return events(&mut client, after, follow),
@@ -48,7 +57,15 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
     }
     .map_err(ClientError::failure)?;
     match (format, request) {
+        (format, Request::AddRule { id, .. }) => {
+            let rule = answer.rules.iter().find(|rule| rule.id == id);
+            let rule =
+                rule.ok_or_else(|| Failure::bad_input(format!("the rule {id} was removed at once")))?;
+            say(if format == Format::Json { json!(rule).to_string() } else { describe_rule(rule) });
+        }
         (Format::Json, _) => say(json!(answer)),
+        (Format::Text, Request::Rules) if answer.rules.is_empty() => say("there are no rules"),
+        (Format::Text, Request::RemoveRule { id }) => say(format_args!("the rule {} is removed", plain(&id))),
         (Format::Text, Request::Down) => say("the team is down"),
         (Format::Text, Request::Pause) if answer.paused => say("the team is paused; running steps will end"),
         (Format::Text, Request::Pause | Request::Resume) => say("the team goes on"),
@@ -150,9 +167,21 @@ fn describe(mission: &MissionStatus, width: usize) -> String {
     text
 }
 
+fn describe_rule(rule: &RuleStatus) -> String {
+    let forbids = rule.forbids.iter().map(|action| format!("forbids {action}"));
+    let lines = Vec::from_iter(
+        rule.instruction.iter().chain(&rule.constraint).cloned().chain(forbids).map(|line| plain(&line)),
+    );
+    format!("rule {}: {}", plain(&rule.id), lines.join("\n    "))
+}
+
 fn print(answer: &Answer) {
     if answer.paused {
         say("the team is paused");
+    }
+    answer.rules.iter().for_each(|rule| say(describe_rule(rule)));
+    if !answer.rules.is_empty() && !answer.robots.is_empty() {
+        say("");
     }
     let older =
         answer.missions.iter().filter(|mission| mission.state.is_final()).count().saturating_sub(RECENT);

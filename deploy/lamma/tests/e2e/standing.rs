@@ -127,3 +127,8 @@ fn an_executor_reports_only_what_it_knows() {
 fn pauses_timed_missions_and_events() {
     python(&[], "sqlite3", &["unittest", "-b", "test_operating"]);
 }
+
+#[test]
+fn rules_and_constraints_bind_a_team_that_changes() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_rules"]);
+}

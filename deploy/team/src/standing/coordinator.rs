@@ -10,7 +10,8 @@ use lamma_bus::Bus;
 use lamma_bus::driver::{Settings, Worker, drive_with_port};
 use lamma_coordinator::decompose::{Instruction, decompose, in_world};
 use lamma_coordinator::standing::internal::{
-    IDLE_ROBOT, IdleRule, Rules, SPOKEN_UNIT, run_without_model, with_rules,
+    IDLE_ROBOT, IdleRule, NoRule, RuleMeaning, RuleReading, Rules, SPOKEN_UNIT, run_rule_reading,
+    run_without_model, with_rules,
 };
 use lamma_coordinator::standing::{Standing, StandingDone, StandingJob, Submission};
 use lamma_coordinator::{Member, Team, Understood};
@@ -32,8 +33,9 @@ use crate::team::journals::Kept;
 use crate::team::machines::{Parts, coordinator_parts, language_model};
 use crate::team::roster;
 
-/// One each for the auction, a short job and a long plan, and one for a search that is slow to notice its cancellation.
-const WORKERS: usize = 4;
+/// One each for the auction, a short job, a long plan and a rule, and one for a search that is slow to notice its
+/// cancellation.
+const WORKERS: usize = 5;
 
 /// Runs the coordinator and its control socket until the team goes down.
 pub fn coordinate(
@@ -56,7 +58,11 @@ pub fn coordinate(
         let shared = shared.clone();
         Box::new(move |job, cancel| match job {
             StandingJob::Core(job) => {
-                StandingDone::Core(run_without_model(job, cancel).unwrap_or_else(|job| {
+                let read = |rule: &RuleReading| {
+                    shared.1.lock().unwrap_or_else(PoisonError::into_inner).read_rule(rule, cancel)
+                };
+                let done = run_rule_reading(job, read).or_else(|job| run_without_model(*job, cancel));
+                StandingDone::Core(done.unwrap_or_else(|job| {
                     shared.0.lock().unwrap_or_else(PoisonError::into_inner)(*job, cancel)
                 }))
             }
@@ -147,6 +153,15 @@ impl Decomposer {
             }
             Err(failure) => Understood::Failed(failure.text),
         }
+    }
+
+    fn read_rule(&mut self, rule: &RuleReading, cancel: &AtomicBool) -> Result<RuleMeaning, NoRule> {
+        if matches!(*self.world, World::Household(_)) {
+            return Err(NoRule::Unsupported);
+        }
+        let words = self.present_team().and_then(|team| self.words_for(&team));
+        let words = words.map_err(|failure| NoRule::Unread(failure.text))?;
+        rule.read(self.model.as_mut(), words, self.deadline, cancel)
     }
 
     /// The first job may begin a moment before the port has passed the team on.

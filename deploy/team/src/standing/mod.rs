@@ -28,8 +28,8 @@ pub use client::{Client, ClientError};
 pub use coordinator::coordinate;
 pub use folder::TeamDir;
 pub use lamma_coordinator::standing::{
-    Answer, Event, EventKind, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus, State,
-    Submission,
+    Answer, Event, EventKind, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus,
+    RuleStatus, RuleText, State, Submission,
 };
 pub use supervisor::{start, supervise};
 pub use wire::fresh_id;
@@ -42,5 +42,6 @@ pub mod internal {
     pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
     #[cfg(feature = "zenoh")]
     pub use super::supervisor::coordinate_by_hand;
+    pub use super::wire::fresh_rule_id;
     pub use crate::team::options::clock_note;
 }

@@ -34,6 +34,11 @@ pub fn fresh_id() -> String {
     format!("m-{:012x}", RandomState::new().hash_one(SystemTime::now()) >> 16)
 }
 
+/// A random rule id.
+pub fn fresh_rule_id() -> String {
+    format!("rule-{:08x}", RandomState::new().hash_one(SystemTime::now()) >> 32)
+}
+
 fn line(body: impl Serialize) -> Vec<u8> {
     // Names, numbers and texts do encode.
     let mut line = serde_json::to_vec(&Versioned { version: VERSION, body }).unwrap_or_default();
@@ -72,6 +77,12 @@ pub fn decode_request(line: &[u8]) -> Result<Request, Rejection> {
             return Err(Rejection::BadRequest("a mission has either an `instruction` or a `goal`".into()));
         }
         fields.entry("id").or_insert_with(|| fresh_id().into());
+    }
+    if fields.get("type").is_some_and(|kind| kind == "add_rule") {
+        if fields.contains_key("constraint") == fields.contains_key("instruction") {
+            return Err(Rejection::BadRequest("a rule has either an `instruction` or a `constraint`".into()));
+        }
+        fields.entry("id").or_insert_with(|| fresh_rule_id().into());
     }
     serde_json::from_value(fields.into()).map_err(malformed)
 }

@@ -145,7 +145,7 @@ impl Prompt<'_> {
         draft.gaps.extend(
             answer.unclear.iter().map(|clause| format!("\"{clause}\" (unclear to the language model)")),
         );
-        if errors.is_empty() { Ok(draft.finish(self.request.assume, String::new)) } else { Err(errors) }
+        if errors.is_empty() { Ok(draft.finish(self.request, String::new)) } else { Err(errors) }
     }
 
     fn state(&self) -> State<'_> {

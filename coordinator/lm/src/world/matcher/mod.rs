@@ -67,7 +67,7 @@ pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
         draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
     }
     let gaps = draft.gaps.join(" ").to_lowercase();
-    draft.finish(request.assume, || matcher.advice(request.instruction, &gaps))
+    draft.finish(request, || matcher.advice(request.instruction, &gaps))
 }
 
 /// What an instruction speaks of, as far as names tell.
@@ -78,10 +78,14 @@ pub struct Named {
     pub describes_robots: bool,
 }
 
+fn items_of(vocabulary: &Vocabulary, facts: &BTreeSet<GroundAtom>, instruction: &str) -> Vec<items::Item> {
+    let index = mentions::Index::new(&sorts::typed(vocabulary, facts), facts);
+    let said = paraphrases::plainer(words(instruction), &index);
+    index.items(&said, |_| false, &mut choices::Choices::default())
+}
+
 pub fn named(request: &WorldRequest<'_>) -> Named {
-    let index = mentions::Index::new(&sorts::typed(request.vocabulary, request.facts), request.facts);
-    let said = paraphrases::plainer(words(request.instruction), &index);
-    let items = index.items(&said, |_| false, &mut choices::Choices::default());
+    let items = items_of(request.vocabulary, request.facts, request.instruction);
     let (types, names): (Vec<_>, Vec<_>) =
         items.iter().filter_map(items::Item::mention).partition(|m| m.by_type && m.objects.len() > 1);
     Named {
@@ -94,6 +98,14 @@ pub fn named(request: &WorldRequest<'_>) -> Named {
 }
 
 impl Vocabulary {
+    /// The objects that an instruction calls by their own names, and not by their type.
+    #[doc(hidden)]
+    pub fn objects_named(&self, facts: &BTreeSet<GroundAtom>, instruction: &str) -> BTreeSet<Name> {
+        let items = items_of(self, facts, instruction);
+        let mentions = items.iter().filter_map(items::Item::mention).filter(|mention| !mention.by_type);
+        mentions.flat_map(|mention| mention.objects.clone()).collect()
+    }
+
     /// A few commands that are understood in this world without a chat model.
     pub fn examples(&self, facts: &BTreeSet<GroundAtom>) -> Vec<String> {
         Matcher::new(&sorts::typed(self, facts), facts).examples()

@@ -1,0 +1,245 @@
+//! A standing rule in English, as prohibitions and a constraint.
+//!
+//! An instruction is read against the objects that exist, so "every robot" comes back as one item for each. A rule also
+//! binds those that are added later: items that cover a whole type are put together again.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use lamma_lm::LanguageModel;
+use lamma_lm::world::Vocabulary;
+use lamma_pddl::Name;
+use lamma_pddl::ast::TypedName;
+use lamma_pddl::internal::Objects;
+use lamma_planner::WorldState;
+use lamma_protocol::internal::{Argument, Prohibition};
+
+use super::world::in_world;
+use crate::mission::constraints::MissionConstraint;
+use crate::mission::instruction::Instruction;
+use crate::mission::understand::{Understanding, Understood};
+use crate::team::Team;
+
+/// A condition in an instruction is decided once, on the present state, which would silently change a rule's meaning.
+const CONDITIONAL_WORDS: [&str; 10] =
+    ["if", "unless", "when", "whenever", "while", "until", "till", "before", "after", "during"];
+
+/// An instruction that is to be read as a rule.
+#[derive(Debug)]
+pub struct RuleReading {
+    pub(crate) text: String,
+    pub(crate) state: WorldState,
+    pub(crate) team: Arc<Team>,
+}
+
+/// What a rule in English comes to.
+#[derive(Debug, PartialEq)]
+pub struct RuleMeaning {
+    pub(crate) prohibitions: Vec<Prohibition>,
+    /// In PDDL 3; `(and)` if there are only prohibitions.
+    pub(crate) constraint: String,
+}
+
+/// Why an instruction is no rule.
+#[derive(Debug, PartialEq, thiserror::Error)]
+pub enum NoRule {
+    /// The reader asks, or has failed.
+    #[error("the rule is not understood: {0}")]
+    Unread(String),
+    /// It depends on the state.
+    #[error(
+        "a rule in English cannot have a condition (\"{0}\"): give it with --constraint, as in \
+         (always (imply CONDITION …)) or (sometime-before LATER EARLIER)"
+    )]
+    Conditional(String),
+    /// It asks for something that is not so.
+    #[error(
+        "it needs {0}, and a rule only forbids: reach that with `lamma submit` first, or word it as a prohibition"
+    )]
+    Goal(String),
+    /// The household has a reader of its own, for missions.
+    #[error("this team takes no rules in English: give it with --constraint")]
+    Unsupported,
+}
+
+impl RuleReading {
+    /// Reads it with a chat model or the built-in matcher.
+    pub fn read(
+        &self,
+        model: &mut dyn LanguageModel,
+        vocabulary: Vocabulary,
+        time: std::time::Duration,
+        cancel: &AtomicBool,
+    ) -> Result<RuleMeaning, NoRule> {
+        let lower = self.text.to_lowercase();
+        let mut words = lower.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c));
+        let conditional = words.find(|word| CONDITIONAL_WORDS.contains(word));
+        if let Some(word) = conditional.or(lower.contains("as long as").then_some("as long as")) {
+            return Err(NoRule::Conditional(word.into()));
+        }
+        let vocabulary = vocabulary.for_rule().with_values(self.state.values.clone());
+        let instruction = Instruction { text: self.text.clone(), assume: false, deadline: time };
+        match in_world(model, &vocabulary, &self.state.facts, &instruction, cancel) {
+            Understood::Yes(read) => {
+                self.meaning(&read, &vocabulary.objects_named(&self.state.facts, &self.text))
+            }
+            Understood::Ask(ask) => Err(NoRule::Unread(ask.question)),
+            Understood::NoAnswer(why) | Understood::Failed(why) => Err(NoRule::Unread(why)),
+        }
+    }
+
+    /// The rule of an understood instruction, which calls these objects by their own names.
+    pub fn meaning(&self, read: &Understanding, named: &BTreeSet<Name>) -> Result<RuleMeaning, NoRule> {
+        if let Some(subgoal) = read.subgoals.first() {
+            return Err(NoRule::Goal(subgoal.goal.to_string()));
+        }
+        let mut prohibitions = BTreeSet::new();
+        let mut invariants = BTreeSet::new();
+        for ban in &read.bans {
+            match ban.constraint() {
+                Some(MissionConstraint::Always { condition }) => {
+                    invariants.insert(tokens(&format!("(always {condition})")));
+                }
+                Some(other) => return Err(NoRule::Goal(other.to_string())),
+                None => {
+                    let argument = |arg: Option<&str>| arg.map_or(Argument::Any, object_argument);
+                    let args = ban.pattern().into_iter().map(argument).collect();
+                    prohibitions.insert(Prohibition { action: ban.skill.clone(), args });
+                }
+            }
+        }
+        let domain = &self.team.domain;
+        let objects = Objects::new(&domain.types, self.team.objects.iter().chain(&domain.constants));
+        let lower = self.text.to_lowercase().replace(['-', '_'], " ");
+        let is_mentioned =
+            |kind: &&Name| lower.contains(&kind.as_str().to_lowercase().replace(['-', '_'], " "));
+        let all_types = BTreeSet::from_iter(objects.types.values().flatten());
+        let types = Vec::from_iter(all_types.into_iter().filter(is_mentioned).cloned());
+        let lifter = Lifter { team: &self.team, objects: &objects, named, types };
+        Ok(RuleMeaning {
+            prohibitions: lifter.lift_prohibitions(prohibitions),
+            constraint: lifter.lift_invariants(invariants),
+        })
+    }
+}
+
+fn object_argument(name: &str) -> Argument {
+    Argument::Object(name.to_lowercase())
+}
+
+fn tokens(pddl: &str) -> Vec<String> {
+    pddl.to_lowercase().replace('(', " ( ").replace(')', " ) ").split_whitespace().map(String::from).collect()
+}
+
+/// Puts types in the place of their objects.
+struct Lifter<'a> {
+    team: &'a Team,
+    objects: &'a Objects,
+    named: &'a BTreeSet<Name>,
+    /// The types that the instruction speaks of.
+    types: Vec<Name>,
+}
+
+impl Lifter<'_> {
+    /// Takes the items for the `members` out of `items`, if there is one for each that is not named, and gives the
+    /// members that have none.
+    fn take_all<T: Ord>(
+        &self,
+        items: &mut BTreeSet<T>,
+        members: &[&Name],
+        item_for: impl Fn(&Name) -> T,
+    ) -> Option<Vec<String>> {
+        let mut unnamed = members.iter().filter(|member| !self.named.contains(**member)).peekable();
+        if unnamed.peek().is_none() || !unnamed.all(|member| items.contains(&item_for(member))) {
+            return None;
+        }
+        Some(
+            members
+                .iter()
+                .filter(|member| !items.remove(&item_for(member)))
+                .map(ToString::to_string)
+                .collect(),
+        )
+    }
+
+    fn members(&self, kind: &Name) -> Vec<&Name> {
+        let of_kind = self.objects.types.iter().filter(|(_, types)| types.contains(kind));
+        of_kind.map(|(object, _)| object).collect()
+    }
+
+    fn lift_prohibitions(&self, mut all: BTreeSet<Prohibition>) -> Vec<Prohibition> {
+        let positions = all.iter().map(|prohibition| prohibition.args.len()).max().unwrap_or(0);
+        for position in 0..positions {
+            for prohibition in all.clone() {
+                if all.contains(&prohibition) {
+                    let lifted = self.lift_argument(&mut all, &prohibition, position);
+                    all.extend(lifted);
+                }
+            }
+        }
+        all.into_iter().collect()
+    }
+
+    fn lift_argument(
+        &self,
+        all: &mut BTreeSet<Prohibition>,
+        one: &Prohibition,
+        at: usize,
+    ) -> Option<Prohibition> {
+        let Argument::Object(object) = one.args.get(at)? else { return None };
+        let action = self.team.domain.actions.iter().find(|action| action.name == one.action.as_str())?;
+        let param: &TypedName = action.params.get(at)?;
+        let with = |argument: Argument| {
+            let mut changed = one.clone();
+            changed.args[at] = argument;
+            changed
+        };
+        let own_type = param.types.first().cloned().unwrap_or_else(|| Name::new("object"));
+        self.types.iter().chain([&own_type]).find_map(|kind| {
+            let mut members = self.members(kind);
+            // In untyped PDDL only the roster says who can act.
+            members.retain(|name| {
+                self.objects.fits(name, param) && (at > 0 || self.team.member(name).is_some())
+            });
+            members.iter().find(|member| ***member == object.as_str())?;
+            let except = self.take_all(all, &members, |member| with(object_argument(member.as_str())))?;
+            Some(with(match except.is_empty() && *kind == own_type && param.types.len() <= 1 {
+                true => Argument::Any,
+                false => Argument::OfType { object_type: kind.to_string(), except },
+            }))
+        })
+    }
+
+    fn lift_invariants(&self, mut all: BTreeSet<Vec<String>>) -> String {
+        for (number, kind) in self.types.iter().enumerate() {
+            let members = self.members(kind);
+            let variable = format!("?x{number}");
+            let Some(first) = members.iter().find(|member| !self.named.contains(**member)) else { continue };
+            let first = first.as_str().to_lowercase();
+            for invariant in all.clone().into_iter().filter(|invariant| invariant.contains(&first)) {
+                let with = |name: &str| -> Vec<String> {
+                    let token =
+                        |token: &String| if *token == first { name.to_lowercase() } else { token.clone() };
+                    invariant.iter().map(token).collect()
+                };
+                let Some(except) = self.take_all(&mut all, &members, |member| with(member.as_str())) else {
+                    continue;
+                };
+                let mut lifted = with(&variable);
+                if !except.is_empty() {
+                    let exempt: String = except.iter().map(|name| format!("(= {variable} {name})")).collect();
+                    let body = lifted.iter().position(|token| token == "always").map_or(0, |at| at + 1);
+                    lifted.splice(body..body, tokens(&format!("(or {exempt}")));
+                    lifted.push(")".into());
+                }
+                all.insert(tokens(&format!("(forall ({variable} - {kind}) {})", lifted.join(" "))));
+            }
+        }
+        let parts = Vec::from_iter(all.iter().map(|invariant| invariant.join(" ")));
+        match parts.as_slice() {
+            [only] => only.clone(),
+            _ => format!("(and {})", parts.join(" ")),
+        }
+    }
+}
