@@ -29,6 +29,8 @@ fn every_seeded_bug_breaks_its_invariant() {
         (SeededBug::DoubtMeansFailure, Invariant::BeliefIsTruth),
         (SeededBug::DeadProcessLetsGo, Invariant::BeliefIsTruth),
         (SeededBug::ObservationsDropped, Invariant::BeliefIsTruth),
+        (SeededBug::RuleDropped, Invariant::RulesKept),
+        (SeededBug::PauseIgnored, Invariant::PauseKept),
     ] {
         let caught =
             (0..500).any(|seed| schedules.run(seed, Some(bug)).is_err_and(|(broken, _)| broken == invariant));

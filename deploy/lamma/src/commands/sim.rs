@@ -87,9 +87,20 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
     }
     let Batch { runs, totals, violations } =
         watched(seeds.end - seeds.start, |done| run_batch(seeds.clone(), threads(args.jobs), done, stop));
-    let Totals { missions, steps, restarts, item_changes, robot_changes, .. } = totals;
+    let Totals {
+        missions,
+        steps,
+        restarts,
+        item_changes,
+        robot_changes,
+        rules,
+        ruled_steps,
+        observations,
+        ..
+    } = totals;
     let text = format!(
-        "{missions} missions, {steps} steps\n{restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed"
+        "{missions} missions, {steps} steps\n{restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed\n\
+         {rules} rules with {ruled_steps} steps under them, {observations} pauses with observations"
     );
     let figures = json!({
         "missions": missions,
@@ -97,6 +108,9 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         "restarts": restarts,
         "item_changes": item_changes,
         "robot_changes": robot_changes,
+        "rules": rules,
+        "ruled_steps": ruled_steps,
+        "observations": observations,
     });
     Findings { violations, figures, text, runs }
 }

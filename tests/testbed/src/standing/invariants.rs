@@ -16,6 +16,10 @@ pub enum Invariant {
     DoneIsTrue,
     /// Every mission is done soon after the last fault.
     Finishes,
+    /// No step breaks a rule that the team has confirmed.
+    RulesKept,
+    /// No step begins between a confirmed pause and its end.
+    PauseKept,
 }
 
 /// A broken invariant, and how it was broken.
@@ -37,6 +41,10 @@ pub enum SeededBug {
     DeadProcessLetsGo,
     /// A failure's observations are dropped.
     ObservationsDropped,
+    /// A rule reaches the team as one that forbids nothing.
+    RuleDropped,
+    /// A pause is confirmed, and has no effect.
+    PauseIgnored,
 }
 
 /// What the schedules have exercised.
@@ -59,6 +67,12 @@ pub struct Totals {
     /// Additions and removals of robots.
     #[doc(hidden)]
     pub robot_changes: usize,
+    /// Rules that the team has confirmed.
+    pub rules: usize,
+    /// Steps that succeeded while a rule was in force.
+    pub ruled_steps: usize,
+    /// Changes by hand that were reported during a pause.
+    pub observations: usize,
 }
 
 impl Totals {
@@ -70,5 +84,8 @@ impl Totals {
         self.resolutions += other.resolutions;
         self.item_changes += other.item_changes;
         self.robot_changes += other.robot_changes;
+        self.rules += other.rules;
+        self.ruled_steps += other.ruled_steps;
+        self.observations += other.observations;
     }
 }

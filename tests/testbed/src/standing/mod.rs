@@ -1,13 +1,15 @@
 //! A standing team with executors, in a true world apart from the arbiter's belief.
 //!
 //! The seed draws the team, whether actions are durative, the missions, which items and robots are added and removed,
-//! the executors' abilities and failures, and the faults of [`crate::faults`].
+//! standing rules, a pause with observations, the executors' abilities and failures, and the faults of [`crate::faults`].
 
 mod batch;
 mod changes;
 mod executors;
+mod handling;
 mod invariants;
 mod operator;
+mod rules;
 mod schedule;
 mod truth;
 

@@ -4,9 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_coordinator::standing::{Request, Standing, StandingDone, StandingJob, Ticket, internal};
-use lamma_coordinator::{Member, Understood};
+use lamma_coordinator::bans::Ban;
+use lamma_coordinator::standing::{
+    Notice, Request, RuleText, Standing, StandingDone, StandingJob, Ticket, internal,
+};
+use lamma_coordinator::{Member, Understanding, Understood};
 use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
+use lamma_planner::WorldState;
 use lamma_protocol::internal::{Input, Output, Packet, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::status::Session;
@@ -18,8 +22,10 @@ use lamma_simulator::{Arbiter, WorldOptions};
 
 use super::changes::ITEMS;
 use super::executors::{Executors, Outcome};
+use super::handling::Handling;
 use super::invariants::{Invariant, SeededBug, Totals, Violation};
 use super::operator::Operator;
+use super::rules::Rules;
 use super::truth::Truth;
 use crate::faults::{Back, FaultPlan};
 use crate::jobs::PlanCache;
@@ -66,7 +72,10 @@ impl Schedules {
         let (mut rng, whole, team) = (Rng::new(seed), &self.whole, scenario.team.clone());
         let truth =
             Truth { interpreter: whole.interpreter(), state: whole.start(), running: BTreeMap::new() };
+        let mut habits = Rng::new(!seed);
         let mut run = Run {
+            rules: Rules::draw(&mut habits),
+            handling: Handling::draw(&mut habits),
             scenario,
             timing: &self.timings[(seed / 2 % 2) as usize],
             plans,
@@ -93,6 +102,9 @@ impl Schedules {
         let (items, robots) = run.operator.changes.counts();
         run.totals.item_changes += items;
         run.totals.robot_changes += robots;
+        run.totals.rules += run.rules.confirmed;
+        run.totals.ruled_steps += run.rules.steps;
+        run.totals.observations += run.handling.observations;
         run.totals.steps += run.executors.starts.len();
         end
     }
@@ -134,6 +146,8 @@ struct Run<'a> {
     rng: Rng,
     faults: FaultPlan,
     operator: Operator,
+    rules: Rules,
+    handling: Handling,
     executors: Executors<'a>,
     has_ledger: bool,
     now: Tick,
@@ -260,7 +274,12 @@ impl Run<'_> {
         match node {
             Node::Simulator => {
                 let Some(mut arbiter) = self.arbiter.take() else { return Ok(()) };
+                let open = BTreeSet::from_iter(arbiter.attempts().map(|attempt| attempt.id.clone()));
                 feed(&mut arbiter, now, stimulus);
+                let begun = arbiter.attempts().find(|attempt| !open.contains(&attempt.id));
+                if let Some(attempt) = begun.filter(|_| self.handling.is_paused()) {
+                    return Err((Invariant::PauseKept, format!("{} begins", attempt.act)));
+                }
                 self.arbiter = self.drain(node, &mut arbiter).map(|_| arbiter);
             }
             Node::Robot(agent) => self.deliver_to_robot(agent, stimulus)?,
@@ -299,7 +318,12 @@ impl Run<'_> {
         for (id, job) in jobs {
             let done = match job {
                 StandingJob::Core(job) => {
-                    StandingDone::Core(crate::jobs::work(job, self.scenario.understanding()))
+                    let read = internal::run_rule_reading(job, |rule| {
+                        rule.meaning(&no_going_to_the_cupboard(), &BTreeSet::new())
+                    });
+                    StandingDone::Core(
+                        read.unwrap_or_else(|job| crate::jobs::work(*job, self.scenario.understanding())),
+                    )
                 }
                 StandingJob::Check(check) => StandingDone::Checked(check.run(&AtomicBool::new(false))),
                 StandingJob::Read(..) => {
@@ -309,6 +333,10 @@ impl Run<'_> {
             self.input(1_000, Node::Coordinator, Stimulus::Team(id, Box::new(done)));
         }
         while let Some(notice) = team.poll_notice() {
+            if let Notice::Answer(ticket, answer) = &notice {
+                self.rules.hear(*ticket, answer);
+                self.handling.hear(*ticket, answer);
+            }
             self.operator.hear(notice)?;
         }
         self.team = Some(team);
@@ -402,7 +430,11 @@ impl Run<'_> {
     fn end_step(&mut self, agent: AgentId, id: String) -> Result<(), Violation> {
         let [fails, crashes, forgets] =
             [0.15, 0.1, 0.5].map(|p| self.now.0 < self.faults.quiet_us && self.rng.chance(p));
+        let before = self.executors.truth.state.clone();
         let mut outcome = self.executors.finish(&id, !fails, crashes && forgets)?;
+        if !fails {
+            self.judge_by_rules(&before)?;
+        }
         self.operator.watch(&self.executors.truth.state);
         outcome.observations.retain(|_| self.bug != Some(SeededBug::ObservationsDropped));
         if crashes {
@@ -412,6 +444,17 @@ impl Run<'_> {
             self.link(agent, LinkEvent::Message(outcome.message(id)));
         }
         Ok(())
+    }
+
+    fn judge_by_rules(&mut self, before: &WorldState) -> Result<(), Violation> {
+        let truth = &self.executors.truth;
+        // With durations, a robot has left its place as soon as it sets off.
+        let has_left = |robot: &str| {
+            let mut going = truth.running.values().filter(|step| step.act.action == "Go");
+            !self.timing.is_empty() && going.any(|step| step.act.args[0] == robot)
+        };
+        let counts = |robot: &str| !has_left(robot) && !self.operator.changes.is_unsettled(robot, self.now);
+        self.rules.judge(before, &truth.state, counts)
     }
 
     /// Starts and ends the processes of robots that were added and removed.
@@ -441,13 +484,18 @@ impl Run<'_> {
         }
         let (Some(arbiter), Some(team)) = (&self.arbiter, &self.team) else { return Ok(false) };
         let settled = arbiter.attempts().next().is_none() && self.executors.truth.running.is_empty();
-        if settled {
+        if settled && !self.handling.is_reporting() {
             self.executors
                 .truth
                 .compare(arbiter.state(), |name| self.operator.changes.is_unsettled(name, self.now))?;
+            self.handling.act(&mut self.executors.truth.state);
+            self.operator.watch(&self.executors.truth.state);
         }
-        let served = self.operator.is_served(team)?;
+        let served = self.operator.is_served(team)? && self.rules.are_done() && self.handling.is_done();
         let mut requests = self.operator.requests(self.now, &self.executors.truth.state);
+        requests.extend(self.rules.requests(self.now));
+        let incarnation = self.hosts.get(&Node::Coordinator).map_or(0, |host| host.revision.incarnation);
+        requests.extend(self.handling.request(self.now, incarnation));
         for attempt in arbiter.attempts().filter(|attempt| attempt.doubt.is_some()) {
             let outcome =
                 self.executors.look_up(&attempt.id).filter(|outcome| outcome.forgotten || !self.has_ledger);
@@ -457,6 +505,13 @@ impl Run<'_> {
             requests.push((Ticket(0), Request::Resolve { attempt: attempt.id.clone(), done, observations }));
         }
         for (ticket, request) in requests {
+            let request = match (self.bug, request) {
+                (Some(SeededBug::PauseIgnored), Request::Pause) => Request::Resume,
+                (Some(SeededBug::RuleDropped), Request::AddRule { id, .. }) => {
+                    Request::AddRule { id, text: RuleText::Constraint("(always (open table))".into()) }
+                }
+                (_, request) => request,
+            };
             self.input(
                 0,
                 Node::Coordinator,
@@ -465,6 +520,12 @@ impl Run<'_> {
         }
         Ok(served && settled)
     }
+}
+
+/// What a language model makes of the one rule in English.
+fn no_going_to_the_cupboard() -> Understanding {
+    let bans = vec![Ban::matching("Go", &[None, Some("cupboard")])];
+    Understanding { subgoals: Vec::new(), bans, ..Understanding::of_goal(&lamma_pddl::ast::Condition::TRUE) }
 }
 
 /// Hands over a stimulus that every machine takes.
