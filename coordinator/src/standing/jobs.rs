@@ -113,7 +113,9 @@ impl Standing {
 
     fn mission_job(&self) -> Option<(Subject, StandingJob)> {
         // The loss or return of a robot changes the world state when the arbiter opens the next epoch.
-        let current = self.core.has_granted_losses() && self.core.activity() != Activity::Granting;
+        let current = self.core.has_granted_losses()
+            && self.core.activity() != Activity::Granting
+            && !self.core.may_be_mid_step();
         let is_due = |mission: &&Open| mission.understanding.is_none() || (mission.needs_check && current);
         let turn = |mission: &&Open| match mission.is(State::Blocked) {
             true => (true, i64::from(mission.key <= self.jobs.last_checked)),

@@ -148,6 +148,12 @@ impl Service {
         }
     }
 
+    /// Whether the frame may show simulated steps half done. Their ends are not known here, so its state proves nothing.
+    pub fn may_be_mid_step(&self) -> bool {
+        let is_simulated = !self.view().status().has_executors;
+        is_simulated && !self.core.timing.durative.is_empty() && self.activity() == Activity::Executing
+    }
+
     /// The epoch last requested.
     pub fn epoch(&self) -> Epoch {
         self.core.fleet.epoch
@@ -187,7 +193,11 @@ impl Service {
         let since_frame =
             status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
         let left = |agent: AgentId| Some((agent.index(), self.tempo().time_left(agent, core.now)?));
-        let state = self.expected_state()?;
+        let mut state = self.expected_state()?;
+        // Beside a running plan: what a durative step has taken at its start is not gone for good.
+        for attempt in self.running_attempts().filter(|attempt| attempt.epoch == self.view().epoch()) {
+            core.conclude(&mut state, attempt);
+        }
         Some(Request {
             constraints: core.active_constraints(&state),
             busy_for: self.running_attempts().filter_map(|attempt| left(attempt.agent)).collect(),
