@@ -20,9 +20,13 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-network", &[]),
     ("lamma-lm", &["lamma-pddl", "lamma-domains", "lamma-network"]),
     ("lamma-world", &["lamma-pddl"]),
-    ("lamma-bidding", &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-structure"]),
+    (
+        "lamma-bidding",
+        &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-structure", "lamma-timeline"],
+    ),
     ("lamma-structure", &["lamma-pddl", "lamma-planner"]),
     ("lamma-schedule", &[]),
+    ("lamma-timeline", &["lamma-pddl", "lamma-schedule"]),
     ("lamma-traffic", &["lamma-schedule"]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),
     ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
@@ -37,6 +41,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "lamma-domains",
             "lamma-structure",
             "lamma-schedule",
+            "lamma-timeline",
             "lamma-traffic",
         ],
     ),
@@ -51,6 +56,7 @@ const MACHINES: &[&str] = &[
     "shared/bidding/src",
     "shared/structure/src",
     "shared/schedule/src",
+    "shared/timeline/src",
     "shared/traffic/src",
 ];
 
@@ -63,6 +69,7 @@ const JOBS: &[&str] = &[
     "coordinator/src/compat/",
     "coordinator/src/operations/",
     "coordinator/src/optimise/",
+    "shared/bidding/src/rebid.rs",
 ];
 
 fn root() -> PathBuf {

@@ -1,0 +1,213 @@
+//! Action schemas over numbered objects and symbols, in negation normal form and without derived predicates.
+
+use std::rc::Rc;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{ArithmeticOp, AssignOp, Comparison};
+use lamma_pddl::durative::Moment;
+use smallvec::SmallVec;
+
+use crate::ids::{Object, RobotId, Symbol, Table};
+
+/// The objects of a schema's parameters and quantified variables, by slot.
+pub(crate) type Binding = SmallVec<[Object; 6]>;
+pub(crate) type Arguments = SmallVec<[Object; 4]>;
+
+/// When a condition must hold.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Phase {
+    Start,
+    During,
+    End,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Term {
+    Object(Object),
+    Slot(usize),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Atom {
+    pub symbol: Symbol,
+    pub args: Vec<Term>,
+}
+
+/// A parameter or a quantified variable.
+#[derive(Clone, Debug)]
+pub(crate) struct Parameter {
+    pub slot: usize,
+    /// The objects of its type, ascending.
+    pub objects: Rc<[Object]>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Formula {
+    And(Vec<Formula>),
+    Or(Vec<Formula>),
+    Forall(Parameter, Box<Formula>),
+    Exists(Parameter, Box<Formula>),
+    Literal(Atom, bool),
+    Equal(Term, Term, bool),
+    /// How the expression compares to zero.
+    Compare(Comparison, Expression),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Expression {
+    Number(f64),
+    Function(Atom),
+    Duration,
+    Operation(ArithmeticOp, Vec<Expression>),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Outcome {
+    Fact(bool),
+    Number(AssignOp, Expression),
+}
+
+/// Outcomes under the same quantifiers and conditions.
+#[derive(Clone, Debug)]
+pub(crate) struct Effect {
+    pub variables: Vec<Parameter>,
+    pub conditions: Vec<(Phase, Formula)>,
+    pub outcomes: Vec<(Moment, Atom, Outcome)>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Schema {
+    pub name: Name,
+    pub parameters: Vec<Parameter>,
+    /// The length of a binding.
+    pub slots: usize,
+    /// Conjuncts.
+    pub conditions: Vec<(Phase, Formula)>,
+    /// `None` for an instantaneous action.
+    pub duration: Option<Expression>,
+    pub effects: Vec<Effect>,
+    pub is_skill_of: Table<RobotId, bool>,
+}
+
+impl Term {
+    pub fn object(self, binding: &[Object]) -> Object {
+        match self {
+            Term::Object(object) => object,
+            Term::Slot(slot) => binding[slot],
+        }
+    }
+}
+
+impl Atom {
+    pub fn arguments(&self, binding: &[Object]) -> Arguments {
+        self.args.iter().map(|term| term.object(binding)).collect()
+    }
+}
+
+impl Outcome {
+    /// Whether it can make a fact true or a number greater, or else the opposite.
+    pub fn moves(&self, is_up: bool) -> bool {
+        match self {
+            Outcome::Fact(holds) => *holds == is_up,
+            Outcome::Number(AssignOp::Assign, _) => true,
+            Outcome::Number(AssignOp::Increase | AssignOp::ScaleUp, _) => is_up,
+            Outcome::Number(AssignOp::Decrease | AssignOp::ScaleDown, _) => !is_up,
+        }
+    }
+}
+
+impl Formula {
+    pub fn into_conjuncts(self) -> Vec<Formula> {
+        match self {
+            Formula::And(parts) => parts.into_iter().flat_map(Formula::into_conjuncts).collect(),
+            other => vec![other],
+        }
+    }
+
+    fn is_conjunctive(&self) -> bool {
+        match self {
+            Formula::Or(parts) if parts.len() > 1 => false,
+            Formula::And(parts) | Formula::Or(parts) => parts.iter().all(Formula::is_conjunctive),
+            Formula::Forall(_, body) => body.is_conjunctive(),
+            Formula::Exists(..) => false,
+            Formula::Literal(..) | Formula::Equal(..) | Formula::Compare(..) => true,
+        }
+    }
+
+    pub fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
+        match self {
+            Formula::And(parts) | Formula::Or(parts) => {
+                parts.iter().for_each(|part| part.visit_symbols(visit));
+            }
+            Formula::Forall(_, body) | Formula::Exists(_, body) => body.visit_symbols(visit),
+            Formula::Literal(atom, _) => visit(atom.symbol),
+            Formula::Equal(..) => {}
+            Formula::Compare(_, expression) => expression.visit_symbols(visit),
+        }
+    }
+
+    /// How many leaves it has once its quantifiers are written out.
+    pub fn size(&self) -> usize {
+        match self {
+            Formula::And(parts) | Formula::Or(parts) => {
+                parts.iter().fold(0, |sum, part| sum.saturating_add(part.size()))
+            }
+            Formula::Forall(variable, body) | Formula::Exists(variable, body) => {
+                variable.objects.len().saturating_mul(body.size())
+            }
+            _ => 1,
+        }
+    }
+}
+
+impl Expression {
+    pub fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
+        match self {
+            Expression::Function(atom) => visit(atom.symbol),
+            Expression::Operation(_, operands) => {
+                operands.iter().for_each(|operand| operand.visit_symbols(visit));
+            }
+            Expression::Number(_) | Expression::Duration => {}
+        }
+    }
+}
+
+impl Schema {
+    pub fn outcomes(&self) -> impl Iterator<Item = &(Moment, Atom, Outcome)> {
+        self.effects.iter().flat_map(|effect| &effect.outcomes)
+    }
+
+    /// Visits what its conditions, its duration and the amounts of its effects read.
+    pub fn visit_read_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
+        let guards = self.effects.iter().flat_map(|effect| &effect.conditions);
+        self.conditions.iter().chain(guards).for_each(|(_, formula)| formula.visit_symbols(visit));
+        self.duration.iter().for_each(|duration| duration.visit_symbols(visit));
+        for (.., outcome) in self.outcomes() {
+            if let Outcome::Number(_, amount) = outcome {
+                amount.visit_symbols(visit);
+            }
+        }
+    }
+
+    /// Visits what one of its ends mentions without always needing it: in disjunctions and in the conditions of effects.
+    pub fn visit_mentioned_symbols(&self, at: Moment, visit: &mut dyn FnMut(Symbol)) {
+        let own = if at == Moment::Start { Phase::Start } else { Phase::End };
+        let compound = self.conditions.iter().filter(|(_, formula)| !formula.is_conjunctive());
+        let guards = self.effects.iter().flat_map(|effect| &effect.conditions);
+        for (_, formula) in compound.chain(guards).filter(|(phase, _)| *phase == own) {
+            formula.visit_symbols(visit);
+        }
+    }
+
+    /// How many leaves its conditions and effects have once their quantifiers are written out.
+    pub fn size(&self) -> usize {
+        let leaves = |conditions: &[(Phase, Formula)]| {
+            conditions.iter().fold(1_usize, |sum, (_, formula)| sum.saturating_add(formula.size()))
+        };
+        let effects = self.effects.iter().map(|effect| {
+            let counts = effect.variables.iter().map(|variable| variable.objects.len());
+            counts.fold(leaves(&effect.conditions), usize::saturating_mul)
+        });
+        effects.fold(leaves(&self.conditions), usize::saturating_add)
+    }
+}

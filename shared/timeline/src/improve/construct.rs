@@ -1,0 +1,88 @@
+//! A first plan: the open jobs are inserted in a few ways, and the best result is kept.
+
+use std::cmp::Reverse;
+
+use super::insert::{Offer, Style};
+use super::{Editor, Incumbent};
+use crate::ids::JobId;
+use crate::value::{NEVER, Ticks};
+
+/// How often a first plan is begun anew, with the jobs that have failed in front.
+const MOST_RESTARTS: usize = 4;
+
+/// Each job goes to the best of a few bidders.
+const BY_BIDS: Style = Style {
+    bidders: 3,
+    noise: 0.0,
+    horizon: NEVER,
+    uses_own_gaps: false,
+    gap: None,
+    keeps_reserve: true,
+    has_helper: false,
+    is_chronological: false,
+    is_persistent: true,
+    budget: 400_000,
+};
+
+impl Editor<'_> {
+    pub fn construct(&mut self) {
+        let mut order = self.open_jobs();
+        let ends = Vec::from_iter(
+            order.iter().map(|&job| self.survey(job, Style { keeps_reserve: false, ..BY_BIDS })),
+        );
+        let load = ends.iter().sum::<Ticks>() / self.scorer.robots as Ticks;
+        self.scorer.reference = ends.into_iter().fold(load.max(1), Ticks::max) as f64;
+        // Goals that hold come first, so that they are protected. Of the others, the longest do.
+        order.sort_by_cached_key(|&job| {
+            let holds = self.jobs[job]
+                .goal
+                .evaluate(&|fluent| self.plan.timelines.final_value(fluent), &mut Vec::new());
+            (!holds, self.jobs[job].penalty.is_some(), Reverse(self.experience[job].length))
+        });
+        let mut best = self.first_plan(&order, Style { is_chronological: true, ..BY_BIDS });
+        for _ in 0..=MOST_RESTARTS {
+            let plan = self.first_plan(&order, BY_BIDS);
+            let before = order.clone();
+            order.sort_by_key(|&job| plan.jobs[job].is_some() || self.jobs[job].penalty.is_some());
+            let is_last = plan.score.missing == 0 || order == before;
+            if plan.score < best.score {
+                best = plan;
+            }
+            if is_last {
+                break;
+            }
+        }
+        if self.speeds_differ() {
+            let plan = self.first_plan(&order, Style { has_helper: true, is_chronological: true, ..BY_BIDS });
+            self.hands_over = plan.score < best.score;
+            if self.hands_over {
+                best = plan;
+            }
+        }
+        self.restore(&best);
+    }
+
+    /// The plan with these jobs inserted. The present one stays as it is.
+    fn first_plan(&mut self, order: &[JobId], style: Style) -> Incumbent {
+        self.insert(
+            &Vec::from_iter(order.iter().map(|&job| Offer { job, lead: None, is_displaced: false })),
+            style,
+        );
+        let plan = self.incumbent();
+        self.plan.roll_back(&self.model.ground);
+        plan
+    }
+
+    /// Whether some robot usually takes half as long again as another to get somewhere.
+    fn speeds_differ(&self) -> bool {
+        let times = || {
+            self.model
+                .ground
+                .robots
+                .ids()
+                .map(|robot| self.model.usual_travel(robot))
+                .filter(|&time| time > 0)
+        };
+        times().min().zip(times().max()).is_some_and(|(least, most)| 2 * most > 3 * least)
+    }
+}

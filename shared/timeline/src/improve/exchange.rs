@@ -1,0 +1,186 @@
+//! Plans as others write them: from steps with names and times onto the timelines, and back.
+
+use std::rc::Rc;
+
+use super::Editor;
+use crate::ground::Scale;
+use crate::ground::condition::Condition;
+use crate::ground::lifted::Arguments;
+use crate::ground::operator::Operator;
+use crate::ids::{Fluent, Id, JobId, Map, StepId};
+use crate::plan::Work;
+use crate::plan::retime::{Network, Spacing};
+use crate::plan::timeline::Owner;
+use crate::plan::timelines::Step;
+use crate::search::{Search, Terms};
+use crate::task::{Failure, PlannedStep};
+use crate::value::{Change, NEVER, Range, Ticks};
+
+impl Editor<'_> {
+    /// Starts from these steps, in the order of their starts. Each job that they reach gets the steps that lead to it, and
+    /// steps that lead to none are dropped.
+    pub fn import(&mut self, steps: &[PlannedStep], is_fixed: bool) -> Result<(), Failure> {
+        let mut placed = Vec::new();
+        let outcome = self.place_all(steps, &mut placed);
+        let reached = outcome.as_ref().map_or_else(|_| Vec::new(), |()| self.attribute(&placed));
+        for step in placed.iter().rev() {
+            self.plan.timelines.remove(&self.model.ground, step);
+        }
+        for (job, work) in reached {
+            self.is_fixed[job] = is_fixed;
+            self.plan.set(&self.model.ground, job, Some(work));
+        }
+        self.plan.commit();
+        outcome
+    }
+
+    /// Goes on from these steps, if they are better than the present plan.
+    pub fn consider(&mut self, steps: &[PlannedStep]) {
+        let own = self.incumbent();
+        for job in self.jobs.ids() {
+            self.plan.set(&self.model.ground, job, None);
+        }
+        let is_imported = self.import(steps, false).is_ok();
+        self.compact();
+        if !is_imported || own.score <= self.score() {
+            self.restore(&own);
+        }
+    }
+
+    fn place_all(&mut self, steps: &[PlannedStep], placed: &mut Vec<Step>) -> Result<(), Failure> {
+        let claims = Map::default();
+        // Durations are rounded up here, so steps fall behind their given times. Later ones do so too, to stay in order.
+        let mut lag = 0;
+        for (index, step) in steps.iter().enumerate() {
+            let operator = Rc::new(self.operator_of(step).ok_or(Failure::Unplaced(index))?);
+            let given = self.model.ground.scale.ticks(step.start);
+            let terms = Terms::plain(JobId::default(), operator.actor(), &claims);
+            let search = Search::new(&mut self.model, &mut self.plan.timelines, terms);
+            let step = search.step_at(&operator, given + lag).ok_or(Failure::Unplaced(index))?;
+            lag = step.start - given;
+            self.plan.timelines.insert(&self.model.ground, &step);
+            placed.push(Step { is_work: false, ..step });
+        }
+        Ok(())
+    }
+
+    fn operator_of(&mut self, step: &PlannedStep) -> Option<Operator> {
+        let ground = &mut self.model.ground;
+        let (schema, _) = ground.schemas.iter().find(|(_, schema)| schema.name == step.action)?;
+        let args: Arguments =
+            step.args.iter().map(|arg| ground.names.object(arg).ok()).collect::<Option<_>>()?;
+        ground.instance(schema, &args)
+    }
+
+    /// Divides the steps among the jobs whose goals hold: the job that is done first gets all that it relies on.
+    fn attribute(&self, steps: &[Step]) -> Vec<(JobId, Work)> {
+        let timelines = &self.plan.timelines;
+        let mut reached = Vec::new();
+        let mut increments: Map<Fluent, usize> = Map::default();
+        for (job, own) in self.jobs.iter() {
+            let mut protected = Vec::new();
+            if !own.goal.evaluate(&|fluent| timelines.final_value(fluent), &mut protected) {
+                continue;
+            }
+            let mut last = Vec::from_iter(
+                protected.iter().flat_map(|&(fluent, range)| self.suppliers(fluent, range, NEVER)),
+            );
+            if let (Condition::Within(fluent, _), Some(_)) = (&own.goal, own.increment) {
+                // Each increment gets one of the shifts.
+                let count = increments.entry(*fluent).or_default();
+                last = Vec::from_iter(last.into_iter().skip(*count).take(1));
+                *count += 1;
+            }
+            reached.push((job, protected, last));
+        }
+        reached.sort_by_key(|(.., last)| last.iter().map(|(time, _)| *time).max());
+        let mut unowned: Map<StepId, &Step> = steps.iter().map(|step| (step.id, step)).collect();
+        let mut works = Vec::new();
+        for (job, protected, last) in reached {
+            let mut own = Vec::new();
+            let mut open = last.clone();
+            while let Some((_, id)) = open.pop() {
+                let Some(step) = unowned.swap_remove(&id) else { continue };
+                for need in &step.operator.needs {
+                    open.extend(self.suppliers(
+                        need.fluent,
+                        need.range,
+                        step.start + step.operator.span(need.phase).1,
+                    ));
+                }
+                own.push(Step {
+                    job,
+                    is_work: self.moves_thing(step) || last.iter().any(|(_, last)| *last == id),
+                    ..step.clone()
+                });
+            }
+            own.sort_by_key(|step| step.start);
+            let lead = own.iter().find(|step| step.is_work).map(|step| step.operator.actor());
+            works.push((job, Work { steps: own, protected, lead }));
+        }
+        works
+    }
+
+    fn moves_thing(&self, step: &Step) -> bool {
+        let ground = &self.model.ground;
+        let mut variables =
+            step.operator.writes.iter().filter_map(|write| ground.graph_variable(write.fluent));
+        variables.any(|variable| ground.variables.all[variable].is_thing())
+    }
+
+    /// The steps that give a fluent its value at this time, each with the time of its effect.
+    fn suppliers(&self, fluent: Fluent, range: Range, time: Ticks) -> Vec<(Ticks, StepId)> {
+        let timeline = self.plan.timelines.of(fluent);
+        let mut suppliers = Vec::new();
+        for write in timeline.writes()[..timeline.count_until(time)].iter().rev() {
+            let helps = match write.change {
+                Change::Set(_) => true,
+                Change::Shift(amount) => {
+                    if amount > 0.0 {
+                        range.low.is_finite()
+                    } else {
+                        range.high.is_finite()
+                    }
+                }
+            };
+            if let (Owner::Step(id, _), true) = (write.owner, helps) {
+                suppliers.push((write.time, id));
+            }
+            if matches!(write.change, Change::Set(_)) {
+                break;
+            }
+        }
+        suppliers
+    }
+
+    /// The plan with exact times, unless a required job is open.
+    pub fn solution(&self) -> Result<Vec<PlannedStep>, Failure> {
+        let ground = &self.model.ground;
+        if let Some(job) = self.open_jobs().into_iter().find(|&job| self.jobs[job].penalty.is_none()) {
+            let mut atoms = Vec::new();
+            self.jobs[job].goal.visit_fluents(&mut |fluent| atoms.push(ground.atom(fluent).to_string()));
+            return Err(Failure::Unreached(
+                atoms.into_iter().next().unwrap_or_else(|| "the goal".to_owned()),
+            ));
+        }
+        let exact = Scale::exact(ground.scale.is_temporal);
+        let network = Network::new(&self.plan, ground, exact, Spacing::Exact);
+        let starts = if exact.is_temporal { network.separated_starts() } else { network.earliest_starts() };
+        let planned = network.steps.iter().enumerate().map(|(index, step)| {
+            let schema = &ground.schemas[step.operator.schema];
+            let args = step.operator.binding[..schema.parameters.len()].iter();
+            PlannedStep {
+                action: schema.name.clone(),
+                args: args.map(|object| ground.names.objects[object.index()].clone()).collect(),
+                // Where exact durations do not fit into each other, the search's own times may still be valid.
+                start: starts
+                    .as_ref()
+                    .map_or_else(|| ground.scale.time(step.start), |starts| exact.time(starts[index])),
+                duration: schema.duration.as_ref().map(|_| exact.time(network.durations[index])),
+            }
+        });
+        let mut steps = Vec::from_iter(planned);
+        steps.sort_by(|a, b| a.start.total_cmp(&b.start));
+        Ok(steps)
+    }
+}

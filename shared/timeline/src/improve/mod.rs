@@ -1,0 +1,111 @@
+//! Large-neighbourhood search (Shaw, CP 1998): a few jobs are removed and bid for again, with all else fixed.
+
+mod anneal;
+mod construct;
+mod exchange;
+mod insert;
+mod neighbourhood;
+mod remove;
+mod score;
+
+use crate::ground::Grounder;
+use crate::ids::{JobId, RobotId, Table};
+use crate::jobs::{Job, cut};
+use crate::plan::retime::Spacing;
+use crate::plan::{Assignment, Plan};
+use crate::search::model::Model;
+use crate::task::{Failure, Options, Task};
+use insert::Experience;
+use score::{Score, Scorer};
+
+/// A plan with all that is needed to edit it.
+pub(crate) struct Editor<'a> {
+    model: Model,
+    plan: Plan,
+    jobs: Table<JobId, Job>,
+    experience: Table<JobId, Experience>,
+    /// Jobs that stay as they are.
+    is_fixed: Table<JobId, bool>,
+    /// The jobs that are about each robot's final state.
+    parking: Table<RobotId, Vec<JobId>>,
+    scorer: Scorer,
+    spacing: Spacing,
+    keeps_reserve: bool,
+    /// Whether the first plan was better for letting second robots take over.
+    hands_over: bool,
+    stop: &'a dyn Fn() -> bool,
+}
+
+/// The best plan so far.
+pub(crate) struct Incumbent {
+    pub score: Score,
+    jobs: Assignment,
+}
+
+impl<'a> Editor<'a> {
+    pub fn new(task: &Task, options: Options, stop: &'a dyn Fn() -> bool) -> Result<Self, Failure> {
+        let mut ground = Grounder::new(task)?;
+        let jobs = cut(task, &mut ground);
+        let mut parking: Table<RobotId, Vec<JobId>> = ground.robots.ids().map(|_| Vec::new()).collect();
+        for (id, job) in jobs.iter() {
+            job.parks.into_iter().for_each(|robot| parking[robot].push(id));
+        }
+        Ok(Editor {
+            plan: Plan::new(&ground, jobs.len()),
+            experience: jobs.ids().map(|_| Experience::default()).collect(),
+            is_fixed: jobs.ids().map(|_| false).collect(),
+            scorer: Scorer { reference: 1.0, robots: ground.robots.len().min(jobs.len()).max(1) as f64 },
+            model: Model::new(ground, options.seed),
+            jobs,
+            parking,
+            spacing: Spacing::Loose,
+            keeps_reserve: options.keeps_reserve,
+            hands_over: false,
+            stop,
+        })
+    }
+
+    pub fn effort(&self) -> u64 {
+        self.model.ground.effort
+    }
+
+    pub fn job_count(&self) -> usize {
+        self.jobs.len()
+    }
+
+    pub fn step_count(&self) -> usize {
+        self.plan.jobs().values().flatten().map(|work| work.steps.len()).sum()
+    }
+
+    /// Lets what follows spend so much.
+    pub fn allow(&mut self, effort: u64) {
+        self.model.effort_limit = self.effort().saturating_add(effort);
+    }
+
+    fn is_over(&self) -> bool {
+        self.effort() >= self.model.effort_limit || (self.stop)()
+    }
+
+    fn score(&self) -> Score {
+        self.scorer.score(&self.plan, &self.jobs)
+    }
+
+    pub fn incumbent(&self) -> Incumbent {
+        Incumbent { score: self.score(), jobs: self.plan.jobs().clone() }
+    }
+
+    pub fn restore(&mut self, incumbent: &Incumbent) {
+        self.plan.set_all(&self.model.ground, &incumbent.jobs);
+        self.plan.commit();
+    }
+
+    fn open_jobs(&self) -> Vec<JobId> {
+        self.plan.jobs().iter().filter(|(_, work)| work.is_none()).map(|(job, _)| job).collect()
+    }
+
+    fn compact(&mut self) {
+        self.plan.compact(&mut self.model.ground, self.spacing);
+        self.plan.commit();
+        self.scorer.reference = self.plan.makespan().max(1) as f64;
+    }
+}

@@ -1,0 +1,117 @@
+//! What a way lacks is fetched before setting out: a key for a door, or charge for the battery.
+
+use std::rc::Rc;
+
+use super::graph::Graph;
+use super::{Aim, Search, Want};
+use crate::ground::operator::Operator;
+use crate::ids::Fluent;
+use crate::value::{Change, NEVER, Ticks};
+
+/// How many places to refill at are tried.
+const MOST_STOPS: usize = 6;
+
+/// A way that could not be gone.
+pub(super) struct Way<'g> {
+    pub graph: &'g Graph,
+    pub from: Fluent,
+    pub to: Fluent,
+}
+
+impl Search<'_> {
+    /// Adds steps that remedy a shortage, by the least detour. One that has been remedied before on this way is remedied
+    /// only nearer to its end.
+    pub(super) fn detour(&mut self, way: &Way<'_>, shortage: Want, is_repeated: bool) -> bool {
+        let want = Want { from: NEVER, length: 0, ..shortage };
+        let is_up = want.range.is_above(self.timelines.final_value(want.fluent));
+        let stops = if self.is_aimed_at(want.fluent) {
+            Vec::new()
+        } else {
+            self.stops(way, want, is_up, is_repeated)
+        };
+        if stops.is_empty() {
+            return !is_repeated && self.achieve(want);
+        }
+        self.aims.push(Aim::Fluent(want.fluent));
+        let is_remedied =
+            stops.iter().take(MOST_STOPS).any(|(_, operator)| self.serve_in_turn(operator, want, is_up));
+        self.aims.pop();
+        is_remedied
+    }
+
+    /// What a robot has used up and can no longer refill, such as its charge.
+    pub(super) fn missing_reserve(&mut self) -> Option<Want> {
+        if !self.terms.keeps_reserve {
+            return None;
+        }
+        let mut balances: Vec<(Fluent, f64, Option<Want>)> = Vec::new();
+        for operator in self.trail.iter().map(|placed| &placed.step.operator) {
+            for write in &operator.writes {
+                let Change::Shift(amount) = write.change else { continue };
+                let Some(agent) = self.model.ground.robot_in(write.fluent) else { continue };
+                let need = operator
+                    .needs
+                    .iter()
+                    .find(|need| need.fluent == write.fluent && need.range.high.is_infinite());
+                let want = need.map(|need| Want {
+                    fluent: need.fluent,
+                    range: need.range,
+                    from: NEVER,
+                    length: 0,
+                    agent,
+                });
+                match balances.iter_mut().find(|(fluent, ..)| *fluent == write.fluent) {
+                    Some((_, balance, known)) => {
+                        *balance += amount;
+                        *known = known.or(want);
+                    }
+                    None => balances.push((write.fluent, amount, want)),
+                }
+            }
+        }
+        let horizon = std::mem::replace(&mut self.terms.horizon, NEVER);
+        let obstacles = self.obstacles;
+        self.terms.keeps_reserve = false;
+        let used_up =
+            balances.into_iter().filter(|(_, balance, _)| *balance < 0.0).filter_map(|(.., want)| want);
+        let mut used_up = Vec::from_iter(used_up.filter(|want| !self.is_aimed_at(want.fluent))).into_iter();
+        let missing = used_up.find(|&want| {
+            let mark = self.trail.len();
+            let is_refillable = !self.model.ground.can_change(want.fluent, true) || self.achieve(want);
+            self.take_back(mark);
+            !is_refillable
+        });
+        self.terms.horizon = horizon;
+        self.terms.keeps_reserve = true;
+        self.obstacles = obstacles;
+        missing
+    }
+
+    /// The robot's own remedies that are done at a place of the way's graph, the best one first.
+    fn stops(
+        &mut self,
+        way: &Way<'_>,
+        want: Want,
+        is_up: bool,
+        is_repeated: bool,
+    ) -> Vec<(Ticks, Rc<Operator>)> {
+        let Way { graph, from, to } = *way;
+        let changers = self.model.ground.changers(want.fluent, is_up);
+        let effort = &mut self.model.ground.effort;
+        let whole = graph.distance(from, to, effort);
+        let mut stops = Vec::new();
+        for operator in changers.iter().filter(|operator| operator.robots.contains(&want.agent)) {
+            let Some(place) = operator.needs.iter().find(|need| graph.values.contains(&need.fluent)) else {
+                continue;
+            };
+            let there = graph.distance(from, place.fluent, effort);
+            let onward = graph.distance(place.fluent, to, effort);
+            if there + onward < NEVER && (onward < whole || !is_repeated) {
+                // Of two stops on the way, the later one leaves more for the rest.
+                stops.push((there + onward + onward / 8, operator.clone()));
+            }
+        }
+        stops.sort_by_key(|(length, _)| *length);
+        stops
+    }
+}

@@ -1,0 +1,168 @@
+//! What the search knows of a task apart from any plan. All of it is worked out when it is first asked for.
+
+use std::rc::Rc;
+
+use lamma_schedule::Random;
+use smallvec::SmallVec;
+
+use super::graph::Graph;
+use crate::ground::operator::Need;
+use crate::ground::{Grounder, Transition};
+use crate::ids::{Fluent, Map, RobotId, Set, Symbol, VariableId};
+use crate::value::{NEVER, Ticks};
+
+/// A variable with no more transitions than this for one robot is cheap to search for all robots.
+const FEW_TRANSITIONS: usize = 8;
+/// No further robots are added to a graph of this size.
+const MOST_EDGES: usize = 40_000;
+
+/// Whose actions may change a variable.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Actors {
+    /// In ascending order.
+    These(SmallVec<[RobotId; 4]>),
+    All,
+}
+
+pub(crate) struct Model {
+    pub ground: Grounder,
+    pub random: Random,
+    /// Every search ends when the effort has come to this.
+    pub effort_limit: u64,
+    transitions: Map<(VariableId, RobotId), Rc<[Transition]>>,
+    graphs: Map<(VariableId, Actors), Rc<Graph>>,
+    /// Groups whose variables have too many transitions to list. Their values are reached in one step or not at all.
+    dense: Set<usize>,
+    mean_distances: Map<VariableId, Ticks>,
+    shortest_changes: Map<(Symbol, bool), Ticks>,
+}
+
+impl Model {
+    pub fn new(ground: Grounder, seed: u64) -> Self {
+        Model {
+            ground,
+            random: Random::new(seed),
+            effort_limit: u64::MAX,
+            transitions: Map::default(),
+            graphs: Map::default(),
+            dense: Set::default(),
+            mean_distances: Map::default(),
+            shortest_changes: Map::default(),
+        }
+    }
+
+    /// `None` if the variable has too many transitions.
+    pub fn graph(&mut self, variable: VariableId, actors: Actors) -> Option<Rc<Graph>> {
+        let key = (variable, actors);
+        if let Some(known) = self.graphs.get(&key) {
+            return Some(known.clone());
+        }
+        let search_effort = self.ground.effort - self.ground.setup_effort;
+        let robots = match &key.1 {
+            Actors::These(robots) => robots.to_vec(),
+            Actors::All => self.ground.robots.ids().collect(),
+        };
+        let mut transitions = Vec::new();
+        for robot in robots {
+            if transitions.len() < MOST_EDGES {
+                transitions.extend_from_slice(&self.transitions(variable, robot)?);
+            }
+        }
+        let is_small =
+            self.ground.variables.all[variable].robot.is_none() && transitions.len() <= FEW_TRANSITIONS;
+        let graph = if is_small && key.1 != Actors::All && self.ground.variables.all[variable].key.is_empty()
+        {
+            self.graph(variable, Actors::All)?
+        } else {
+            Rc::new(self.weighted(&transitions))
+        };
+        self.ground.setup_effort = self.ground.effort - search_effort;
+        self.graphs.insert(key, graph.clone());
+        Some(graph)
+    }
+
+    fn transitions(&mut self, variable: VariableId, robot: RobotId) -> Option<Rc<[Transition]>> {
+        let group = self.ground.variables.all[variable].group;
+        if self.dense.contains(&group) {
+            return None;
+        }
+        if let Some(known) = self.transitions.get(&(variable, robot)) {
+            return Some(known.clone());
+        }
+        let Some(transitions) = self.ground.transitions(variable, robot) else {
+            self.dense.insert(group);
+            return None;
+        };
+        Some(self.transitions.entry((variable, robot)).or_insert(transitions.into()).clone())
+    }
+
+    fn weighted(&mut self, transitions: &[Transition]) -> Graph {
+        let mut graph = Graph::default();
+        for transition in transitions {
+            let operator = &transition.operator;
+            let others = operator.needs.iter().filter(|need| need.fluent != transition.from);
+            let preparation: Ticks = others.map(|need| self.usual_delay(need, operator.actor())).sum();
+            graph.add(transition, operator.duration + 1 + operator.cost + preparation);
+        }
+        self.ground.effort += 2 * transitions.len() as u64;
+        graph
+    }
+
+    /// How long it usually takes to meet a condition.
+    fn usual_delay(&mut self, need: &Need, actor: RobotId) -> Ticks {
+        let info = &self.ground.fluents[need.fluent];
+        let is_up = need.range.is_above(info.initial);
+        if need.range.contains(info.initial) {
+            return 0;
+        }
+        match self.ground.graph_variable(need.fluent).filter(|_| is_up) {
+            Some(variable) => self.mean_distance(variable, need.fluent, actor),
+            None => Some(self.shortest_change(need.fluent, is_up)).filter(|&time| time < NEVER).unwrap_or(0),
+        }
+    }
+
+    /// The mean distance to one value of a variable, which stands for all.
+    fn mean_distance(&mut self, variable: VariableId, value: Fluent, actor: RobotId) -> Ticks {
+        if let Some(&known) = self.mean_distances.get(&variable) {
+            return known;
+        }
+        // Variables may depend on each other.
+        self.mean_distances.insert(variable, 0);
+        let actor = self.ground.variables.all[variable].robot.unwrap_or(actor);
+        let graph = self.graph(variable, Actors::These(SmallVec::from_elem(actor, 1)));
+        let target = graph.as_ref().and_then(|graph| Some((graph, graph.values.get_index_of(&value)?)));
+        let Some((graph, target)) = target else { return 0 };
+        let distances = &graph.to(target, &mut self.ground.effort).distances;
+        let finite =
+            Vec::from_iter(distances.iter().copied().filter(|distance| (1..NEVER).contains(distance)));
+        let mean = finite.iter().sum::<Ticks>() / finite.len().max(1) as Ticks;
+        // Twice the mean is more than most ways take, so nothing is put down half-way only because its way is long.
+        let usual = if finite.len() > FEW_TRANSITIONS { 2 * mean } else { mean / 2 };
+        self.mean_distances.insert(variable, usual);
+        usual
+    }
+
+    /// How long a robot usually takes to get somewhere; 0 while nobody has asked.
+    pub fn usual_travel(&self, robot: RobotId) -> Ticks {
+        let own = self
+            .mean_distances
+            .iter()
+            .filter(|(variable, _)| self.ground.variables.all[**variable].robot == Some(robot));
+        own.map(|(_, distance)| *distance).max().unwrap_or(0)
+    }
+
+    /// About the least time that a step takes which raises a fluent, or else lowers it. `NEVER` if there is none.
+    pub fn shortest_change(&mut self, fluent: Fluent, is_up: bool) -> Ticks {
+        if !self.ground.can_change(fluent, is_up) {
+            return NEVER;
+        }
+        let key = (self.ground.fluents[fluent].symbol, is_up);
+        if let Some(&known) = self.shortest_changes.get(&key) {
+            return known;
+        }
+        let samples = self.ground.sample_changers(fluent, is_up);
+        let shortest = samples.iter().map(|operator| operator.duration + 1).min().unwrap_or(1);
+        self.shortest_changes.insert(key, shortest);
+        shortest
+    }
+}

@@ -1,0 +1,128 @@
+//! What is planned for, and what comes back.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::ast::{Condition, Domain, GroundAtom, TypedName};
+use lamma_pddl::{Name, Timing};
+use thiserror::Error;
+
+/// A mutex group: for each of its predicates, the positions of the arguments that name the state variable.
+pub type Invariant = BTreeMap<Name, Vec<usize>>;
+
+/// A team's task. The first parameter of each action is the robot that does it.
+#[derive(Clone, Debug)]
+pub struct Task {
+    /// The actions of all robots.
+    pub domain: Domain,
+    /// Empty if every step takes one unit of time.
+    pub timing: Timing,
+    /// Beside the domain's constants.
+    pub objects: Vec<TypedName>,
+    /// The robots that can act. Each does one step at a time.
+    pub robots: Vec<Robot>,
+    /// What holds at the start.
+    pub facts: BTreeSet<GroundAtom>,
+    /// The numbers at the start.
+    pub values: BTreeMap<GroundAtom, f64>,
+    /// The time of the start, on the clock of the timed literals.
+    pub now: f64,
+    /// What shall hold at the end.
+    pub goals: Vec<Goal>,
+    /// What is minimised.
+    pub prices: Prices,
+    /// Whether a robot among another's parameters is busy meanwhile.
+    pub partners_are_busy: bool,
+    /// They guide the search. One that is wrong costs quality, but makes no plan invalid.
+    pub invariants: Vec<Invariant>,
+}
+
+/// A robot of the team.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Robot {
+    /// Its object.
+    pub name: Name,
+    /// The actions of its own domain.
+    pub skills: Vec<Name>,
+}
+
+/// A condition on the final state.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Goal {
+    /// It is cut into jobs, unless it is optional.
+    pub condition: Condition,
+    /// What missing it adds to the objective. `None` if it is required.
+    pub penalty: Option<f64>,
+}
+
+/// A linear objective. The makespan breaks ties.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Prices {
+    /// The cost of one unit of makespan.
+    pub time: f64,
+    /// The cost of adding one to a function.
+    pub functions: BTreeMap<GroundAtom, f64>,
+}
+
+impl Default for Prices {
+    /// The makespan.
+    fn default() -> Self {
+        Prices { time: 1.0, functions: BTreeMap::new() }
+    }
+}
+
+/// What a search begins with. Steps are in the order of their starts.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Start {
+    /// No steps.
+    Empty,
+    /// The jobs that these steps do stay as they are, and the others are inserted among them.
+    Kept(Vec<PlannedStep>),
+    /// This plan is edited, unless inserting all jobs anew gives a better one.
+    Rival(Vec<PlannedStep>),
+}
+
+/// How long and how a search runs.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Options {
+    /// Of its random choices.
+    pub seed: u64,
+    /// The multiple of the task's normal effort that improves the first plan.
+    pub share: f64,
+    /// The most effort in all.
+    pub limit: Option<u64>,
+    /// More work follows, so robots end where they can refill what they have used up.
+    pub keeps_reserve: bool,
+}
+
+/// A step of a plan. Times count from the start.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PlannedStep {
+    /// Its action.
+    pub action: Name,
+    /// The actor comes first.
+    pub args: Vec<Name>,
+    /// When it starts.
+    pub start: f64,
+    /// `None` for an instantaneous action.
+    pub duration: Option<f64>,
+}
+
+/// Why there is no plan. None of these proves that the task has none.
+#[derive(Clone, Debug, PartialEq, Error)]
+pub enum Failure {
+    /// Derived predicates are replaced by their definitions, which must end.
+    #[error("the derived predicate `{0}` is recursive")]
+    RecursivePredicate(Name),
+    /// The task names something that it does not declare.
+    #[error("`{0}` is not declared")]
+    Undeclared(Name),
+    /// Quantifiers make a condition too large to write out.
+    #[error("a condition of `{0}` has too many parts")]
+    TooLarge(Name),
+    /// The search has found no steps for this part of the goal.
+    #[error("no steps were found for {0}")]
+    Unreached(String),
+    /// The plan to start from does not fit onto the timelines, one step after the other.
+    #[error("step {0} of the given plan has no place on the timelines")]
+    Unplaced(usize),
+}
