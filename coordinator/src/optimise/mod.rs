@@ -4,6 +4,7 @@
 //! replaces the plan only if it is valid and better.
 
 mod joint;
+mod local;
 mod milestones;
 mod relocation;
 mod shortest;
@@ -16,6 +17,7 @@ use lamma_planner::Countdown;
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::task::Task;
+pub(crate) use local::improve_locally;
 pub(crate) use space::Hints;
 use space::Space;
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use lamma_pddl::Timing;
+use lamma_planner::internal::Improving;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, TemporalOutcome, TemporalPlanner};
 use lamma_planner::{Countdown, GroundAct, Limits};
@@ -42,7 +43,7 @@ pub(super) fn search(
     let one_at_a_time = Constraints::default().actors(&actors).instant(timed.instant());
     let attempt = |constraints, share: u32| {
         let time = countdown.left().map(|left| left / share);
-        steps(task, &timed, constraints, &Limits { time, memory_bytes: Some(MEMORY), expansions })
+        steps(task, &timed, constraints, &Limits { time, memory_bytes: Some(MEMORY), expansions }, None)
     };
     let steps = match attempt(one_at_a_time, if timed.temporal { 2 } else { 1 }) {
         Err(NoAllocation::GaveUp(_)) if timed.temporal => attempt(Constraints::default(), 1),
@@ -58,11 +59,12 @@ pub(super) fn search(
     Plan::new(task, draft, Origin::Joint).map_err(|invalid| gave_up(invalid.why))
 }
 
-fn steps(
+pub(super) fn steps(
     task: &Task<'_>,
     timed: &TimedTask<'_>,
     constraints: Constraints<'_>,
     limits: &Limits,
+    improving: Option<Improving<'_>>,
 ) -> Result<Vec<TimedStep>, NoAllocation> {
     let (team, goal) = (timed.team, task.final_goal().goal);
     let (available, facts) = (&task.request.available[..], &task.request.state.facts);
@@ -71,12 +73,14 @@ fn steps(
     task.model.timing.pack(&mut packed, &mut literals);
     let (mut domain, skills) = Team { domain: Arc::new(packed), ..team.clone() }.joint(available);
     let timing = Timing::unpack(&mut domain, &mut literals);
-    let problem = joint_problem(team, facts, &skills, &goal);
+    let mut problem = joint_problem(team, facts, &skills, &goal);
+    problem.metric =
+        task.request.metric.clone().filter(|_| improving.is_some() && !task.model.objective.is_makespan());
     let mut start = timed.start.clone();
     start.facts.extend(skills);
 
     let planner = TemporalPlanner::new(&domain, &problem, &timing).from_state(&start, timed.now);
-    match planner.constraints(constraints).plan(limits, task.cancel).map_err(gave_up)? {
+    match planner.constraints(constraints).improving(improving).plan(limits, task.cancel).map_err(gave_up)? {
         TemporalOutcome::Found(plan) => Ok(plan.steps),
         TemporalOutcome::Unsolvable(why) => {
             let reason = with_causes(Obstacles { team, available }, facts, &goal, &why);

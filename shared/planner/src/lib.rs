@@ -45,6 +45,7 @@ mod validator;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+    pub use crate::timed::Improving;
     pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
 }
 

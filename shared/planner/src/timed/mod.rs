@@ -24,6 +24,8 @@ pub(crate) use execution::Progress;
 pub use footprint::{Footprint, Target, Use};
 pub use happenings::Happening;
 pub use overlap::{Overlap, plan_overlapping};
+#[doc(hidden)]
+pub use planner::Improving;
 pub use planner::{TemporalOutcome, TemporalPlanner, TimedPlan};
 pub use schedule::{Constraints, schedule};
 pub use validate::validate_timed;

@@ -41,6 +41,7 @@ use crate::search::{Engine, Limits, Meter, Unsolvable};
 use compile::Splitting;
 use incumbent::Incumbent;
 use input::{Input, interpreter_error};
+pub use stage::Improving;
 use stage::{Options, Stage};
 
 /// The rounds that a compilation gets before the next, larger one joins it.
@@ -70,7 +71,7 @@ pub struct TemporalPlanner<'a> {
     timing: &'a Timing,
     constraints: Constraints<'a>,
     now: f64,
-    options: Options,
+    options: Options<'a>,
     grounded: &'a dyn Fn(&[String]),
     accepts: &'a dyn Fn(&[TimedStep]) -> bool,
 }
@@ -127,6 +128,13 @@ impl<'a> TemporalPlanner<'a> {
         TemporalPlanner { accepts, ..self }
     }
 
+    /// Starts from a plan, if there is one, and improves on it with counted work.
+    #[doc(hidden)]
+    pub fn improving(mut self, improving: Option<Improving<'a>>) -> Self {
+        self.options.improving = improving;
+        self
+    }
+
     /// Searches for a plan.
     pub fn plan(&self, limits: &Limits, cancel: &AtomicBool) -> Result<TemporalOutcome, GroundError> {
         self.plan_reporting(limits, cancel, &mut |_| {})
@@ -159,6 +167,12 @@ impl<'a> TemporalPlanner<'a> {
         incumbent: &mut Incumbent<'_>,
         meter: &mut Meter<'_>,
     ) -> Result<Option<Unsolvable>, GroundError> {
+        if self.options.improving.is_some() {
+            if let Some(mut stage) = Stage::new(input, Splitting::None, meter, self.grounded)? {
+                stage.round(input, self.options, incumbent, meter)?;
+            }
+            return Ok(None);
+        }
         let mut splittings = vec![Splitting::None, Splitting::Envelopes, Splitting::All];
         splittings.dedup_by_key(|how| {
             self.timing.actions_of(self.domain).filter(|a| how.splits(a, self.domain)).count()

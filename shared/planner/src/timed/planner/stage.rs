@@ -28,6 +28,9 @@ const WORK: u64 = 10_000_000;
 /// Anytime search ends after so many runs without a better plan.
 const MAX_IDLE_RUNS: u32 = 60;
 
+/// A run has gained something if it brings the objective below this share.
+const EARLY_GAIN: f64 = 0.995;
+
 /// The first temperatures of successive runs.
 const TEMPERATURES: [f64; 4] = [0.004, 0.015, 0.002, 0.04];
 
@@ -35,9 +38,21 @@ type Accept<'a> = dyn FnMut(&Prefix<'_>) -> bool + 'a;
 
 /// What the caller asked for.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Options {
+pub(super) struct Options<'a> {
     pub engine: Engine,
     pub anytime: bool,
+    pub improving: Option<Improving<'a>>,
+}
+
+/// A plan to improve on.
+#[derive(Clone, Copy)]
+pub struct Improving<'a> {
+    /// In an order in which they are possible one after the other.
+    pub acts: &'a [GroundAct],
+    /// What the runs of local search may spend together.
+    pub work: u64,
+    /// Whether the search ends unless its first run gains something.
+    pub needs_early_gain: bool,
 }
 
 pub(super) struct Stage {
@@ -90,12 +105,16 @@ impl Stage {
     pub fn round(
         &mut self,
         input: &Input<'_>,
-        options: Options,
+        options: Options<'_>,
         incumbent: &mut Incumbent<'_>,
         meter: &mut Meter<'_>,
     ) -> Result<bool, GroundError> {
         let work = WORK * 3u64.pow(self.round.min(16));
         self.round += 1;
+        if let Some(improving) = options.improving {
+            let Some(plan) = self.replayed(improving.acts) else { return Ok(false) };
+            self.classical = Some(plan);
+        }
         if self.classical.is_none() && !self.ignore_time(options.engine, work, incumbent, meter) {
             return Ok(false);
         }
@@ -115,6 +134,19 @@ impl Stage {
         }
         self.model = Some(model);
         Ok(!exhausted)
+    }
+
+    /// The acts as a plan of this compilation, if they are one.
+    fn replayed(&self, acts: &[GroundAct]) -> Option<Plan> {
+        let compiled = |act: &GroundAct| {
+            let is_whole = |origin: &Origin| {
+                origin.action == act.action && matches!(origin.part, Part::Instant | Part::Whole)
+            };
+            let (action, _) = self.origins.iter().find(|(_, origin)| is_whole(origin))?;
+            Some(GroundAct { action: action.clone(), args: act.args.clone() })
+        };
+        let plan = Plan { acts: acts.iter().map(compiled).collect::<Option<_>>()?, cost: 0.0 };
+        self.task.trace(&plan).map(|_| plan)
     }
 
     /// Runs the classical planner. False if it shows that this compilation has no plan.
@@ -184,20 +216,32 @@ impl Stage {
         &self,
         search: &mut LocalSearch<'_>,
         first: Candidate,
-        options: Options,
+        options: Options<'_>,
         meter: &mut Meter<'_>,
         accept: &mut Accept<'_>,
     ) -> Result<(), GaveUp> {
         let length = first.steps.len();
+        let given = self
+            .classical
+            .as_ref()
+            .filter(|_| options.improving.is_some())
+            .and_then(|plan| search.load(&self.task.trace(plan)?));
         let mut best = search.anneal(
             first,
             Run { work: WORK, edits: 60 * length, temperature: 0.002 },
             meter,
             accept,
         )?;
+        let has_gained = given.is_none_or(|given| best.objective < EARLY_GAIN * given.objective);
+        let mut work_left = match options.improving {
+            Some(improving) if has_gained || !improving.needs_early_gain => improving.work,
+            None if options.anytime => u64::MAX,
+            _ => 0,
+        };
         let (mut number, mut idle) = (0, 0);
-        while options.anytime && idle < MAX_IDLE_RUNS {
-            let work = WORK * (3 + number as u64 / 2);
+        while work_left > 0 && idle < MAX_IDLE_RUNS {
+            let work = work_left.min(WORK * (3 + number as u64 / 2));
+            work_left -= work;
             let restart = match number % 6 {
                 2 => search.construct(true, self.evaluations(work / 4), meter)?,
                 5 if number % 24 == 5 => self.cheapest(search, work, meter),

@@ -1,0 +1,61 @@
+//! The temporal planner's local search, from a small team's plan. It edits single steps, so it finds what no change of
+//! whole jobs does: a truck that takes more on its way, a driver who changes trucks.
+
+use std::ops::RangeInclusive;
+
+use lamma_planner::internal::Improving;
+use lamma_planner::timed::Constraints;
+use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits};
+
+use super::temporal::{self, MEMORY};
+use crate::mission::result::Origin;
+use crate::plan::Plan;
+use crate::plan::task::Task;
+use crate::plan::timed::{TimedTask, dispatch};
+use crate::proof::bound::JointTask;
+
+/// The largest team and task, in instances of actions and effects.
+const MOST_ROBOTS: usize = 20;
+const INSTANCES: usize = 50_000;
+/// Shorter plans are left to joint search, and in longer ones it makes too few edits.
+const STEPS: RangeInclusive<usize> = 16..=250;
+/// The planner's work for each pair of steps, and in all. A hundred million take about a second.
+const PER_STEP_PAIR: f64 = 100_000.0;
+const MOST_WORK: f64 = 400_000_000.0;
+
+/// The plan or a better one. The search gives up on a scheduler's plan unless it gains at once.
+pub(crate) fn improve_locally(task: &Task<'_>, plan: Plan, is_scheduled: bool, countdown: Countdown) -> Plan {
+    let (model, request) = (task.model, task.request);
+    let is_open = request.improvement.is_some() && request.kept.is_empty() && task.left_out.is_empty();
+    let is_small = request.available.len() <= MOST_ROBOTS && STEPS.contains(&plan.steps.len());
+    if !is_open
+        || !is_small
+        || model.timing.is_empty()
+        || !request.is_unconstrained()
+        || !request.knowledge.is_empty()
+    {
+        return plan;
+    }
+    match search(task, &plan, is_scheduled, countdown) {
+        Some(better) if better.beats(&plan, model) => better,
+        _ => plan,
+    }
+}
+
+fn search(task: &Task<'_>, plan: &Plan, is_scheduled: bool, countdown: Countdown) -> Option<Plan> {
+    let (model, request) = (task.model, task.request);
+    let goal = task.final_goal().goal;
+    let limits =
+        Limits { time: countdown.left().map(|left| left / 2), memory_bytes: Some(MEMORY), expansions: None };
+    let grounding = GroundLimits { instances: INSTANCES, ..limits.for_grounding(task.cancel) };
+    JointTask::within(&model.team, &request.available, &request.state.facts, &goal, &grounding).ok()?;
+    let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now).ok()?;
+    let actors = |act: &GroundAct| timed.actors(act);
+    let one_at_a_time = Constraints::default().actors(&actors);
+    let acts = plan.acts();
+    let work = (PER_STEP_PAIR * (acts.len() as f64).powi(2)).min(MOST_WORK) * request.effort.factor();
+    let improving = Improving { acts: &acts, work: work as u64, needs_early_gain: is_scheduled };
+    let steps = temporal::steps(task, &timed, one_at_a_time, &limits, Some(improving)).ok()?;
+    let (schedule, end) = dispatch(&timed, &steps, &one_at_a_time, &goal).ok()?;
+    Some(Plan::with_times(task, schedule, end, plan.origin.max(Origin::Improved)))
+}
