@@ -7,6 +7,8 @@ use lamma_planner::Countdown;
 use super::allocator::{Allocating, Allocator};
 use super::attempts::{Attempts, Failure, Sold};
 use super::exchange::Stage;
+use super::insertion::Insertion;
+use super::market::Market;
 use super::sale::{Method, Reached};
 use super::tender;
 use crate::operations::Unfit;
@@ -52,6 +54,13 @@ async fn schedule<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> 
         let mut market = attempts.market();
         let lots = Vec::from_iter(market.task.wanted());
         tender::hold(&mut market, &lots, &lots, &request.kept, attempts.countdown).await?;
+        // Jobs that the scheduler cannot represent are better inserted among the others than appended to them.
+        if let Some(unfit) = market.unscheduled.clone().filter(|_| Insertion::comes_first(attempts))
+            && let Ok(sold) = Insertion::sell(attempts).await
+        {
+            let cause = if let Unfit::SomeJobs { cause, .. } = unfit { *cause } else { unfit };
+            return Ok(Sold { market: Market { unscheduled: Some(cause), ..sold.market }, ..sold });
+        }
         attempts.sell(market, Reached::MayBeUndone, Method::Sequential).await
     } else {
         let market = attempts.market_with_kept_steps();

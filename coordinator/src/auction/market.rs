@@ -25,7 +25,7 @@ use crate::proof::refute::Prover;
 
 /// Calls under way at once, and their bytes for one robot: bounds messages and shared memory.
 const ROUND: usize = 48;
-const BYTES_PER_ROBOT: usize = 1 << 19;
+pub(super) const BYTES_PER_ROBOT: usize = 1 << 19;
 
 /// A plan, or why there is none.
 pub(super) type Bid = Result<Vec<GroundAct>, String>;

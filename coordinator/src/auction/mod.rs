@@ -17,6 +17,7 @@ mod delays;
 mod exchange;
 mod explain;
 mod factored;
+mod insertion;
 pub(crate) mod inspect;
 mod market;
 mod pipeline;

@@ -8,6 +8,7 @@ use super::allocator::Allocator;
 use super::allocators::{JointSearch, Scheduler, SequentialAuction};
 use super::attempts::{Attempts, Failure, Sold};
 use super::exchange::{Exchange, Stage};
+use super::insertion::{self, Insertion};
 use crate::mission::result::Declined;
 use crate::operations::stranding;
 use crate::optimise::{self, Hints};
@@ -15,8 +16,14 @@ use crate::plan::allocation::NoAllocation;
 use crate::plan::model::Model;
 use crate::plan::request::{Effort, LeftOut, Planned, Request, Scope};
 
-/// In the order of their use.
-const ALLOCATORS: [&dyn Allocator; 3] = [&Scheduler, &SequentialAuction, &JointSearch];
+/// The allocators, in the order of their use.
+fn allocators(attempts: &Attempts<'_>) -> [&'static dyn Allocator; 4] {
+    if Insertion::comes_first(attempts) {
+        [&Scheduler, &Insertion, &SequentialAuction, &JointSearch]
+    } else {
+        [&Scheduler, &SequentialAuction, &Insertion, &JointSearch]
+    }
+}
 
 pub(super) async fn plan(
     request: &Request,
@@ -27,7 +34,7 @@ pub(super) async fn plan(
     let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
     let mut declined = Vec::new();
     let attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
-    let Sold { market, mut plan } = allocate(attempts, &mut declined).await?;
+    let Sold { mut market, mut plan } = allocate(attempts, &mut declined).await?;
     // The scheduler's own steps keep the reserves.
     if request.is_online
         && market.scheduled_steps != plan.steps.len()
@@ -40,7 +47,13 @@ pub(super) async fn plan(
     if plan.bound == 0.0 && request.scope != Scope::KeptOnly && request.delays.is_empty() {
         let hints =
             Hints { focus: &market.focus, bidders: market.bidders(), is_scheduled: market.is_scheduled };
-        plan = optimise::improve(&market.task, plan, &hints, countdown);
+        if market.task.left_out.is_empty() || market.allocator != Insertion.name() {
+            plan = optimise::improve(&market.task, plan, &hints, countdown);
+        }
+        plan = insertion::improve(&mut market, plan, countdown).await;
+        if !market.has_traffic {
+            plan = optimise::improve_locally(&market.task, plan, market.is_scheduled, countdown);
+        }
     }
     declined.retain(|other| other.allocator != market.allocator);
     if let Some(unfit) = &market.unscheduled {
@@ -54,7 +67,7 @@ async fn allocate<'a>(
     mut attempts: Attempts<'a>,
     declined: &mut Vec<Declined>,
 ) -> Result<Sold<'a>, NoAllocation> {
-    for allocator in ALLOCATORS {
+    for allocator in allocators(&attempts) {
         attempts.allocator = allocator.name();
         match allocator.allocate(&mut attempts).await {
             Ok(sold) => return Ok(with_second_opinion(&mut attempts, sold).await),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Metric;
+use lamma_pddl::ast::{Condition, Metric};
 use lamma_pddl::internal::{Formula, Phase, TaskConstraints, parse_constraint};
 use lamma_planner::WorldState;
 use lamma_planner::internal::{Instance, Monitor, Monitors, Snapshot};
@@ -78,7 +78,34 @@ impl Coordinator {
         let mut preferred = preferences(self.bans());
         preferred.retain(|(_, formula)| formula.as_goal().is_none() && !self.mission.ignores_preferences);
         let clock = self.snapshot_of(state).time;
-        ActiveConstraints { monitors: self.monitors(state), clock, task: self.constraints.clone(), preferred }
+        let optional = self.optional_goals();
+        ActiveConstraints {
+            monitors: self.monitors(state),
+            clock,
+            task: self.constraints.clone(),
+            preferred,
+            optional,
+        }
+    }
+
+    /// The preferences about the last state that are planned for, with their prices.
+    fn optional_goals(&self) -> Vec<(Condition, f64)> {
+        let preferred = preferences(self.bans());
+        let understanding = self.mission.understanding.as_ref();
+        let Some(understanding) =
+            understanding.filter(|_| !preferred.is_empty() && !self.mission.ignores_preferences)
+        else {
+            return Vec::new();
+        };
+        let required = understanding.goal.joint();
+        let required = required.conjuncts();
+        let prices = self.constraints.prices();
+        let optional = |(name, formula): &(Name, Formula)| {
+            let goal = formula.as_goal()?;
+            let parts = goal.conjuncts().into_iter().filter(|part| !required.contains(part));
+            Some((Condition::And(parts.cloned().collect()), *prices.get(name)?))
+        };
+        preferred.iter().filter_map(optional).collect()
     }
 
     /// Of the states so far, or of the plan where that is not carried out.

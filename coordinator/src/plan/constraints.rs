@@ -33,6 +33,8 @@ pub(crate) struct ActiveConstraints {
     pub task: Arc<TaskConstraints>,
     /// The preferences about more than the last state that are planned for. The others are among the sub-goals.
     pub preferred: Vec<(Name, Formula)>,
+    /// The preferences among the sub-goals, each with what missing it adds to the metric.
+    pub optional: Vec<(Condition, f64)>,
 }
 
 /// What the hints have added to a request.

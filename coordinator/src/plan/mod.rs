@@ -22,6 +22,7 @@ pub(crate) mod retime;
 pub(crate) mod task;
 pub(crate) mod team_plan;
 pub(crate) mod timed;
+pub(crate) mod timelines;
 pub(crate) mod trace;
 
 use std::collections::BTreeSet;

@@ -13,6 +13,7 @@ use super::request::{LeftOut, Request};
 use super::trace::Trace;
 
 /// A request, cut into lots.
+#[derive(Clone)]
 pub(crate) struct Task<'a> {
     pub request: &'a Request,
     pub model: &'a Model,

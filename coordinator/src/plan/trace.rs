@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_planner::Literal;
 use lamma_planner::partial_order::TeamStep;
+use lamma_planner::{GroundAction, GroundCondition, Literal};
 
 use super::access::{Accesses, Resource, accesses, read, reads, written};
 use super::lots::Lot;
@@ -87,7 +87,12 @@ impl Trace {
                 trace.relied_on.extend(witness.into_iter().map(|literal| (at, literal)));
                 trace.orderings.extend(trace.achievers[index].iter().flatten().map(|&before| (before, at)));
             }
-            let _ = model.interpreter.apply(&mut state, &step.action);
+            if model.interpreter.apply(&mut state, &step.action).is_err() {
+                // A step of a timed plan may rely on another that runs meanwhile.
+                let mut forced = GroundAction::clone(&step.action);
+                forced.precondition = GroundCondition::TRUE;
+                let _ = model.interpreter.apply(&mut state, &forced);
+            }
         }
         for (index, lot) in lots.iter().enumerate().filter(|(_, lot)| subgoals[lot.subgoal].lasting) {
             // What was undone and done again.

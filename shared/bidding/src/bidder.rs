@@ -12,6 +12,7 @@ use lamma_protocol::message::{Act, PlanResult};
 
 use crate::call::{Call, Terms};
 use crate::prices::price;
+use crate::rebid::Rebid;
 use crate::reserve::{until_done, with_refill};
 use crate::schema::{minimise_time, require};
 
@@ -48,6 +49,12 @@ impl Bidder {
 
     /// Plans for the text of a [`Call`]. Limits are counts, so the same calls give the same bids on every machine.
     pub fn bid(&mut self, domain: &Domain, call: &str, expansions: u64, cancel: &AtomicBool) -> PlanResult {
+        if Rebid::is_one(call) {
+            return match Rebid::parse(call) {
+                Ok(rebid) => rebid.answer(cancel),
+                Err(error) => PlanResult::Malformed(error.to_string()),
+            };
+        }
         let Call { terms, mut problem } = match Call::parse(&Source::new("call for bids", call)) {
             Ok(call) => call,
             Err(error) => return PlanResult::Malformed(error.to_string()),

@@ -19,6 +19,7 @@ mod bidder;
 mod call;
 mod outline;
 mod prices;
+mod rebid;
 mod reserve;
 pub mod schema;
 
@@ -30,4 +31,5 @@ pub use call::{Call, CallError, Terms};
 pub mod internal {
     pub use crate::outline::{Outline, Way};
     pub use crate::prices::price;
+    pub use crate::rebid::{Rebid, planned_steps};
 }

@@ -13,6 +13,9 @@ use crate::constrained_task::{ConstrainedTask, WrittenTask};
 use crate::error::Failure;
 use crate::preferences::choose;
 
+/// The largest team whose preferences about the last state are chosen before it plans.
+const MOST_ROBOTS: usize = 3;
+
 /// A problem's goal, and those of its preferences that are worth keeping.
 pub(crate) struct PreferredGoal {
     pub required: Condition,
@@ -73,7 +76,20 @@ pub(super) fn preferred_goal(
     }
     let written = joint_task(task, timing, constraints);
     let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
-    let choice = choose(&joint, time, &mut |_| {});
+    // The team's own search weighs preferences about the last state. Central searches do so better only for a few robots.
+    let are_goals = joint.preferences.iter().all(|preference| preference.formula.as_goal().is_some());
+    let kept =
+        if are_goals && task.agents.len() > MOST_ROBOTS { joint.worthwhile() } else { chosen(&joint, time) };
+    let mut parts = vec![Formula::Is(Constraint::AtEnd(task.goal.clone()))];
+    for (preference, _) in joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept) {
+        parts.push(Formula::Preference(preference.name, Box::new(preference.formula)));
+    }
+    Ok(Some(Formula::And(parts).to_string()))
+}
+
+/// For each preference, whether the team plans for it.
+fn chosen(joint: &ConstrainedTask<'_>, time: Duration) -> Vec<bool> {
+    let choice = choose(joint, time, &mut |_| {});
     // The auction takes on worlds that are too large for central search.
     let mut kept = choice.kept;
     choice.untried.iter().for_each(|&at| kept[at] = true);
@@ -87,11 +103,7 @@ pub(super) fn preferred_goal(
             "note: the time for choosing preferences ran out, so the team plans for the best set so far"
         );
     }
-    let mut parts = vec![Formula::Is(Constraint::AtEnd(task.goal.clone()))];
-    for (preference, _) in joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept) {
-        parts.push(Formula::Preference(preference.name, Box::new(preference.formula)));
-    }
-    Ok(Some(Formula::And(parts).to_string()))
+    kept
 }
 
 /// A line for each constraint and preference.

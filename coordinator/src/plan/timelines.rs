@@ -1,0 +1,156 @@
+//! A task as the search on timelines takes it, and that search's steps as a [`Plan`].
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, Domain};
+use lamma_planner::plan::TimedStep;
+use lamma_planner::timed::Constraints;
+use lamma_planner::{GroundAct, WorldState};
+use lamma_structure::Objective;
+use lamma_timeline::{Goal, PlannedStep, Prices, Robot};
+
+use super::Plan;
+use super::draft::Draft;
+use super::request::LeftOut;
+use super::task::Task;
+use super::timed::{TimedTask, dispatch};
+use crate::mission::result::Origin;
+
+impl Task<'_> {
+    pub fn on_timelines(&self) -> lamma_timeline::Task {
+        let (request, model) = (self.request, self.model);
+        let robot = |&member: &usize| Robot {
+            name: model.name(member).clone(),
+            skills: model.skills(member).map(|action| action.name.clone()).collect(),
+        };
+        let optional = self.optional_goals();
+        let is_required =
+            |part: &&Condition| !optional.iter().any(|(goal, _)| goal.conjuncts().contains(part));
+        let parts = self.wanted().flat_map(|lot| self.lots[lot].goal.conjuncts());
+        let required =
+            Goal { condition: Condition::And(parts.filter(is_required).cloned().collect()), penalty: None };
+        let optional =
+            optional.iter().map(|(goal, penalty)| Goal { condition: goal.clone(), penalty: Some(*penalty) });
+        lamma_timeline::Task {
+            domain: Domain::clone(&model.team.domain),
+            timing: model.timing.clone(),
+            objects: model.team.objects.clone(),
+            robots: request.available.iter().map(robot).collect(),
+            facts: request.state.facts.clone(),
+            values: request.state.values.clone(),
+            now: request.now,
+            goals: std::iter::once(required).chain(optional).collect(),
+            prices: Prices { time: model.objective.time, functions: model.objective.prices.clone() },
+            partners_are_busy: model.partners_are_busy || !model.timing.is_empty(),
+            invariants: lamma_structure::invariants(&model.team.domain),
+        }
+    }
+
+    /// Each with its penalty in the unit of the model's objective. Without a metric to weigh them by, all are required.
+    pub fn optional_goals(&self) -> Vec<(Condition, f64)> {
+        /// What a unit of time costs where the metric counts only violations: it breaks ties.
+        const LEAST_TIME_PRICE: f64 = 1e-6;
+        let Some(metric) = self.request.metric.as_ref().filter(|_| self.model.unused_metric.is_none()) else {
+            return Vec::new();
+        };
+        let value = |makespan| Objective::value(metric, &self.request.state, makespan).unwrap_or(0.0);
+        let unit = if self.model.objective.is_makespan() {
+            (value(1.0) - value(0.0)).abs().max(LEAST_TIME_PRICE)
+        } else {
+            1.0
+        };
+        self.request.constraints.optional.iter().map(|(goal, price)| (goal.clone(), price / unit)).collect()
+    }
+
+    /// What the optional goals cost that do not hold in this state.
+    pub fn penalties(&self, end: &WorldState) -> f64 {
+        self.optional_goals()
+            .iter()
+            .filter(|(goal, _)| !self.holds(goal, end))
+            .map(|(_, penalty)| penalty)
+            .sum()
+    }
+
+    fn holds(&self, goal: &Condition, state: &WorldState) -> bool {
+        let interpreter = &self.model.interpreter;
+        interpreter.ground_condition(goal).is_ok_and(|goal| interpreter.holds(state, &goal))
+    }
+
+    /// Checks steps with the interpreter. Lots that they miss for the sake of the objective are left out from now on.
+    pub fn plan_of(
+        &mut self,
+        steps: &[PlannedStep],
+        required: &Condition,
+        origin: Origin,
+    ) -> Result<Plan, String> {
+        let (request, model) = (self.request, self.model);
+        let acts = Vec::from_iter(
+            steps.iter().map(|step| GroundAct { action: step.action.clone(), args: step.args.clone() }),
+        );
+        let is_available = |name: &Name| {
+            model.member(name).is_some_and(|member| request.available.binary_search(&member).is_ok())
+        };
+        if let Some(act) = acts.iter().find(|act| model.step(act).is_none() || !is_available(&act.args[0])) {
+            return Err(format!("nobody of the team can do {act}"));
+        }
+        if model.timing.is_empty() {
+            let draft = Draft::of(model, &acts).ok_or("a step is not possible")?;
+            let end = model.whole(&draft.state);
+            self.holds(required, &end).then_some(()).ok_or("the goal does not hold at the end")?;
+            self.leave_out_missed(&end);
+            return Plan::new(self, draft, origin).map_err(|invalid| invalid.why);
+        }
+        let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now)
+            .map_err(|error| error.to_string())?;
+        let actors = |act: &GroundAct| timed.actors(act);
+        let step = |(step, act): (&PlannedStep, GroundAct)| TimedStep {
+            start: request.now + step.start,
+            act,
+            duration: step.duration,
+        };
+        let steps = Vec::from_iter(steps.iter().zip(acts).map(step));
+        let (schedule, end) = dispatch(&timed, &steps, &Constraints::default().actors(&actors), required)
+            .map_err(|error| error.to_string())?;
+        self.leave_out_missed(&end);
+        Ok(Plan::with_times(self, schedule, end, origin))
+    }
+
+    fn leave_out_missed(&mut self, end: &WorldState) {
+        let missed = self.wanted().filter(|&lot| !self.lots[lot].holds(self.model, end));
+        let why =
+            |lot: usize| format!("{} is preferred, but costs more than it is worth", self.lots[lot].goal);
+        let missed = BTreeMap::from_iter(missed.map(|lot| (lot, LeftOut { why: why(lot), proved: false })));
+        self.left_out.extend(missed);
+    }
+}
+
+impl Plan {
+    pub fn planned_steps(&self) -> Vec<PlannedStep> {
+        let step = |step: &super::team_plan::TimedStep| PlannedStep {
+            action: Name::new(&step.act.action),
+            args: step.act.args.iter().map(Name::new).collect(),
+            start: step.start,
+            duration: None,
+        };
+        self.schedule.timeline.iter().map(step).collect()
+    }
+}
+
+impl Draft {
+    /// One after the other.
+    pub fn planned_steps(&self) -> Vec<PlannedStep> {
+        let mut start = 0.0;
+        let mut steps = Vec::new();
+        for (act, duration) in self.acts().zip(&self.durations) {
+            steps.push(PlannedStep {
+                action: act.action.clone(),
+                args: act.args.clone(),
+                start,
+                duration: None,
+            });
+            start += duration;
+        }
+        steps
+    }
+}

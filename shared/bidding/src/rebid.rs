@@ -1,0 +1,268 @@
+//! A call to insert and re-bid jobs on the team's timelines, and its text: terms as comments, a PDDL problem, and the
+//! actions of the team.
+
+use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use lamma_pddl::ast::{Condition, Decimal, Init, Problem};
+use lamma_pddl::{Name, Source, Timing, parse_condition, parse_domain, parse_ground_atom};
+use lamma_planner::Countdown;
+use lamma_protocol::message::{Act, PlanResult};
+use lamma_protocol::timing::{Slot, Time};
+use lamma_timeline::{Goal, Options, PlannedStep, Prices, Robot, Start, Task, search};
+
+use crate::call::{Call, CallError, Terms};
+
+const HEADER: &str = "; rebid\n";
+const DOMAIN: &str = "\n; the actions of the team\n";
+
+/// What a robot is asked.
+#[derive(Clone, Debug)]
+pub struct Rebid {
+    /// Each robot's steps come from its own skills.
+    pub task: Task,
+    /// The plan to edit.
+    pub start: Start,
+    /// The counted effort.
+    pub options: Options,
+    /// After this time, the best plan so far is the answer.
+    pub time: Duration,
+}
+
+impl Rebid {
+    pub(crate) fn is_one(text: &str) -> bool {
+        text.starts_with(HEADER)
+    }
+
+    /// The whole plan, each step with its time.
+    pub fn answer(&self, cancel: &AtomicBool) -> PlanResult {
+        let countdown = Countdown::from(self.time);
+        let stop = || cancel.load(Ordering::Relaxed) || countdown.left().is_some_and(|left| left.is_zero());
+        match search(&self.task, &self.start, self.options, &stop) {
+            Ok(steps) => PlanResult::Found(steps.iter().enumerate().map(act).collect()),
+            Err(failure) => PlanResult::GaveUp(failure.to_string()),
+        }
+    }
+
+    /// Reads what [`fmt::Display`] writes.
+    pub(crate) fn parse(text: &str) -> Result<Self, CallError> {
+        let (call, domain) =
+            text.split_once(DOMAIN).ok_or_else(|| CallError::Term(HEADER.trim().to_owned()))?;
+        let mut domain = parse_domain(&Source::new("the actions of the team", domain))?.value;
+        let mut problem = Call::parse(&Source::new("call for bids", call))?.problem;
+        let task = Task {
+            timing: Timing::unpack(&mut domain, &mut problem.init),
+            invariants: lamma_structure::invariants(&domain),
+            domain,
+            objects: problem.objects,
+            robots: Vec::new(),
+            facts: Default::default(),
+            values: Default::default(),
+            now: 0.0,
+            goals: vec![Goal { condition: problem.goal, penalty: None }],
+            prices: Prices::default(),
+            partners_are_busy: false,
+        };
+        let options = Options { seed: 0, share: 1.0, limit: None, keeps_reserve: false };
+        let mut rebid = Rebid { task, start: Start::Empty, options, time: Duration::MAX };
+        for item in problem.init {
+            match item {
+                Init::Fact(fact) => rebid.task.facts.extend([fact]),
+                Init::Value(function, value) => rebid.task.values.extend([(function, value.value())]),
+            }
+        }
+        for line in call.lines().map_while(|line| line.strip_prefix("; ")) {
+            rebid.read_term(line).ok_or_else(|| CallError::Term(line.to_owned()))?;
+        }
+        Ok(rebid)
+    }
+
+    fn read_term(&mut self, line: &str) -> Option<()> {
+        let Rebid { task, start, options, time } = self;
+        let (name, rest) = line.split_once(' ').unwrap_or((line, ""));
+        let (first, others) = rest.split_once(' ').unwrap_or((rest, ""));
+        let number = || first.parse().ok().filter(|number: &f64| number.is_finite());
+        match name {
+            "seed" => options.seed = first.parse().ok()?,
+            "share" => options.share = number()?,
+            "effort" => options.limit = Some(first.parse().ok()?),
+            "reserve" => options.keeps_reserve = true,
+            "seconds" => *time = Duration::try_from_secs_f64(number()?).unwrap_or(Duration::MAX),
+            "now" => task.now = number()?,
+            "partners-are-busy" => task.partners_are_busy = true,
+            "time-price" => task.prices.time = number()?,
+            "function-price" => task.prices.functions.extend([(parse_ground_atom(others).ok()?, number()?)]),
+            "optional" => {
+                task.goals.push(Goal { condition: parse_condition(others).ok()?, penalty: Some(number()?) })
+            }
+            "robot" => task.robots.push(Robot { name: Name::new(first), skills: names(others) }),
+            "kept" => *start = Start::Kept(Vec::new()),
+            "rival" => *start = Start::Rival(Vec::new()),
+            "step" => {
+                let (Start::Kept(steps) | Start::Rival(steps)) = start else { return None };
+                let (action, args) = others.split_once(' ')?;
+                steps.push(PlannedStep {
+                    action: Name::new(action),
+                    args: names(args),
+                    start: number()?,
+                    duration: None,
+                });
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    fn write_terms(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Rebid { task, start, options, time } = self;
+        writeln!(f, "; seed {}\n; share {}\n; seconds {}", options.seed, options.share, time.as_secs_f64())?;
+        options.limit.iter().try_for_each(|limit| writeln!(f, "; effort {limit}"))?;
+        for (term, is_set) in
+            [("reserve", options.keeps_reserve), ("partners-are-busy", task.partners_are_busy)]
+        {
+            if is_set {
+                writeln!(f, "; {term}")?;
+            }
+        }
+        writeln!(f, "; now {}\n; time-price {}", task.now, task.prices.time)?;
+        for (function, price) in &task.prices.functions {
+            writeln!(f, "; function-price {price} {function}")?;
+        }
+        for Goal { condition, penalty } in &task.goals {
+            if let Some(penalty) = penalty {
+                writeln!(f, "; optional {penalty} {}", condition.to_string().replace('\n', " "))?;
+            }
+        }
+        for Robot { name, skills } in &task.robots {
+            writeln!(f, "; robot {name} {}", words(skills))?;
+        }
+        let (term, steps) = match start {
+            Start::Empty => return Ok(()),
+            Start::Kept(steps) => ("kept", steps),
+            Start::Rival(steps) => ("rival", steps),
+        };
+        writeln!(f, "; {term}")?;
+        steps
+            .iter()
+            .try_for_each(|step| writeln!(f, "; step {} {} {}", step.start, step.action, words(&step.args)))
+    }
+}
+
+impl fmt::Display for Rebid {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let task = &self.task;
+        let values = task
+            .values
+            .iter()
+            .map(|(function, value)| Init::Value(function.clone(), Decimal(value.to_string())));
+        let required = task.goals.iter().filter(|goal| goal.penalty.is_none());
+        let mut problem = Problem {
+            name: Name::new("rebid"),
+            domain: task.domain.name.clone(),
+            objects: task.objects.clone(),
+            init: task.facts.iter().cloned().map(Init::Fact).chain(values).collect(),
+            goal: Condition::And(required.map(|goal| goal.condition.clone()).collect()),
+            metric: None,
+        };
+        let mut domain = task.domain.clone();
+        task.timing.pack(&mut domain, &mut problem.init);
+        f.write_str(HEADER)?;
+        self.write_terms(f)?;
+        write!(f, "{}{DOMAIN}{domain}", Call::new(Terms::default(), problem))
+    }
+}
+
+fn names(text: &str) -> Vec<Name> {
+    text.split_whitespace().map(Name::new).collect()
+}
+
+fn words(names: &[Name]) -> String {
+    Vec::from_iter(names.iter().map(Name::as_str)).join(" ")
+}
+
+fn act((rank, step): (usize, &PlannedStep)) -> Act {
+    Act::new(&step.action, &step.args).in_slot(Slot {
+        rank: rank as u32,
+        start: Time::from_units(step.start),
+        duration: Time::from_units(step.duration.unwrap_or(0.0)),
+        next: None,
+        overlapped: false,
+        flexible: false,
+    })
+}
+
+/// The steps of an answer to a [`Rebid`]. `None` if one has no time.
+pub fn planned_steps(acts: &[Act]) -> Option<Vec<PlannedStep>> {
+    let step = |act: &Act| {
+        let Slot { start, duration, .. } = act.slot()?;
+        let Act { action, args } = act.plain();
+        let duration = Some(duration.units()).filter(|duration| *duration > 0.0);
+        Some(PlannedStep {
+            action: Name::new(action),
+            args: args.iter().map(Name::new).collect(),
+            start: start.units(),
+            duration,
+        })
+    };
+    acts.iter().map(step).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::ast::GroundAtom;
+    use lamma_pddl::{parse_timed_domain, parse_timed_problem};
+
+    use super::*;
+
+    fn rebid() -> Rebid {
+        let domain = "(define (domain d) (:predicates (lit ?l) (day)) (:functions (used))
+            (:durative-action light :parameters (?r ?l) :duration (= ?duration 2)
+              :condition (at start (day)) :effect (and (at end (lit ?l)) (at end (increase (used) 1)))))";
+        let problem =
+            "(define (problem p) (:domain d) (:objects ada a b) (:init (at 5 (day))) (:goal (lit a)))";
+        let timed = parse_timed_domain(&Source::new("d", domain)).unwrap().value;
+        let parsed = parse_timed_problem(&Source::new("p", problem)).unwrap().value;
+        let used = GroundAtom::new("used", [""; 0]);
+        let optional = Goal { condition: parse_condition("(lit b)").unwrap(), penalty: Some(0.5) };
+        let task = Task {
+            domain: timed.domain,
+            timing: Timing::new(timed.durative, parsed.literals),
+            objects: parsed.problem.objects,
+            robots: vec![Robot { name: Name::new("ada"), skills: names("light") }],
+            facts: Default::default(),
+            values: [(used.clone(), 0.0)].into(),
+            now: 1.5,
+            goals: vec![Goal { condition: parsed.problem.goal, penalty: None }, optional],
+            prices: Prices { time: 0.25, functions: [(used, 3.0)].into() },
+            partners_are_busy: true,
+            invariants: Vec::new(),
+        };
+        let step =
+            PlannedStep { action: Name::new("light"), args: names("ada a"), start: 4.0, duration: None };
+        let options = Options { seed: 7, share: 0.5, limit: Some(9_000), keeps_reserve: true };
+        Rebid { task, start: Start::Rival(vec![step]), options, time: Duration::from_secs(600) }
+    }
+
+    #[test]
+    fn a_call_is_read_as_it_was_written() {
+        let written = rebid();
+        let read = Rebid::parse(&written.to_string()).unwrap();
+        assert_eq!((&read.start, read.options, read.time), (&written.start, written.options, written.time));
+        assert_eq!((&read.task.robots, &read.task.prices), (&written.task.robots, &written.task.prices));
+        assert_eq!(read.task.timing.literals, written.task.timing.literals);
+        let PlanResult::Found(acts) = read.answer(&false.into()) else { panic!("no plan") };
+        let [step] = &planned_steps(&acts).unwrap()[..] else { panic!("{acts:?}") };
+        assert_eq!((&step.args, step.start, step.duration), (&names("ada a"), 3.501, Some(2.0)));
+    }
+
+    #[test]
+    fn a_damaged_call_is_refused() {
+        let text = rebid().to_string();
+        for (old, new) in
+            [("; seed 7", "; seed x"), ("; rival\n", ""), (DOMAIN, ""), ("; now 1.5", "; now inf")]
+        {
+            assert!(Rebid::parse(&text.replace(old, new)).is_err(), "{old}");
+        }
+    }
+}
