@@ -66,6 +66,10 @@ impl Grounder {
         operators
     }
 
+    pub fn forget_changers(&mut self) {
+        self.changers.clear();
+    }
+
     /// A few of them.
     pub fn sample_changers(&mut self, fluent: Fluent, is_up: bool) -> Vec<Rc<Operator>> {
         let matches = self.matches_on(fluent, is_up, 8);

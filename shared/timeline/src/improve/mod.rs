@@ -1,6 +1,7 @@
 //! Large-neighbourhood search (Shaw, CP 1998): a few jobs are removed and bid for again, with all else fixed.
 
 mod anneal;
+mod bidders;
 mod construct;
 mod exchange;
 mod insert;
@@ -15,7 +16,7 @@ use crate::plan::retime::Spacing;
 use crate::plan::{Assignment, Plan};
 use crate::search::model::Model;
 use crate::task::{Failure, Options, Task};
-use insert::Experience;
+use bidders::Experience;
 use score::{Score, Scorer};
 
 /// A plan with all that is needed to edit it.

@@ -13,7 +13,7 @@ use crate::ids::{Fluent, RobotId};
 use crate::value::{Change, NEVER, Ticks};
 
 /// How deep conditions may nest.
-const MOST_AIMS: usize = 200;
+const MOST_AIMS: usize = 64;
 /// How many steps may shift one number for one condition.
 const MOST_SHIFTS: usize = 200;
 /// How many alternatives are tried until one works, and how many more after that.

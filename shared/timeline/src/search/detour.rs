@@ -2,26 +2,75 @@
 
 use std::rc::Rc;
 
+use smallvec::SmallVec;
+
 use super::graph::Graph;
 use super::{Aim, Search, Want};
 use crate::ground::operator::Operator;
-use crate::ids::Fluent;
+use crate::ids::{Fluent, VariableId};
 use crate::value::{Change, NEVER, Ticks};
 
+/// How often something is fetched, or refilled, before setting out again.
+const MOST_DETOURS: usize = 8;
 /// How many places to refill at are tried.
 const MOST_STOPS: usize = 6;
 
 /// A way that could not be gone.
-pub(super) struct Way<'g> {
-    pub graph: &'g Graph,
-    pub from: Fluent,
-    pub to: Fluent,
+struct Way<'g> {
+    graph: &'g Graph,
+    from: Fluent,
+    to: Fluent,
 }
 
 impl Search<'_> {
+    /// Where something is missing on the way, or the reserve at its end, that is fetched and the search begins again.
+    pub(super) fn search_with_detours(
+        &mut self,
+        variable: VariableId,
+        graph: &Rc<Graph>,
+        want: Want,
+    ) -> bool {
+        let mark = self.trail.len();
+        let minds_reserve = self.model.ground.variables.all[variable].robot.is_some() && self.own_aims == 1;
+        let mut remedied: SmallVec<[Fluent; MOST_DETOURS]> = SmallVec::new();
+        let mut without_reserve = None;
+        while let Some((_, source)) =
+            self.timelines.value_of(variable, self.due_on(variable).unwrap_or(NEVER))
+        {
+            let before = self.trail.len();
+            self.aims.push(Aim::Variable(variable));
+            let is_reached = source == want.fluent && before > mark
+                || self.search_graph(variable, graph, want, remedied.is_empty());
+            self.aims.pop();
+            if is_reached {
+                let Some(reserve) = minds_reserve.then(|| self.missing_reserve()).flatten() else {
+                    return true;
+                };
+                self.obstacles.shortage = Some(reserve);
+                without_reserve.get_or_insert_with(|| self.trail[mark..].to_vec());
+                self.take_back(before);
+            }
+            let Some(shortage) = self.obstacles.shortage.filter(|_| remedied.len() < MOST_DETOURS) else {
+                break;
+            };
+            if !self.detour(
+                &Way { graph, from: source, to: want.fluent },
+                shortage,
+                remedied.contains(&shortage.fluent),
+            ) {
+                self.obstacles.shortage = Some(shortage);
+                break;
+            }
+            remedied.push(shortage.fluent);
+            self.obstacles.shortage = None;
+        }
+        self.take_back(mark);
+        without_reserve.map(|steps| self.redo(&steps)).is_some()
+    }
+
     /// Adds steps that remedy a shortage, by the least detour. One that has been remedied before on this way is remedied
     /// only nearer to its end.
-    pub(super) fn detour(&mut self, way: &Way<'_>, shortage: Want, is_repeated: bool) -> bool {
+    fn detour(&mut self, way: &Way<'_>, shortage: Want, is_repeated: bool) -> bool {
         let want = Want { from: NEVER, length: 0, ..shortage };
         let is_up = want.range.is_above(self.timelines.final_value(want.fluent));
         let stops = if self.is_aimed_at(want.fluent) {
@@ -40,7 +89,7 @@ impl Search<'_> {
     }
 
     /// What a robot has used up and can no longer refill, such as its charge.
-    pub(super) fn missing_reserve(&mut self) -> Option<Want> {
+    fn missing_reserve(&mut self) -> Option<Want> {
         if !self.terms.keeps_reserve {
             return None;
         }

@@ -13,6 +13,8 @@ mod apply;
 pub(crate) mod bid;
 mod detour;
 mod estimate;
+mod expand;
+mod frontier;
 mod graph;
 pub(crate) mod model;
 mod place;

@@ -15,6 +15,8 @@ use crate::value::{NEVER, Ticks};
 const FEW_TRANSITIONS: usize = 8;
 /// No further robots are added to a graph of this size.
 const MOST_EDGES: usize = 40_000;
+/// The setup effort whose results are kept.
+const MOST_KEPT: u64 = 30_000_000;
 
 /// Whose actions may change a variable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -33,6 +35,8 @@ pub(crate) struct Model {
     graphs: Map<(VariableId, Actors), Rc<Graph>>,
     /// Groups whose variables have too many transitions to list. Their values are reached in one step or not at all.
     dense: Set<usize>,
+    /// The setup effort whose results are gone.
+    forgotten: u64,
     mean_distances: Map<VariableId, Ticks>,
     shortest_changes: Map<(Symbol, bool), Ticks>,
 }
@@ -46,8 +50,19 @@ impl Model {
             transitions: Map::default(),
             graphs: Map::default(),
             dense: Set::default(),
+            forgotten: 0,
             mean_distances: Map::default(),
             shortest_changes: Map::default(),
+        }
+    }
+
+    /// Forgets the operators and graphs once they take a few hundred megabytes. Those still needed are made again.
+    pub fn limit_memory(&mut self) {
+        if self.ground.setup_effort - self.forgotten > MOST_KEPT {
+            self.forgotten = self.ground.setup_effort;
+            self.transitions.clear();
+            self.graphs.clear();
+            self.ground.forget_changers();
         }
     }
 

@@ -1,0 +1,144 @@
+//! Which robots are asked for a job. How the job began for one robot tells how soon another could begin it.
+
+use std::rc::Rc;
+
+use smallvec::SmallVec;
+
+use super::Editor;
+use super::insert::{Offer, Round, Style};
+use crate::ground::lifted::Arguments;
+use crate::ground::operator::Operator;
+use crate::ids::{Id, JobId, RobotId};
+use crate::plan::Work;
+use crate::search::Search;
+use crate::value::{NEVER, Ticks};
+
+/// The most robots whose bids are estimated for one job.
+pub(super) const MOST_ESTIMATES: usize = 64;
+/// Of so many robots, one becomes a bidder's helper.
+const HELPERS_DRAWN: usize = 4;
+/// The first steps of so many ways to do a job are remembered.
+const MOST_OPENINGS: usize = 3;
+
+/// What has been learnt about a job.
+#[derive(Clone, Default)]
+pub(crate) struct Experience {
+    /// The first steps of its work. With another actor, they tell how soon that one could begin.
+    openings: SmallVec<[Rc<Operator>; MOST_OPENINGS]>,
+    /// From the end of that step to the end of the job.
+    pub length: Ticks,
+}
+
+impl Editor<'_> {
+    /// The robots to ask, the most promising one last.
+    pub(super) fn candidates(&mut self, offer: Offer, round: &Round, makespan: Ticks) -> Vec<RobotId> {
+        if let Some(robot) = self.jobs[offer.job].parks {
+            return vec![robot];
+        }
+        let mut robots =
+            Vec::from_iter(self.model.ground.robots.ids().filter(|&robot| !self.is_parked(robot)));
+        self.model.random.shuffle(&mut robots);
+        robots.truncate(MOST_ESTIMATES);
+        if self.experience[offer.job].openings.is_empty() {
+            robots.sort_by_key(|&robot| {
+                std::cmp::Reverse((Some(robot) != offer.lead, self.plan.timelines.free_from(robot)))
+            });
+            return robots;
+        }
+        let length = self.experience[offer.job].length;
+        let mut ranked = Vec::new();
+        for robot in robots {
+            let end = self.beginning(offer.job, robot, round) + length;
+            ranked.push((self.scorer.extension(&self.plan, makespan, robot, end), robot));
+        }
+        ranked.sort_by(|a, b| b.0.total_cmp(&a.0));
+        let able = ranked.iter().filter(|(price, _)| *price < NEVER as f64 / 2.0).count();
+        let mut robots = Vec::from_iter(ranked.into_iter().map(|(_, robot)| robot));
+        let unable = robots.len() - able;
+        // A robot of another kind may do the job in another way, of which the estimates know nothing.
+        if round.style.noise > 0.0 && robots.len() > 1 && self.model.random.one_in(8) {
+            let outsider = robots.remove(self.model.random.below(robots.len() - 1));
+            robots.push(outsider);
+            return robots;
+        }
+        robots.split_off(if able > 0 { unable } else { 0 })
+    }
+
+    /// When a robot could have done the first step of a job's work, with noise. At least `NEVER` if that is not known.
+    pub(super) fn beginning(&mut self, job: JobId, robot: RobotId, round: &Round) -> Ticks {
+        let terms = self.terms(job, robot, round);
+        let blur = (self.model.random.unit() * terms.noise as f64) as Ticks;
+        let openings = self.experience[job].openings.clone();
+        let steps: SmallVec<[_; MOST_OPENINGS]> =
+            openings.iter().filter_map(|opening| self.with_actor(opening, robot)).collect();
+        let mut search = Search::new(&mut self.model, &mut self.plan.timelines, terms);
+        steps.iter().map(|step| search.estimate_step(step)).fold(NEVER, Ticks::min) + blur
+    }
+
+    /// Of a few robots, the one that could be somewhere soonest.
+    pub(super) fn helper_for(&mut self, lead: RobotId) -> Option<RobotId> {
+        let robots: SmallVec<[_; HELPERS_DRAWN]> = (0..HELPERS_DRAWN).map(|_| self.any_robot()).collect();
+        let others = robots.into_iter().filter(|&robot| robot != lead && !self.is_parked(robot));
+        others.min_by_key(|&robot| self.plan.timelines.free_from(robot) + self.model.usual_travel(robot))
+    }
+
+    pub(super) fn any_robot(&mut self) -> RobotId {
+        RobotId::new(self.model.random.below(self.model.ground.robots.len()))
+    }
+
+    /// Whether a robot has gone to its final place.
+    pub(super) fn is_parked(&self, robot: RobotId) -> bool {
+        self.parking[robot].iter().any(|&job| self.plan.jobs()[job].is_some())
+    }
+
+    fn with_actor(&mut self, step: &Operator, actor: RobotId) -> Option<Operator> {
+        let ground = &mut self.model.ground;
+        let old = step.binding[0];
+        let new = ground.robots[actor];
+        let args = &step.binding[..ground.schemas[step.schema].parameters.len()];
+        let args: Arguments = args
+            .iter()
+            .map(|&arg| {
+                if arg == old {
+                    new
+                } else if arg == new {
+                    old
+                } else {
+                    arg
+                }
+            })
+            .collect();
+        ground.instance(step.schema, &args)
+    }
+
+    pub(super) fn learn(&mut self, job: JobId, work: &Work) {
+        let Some(first) = work.steps.iter().find(|step| step.is_work) else { return };
+        let experience = &mut self.experience[job];
+        let length = work.end() - first.end();
+        experience.length =
+            if experience.openings.is_empty() { length } else { length.min(experience.length) };
+        experience.openings.retain(|opening| opening.schema != first.operator.schema);
+        experience.openings.truncate(MOST_OPENINGS - 1);
+        experience.openings.insert(0, first.operator.clone());
+    }
+
+    /// Lets one robot plan a job as if there were no other, to learn how it begins and how long it takes. Returns its end.
+    pub(super) fn survey(&mut self, job: JobId, style: Style) -> Ticks {
+        let round = Round::new(Style { bidders: 1, ..style });
+        // A robot like those that have done other jobs is likely to be able to do this one.
+        if self.model.ground.robots.len() == 0 || self.is_over() {
+            return 0;
+        }
+        let known = self
+            .experience
+            .values()
+            .filter_map(|experience| experience.openings.first())
+            .next_back()
+            .cloned();
+        let mut robots = Vec::from_iter((0..4).map(|_| self.any_robot()));
+        robots
+            .sort_by_key(|&robot| known.as_ref().is_some_and(|step| self.with_actor(step, robot).is_none()));
+        let lead = robots.first().copied();
+        self.best_bid(Offer { job, lead, is_displaced: true }, &round).map_or(0, |work| work.end())
+    }
+}
