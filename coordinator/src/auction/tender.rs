@@ -173,8 +173,10 @@ impl<'a, 'm> Tender<'a, 'm> {
             .unwrap_or(Unfit::NoBid { goal })
     }
 
-    /// Why these jobs are left open while the others are scheduled.
+    /// Why these jobs are left open while the others are scheduled. Those that no allocator could do are not counted.
     fn unscheduled(&self, open: &[JobId]) -> Option<Unfit> {
+        let mut open = open.to_vec();
+        open.retain(|&job| !self.catalogue.goals[job].is_statically_false());
         let cause = Box::new(self.cause(*open.first()?));
         Some(Unfit::SomeJobs { count: open.len(), total: self.books.len(), cause })
     }

@@ -77,6 +77,12 @@ impl Goal {
             _ => self.lot.goal.to_string(),
         }
     }
+
+    /// Whether static facts alone rule it out. Grounding has then made a part of it the empty disjunction.
+    pub fn is_statically_false(&self) -> bool {
+        let conjuncts = self.lot.goal.conjuncts();
+        conjuncts.into_iter().any(|part| matches!(part, Condition::Or(options) if options.is_empty()))
+    }
 }
 
 impl std::ops::Deref for Analysis<'_> {
