@@ -67,7 +67,7 @@ pub(crate) enum Unfit {
     #[error("the schedule leaves {robot} too little charge to reach a charger")]
     Stranded { robot: Name },
     /// The other jobs were scheduled.
-    #[error("{count} of {total} jobs were awarded one after the other, since {cause}")]
+    #[error("{count} of {total} jobs are left to the sequential auction, since {cause}")]
     SomeJobs { count: usize, total: usize, cause: Box<Unfit> },
 }
 
