@@ -84,7 +84,8 @@ impl<'a> Traffic<'a> {
         }
     }
 
-    /// Lets the router choose who does which trip, to beat a `known` makespan. Gives each robot's new stops, and the routes through them.
+    /// Lets the router choose who does which trip, to beat a `known` makespan. Gives each robot's new stops, and the
+    /// routes through them.
     pub fn dispatch(
         &self,
         stops: &[Vec<Stop>],

@@ -107,7 +107,10 @@ impl Structure {
     /// The enabling actions that move a vehicle, and the others.
     fn calls_and_openers(&self, world: &World<'_>) -> (Vec<&Name>, Vec<&Name>) {
         let vehicles = self.vehicle_predicates();
-        let moves_vehicle = |effect: &Effect| matches!(effect, Effect::Add(atom) | Effect::Delete(atom) if vehicles.contains(&atom.predicate));
+        let moves_vehicle = |effect: &Effect| match effect {
+            Effect::Add(atom) | Effect::Delete(atom) => vehicles.contains(&atom.predicate),
+            _ => false,
+        };
         self.map.roles.enablers.iter().partition(|name| {
             world.action(name).is_some_and(|action| action.effect.leaves().into_iter().any(moves_vehicle))
         })

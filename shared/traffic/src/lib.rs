@@ -17,7 +17,8 @@
 //! # Method
 //!
 //! Prioritised planning finds the first routes, or LaCAM where that fails. Restarts with other priorities and then
-//! large neighbourhood search improve them. On a crowded map, [`dispatch`] also chooses who does which stops. The result depends only on the arguments.
+//! large neighbourhood search improve them. On a crowded map, [`dispatch`] also chooses who does which stops.
+//! The result depends only on the arguments.
 
 mod action;
 mod attempts;
