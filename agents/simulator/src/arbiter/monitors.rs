@@ -291,6 +291,7 @@ impl Arbiter {
         let problem = self.watched.monitors.remove(PROBLEM).map(|monitor| monitor.continuing(None));
         self.watched.monitors = Monitors::default();
         let Some(records) = records else {
+            self.renumber_literals();
             problem.into_iter().for_each(|problem| self.adopt_monitor_facts(problem));
             return Ok(());
         };
@@ -323,6 +324,19 @@ impl Arbiter {
         }
         self.watch_anew();
         Ok(())
+    }
+
+    /// Timed literals are remembered by their position in time, and release adcfa98 had its own among them.
+    fn renumber_literals(&mut self) {
+        let mut all = Vec::from_iter(self.timed.literals().iter().map(|literal| (literal.time, true)));
+        let added = released::literal_times(&self.watched.written, &self.watched.objects);
+        all.extend(added.into_iter().map(|time| (time, false)));
+        all.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let is_real = |at: &usize| all.get(*at).is_some_and(|literal| literal.1);
+        let renumbered = |at: usize| all.iter().take(at).filter(|literal| literal.1).count();
+        self.steps.literals = renumbered(self.steps.literals);
+        let ahead = std::mem::take(&mut self.steps.literals_ahead);
+        self.steps.literals_ahead = ahead.into_iter().filter(is_real).map(renumbered).collect();
     }
 
     fn adopt_monitor_facts(&mut self, mut problem: Monitor) {

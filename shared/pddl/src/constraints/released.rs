@@ -11,6 +11,8 @@ const ROLES: [&str; 8] =
     ["always", "sometime", "within", "in-time", "seen", "at-most-once", "sometime-before", "sometime-after"];
 /// That release refused more constraints than these.
 const MOST: usize = 4096;
+/// It closed the window of a `within` so long after its time.
+const GRACE: f64 = 0.002;
 
 pub(super) fn fact_name(role: &str, number: usize, watched: &Condition) -> Name {
     const WORDS: usize = 6;
@@ -80,6 +82,17 @@ pub fn phases(
         found.extend(phase.filter(|_| is_hard).map(|phase| (constraint, phase)));
     }
     found
+}
+
+/// The times of the timed literals that it added to a temporal task: one for each `within`.
+pub fn literal_times(formulas: &[Formula], objects: &Objects) -> Vec<f64> {
+    let mut times = Vec::new();
+    for (constraint, _) in formulas.iter().flat_map(|formula| written_out(formula, objects)) {
+        if let Constraint::Within(time, _) = constraint {
+            times.push(time + GRACE);
+        }
+    }
+    times
 }
 
 /// The ground constraints in the order in which they were numbered, and whether each is hard.
