@@ -225,7 +225,7 @@ impl Encoder<'_> {
 
     fn hold(&mut self, from: f64, until: f64, condition: &Condition, phase: Phase) -> Option<Encoding> {
         let (Clock::Steps(now) | Clock::Time(now)) = self.clock;
-        if now >= until || phase == Phase::Broken {
+        if from >= until || now >= until || phase == Phase::Broken {
             return None;
         }
         if let Clock::Steps(_) = self.clock {
