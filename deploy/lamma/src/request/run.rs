@@ -2,7 +2,6 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
-
 use std::time::{Duration, Instant};
 
 use lamma_coordinator::{Method, Options, Patience};
