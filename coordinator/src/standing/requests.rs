@@ -8,13 +8,12 @@ use lamma_protocol::internal::{Object, OperatorInput};
 
 use super::Standing;
 use super::api::{Answer, Notice, Objective, Rejection, Request, State, Submission, Ticket};
-use super::store::MAX_OPEN;
+use super::store::{MAX_ID_BYTES, MAX_OPEN};
 use super::timers::check_times;
 use crate::machine::service::Activity;
 use crate::mission::understand::Understanding;
 use crate::team::problem::joint_problem;
 
-pub(super) const MAX_ID_BYTES: usize = 128;
 const MAX_TEXT_BYTES: usize = 16 << 10;
 /// How long running steps may take to end when the team goes down. Those that do not are in doubt when it is resumed.
 const DRAIN_MS: u64 = 10_000;

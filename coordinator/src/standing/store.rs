@@ -18,6 +18,8 @@ pub const MAX_OPEN: usize = 1_000;
 /// Finished missions that stay in memory and in the journal.
 pub const MAX_FINISHED: usize = 500;
 
+pub(super) const MAX_ID_BYTES: usize = 128;
+
 /// A mission's place in the order of submission.
 pub(super) type Key = u64;
 

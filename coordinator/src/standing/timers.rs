@@ -4,8 +4,7 @@ use lamma_protocol::Tick;
 
 use super::Standing;
 use super::api::{Rejection, State, Submission};
-use super::requests::MAX_ID_BYTES;
-use super::store::{Key, Open};
+use super::store::{Key, MAX_ID_BYTES, Open};
 
 /// The coordinator looks at its timers this often.
 const MIN_PERIOD_MS: u64 = 100;
