@@ -295,8 +295,10 @@ fn what_the_manual_names_is_there() {
         let after = |flag: &str| words.iter().position(|w| *w == flag).and_then(|at| words.get(at + 1));
         if let Some(arguments) = arguments(&line.text) {
             let name = arguments.split_whitespace().next().unwrap_or_default().to_owned();
-            let nested =
-                arguments.split_whitespace().nth(1).filter(|w| name == "fault" && !w.starts_with(['-', '"']));
+            let nested = arguments
+                .split_whitespace()
+                .nth(1)
+                .filter(|w| matches!(&*name, "fault" | "rule") && !w.starts_with(['-', '"']));
             let path: Vec<&str> = std::iter::once(name.as_str()).chain(nested).collect();
             let help = helps.entry(path.join(" ")).or_insert_with(|| {
                 let output =
