@@ -12,8 +12,8 @@ use lamma_protocol::internal::MonitorRecord;
 use crate::machine::Coordinator;
 use crate::machine::state::ConstraintOutcome;
 use crate::mission::bans::preferences;
-use crate::plan::constraints::{ActiveConstraints, judge};
-use crate::plan::request::Request;
+use crate::plan::constraints::judge;
+use crate::plan::request::{ActiveConstraints, Request};
 use crate::plan::team_plan::TeamPlan;
 
 impl ConstraintOutcome {

@@ -7,11 +7,15 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, Term};
-use lamma_pddl::internal::{Formula, all, preserves};
+use lamma_pddl::internal::{Constraint, Formula, all, parse_constraint, preserves};
 use lamma_protocol::message::Act;
 use serde::{Deserialize, Serialize};
 
 use super::constraints::MissionConstraint;
+
+/// The skill of a ban that carries a constraint. No action can have this name. `Understanding` is a released struct
+/// that cannot gain a field, so in memory a mission's constraints travel among its prohibitions.
+const CARRIER: &str = ":constraints";
 
 /// An act that nobody may do to a thing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +40,21 @@ impl std::fmt::Display for Ban {
 }
 
 impl Ban {
+    pub(crate) fn carrying(constraint: &MissionConstraint) -> Self {
+        Ban { skill: CARRIER.to_owned(), object: constraint.formula().to_string(), item: None }
+    }
+
+    pub(crate) fn constraint(&self) -> Option<MissionConstraint> {
+        Some(match (self.skill == CARRIER).then(|| parse_constraint(&self.object))?.ok()? {
+            Formula::Is(Constraint::Within(time, goal)) => MissionConstraint::Within { time, goal },
+            Formula::Is(Constraint::Always(condition)) => MissionConstraint::Always { condition },
+            Formula::Preference(name, body) => {
+                MissionConstraint::Preference { name: name.to_string(), constraint: *body }
+            }
+            _ => return None,
+        })
+    }
+
     /// Forbids an action with these arguments, the actor first. `None` and missing arguments match any object.
     pub fn matching(action: &str, args: &[Option<impl AsRef<str>>]) -> Self {
         let args: Vec<&str> = args.iter().map(|arg| arg.as_ref().map_or("*", AsRef::as_ref)).collect();

@@ -8,7 +8,7 @@ use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
 
 use crate::mission::bans::Ban;
-use crate::mission::constraints::StoredMission;
+use crate::mission::constraints::MissionConstraint;
 use crate::mission::result::GoalResult;
 
 /// A sub-task with its goal in PDDL.
@@ -163,5 +163,52 @@ impl From<LmError> for Understood {
             }
             _ => Self::Failed(error.to_string()),
         }
+    }
+}
+
+/// A mission in `mission.json` and in journals. Releases up to adcfa98 wrote the constraints among the bans.
+#[derive(Serialize, Deserialize)]
+struct StoredMission {
+    subgoals: Vec<Subgoal>,
+    goal: ScoreGoal,
+    assumptions: Vec<String>,
+    bans: Vec<Ban>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    constraints: Vec<MissionConstraint>,
+}
+
+#[doc(hidden)]
+impl From<Understanding> for StoredMission {
+    fn from(Understanding { subgoals, goal, assumptions, mut bans }: Understanding) -> Self {
+        let constraints = bans.iter().filter_map(Ban::constraint).collect();
+        bans.retain(|ban| ban.constraint().is_none());
+        StoredMission { subgoals, goal, assumptions, bans, constraints }
+    }
+}
+
+#[doc(hidden)]
+impl From<StoredMission> for Understanding {
+    fn from(StoredMission { subgoals, goal, assumptions, mut bans, constraints }: StoredMission) -> Self {
+        bans.extend(constraints.iter().map(Ban::carrying));
+        Understanding { subgoals, goal, assumptions, bans }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_released_mission_is_read_and_stored_again_with_typed_constraints() {
+        let ban = json!({"skill": ":constraints", "object": "(within 5 (lit a))", "item": null});
+        let old = json!({"subgoals": [], "goal": {"groups": []}, "assumptions": [], "bans": [ban]});
+        let mission: Understanding = serde_json::from_value(old).unwrap();
+        assert_eq!(mission.bans[0].to_string(), "(lit a) holds by time 5");
+        let new = json!(mission);
+        assert_eq!(new["bans"], json!([]));
+        assert_eq!(new["constraints"], json!([{"kind": "within", "time": 5.0, "goal": "(lit a)"}]));
+        assert_eq!(serde_json::from_value::<Understanding>(new).unwrap(), mission);
     }
 }

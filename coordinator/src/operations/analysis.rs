@@ -107,10 +107,12 @@ impl<'a> Analysis<'a> {
         }
         let robot = |&member: &usize| robot(model, member);
         let pace = |(&member, delay): (&usize, &Delay)| (model.name(member).clone(), delay.pace);
+        let due =
+            Vec::from_iter(crate::mission::bans::deadlines(&request.bans).into_iter().map(|(time, _)| time));
         let mut world = World {
             robots: members.iter().map(robot).collect(),
             paces: request.delays.iter().filter(|(_, delay)| delay.pace > 1.0).map(pace).collect(),
-            clock: Clock::of(&team.domain, &model.timing, &request.state),
+            clock: Clock::of(&team.domain, &model.timing, &request.state, &due),
             ..world(model, state)
         };
         let windows = Windows::new(&model.timing, &request.state, request.now, world.clock);

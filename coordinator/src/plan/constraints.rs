@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use lamma_pddl::ast::{Condition, Domain, Effect, Init, Problem};
+use lamma_pddl::ast::{Condition, Domain, Init, Problem};
 use lamma_pddl::internal::{
     Clock, Compiled, Constraint, Formula, Hints, Task, TaskConstraints, Tracked, all, compile,
 };
 use lamma_pddl::{Name, Timing};
-use lamma_planner::internal::{Judgement, Monitors, PROBLEM, PlanSteps, Snapshot, Validator};
+use lamma_planner::internal::{Judgement, PROBLEM, PlanSteps, Snapshot, Validator};
 use lamma_planner::interpreter::InterpretError;
 use lamma_planner::{GroundAct, TimedStep};
 
-use super::request::Request;
+use super::request::{ActiveConstraints, Hinted, Request};
 use super::team_plan::{TeamPlan, ground_act};
 use crate::mission::bans::Ban;
 use crate::mission::constraints::MissionConstraint;
@@ -21,34 +21,6 @@ use crate::team::{Member, Team};
 const INSTRUCTION: &str = "of the instruction";
 /// The constraints that a reason names.
 const MOST_NAMED: usize = 5;
-
-/// The constraints that a plan must keep, and the preferences that it is judged by.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct ActiveConstraints {
-    /// Those of the problem and the standing rules, after the state that the plan starts from.
-    pub monitors: Monitors,
-    /// The time of that state as constraints count it: without durations, in steps.
-    pub clock: f64,
-    /// The task's own, with the metric that counts violations.
-    pub task: Arc<TaskConstraints>,
-    /// The preferences about more than the last state that are planned for. The others are among the sub-goals.
-    pub preferred: Vec<(Name, Formula)>,
-    /// The preferences among the sub-goals, each with what missing it adds to the metric.
-    pub optional: Vec<(Condition, f64)>,
-}
-
-/// What the hints have added to a request.
-#[derive(Debug)]
-pub(crate) struct Hinted {
-    /// The request without them.
-    pub written: Request,
-    pub compiled: Compiled,
-    /// What a robot must add to its own domain to bid: preconditions and effects by action, and their symbols.
-    pub required: Vec<(Name, Condition)>,
-    pub effects: Vec<(Name, Effect)>,
-    pub predicates: Vec<(Name, usize)>,
-    pub functions: Vec<Name>,
-}
 
 impl Request {
     /// The request in the user's own actions, state and goals.

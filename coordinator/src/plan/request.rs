@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use lamma_pddl::Timing;
-use lamma_pddl::ast::{Condition, Metric};
+use lamma_pddl::ast::{Condition, Effect, Metric};
+use lamma_pddl::internal::{Compiled, Formula, TaskConstraints};
 use lamma_pddl::multi_agent::Part;
+use lamma_pddl::{Name, Timing};
+use lamma_planner::internal::Monitors;
 use lamma_planner::{GroundAct, MakespanLimits, WorldState};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
@@ -16,7 +18,6 @@ use crate::mission::bans::Ban;
 use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
-use crate::plan::constraints::{ActiveConstraints, Hinted};
 use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
@@ -107,6 +108,34 @@ impl Request {
         };
         self.subgoals.iter().all(free) && self.rule == AllocationRule::Shortest && self.excluded.is_empty()
     }
+}
+
+/// The constraints that a plan must keep, and the preferences that it is judged by.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ActiveConstraints {
+    /// Those of the problem and the standing rules, after the state that the plan starts from.
+    pub monitors: Monitors,
+    /// The time of that state as constraints count it: without durations, in steps.
+    pub clock: f64,
+    /// The task's own, with the metric that counts violations.
+    pub task: Arc<TaskConstraints>,
+    /// The preferences about more than the last state that are planned for. The others are among the sub-goals.
+    pub preferred: Vec<(Name, Formula)>,
+    /// The preferences among the sub-goals, each with what missing it adds to the metric.
+    pub optional: Vec<(Condition, f64)>,
+}
+
+/// What the hints have added to a request.
+#[derive(Debug)]
+pub(crate) struct Hinted {
+    /// The request without them.
+    pub written: Request,
+    pub compiled: Compiled,
+    /// What a robot must add to its own domain to bid: preconditions and effects by action, and their symbols.
+    pub required: Vec<(Name, Condition)>,
+    pub effects: Vec<(Name, Effect)>,
+    pub predicates: Vec<(Name, usize)>,
+    pub functions: Vec<Name>,
 }
 
 /// How late a robot is. The scheduler and the router allow for it; the plan's own times do not.

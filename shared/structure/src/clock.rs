@@ -29,15 +29,18 @@ impl Default for Clock {
 }
 
 impl Clock {
-    /// The clock for a domain's durations, with the numbers of this state, and for its timed literals.
-    pub fn of(domain: &Domain, timing: &Timing, state: &WorldState) -> Clock {
+    /// The clock for a domain's durations, with the numbers of this state, for its timed literals, and for deadlines.
+    pub fn of(domain: &Domain, timing: &Timing, state: &WorldState, deadlines: &[f64]) -> Clock {
         // In a temporal domain, an action without a duration takes no time. In any other it takes one unit.
         let default = if timing.is_empty() { 1.0 } else { 0.0 };
         let durations = domain.actions.iter().flat_map(|action| match &action.duration {
             Some(duration) => values(duration, state),
             None => vec![default],
         });
-        Clock::for_times(durations, timing.literals.iter().map(|literal| literal.time))
+        Clock::for_times(
+            durations,
+            timing.literals.iter().map(|literal| literal.time).chain(deadlines.iter().copied()),
+        )
     }
 
     /// The clock for steps of these durations, and for these points in time.

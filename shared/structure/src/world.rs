@@ -130,7 +130,7 @@ impl<'a> World<'a> {
         fixed.facts.retain(|fact| !changing.contains(&fact.predicate));
         fixed.values.retain(|function, _| !changing.contains(&function.predicate));
         let statics = Statics { state: &fixed, changing: &changing };
-        let clock = Clock::of(domain, timing, state);
+        let clock = Clock::of(domain, timing, state, &[]);
         let paces = BTreeMap::new();
         Some(read(&World { domain, timing, objects, interpreter, statics, state, robots, paces, clock }))
     }

@@ -123,7 +123,7 @@ impl Lexicon {
     /// Adds a file's words; of two meanings the later one counts.
     pub fn extend(&mut self, name: &str, text: &str) -> Result<(), LmError> {
         let file: File = toml::from_str(text).map_err(|error| {
-            LmError::Configuration(format!("{name}: {error}; see the tables in domains/README.md"))
+            LmError::Configuration(format!("{name}: {error}; see the tables in docs/household.md"))
         })?;
         let mut add = |phrase: &str, meaning: Meaning| drop(self.phrases.insert(squash(phrase), meaning));
         for (kind, phrases) in file.types {

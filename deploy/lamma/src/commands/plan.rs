@@ -166,6 +166,10 @@ impl<'a> Work<'a> {
             self.args.time_limit.map_or(LONGEST_CHOICE, |limit| share_of(Duration::from_secs_f64(limit)));
         let mut told = Ok(());
         let choice = choose(task, time, &mut |plan| {
+            // With --sas, the task is written and no plan.
+            if self.args.sas {
+                return;
+            }
             let before = std::mem::replace(&mut told, Ok(()));
             told = before.and_then(|()| self.told().found(Found::new(&task.validator, plan)?));
         });

@@ -14,7 +14,7 @@ use crate::search::Search;
 use crate::value::{NEVER, Ticks};
 
 /// The most robots whose bids are estimated for one job.
-pub(super) const MOST_ESTIMATES: usize = 64;
+const MOST_ESTIMATES: usize = 64;
 /// Of so many robots, one becomes a bidder's helper.
 const HELPERS_DRAWN: usize = 4;
 /// The first steps of so many ways to do a job are remembered.

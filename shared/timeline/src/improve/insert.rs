@@ -3,7 +3,6 @@
 use smallvec::SmallVec;
 
 use super::Editor;
-use super::bidders::MOST_ESTIMATES;
 use crate::ground::condition::Condition;
 use crate::ids::{JobId, Map, RobotId, VariableId};
 use crate::plan::Work;
@@ -11,6 +10,8 @@ use crate::search::bid::Refusal;
 use crate::search::{Search, Terms};
 use crate::value::{NEVER, Range, Ticks};
 
+/// The most jobs among which a free robot chooses.
+const MOST_OFFERED: usize = 64;
 /// How many more robots are asked for a required job while nobody has bid.
 const MOST_REFUSALS: usize = 3;
 
@@ -95,7 +96,7 @@ impl Editor<'_> {
                     && own.penalty.is_none()
                     && !own.predecessors.iter().any(|job| round.pending.contains_key(job))
             };
-            let ready = Vec::from_iter(round.pending.keys().copied().filter(is_ready).take(MOST_ESTIMATES));
+            let ready = Vec::from_iter(round.pending.keys().copied().filter(is_ready).take(MOST_OFFERED));
             if ready.is_empty() || round.has_failed || self.is_over() {
                 return;
             }

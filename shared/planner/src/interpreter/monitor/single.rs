@@ -16,6 +16,8 @@ use crate::interpreter::{InterpretError, Interpreter};
 /// The instances that have a phase of their own, and the objects that may be tried to look at one state.
 const MOST_INSTANCES: usize = 1 << 20;
 const MOST_TRIES: u64 = 20_000_000;
+/// The ways to give objects to the nested variables of one constraint. A later state may need to try them all.
+const MOST_COMBINATIONS: usize = 1 << 30;
 
 /// The position of a clause, and objects for its variables.
 type Key = (usize, Vec<Name>);
@@ -75,7 +77,13 @@ impl Monitor {
             clauses.all.iter().filter(|clause| !matches!(clause.constraint, Constraint::Always(_)));
         let variables =
             with_phases.map(|it| &it.variables).chain(clauses.preferences.iter().map(|it| &it.variables));
-        if variables.fold(0, |sum: usize, it| sum.saturating_add(count(it))) > MOST_INSTANCES {
+        let is_too_deep = |clause: &Clause| {
+            let inner = clause.constraint.conditions().into_iter().map(|it| combinations(it, &count)).max();
+            count(&clause.variables).saturating_mul(inner.unwrap_or(1)) > MOST_COMBINATIONS
+        };
+        if variables.fold(0, |sum: usize, it| sum.saturating_add(count(it))) > MOST_INSTANCES
+            || clauses.all.iter().any(is_too_deep)
+        {
             return Err(InterpretError::TooLarge);
         }
         Ok(Monitor {
@@ -384,6 +392,21 @@ impl Monitor {
             }
         }
         all
+    }
+}
+
+/// The most ways to give objects to variables that are nested in a condition.
+fn combinations(condition: &Condition, count: &dyn Fn(&[TypedName]) -> usize) -> usize {
+    match condition {
+        Condition::And(parts) | Condition::Or(parts) => {
+            parts.iter().map(|part| combinations(part, count)).max().unwrap_or(1)
+        }
+        Condition::Not(inner) => combinations(inner, count),
+        Condition::Imply(left, right) => combinations(left, count).max(combinations(right, count)),
+        Condition::Exists(own, inner) | Condition::Forall(own, inner) => {
+            count(own).saturating_mul(combinations(inner, count))
+        }
+        _ => 1,
     }
 }
 
