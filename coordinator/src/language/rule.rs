@@ -3,6 +3,7 @@
 //! An instruction is read against the objects that exist, so "every robot" comes back as one item for each. A rule also
 //! binds those that are added later: items that cover a whole type are put together again.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -211,8 +212,17 @@ impl Lifter<'_> {
         })
     }
 
+    /// The types that act, the largest first. "Nobody" and "every robot" mean them, whatever they are called.
+    fn actor_types(&self) -> Vec<&Name> {
+        let actors = self.team.domain.actions.iter().filter_map(|action| action.params.first());
+        let distinct = BTreeSet::from_iter(actors.flat_map(|actor| &actor.types));
+        let mut types = Vec::from_iter(distinct);
+        types.sort_by_key(|kind| Reverse(self.members(kind).len()));
+        types
+    }
+
     fn lift_invariants(&self, mut all: BTreeSet<Vec<String>>) -> String {
-        for (number, kind) in self.types.iter().enumerate() {
+        for (number, kind) in self.types.iter().chain(self.actor_types()).enumerate() {
             let members = self.members(kind);
             let variable = format!("?x{number}");
             let Some(first) = members.iter().find(|member| !self.named.contains(**member)) else { continue };

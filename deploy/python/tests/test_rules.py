@@ -86,6 +86,7 @@ class Rules(Ward):
         self.assertEqual(team.add_rule("No porter may enter the lab").forbids, ["(drive [any porter] * lab)"])
         self.assertEqual(team.add_rule("c1 must not enter the office").forbids, ["(drive c1 * office)"])
         self.assertIn("forall", team.add_rule("Every robot's charge must stay above 10").constraint or "")
+        self.assertIn("forall", team.add_rule("Nobody's charge may fall below 5").constraint or "")
         self.add(team, "p3", "porter")
         self.add(team, "c2", "cleaner")
         team.down()
