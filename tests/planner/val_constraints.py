@@ -100,8 +100,8 @@ def operator(rng: random.Random, plan: Plan, robots: list[str], rooms: list[str]
         until = happening + rng.randint(1, 3) if name == "hold-during" else math.inf
         inside = sorted({time for time in plan.happenings if happening <= time < until})
         windows = " ".join(f"(hold-during {time} {time + 0.005:.3f} {conditions})" for time in inside)
-        times = f"{happening} {until}" if name == "hold-during" else f"{happening}"
-        return f"«({name} {times} {conditions})¦(and {windows})»"
+        span = f"{happening} {until}" if name == "hold-during" else f"{happening}"
+        return f"«({name} {span} {conditions})¦(and {windows})»"
     times = {
         "within": f"{happening - rng.choice([0, 0, 0.001]):.3f}",
         "always-within": f"{rng.randint(0, 3) + 0.5}",

@@ -19,6 +19,8 @@ const MOST_ROBOTS: usize = 20;
 const INSTANCES: usize = 50_000;
 /// Shorter plans are left to joint search, and in longer ones it makes too few edits.
 const STEPS: RangeInclusive<usize> = 16..=250;
+/// Beyond so many steps, only a search that gains at once goes on.
+const LONG_PLAN: usize = 100;
 /// The planner's work for each pair of steps, and in all. A hundred million take about a second.
 const PER_STEP_PAIR: f64 = 100_000.0;
 const MOST_WORK: f64 = 400_000_000.0;
@@ -54,7 +56,11 @@ fn search(task: &Task<'_>, plan: &Plan, is_scheduled: bool, countdown: Countdown
     let one_at_a_time = Constraints::default().actors(&actors);
     let acts = plan.acts();
     let work = (PER_STEP_PAIR * (acts.len() as f64).powi(2)).min(MOST_WORK) * request.effort.factor();
-    let improving = Improving { acts: &acts, work: work as u64, needs_early_gain: is_scheduled };
+    let improving = Improving {
+        acts: &acts,
+        work: work as u64,
+        needs_early_gain: is_scheduled || acts.len() > LONG_PLAN,
+    };
     let steps = temporal::steps(task, &timed, one_at_a_time, &limits, Some(improving)).ok()?;
     let (schedule, end) = dispatch(&timed, &steps, &one_at_a_time, &goal).ok()?;
     Some(Plan::with_times(task, schedule, end, plan.origin.max(Origin::Improved)))

@@ -41,7 +41,7 @@ impl Standing {
             }
         }
         if !self.pause.is_on || self.core.activity() == Activity::Idle {
-            let answer = Answer { paused: self.pause.is_on, ..Answer::default() };
+            let answer = self.list_rules();
             for ticket in std::mem::take(&mut self.pause.waiting) {
                 self.notices.push_back(Notice::Answer(ticket, Ok(answer.clone())));
             }

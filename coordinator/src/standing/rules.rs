@@ -50,7 +50,7 @@ impl Standing {
     }
 
     pub(super) fn list_rules(&self) -> Answer {
-        Answer { rules: self.rule_statuses(), ..Answer::default() }
+        Answer { rules: self.rule_statuses(), paused: self.pause.is_on, ..Answer::default() }
     }
 
     /// Whether a change of the rules has to wait. They are made one at a time, each on a known state.

@@ -78,14 +78,19 @@ impl Standing {
         if self.open_occurrence(series).is_some() {
             return;
         }
-        let id = occurrence_id(series, series.occurrences + 1);
+        // A user's own mission may have the id that comes next.
+        let mut number = series.occurrences + 1;
+        while self.store.submitted().any(|mission| mission.id() == occurrence_id(series, number)) {
+            number += 1;
+        }
+        let id = occurrence_id(series, number);
         match self.submit(Submission {
             id,
             after_ms: None,
             every_ms: None,
             ..series.status.submission.clone()
         }) {
-            Ok(_) => self.store.edit(series.key, |series| series.occurrences += 1),
+            Ok(_) => self.store.edit(series.key, |series| series.occurrences = number),
             Err(Rejection::Limit(_)) => {}
             Err(rejection) => self.withdraw(series.key, Some(rejection.to_string())),
         }

@@ -25,10 +25,10 @@ use improve::Editor;
 
 /// The normal effort is the least of: so much for each pair of jobs, for each job, for each pair of steps, and in all. Ten
 /// million take about a second.
-const PER_JOB_PAIR: f64 = 70_000.0;
-const PER_JOB: f64 = 1_750_000.0;
+const PER_JOB_PAIR: f64 = 55_000.0;
+const PER_JOB: f64 = 1_300_000.0;
 const PER_STEP_PAIR: f64 = 3_000.0;
-const MOST_EFFORT: f64 = 160_000_000.0;
+const MOST_EFFORT: f64 = 120_000_000.0;
 /// What a first plan may take for each job, and at least.
 const FIRST_PLAN_PER_JOB: u64 = 500_000;
 const FIRST_PLAN: u64 = 2_000_000;

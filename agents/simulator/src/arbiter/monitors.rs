@@ -6,7 +6,9 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::internal::{Formula, Objects, Phase, parse_constraint, released};
+use lamma_planner::GroundAct;
 use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+use lamma_planner::interpreter::ActError;
 use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
 use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition};
@@ -299,6 +301,9 @@ impl Arbiter {
         for MonitorRecord { id, constraint, source, prohibitions, origin, instances } in records {
             let misfit =
                 |why: String| format!("the rule {id} does not fit the world ({why}): remove the rule first");
+            if let Some(stale) = prohibitions.iter().find(|prohibition| !self.has_action_of(prohibition)) {
+                return Err(misfit(format!("no action is like the `{}` that it forbids", stale.action)));
+            }
             let monitor = match constraint.as_deref().map(parse_constraint) {
                 None => problem.clone(),
                 Some(Err(report)) => return Err(misfit(report.to_string())),
@@ -324,6 +329,15 @@ impl Arbiter {
         }
         self.watch_anew();
         Ok(())
+    }
+
+    /// Whether the action that a prohibition names exists, with a parameter for each of its arguments.
+    fn has_action_of(&self, prohibition: &Prohibition) -> bool {
+        match self.interpreter.instantiate(&GroundAct::new(prohibition.action.as_str(), [""; 0])) {
+            Err(ActError::UnknownAction { .. }) => false,
+            Err(ActError::WrongArity { expected, .. }) => prohibition.args.len() <= expected,
+            _ => true,
+        }
     }
 
     /// Timed literals are remembered by their position in time, and release adcfa98 had its own among them.

@@ -11,6 +11,7 @@ use crate::ground::operator::Operator;
 use crate::ids::{Id, JobId, RobotId};
 use crate::plan::Work;
 use crate::search::Search;
+use crate::search::bid::Refusal;
 use crate::value::{NEVER, Ticks};
 
 /// The most robots whose bids are estimated for one job.
@@ -122,23 +123,28 @@ impl Editor<'_> {
         experience.openings.insert(0, first.operator.clone());
     }
 
-    /// Lets one robot plan a job as if there were no other, to learn how it begins and how long it takes. Returns its end.
-    pub(super) fn survey(&mut self, job: JobId, style: Style) -> Ticks {
-        let round = Round::new(Style { bidders: 1, ..style });
-        // A robot like those that have done other jobs is likely to be able to do this one.
-        if self.model.ground.robots.len() == 0 || self.is_over() {
-            return 0;
+    /// Lets one robot plan each job as if there were no other, to learn how it begins, how long it takes, and which job it
+    /// has to follow. Returns the ends of those that need none.
+    pub(super) fn survey(&mut self, offers: &[Offer], style: Style) -> Vec<Ticks> {
+        let round = self.round(offers, Style { bidders: 1, ..style });
+        let mut ends = Vec::new();
+        let mut last_opening: Option<Rc<Operator>> = None;
+        for &Offer { job, .. } in offers {
+            if self.model.ground.robots.len() == 0 || self.is_over() {
+                break;
+            }
+            // A robot like the one that has done the last job is likely to be able to do this one.
+            let mut robots = [(); 4].map(|()| self.any_robot());
+            robots.sort_by_key(|&robot| {
+                last_opening.as_ref().is_some_and(|step| self.with_actor(step, robot).is_none())
+            });
+            match self.best_bid(Offer { job, lead: Some(robots[0]), is_displaced: true }, &round) {
+                Ok(work) => ends.push(work.end()),
+                Err(Refusal::After(other)) => self.jobs[job].predecessors.push(other),
+                Err(Refusal::Late | Refusal::NoWay) => {}
+            }
+            last_opening = self.experience[job].openings.first().cloned().or(last_opening);
         }
-        let known = self
-            .experience
-            .values()
-            .filter_map(|experience| experience.openings.first())
-            .next_back()
-            .cloned();
-        let mut robots = Vec::from_iter((0..4).map(|_| self.any_robot()));
-        robots
-            .sort_by_key(|&robot| known.as_ref().is_some_and(|step| self.with_actor(step, robot).is_none()));
-        let lead = robots.first().copied();
-        self.best_bid(Offer { job, lead, is_displaced: true }, &round).map_or(0, |work| work.end())
+        ends
     }
 }

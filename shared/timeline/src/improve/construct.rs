@@ -27,10 +27,9 @@ const BY_BIDS: Style = Style {
 impl Editor<'_> {
     pub fn construct(&mut self) {
         let mut order = self.open_jobs();
-        let ends = Vec::from_iter(
-            order.iter().map(|&job| self.survey(job, Style { keeps_reserve: false, ..BY_BIDS })),
-        );
-        let load = ends.iter().sum::<Ticks>() / self.scorer.robots as Ticks;
+        let ends = self.survey(&offers(&order), Style { keeps_reserve: false, ..BY_BIDS });
+        let load = ends.iter().sum::<Ticks>() / ends.len().max(1) as Ticks * order.len() as Ticks
+            / self.scorer.robots as Ticks;
         self.scorer.reference = ends.into_iter().fold(load.max(1), Ticks::max) as f64;
         // Goals that hold come first, so that they are protected. Of the others, the longest do.
         order.sort_by_cached_key(|&job| {
@@ -39,7 +38,7 @@ impl Editor<'_> {
                 .evaluate(&|fluent| self.plan.timelines.final_value(fluent), &mut Vec::new());
             (!holds, self.jobs[job].penalty.is_some(), Reverse(self.experience[job].length))
         });
-        let mut best = self.first_plan(&order, Style { is_chronological: true, ..BY_BIDS });
+        let mut best = self.incumbent();
         for _ in 0..=MOST_RESTARTS {
             let plan = self.first_plan(&order, BY_BIDS);
             let before = order.clone();
@@ -51,6 +50,10 @@ impl Editor<'_> {
             if is_last {
                 break;
             }
+        }
+        let plan = self.first_plan(&order, Style { is_chronological: true, ..BY_BIDS });
+        if plan.score < best.score {
+            best = plan;
         }
         if self.speeds_differ() {
             let plan = self.first_plan(&order, Style { has_helper: true, is_chronological: true, ..BY_BIDS });
@@ -64,10 +67,7 @@ impl Editor<'_> {
 
     /// The plan with these jobs inserted. The present one stays as it is.
     fn first_plan(&mut self, order: &[JobId], style: Style) -> Incumbent {
-        self.insert(
-            &Vec::from_iter(order.iter().map(|&job| Offer { job, lead: None, is_displaced: false })),
-            style,
-        );
+        self.insert(&offers(order), style);
         let plan = self.incumbent();
         self.plan.roll_back(&self.model.ground);
         plan
@@ -85,4 +85,8 @@ impl Editor<'_> {
         };
         times().min().zip(times().max()).is_some_and(|(least, most)| 2 * most > 3 * least)
     }
+}
+
+fn offers(jobs: &[JobId]) -> Vec<Offer> {
+    jobs.iter().map(|&job| Offer { job, lead: None, is_displaced: false }).collect()
 }

@@ -55,16 +55,9 @@ pub(super) struct Round {
     has_failed: bool,
 }
 
-impl Round {
-    pub fn new(style: Style) -> Self {
-        Round { style, pending: Map::default(), claims: Map::default(), has_failed: false }
-    }
-}
-
 impl Editor<'_> {
-    /// Whether all required jobs have found a bid.
-    pub(super) fn insert(&mut self, offers: &[Offer], style: Style) -> bool {
-        let mut round = Round::new(style);
+    pub(super) fn round(&self, offers: &[Offer], style: Style) -> Round {
+        let mut round = Round { style, pending: Map::default(), claims: Map::default(), has_failed: false };
         for offer in offers {
             let job = &self.jobs[offer.job];
             round.pending.insert(offer.job, *offer);
@@ -72,6 +65,12 @@ impl Editor<'_> {
                 round.claims.extend(job.claims.iter().map(|&variable| (variable, offer.job)));
             }
         }
+        round
+    }
+
+    /// Whether all required jobs have found a bid.
+    pub(super) fn insert(&mut self, offers: &[Offer], style: Style) -> bool {
+        let mut round = self.round(offers, style);
         if style.is_chronological {
             self.dispatch(&mut round);
         }
