@@ -165,7 +165,7 @@ fn call(market: &Market<'_>, start: Start, countdown: Countdown) -> Rebid {
         seed: 0,
         share: request.effort.factor() * bought * part,
         limit: None,
-        keeps_reserve: request.is_online,
+        keeps_reserve: request.is_online || market.is_scheduled,
     };
     let time =
         countdown.left().map_or(Duration::MAX, |left| left / 2).min(LONGEST_SEARCH.mul_f64(bought.min(2.0)));

@@ -1,7 +1,7 @@
 //! Pausing the whole team: no new step begins, and those in flight end.
 
 use super::Standing;
-use super::api::{Answer, EventKind, Notice, Ticket};
+use super::api::{EventKind, Notice, Ticket};
 use super::store::Open;
 use crate::machine::service::Activity;
 

@@ -14,6 +14,8 @@ use crate::value::{Change, NEVER, Ticks};
 const MOST_DETOURS: usize = 8;
 /// How many places to refill at are tried.
 const MOST_STOPS: usize = 6;
+/// How many detours may be made for each other. What one way lacks may lie at the end of a way that lacks the same.
+const MOST_NESTED: usize = 4;
 
 /// A way that could not be gone.
 struct Way<'g> {
@@ -79,7 +81,13 @@ impl Search<'_> {
             self.stops(way, want, is_up, is_repeated)
         };
         if stops.is_empty() {
-            return !is_repeated && self.achieve(want);
+            if is_repeated || self.nested_detours >= MOST_NESTED {
+                return false;
+            }
+            self.nested_detours += 1;
+            let is_remedied = self.achieve(want);
+            self.nested_detours -= 1;
+            return is_remedied;
         }
         self.aims.push(Aim::Fluent(want.fluent));
         let is_remedied =

@@ -148,6 +148,7 @@ pub(crate) struct Search<'a> {
     obstacles: Obstacles,
     /// How many of the aims are about a robot's own state.
     own_aims: usize,
+    nested_detours: usize,
 }
 
 impl<'a> Search<'a> {
@@ -164,6 +165,7 @@ impl<'a> Search<'a> {
             liberties: Liberties::default(),
             obstacles: Obstacles::default(),
             own_aims: 0,
+            nested_detours: 0,
         }
     }
 

@@ -17,6 +17,8 @@ const FEW_TRANSITIONS: usize = 8;
 const MOST_EDGES: usize = 40_000;
 /// The setup effort whose results are kept.
 const MOST_KEPT: u64 = 30_000_000;
+/// How long a chain of variables is followed, of which each one needs the next to change.
+const MOST_NESTED: usize = 16;
 
 /// Whose actions may change a variable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -38,6 +40,8 @@ pub(crate) struct Model {
     /// The setup effort whose results are gone.
     forgotten: u64,
     mean_distances: Map<VariableId, Ticks>,
+    /// How many mean distances are being computed, each for the one before.
+    nested_means: usize,
     shortest_changes: Map<(Symbol, bool), Ticks>,
 }
 
@@ -52,6 +56,7 @@ impl Model {
             dense: Set::default(),
             forgotten: 0,
             mean_distances: Map::default(),
+            nested_means: 0,
             shortest_changes: Map::default(),
         }
     }
@@ -141,10 +146,15 @@ impl Model {
         if let Some(&known) = self.mean_distances.get(&variable) {
             return known;
         }
+        if self.nested_means >= MOST_NESTED {
+            return 0;
+        }
         // Variables may depend on each other.
         self.mean_distances.insert(variable, 0);
         let actor = self.ground.variables.all[variable].robot.unwrap_or(actor);
+        self.nested_means += 1;
         let graph = self.graph(variable, Actors::These(SmallVec::from_elem(actor, 1)));
+        self.nested_means -= 1;
         let target = graph.as_ref().and_then(|graph| Some((graph, graph.values.get_index_of(&value)?)));
         let Some((graph, target)) = target else { return 0 };
         let distances = &graph.to(target, &mut self.ground.effort).distances;
