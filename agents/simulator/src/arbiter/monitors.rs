@@ -348,9 +348,9 @@ impl Arbiter {
         all.sort_by(|a, b| a.0.total_cmp(&b.0));
         let is_real = |at: &usize| all.get(*at).is_some_and(|literal| literal.1);
         let renumbered = |at: usize| all.iter().take(at).filter(|literal| literal.1).count();
-        self.steps.literals = renumbered(self.steps.literals);
         let ahead = std::mem::take(&mut self.steps.literals_ahead);
         self.steps.literals_ahead = ahead.into_iter().filter(is_real).map(renumbered).collect();
+        self.steps.literals = renumbered(self.steps.literals);
     }
 
     fn adopt_monitor_facts(&mut self, mut problem: Monitor) {
