@@ -31,6 +31,7 @@ mod numeric;
 pub mod partial_order;
 pub mod plan;
 mod random;
+mod rounding;
 mod sas;
 pub mod search;
 mod session;

@@ -14,6 +14,7 @@ use crate::interpreter::{
     ActError, Change, InterpretError, Interpreter, Unmet, Violation, WorldState, operate,
 };
 use crate::plan::GroundAct;
+use crate::rounding::tidy;
 
 /// What there is to say about a plan.
 #[derive(Clone, Debug, PartialEq)]
@@ -80,11 +81,6 @@ impl fmt::Display for Verdict {
 pub(crate) fn write_unmet(f: &mut fmt::Formatter<'_>, unmet: &[Unmet]) -> fmt::Result {
     let unmet: Vec<String> = unmet.iter().map(Unmet::to_string).collect();
     f.write_str(&unmet.join(", "))
-}
-
-/// A sum without what adding up decimals leaves behind.
-pub(crate) fn tidy(sum: f64) -> f64 {
-    if sum.abs() < 1e6 { (sum * 1e9).round() / 1e9 } else { sum }
 }
 
 /// Executes the acts from the problem's initial state on.

@@ -13,8 +13,9 @@ use lamma_pddl::{Name, Timing};
 use crate::interpreter::monitor::{Breach, Monitors, PROBLEM, Snapshot};
 use crate::interpreter::{InterpretError, WorldState};
 use crate::plan::{GroundAct, TimedStep};
+use crate::rounding::tidy;
 use crate::timed::{Progress, SEPARATION, TimedInterpreter, TimedVerdict, Validation};
-use crate::validate::{CostKind, Verdict, execute_all, tidy};
+use crate::validate::{CostKind, Verdict, execute_all};
 use action_preferences::ActionPreferences;
 
 /// A plan as it is written.

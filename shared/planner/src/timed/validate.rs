@@ -10,7 +10,8 @@ use super::schedule::Constraints;
 use super::verdict::{Fault, StepFault, TimedVerdict, Validation};
 use crate::interpreter::{ActError, InterpretError, WorldState};
 use crate::plan::{GroundAct, TimedStep};
-use crate::validate::{CostKind, tidy};
+use crate::rounding::tidy;
+use crate::validate::CostKind;
 
 /// The last state of a plan and its time, or the verdict on a step that is not possible.
 type Ending = Result<(WorldState, f64), Validation>;

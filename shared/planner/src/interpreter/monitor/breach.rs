@@ -6,7 +6,7 @@ use lamma_pddl::Name;
 use lamma_pddl::internal::Constraint;
 
 use super::PROBLEM;
-use crate::validate::tidy;
+use crate::rounding::tidy;
 
 /// An instance of a hard constraint that is broken.
 #[derive(Clone, Debug, PartialEq)]
