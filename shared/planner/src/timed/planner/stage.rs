@@ -244,7 +244,8 @@ impl Stage {
             work_left -= work;
             let restart = match number % 6 {
                 2 => search.construct(true, self.evaluations(work / 4), meter)?,
-                5 if number % 24 == 5 => self.cheapest(search, work, meter),
+                // The classical search counts expansions, whose cost has no bound.
+                5 if number % 24 == 5 && options.improving.is_none() => self.cheapest(search, work, meter),
                 _ => None,
             };
             let mut start = None;
