@@ -19,7 +19,7 @@ const MOST_ROBOTS: usize = 20;
 const INSTANCES: usize = 50_000;
 /// Shorter plans are left to joint search, and in longer ones it makes too few edits.
 const STEPS: RangeInclusive<usize> = 16..=250;
-/// Beyond so many steps, only a search that gains at once goes on.
+/// Beyond so many steps, only a search that gains at once goes on, and a scheduler's plan is not worth the grounding.
 const LONG_PLAN: usize = 100;
 /// The planner's work for each pair of steps, and in all. A hundred million take about a second.
 const PER_STEP_PAIR: f64 = 100_000.0;
@@ -29,7 +29,9 @@ const MOST_WORK: f64 = 400_000_000.0;
 pub(crate) fn improve_locally(task: &Task<'_>, plan: Plan, is_scheduled: bool, countdown: Countdown) -> Plan {
     let (model, request) = (task.model, task.request);
     let is_open = request.improvement.is_some() && request.kept.is_empty() && task.left_out.is_empty();
-    let is_small = request.available.len() <= MOST_ROBOTS && STEPS.contains(&plan.steps.len());
+    let is_small = request.available.len() <= MOST_ROBOTS
+        && STEPS.contains(&plan.steps.len())
+        && !(is_scheduled && plan.steps.len() > LONG_PLAN);
     if !is_open
         || !is_small
         || model.timing.is_empty()
