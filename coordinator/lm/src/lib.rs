@@ -68,6 +68,8 @@ pub use usage::{Ledger, Spent, Usage};
 pub mod internal {
     pub use crate::offline::constraints::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
+    pub use crate::world::interim::{read, read_answer, read_back};
+    pub use crate::world::utterance::{Cancel, Earlier, Heard, Mention, Question, Role, Sample, Utterance};
 }
 
 use std::sync::atomic::AtomicBool;

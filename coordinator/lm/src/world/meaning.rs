@@ -67,6 +67,23 @@ pub struct Meaning {
     pub assumptions: Vec<String>,
 }
 
+impl Meaning {
+    /// The mission that a PDDL goal stands for: a step for each conjunct.
+    #[doc(hidden)]
+    pub fn of_goal(goal: &Condition) -> Self {
+        let step = |part: &Condition| Step {
+            text: part.to_string(),
+            goal: part.clone(),
+            after: Vec::new(),
+            lasting: true,
+            robots: Vec::new(),
+            deadline: None,
+            allocated: Vec::new(),
+        };
+        Self { steps: goal.conjuncts().into_iter().map(step).collect(), ..Self::default() }
+    }
+}
+
 /// The answer to a [`WorldRequest`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Interpretation {

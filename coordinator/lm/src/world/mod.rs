@@ -5,8 +5,10 @@
 pub(crate) mod chat;
 mod effects;
 mod forbidden;
+pub(crate) mod interim;
 pub(crate) mod matcher;
 mod meaning;
+pub(crate) mod utterance;
 mod vocabulary;
 mod words;
 
