@@ -8,7 +8,7 @@
 //! Servers answer one question differently even at temperature 0, and a repair may repeat the one before it. So `again` counts
 //! how often a run has had an answer to the question before.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
@@ -48,15 +48,28 @@ fn key(body: &Value) -> String {
     format!("{hash:032x}")
 }
 
-/// In the prompt for other worlds of earlier releases, which depended on their matcher and cannot be written again.
-const EARLIER_TASK: &str = r#""then": false, "goal": [FACT], "never": []"#;
+/// A question about another world. Its wording depends on the release's own reader, and cannot be written again.
+struct WorldPrompt {
+    /// The instruction, and how many messages of repair follow it.
+    key: (String, usize),
+    /// The facts that it shows, without their parentheses.
+    facts: BTreeSet<String>,
+    /// Releases up to adcfa98 began it with the named objects.
+    is_released: bool,
+}
 
-/// Of a question about another world: its instruction, and how many messages of repair follow it.
-fn instruction(body: &Value) -> Option<(String, usize)> {
-    let messages = body["messages"].as_array()?.iter().rev().enumerate();
-    let mut said = messages
-        .filter_map(|(later, message)| Some((message["content"].as_str()?.strip_prefix("Named: ")?, later)));
-    said.find_map(|(text, later)| Some((text.split_once("\nInstruction: ")?.1.to_owned(), later)))
+impl WorldPrompt {
+    fn of(body: &Value) -> Option<Self> {
+        body["messages"].as_array()?.iter().rev().enumerate().find_map(|(later, message)| {
+            let text = message["content"].as_str()?;
+            let is_released = text.starts_with("Named: ");
+            let (state, instruction) = text.split_once("\nInstruction: ")?;
+            let facts =
+                state.split('(').filter_map(|part| Some(part.split_once(')')?.0.to_owned())).collect();
+            let key = (instruction.to_owned(), later);
+            (is_released || text.starts_with("True now")).then_some(WorldPrompt { key, facts, is_released })
+        })
+    }
 }
 
 /// How often each question of a run was answered.
@@ -151,8 +164,8 @@ pub struct Replay {
     path: PathBuf,
     /// The answers to each question, in their order.
     lines: BTreeMap<String, Vec<Result<Reply, TransportError>>>,
-    /// The answers to the prompt of [`EARLIER_TASK`], by [`instruction`].
-    earlier: BTreeMap<(String, usize), Reply>,
+    /// The answers to released prompts about other worlds, by their instruction.
+    earlier: BTreeMap<(String, usize), Vec<(WorldPrompt, Reply)>>,
     asked: Asked,
     model: Option<String>,
     /// Its last schema was not strict, as up to version 3 of the prompts.
@@ -173,7 +186,7 @@ impl Replay {
         let text = decode(&bytes).map_err(|what| unread(&what))?;
         let mut lines: BTreeMap<String, Vec<_>> = BTreeMap::new();
         let (mut model, mut prompts, mut lenient) = (None, None, false);
-        let mut earlier = BTreeMap::new();
+        let mut earlier: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for record in records(&text) {
             let line: Line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
             let result = match (line.reply, line.error) {
@@ -187,9 +200,10 @@ impl Replay {
             lenient = line.request["response_format"]["json_schema"]["strict"]
                 .as_bool()
                 .map_or(lenient, |strict| !strict);
-            if line.request["messages"][0]["content"].as_str().is_some_and(|task| task.contains(EARLIER_TASK))
+            if let (Some(asked), Ok(reply)) = (WorldPrompt::of(&line.request), &result)
+                && asked.is_released
             {
-                earlier.extend(instruction(&line.request).zip(result.clone().ok()));
+                earlier.entry(asked.key.clone()).or_default().push((asked, reply.clone()));
             }
             prompts = line.prompts.or(prompts);
             model = line.request["model"].as_str().map(str::to_owned).or(model);
@@ -216,7 +230,12 @@ impl Transport for Replay {
         let key = key(body);
         let again = self.asked.before(&key) as usize;
         let answer = self.lines.get(&key).and_then(|answers| answers.get(again).or(answers.last()));
-        let earlier = || self.earlier.get(&instruction(body)?).cloned().map(Ok);
+        // A standing team may have read one instruction in several states.
+        let earlier = || {
+            let asked = WorldPrompt::of(body)?;
+            let likeness = |(old, _): &&(WorldPrompt, Reply)| old.facts.intersection(&asked.facts).count();
+            self.earlier.get(&asked.key)?.iter().max_by_key(likeness).map(|(_, reply)| Ok(reply.clone()))
+        };
         answer.cloned().or_else(earlier).unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \

@@ -1,6 +1,7 @@
 //! A language model behind a chat-completions interface: the structured-output ladder, strict decoding with
 //! bounded repair, and the account of tokens. How a request travels is the [`Transport`]'s business.
 
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -14,8 +15,10 @@ use crate::modules::prompts::Prompts;
 pub use crate::transport::{Reply, Transport, TransportError};
 pub use crate::usage::Usage;
 use crate::usage::{Ledger, Spent};
+use crate::world::chat::answer::Checked;
 use crate::world::chat::glossary;
 use crate::world::chat::prompt::Prompt;
+use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{
     Answer, LanguageModel, LmError, Request, Script, ScriptRequest, Wording, decode, prompt, refusal, script,
@@ -389,20 +392,35 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
+        self.rank(request, cancel).map(Into::into)
+    }
+
+    fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
         let prompt = Prompt::new(request, self.wording.allocate);
-        let (first, schema) =
-            (prompt.messages(&std::mem::take(&mut self.objections)), ("goals", prompt.schema()));
+        let first = prompt.messages(&std::mem::take(&mut self.objections));
+        let schema = ("goals", prompt.schema());
         let deadline = Deadline::within(request.deadline);
         self.cut = None;
-        let mut answer = match self.insist(&first, &schema, deadline, cancel, &|text| prompt.read(text))? {
-            Said::Answer(answer) => answer,
-            Said::No(words) => {
-                Interpretation::Clarify(refusal::question(&self.model, &words, request.instruction))
+        // An answer that leaves something out is sent back. If no better one comes, the user decides about it.
+        let incomplete = RefCell::new(None);
+        let read = |text: &str| match prompt.read(text)? {
+            Checked::Complete(ranked) => Ok(ranked),
+            Checked::Incomplete { omissions, meanwhile } => {
+                incomplete.replace(Some(meanwhile));
+                Err(omissions)
             }
         };
+        let mut answer = match self.insist(&first, &schema, deadline, cancel, &read) {
+            Ok(Said::Answer(answer)) => answer,
+            Ok(Said::No(words)) => {
+                Ranked::Clarify(refusal::question(&self.model, &words, request.instruction), Vec::new())
+            }
+            Err(LmError::Cancelled) => return Err(LmError::Cancelled),
+            Err(error) => incomplete.take().ok_or(error)?,
+        };
         match &mut answer {
-            Interpretation::Understood(meaning) => meaning.assumptions.extend(self.cut.take()),
-            Interpretation::Clarify(question) => question.not_understood.extend(self.cut.take()),
+            Ranked::Understood(meaning) => meaning.assumptions.extend(self.cut.take()),
+            Ranked::Clarify(question, _) => question.not_understood.extend(self.cut.take()),
         }
         Ok(answer)
     }

@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use crate::usage::{Ledger, Usage};
+use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest};
 
@@ -55,16 +56,17 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
-        let error = match self.model.interpret(request, cancel) {
+        self.rank(request, cancel).map(Into::into)
+    }
+
+    fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
+        let error = match self.model.rank(request, cancel) {
             Err(error) if !matches!(error, LmError::Cancelled | LmError::Configuration(_)) => error,
             result => return result,
         };
         let note = format!("{} failed ({error}); the built-in matcher was used", self.model.name());
-        let mut answer = self.offline.interpret(request, cancel)?;
-        match &mut answer {
-            Interpretation::Understood(meaning) => meaning.assumptions.insert(0, note),
-            Interpretation::Clarify(question) => question.not_understood.insert(0, note),
-        }
+        let mut answer = self.offline.rank(request, cancel)?;
+        answer.note(note);
         Ok(answer)
     }
 

@@ -68,6 +68,11 @@ pub use usage::{Ledger, Spent, Usage};
 pub mod internal {
     pub use crate::offline::constraints::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
+    pub use crate::world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
+    pub use crate::world::dialogue::follow_up::{back, only_names, same_for};
+    pub use crate::world::dialogue::reader::{is_prohibition, rank};
+    pub use crate::world::dialogue::turn::{Delay, FollowUp, Turn};
+    pub use crate::world::dialogue::{MOST_READINGS, Ranked, forbidden, step};
     pub use crate::world::interim::{read, read_answer, read_back};
     pub use crate::world::utterance::{Cancel, Earlier, Heard, Mention, Question, Role, Sample, Utterance};
 }
@@ -90,7 +95,17 @@ pub trait LanguageModel: Send {
         cancel: &AtomicBool,
     ) -> Result<world::Interpretation, LmError> {
         let _ = cancel;
-        Ok(world::matcher::interpret(request))
+        Ok(internal::rank(request).into())
+    }
+
+    /// The same, with the readings that a question offers.
+    #[doc(hidden)]
+    fn rank(
+        &mut self,
+        request: &world::WorldRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<internal::Ranked, LmError> {
+        self.interpret(request, cancel).map(Into::into)
     }
 
     /// Drafts the `[names]` and `[phrases]` of a world's `world.toml`. Only chat models can.

@@ -4,6 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use crate::usage::{Ledger, Usage};
+use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Request, Script, ScriptRequest};
 
@@ -52,7 +53,11 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Interpretation, LmError> {
-        self.call("decompose", |model| model.interpret(request, cancel))
+        self.rank(request, cancel).map(Into::into)
+    }
+
+    fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
+        self.call("decompose", |model| model.rank(request, cancel))
     }
 
     fn glossary(

@@ -34,6 +34,8 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::world::WorldRequest;
+use crate::world::dialogue::{Ranked, reader};
 use crate::{Answer, LanguageModel, LmError, Request, language};
 pub use gloss::{Clues, Gloss, LooseNoun};
 use lamma_network::tokens::is_invisible;
@@ -206,6 +208,10 @@ impl LanguageModel for Offline {
             return Err(LmError::Cancelled);
         }
         Ok(self.read(request))
+    }
+
+    fn rank(&mut self, request: &WorldRequest<'_>, _: &AtomicBool) -> Result<Ranked, LmError> {
+        Ok(reader::rank(request))
     }
 }
 

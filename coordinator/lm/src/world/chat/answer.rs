@@ -7,11 +7,14 @@ use lamma_pddl::internal::{State, all, not};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
 use serde::Deserialize;
 
+use super::coverage::{Used, names_in, omissions};
 use super::prompt::Prompt;
-use crate::answer::json_part;
+use crate::Clarification;
+use crate::answer::{LEFT_OUT, json_part};
+use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
-use crate::world::meaning::{Draft, Interpretation, MOST_GOALS, Wanted};
+use crate::world::meaning::{Draft, MOST_GOALS, Wanted};
 
 /// Leaves of a condition once its quantifiers are written out.
 const MOST_LEAVES: usize = 64 * MOST_GOALS;
@@ -113,9 +116,52 @@ fn is_variable(arg: &str) -> bool {
     arg.starts_with("all ") || arg.starts_with("any ")
 }
 
+/// A valid answer.
+pub enum Checked {
+    Complete(Ranked),
+    /// It passes over a part of the instruction.
+    Incomplete {
+        omissions: Vec<String>,
+        /// What it comes to if the model does not mend it.
+        meanwhile: Ranked,
+    },
+}
+
+impl Used {
+    fn of(answer: &Answer) -> Self {
+        let mut used = Used { unclear: answer.unclear.clone(), ..Used::default() };
+        for step in &answer.steps {
+            step.goal.iter().for_each(|fact| used.add(fact, false));
+            step.never.iter().for_each(|fact| used.add(fact, true));
+            if !step.never.is_empty() {
+                used.negated.extend(step.robots.iter().map(Name::new));
+            }
+        }
+        answer.always.iter().for_each(|fact| used.add(fact, true));
+        for never in answer.never.iter().filter(|never| !never.facts.is_empty() || !never.actions.is_empty())
+        {
+            used.negates = true;
+            never.facts.iter().for_each(|fact| used.add(fact, true));
+            let args = never.actions.iter().flat_map(|pattern| &pattern.args);
+            used.negated.extend(args.chain(&never.robots).map(Name::new));
+        }
+        used
+    }
+
+    fn add(&mut self, fact: &Fact, is_forbidden: bool) {
+        fact.of.iter().for_each(|part| self.add(part, is_forbidden));
+        let pddl = fact.pddl();
+        if is_forbidden || pddl.contains("(not") || pddl.contains("(imply") {
+            self.negates = true;
+            self.negated.extend(names_in(&pddl));
+        }
+        self.written.extend(names_in(&pddl));
+    }
+}
+
 impl Prompt<'_> {
     /// The meaning of an answer, or what is wrong with it.
-    pub fn read(&self, text: &str) -> Result<Interpretation, Vec<String>> {
+    pub fn read(&self, text: &str) -> Result<Checked, Vec<String>> {
         let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
         let answer: Answer =
             serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
@@ -145,7 +191,36 @@ impl Prompt<'_> {
         draft.gaps.extend(
             answer.unclear.iter().map(|clause| format!("\"{clause}\" (unclear to the language model)")),
         );
-        if errors.is_empty() { Ok(draft.finish(self.request, String::new)) } else { Err(errors) }
+        if errors.is_empty() { Ok(self.conclude(draft, &Used::of(&answer))) } else { Err(errors) }
+    }
+
+    fn conclude(&self, draft: Draft, used: &Used) -> Checked {
+        let mut partial = draft.meaning.clone();
+        partial.assumptions.extend(draft.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
+        let mut meaning = match draft.finish(self.request, String::new).into() {
+            Ranked::Understood(meaning) => meaning,
+            Ranked::Clarify(question, _) => {
+                let is_usable = (1..=MOST_GOALS).contains(&partial.steps.len());
+                return Checked::Complete(Ranked::offering(question, is_usable.then_some(partial)));
+            }
+        };
+        let omissions = omissions(self.request, &meaning, used);
+        if omissions.is_empty() {
+            return Checked::Complete(Ranked::Understood(meaning));
+        }
+        meaning.assumptions.extend(omissions.iter().map(|omission| format!("{LEFT_OUT}{omission}")));
+        if self.request.assume {
+            return Checked::Incomplete { omissions, meanwhile: Ranked::Understood(meaning) };
+        }
+        let question = Clarification {
+            question: format!(
+                "The language model's answer is incomplete: {}. What shall be done?",
+                omissions.join("; ")
+            ),
+            not_understood: omissions.clone(),
+            ..Clarification::default()
+        };
+        Checked::Incomplete { omissions, meanwhile: Ranked::Clarify(question, vec![meaning]) }
     }
 
     fn state(&self) -> State<'_> {

@@ -2,6 +2,8 @@
 //! go back to the model for repair.
 
 pub mod answer;
+mod coverage;
 pub mod glossary;
 pub mod prompt;
+mod relevance;
 pub mod schema;

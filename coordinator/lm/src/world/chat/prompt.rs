@@ -1,11 +1,12 @@
 //! What a chat model is told of a world and its state.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, GroundAtom, Signature, Term, TypedName};
+use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
 use serde_json::{Value, json};
 
+use super::relevance::{self, Entry};
 use crate::world::effects::{is_static, literals};
 use crate::world::matcher::{self, Named};
 use crate::world::meaning::{Interpretation, WorldRequest};
@@ -25,6 +26,11 @@ In (imply A B), A is evaluated now: write a condition as (imply A B), and a desc
 "after": the numbers, from 1, of the earlier steps that are reached first. "robots": only those that the instruction names or describes for the step. "within": its deadline in units of time.
 "never": facts that must not be brought about and actions that must not occur, for the "robots" named there or else for all. The "args" of an action follow its actor; "*" is any object or any action.
 "always": what holds now and must hold at all times. "unclear": clauses that are questions or statements, are ambiguous, or ask for something that this world lacks."#;
+/// The world's own examples are plain commands, so these show the rest.
+const EXAMPLES: &str = r#"Examples from another world:
+"Open hatch2, then have k1 fill vat1, and keep out of pit3" is {"steps": [{"text": "Open hatch2", "goal": [{"predicate": "open", "args": {"1": "hatch2"}, "value": true}], "after": [], "robots": [], "within": null}, {"text": "have k1 fill vat1", "goal": [{"predicate": "full", "args": {"1": "vat1"}, "value": true}], "after": [1], "robots": ["k1"], "within": null}], "never": [{"text": "keep out of pit3", "robots": [], "facts": [{"predicate": "in", "args": {"1": "any robot", "2": "pit3"}, "value": true}], "actions": []}], "always": [], "unclear": []}
+"Is vat1 full?" is {"steps": [], "never": [], "always": [], "unclear": ["Is vat1 full?"]}
+Account for every object that the instruction names, and for every negation."#;
 const ALLOCATE: &str = r#"Also give each step "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
 
 /// The prompt for one instruction.
@@ -104,13 +110,15 @@ impl<'a> Prompt<'a> {
         Self { request, named: matcher::named(request), allocates }
     }
 
-    /// The world comes first and does not depend on the instruction, so that servers can cache it.
+    /// What changes least comes first, so that servers can cache it: the task, the world, the state, the instruction.
     pub fn messages(&self, objections: &[String]) -> Vec<Value> {
         let vocabulary = self.request.vocabulary;
-        let mut lines = describe(vocabulary);
+        let mut lines = vec![TASK.to_owned(), if self.allocates { ALLOCATE } else { EXAMPLES }.to_owned()];
+        lines.push(String::new());
+        lines.extend(describe(vocabulary));
         lines.extend(self.abilities());
-        lines.push(format!("\n{TASK}"));
-        lines.extend(self.allocates.then(|| ALLOCATE.to_owned()));
+        let (constant, state) = self.shown_state();
+        lines.extend(constant);
         let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
         for text in vocabulary.examples(self.request.facts).iter().take(3).filter(|_| !self.allocates) {
             let request = WorldRequest { instruction: text, ..*self.request };
@@ -131,8 +139,7 @@ impl<'a> Prompt<'a> {
             messages.push(json!({"role": "assistant", "content": crate::order::text(&answer)}));
         }
         let named = joined(self.named.objects.iter().take(MOST_NAMED).map(|name| called(vocabulary, name)));
-        let mut said =
-            format!("Named: {named}\n{}\nInstruction: {}", self.shown_state(), self.request.instruction);
+        let mut said = format!("{state}\nNamed: {named}\nInstruction: {}", self.request.instruction);
         said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
         messages.push(json!({"role": "user", "content": said}));
         messages
@@ -153,23 +160,27 @@ impl<'a> Prompt<'a> {
         std::iter::once("Robots and their actions:".to_owned()).chain(lines).collect()
     }
 
-    /// Of a large state, what is about the named objects comes first, then the robots, then attributes.
-    fn shown_state(&self) -> String {
+    /// The facts that no action changes, if the whole state fits, and the other facts or the most relevant ones.
+    fn shown_state(&self) -> (Option<String>, String) {
         let WorldRequest { vocabulary, facts, .. } = self.request;
         let numbers = vocabulary.values.iter().map(|(term, value)| (term, Some(value)));
         let mut all = Vec::from_iter(facts.iter().map(|fact| (fact, None)).chain(numbers));
-        let is_whole = all.len() <= MOST_FACTS;
-        let has =
-            |atom: &GroundAtom, objects: &BTreeSet<Name>| atom.args.iter().any(|arg| objects.contains(arg));
-        if !is_whole {
-            all.sort_by_key(|(atom, _)| {
-                (!has(atom, &self.named.objects), !has(atom, &vocabulary.robots), atom.args.len())
-            });
+        if all.len() > MOST_FACTS {
+            relevance::sort(&mut all, self.request, &self.named.objects);
+            all.truncate(MOST_FACTS);
+            all.sort_by_key(|(atom, _)| *atom);
+            return (None, format!("True now (incomplete): {}", listed(&all)));
         }
-        let shown = all.into_iter().take(MOST_FACTS).map(|(atom, value)| match value {
-            Some(value) => format!("(= {atom} {value})"),
-            None => atom.to_string(),
-        });
-        format!("True now{}: {}", if is_whole { "" } else { " (incomplete)" }, joined(shown))
+        let (constant, fluent): (Vec<Entry<'_>>, _) =
+            all.into_iter().partition(|(atom, _)| is_static(&vocabulary.domain, &atom.predicate));
+        let constant = (!constant.is_empty()).then(|| format!("Always true: {}", listed(&constant)));
+        (constant, format!("True now: {}", listed(&fluent)))
     }
+}
+
+fn listed(entries: &[Entry<'_>]) -> String {
+    joined(entries.iter().map(|(atom, value)| match value {
+        Some(value) => format!("(= {atom} {value})"),
+        None => atom.to_string(),
+    }))
 }

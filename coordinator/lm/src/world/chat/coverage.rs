@@ -1,0 +1,169 @@
+//! Whether a chat model's answer accounts for each object and each negation of the instruction.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
+
+use crate::world::dialogue::answers::split;
+use crate::world::effects::is_static;
+use crate::world::words::{Word, words};
+use crate::world::{Meaning, WorldRequest};
+
+const NEGATIONS: &str =
+    "not no never without nobody noone nothing none neither nor avoid avoiding cannot dont";
+const EXCEPTIONS: &str = "except excluding besides but other apart aside";
+/// After a negation, these make an idiom or a comparison of it.
+const IDIOMS: &str =
+    "forget later more less fewer wait rush hurry problem matter worries only just delay fail";
+const ORDERS: &str = "until till before unless";
+/// What stands before one of these may have been taken back.
+const CORRECTIONS: &str = "sorry instead rather actually correction wait mean";
+const SOURCES: &str = "from in at on off of inside";
+
+/// The objects of an answer, by the part that they play in it.
+#[derive(Default)]
+pub struct Used {
+    /// In its conditions and descriptions, which the meaning no longer shows.
+    pub written: BTreeSet<Name>,
+    /// In its prohibitions and invariants, and in conditions that it negates or tests.
+    pub negated: BTreeSet<Name>,
+    /// It has such a part.
+    pub negates: bool,
+    /// The clauses that it calls unclear.
+    pub unclear: Vec<String>,
+}
+
+/// The words of a PDDL text, among which are its objects.
+pub fn names_in(pddl: &str) -> impl Iterator<Item = Name> {
+    pddl.split(['(', ')', ' ', '\n']).filter(|word| !word.is_empty()).map(Name::new)
+}
+
+struct Check<'a> {
+    request: &'a WorldRequest<'a>,
+    text: &'a str,
+    words: Vec<Word>,
+    meaning: &'a Meaning,
+    used: &'a Used,
+    /// The objects of the goals, and the robots that are named for them.
+    wanted: BTreeSet<Name>,
+}
+
+/// What the answer leaves out, each as a sentence.
+pub fn omissions(request: &WorldRequest<'_>, meaning: &Meaning, used: &Used) -> Vec<String> {
+    // An answer to a question may replace any part of the instruction.
+    let (instruction, answers) = split(request.instruction);
+    let text = answers.last().copied().unwrap_or(instruction);
+    let mut wanted = BTreeSet::new();
+    for step in &meaning.steps {
+        wanted.extend(names_in(&step.goal.to_string()).chain(step.robots.iter().cloned()));
+    }
+    let check = Check { request, text, words: words(text), meaning, used, wanted };
+    let objects = check.missing_objects().into_iter();
+    let objects = objects.map(|name| format!("the instruction names {name}, and the answer does not use it"));
+    let negations = check.missing_negations().into_iter();
+    objects.chain(negations.map(|clause| format!("nothing in the answer stands for \"{clause}\""))).collect()
+}
+
+impl Check<'_> {
+    fn said(&self, range: Range<usize>) -> &str {
+        match &self.words[range] {
+            [] => "",
+            words => &self.text[words[0].span.start..words[words.len() - 1].span.end],
+        }
+    }
+
+    fn named(&self, text: &str) -> BTreeSet<Name> {
+        self.request.vocabulary.objects_named(self.request.facts, text)
+    }
+
+    /// The words from one on to the end of its clause.
+    fn clause(&self, start: usize) -> Range<usize> {
+        let ends = |word: &Word| word.is(", . ; : ! ? then but so because") || word.is(ORDERS);
+        let length = self.words[start + 1..].iter().take_while(|word| !ends(word)).count();
+        start..start + 1 + length
+    }
+
+    fn positions(&self, list: &'static str) -> impl Iterator<Item = usize> {
+        (0..self.words.len()).filter(move |&at| self.words[at].is(list))
+    }
+
+    /// Whether the answer has chosen others of an object's kind, as it does for an exception or an alternative.
+    fn has_sibling(&self, object: &Name) -> bool {
+        let types = &self.request.vocabulary.objects.types;
+        self.wanted.iter().any(|other| other != object && types.get(other) == types.get(object))
+    }
+
+    fn missing_objects(&self) -> BTreeSet<Name> {
+        let mut missing = self.named(self.text);
+        let unclear = self.named(&self.used.unclear.join(". "));
+        let parts = [&self.wanted, &self.used.written, &self.used.negated, &unclear];
+        missing.retain(|name| parts.iter().all(|part| !part.contains(name)));
+        if missing.is_empty() {
+            return missing;
+        }
+        let after = |list| self.positions(list).flat_map(|at| self.named(self.said(self.clause(at))));
+        let mut passed_over = BTreeSet::from_iter(after(EXCEPTIONS).chain(after(NEGATIONS)));
+        if self.positions("or if unless").chain(self.positions(CORRECTIONS)).next().is_some() {
+            passed_over.clone_from(&missing);
+        }
+        let sources = BTreeSet::from_iter(after(SOURCES));
+        missing.retain(|name| {
+            let is_passed_over = passed_over.contains(name) && self.has_sibling(name);
+            !(is_passed_over || sources.contains(name) && self.describes(name))
+        });
+        missing
+    }
+
+    /// Whether an object tells where one of the goal's is. Edges of a map say nothing of the kind.
+    fn describes(&self, object: &Name) -> bool {
+        let vocabulary = self.request.vocabulary;
+        let types = &vocabulary.objects.types;
+        self.request.facts.iter().filter(|fact| fact.args.contains(object)).any(|fact| {
+            let is_edge = |other| {
+                is_static(&vocabulary.domain, &fact.predicate) && types.get(other) == types.get(object)
+            };
+            fact.args.iter().any(|other| self.wanted.contains(other) && !is_edge(other))
+        })
+    }
+
+    fn missing_negations(&self) -> Vec<&str> {
+        let is_idiom = |at: usize| {
+            let next = self.words.get(at + 1);
+            next.is_none_or(|next| next.is(IDIOMS) || next.is(", . !") || next.is(CORRECTIONS))
+        };
+        let negations = self.positions(NEGATIONS).filter(|&at| !is_idiom(at));
+        let clauses = negations.chain(self.positions("except excluding")).map(|at| self.clause(at));
+        clauses.filter(|clause| !self.is_kept(clause.clone())).map(|clause| self.said(clause)).collect()
+    }
+
+    /// Whether some part of the answer can stand for a negated clause.
+    fn is_kept(&self, clause: Range<usize>) -> bool {
+        let text = self.said(clause.clone());
+        let steps = &self.meaning.steps;
+        let is_order = self.words.get(clause.end).is_some_and(|word| word.is(ORDERS))
+            && steps.iter().any(|step| !step.after.is_empty());
+        if is_order || self.used.unclear.iter().any(|it| it.contains(text) || text.contains(it.as_str())) {
+            return true;
+        }
+        let named = self.named(text);
+        if named.is_empty() {
+            let is_bound = |goal: &Condition| matches!(goal, Condition::Compare(..));
+            let is_selection = self.words[clause.start].is(EXCEPTIONS)
+                || clause.start > 0 && self.words[clause.start - 1].is("is are");
+            return self.used.negates || is_selection || steps.iter().any(|step| is_bound(&step.goal));
+        }
+        // "All totes but not tote 2" may be answered by listing the others, and "not r1" by naming the other robots.
+        let is_exception = self.words[clause.start].is(EXCEPTIONS)
+            || self.positions("all every everything each instead").next().is_some()
+            || clause.len() <= 3;
+        let is_left_out = |name: &Name| {
+            let is_robot = self.request.vocabulary.robots.contains(name);
+            let has_other_robots = is_robot && steps.iter().all(|step| !step.robots.is_empty());
+            !self.wanted.contains(name)
+                && (has_other_robots || is_exception && !is_robot && self.has_sibling(name))
+        };
+        named.iter().any(|name| self.used.negated.contains(name)) || named.iter().all(is_left_out)
+    }
+}

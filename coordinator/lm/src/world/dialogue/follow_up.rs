@@ -1,0 +1,141 @@
+//! Makes a mission from the last one: the same for other objects, or its reverse.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
+use lamma_pddl::internal::{ground, not};
+use lamma_pddl::{Name, parse_condition};
+
+use super::{Ranked, step};
+use crate::world::effects::{achievable, has_place_first, literals};
+use crate::world::words::words;
+use crate::world::{Meaning, Step, WorldRequest};
+
+/// The objects that a text names, if it says nothing else.
+pub fn only_names(request: &WorldRequest<'_>, text: &str) -> Option<BTreeSet<Name>> {
+    let named = request.vocabulary.objects_named(request.facts, text);
+    let spellings = named.iter().flat_map(|name| request.vocabulary.spellings(name));
+    let known = Vec::from_iter(spellings.flat_map(words));
+    let is_explained = words(text).iter().all(|word| {
+        let is_short =
+            |full: &str| word.number().is_none() && word.text.len() == 1 && full.starts_with(&word.text);
+        word.is("the and & ,") || known.iter().any(|it| it.stem == word.stem || is_short(&it.text))
+    });
+    (is_explained && !named.is_empty()).then_some(named)
+}
+
+/// A condition about another object. Predicates and functions follow a parenthesis, and so keep their names.
+fn renamed(condition: &Condition, old: &Name, new: &Name) -> Condition {
+    let text = condition.to_string().replace(')', " )");
+    let tokens = text.split_whitespace().map(|token| if *old == token { new.as_str() } else { token });
+    parse_condition(&Vec::from_iter(tokens).join(" ")).unwrap_or_else(|_| condition.clone())
+}
+
+/// The steps that concern `old`, once for each of the `new` objects. The prohibitions stay as they are.
+fn substituted(last: &Meaning, old: &Name, new: &BTreeSet<Name>) -> Meaning {
+    let mut steps: Vec<Step> = Vec::new();
+    for object in new {
+        let mut moved_to = BTreeMap::new();
+        for (at, step) in last.steps.iter().enumerate() {
+            let goal = renamed(&step.goal, old, object);
+            if goal == step.goal && !step.robots.contains(old) {
+                continue;
+            }
+            moved_to.insert(at, steps.len());
+            let robot = |robot: &Name| if robot == old { object.clone() } else { robot.clone() };
+            steps.push(Step {
+                text: goal.to_string(),
+                goal,
+                after: step.after.iter().filter_map(|earlier| moved_to.get(earlier).copied()).collect(),
+                robots: step.robots.iter().map(robot).collect(),
+                allocated: Vec::new(),
+                ..step.clone()
+            });
+        }
+    }
+    Meaning { steps, assumptions: Vec::new(), ..last.clone() }
+}
+
+/// The last mission for other objects. They take the place of an object of their type; if that leaves a choice, or leaves
+/// out steps, the result is a question.
+pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>) -> Ranked {
+    let vocabulary = request.vocabulary;
+    let types =
+        |name: &Name| vocabulary.objects.types.get(name).into_iter().flatten().collect::<BTreeSet<_>>();
+    let goals = Vec::from_iter(last.steps.iter().map(|step| step.goal.to_string())).join(" ");
+    let words = goals.split(['(', ')', ' ']).map(Name::new);
+    let robots = last.steps.iter().flat_map(|step| step.robots.iter().cloned());
+    let mut old = BTreeSet::from_iter(words.chain(robots));
+    old.retain(|name| vocabulary.objects.types.contains_key(name));
+    let kinship = |name: &Name| {
+        let is_alike = |it: &&Name| vocabulary.robots.contains(*it) == vocabulary.robots.contains(name);
+        let shared =
+            |it: &Name| types(it).intersection(&types(name)).filter(|kind| ***kind != "object").count();
+        new.iter().map(|it| Some(it).filter(is_alike).map(shared)).min().flatten()
+    };
+    let least = usize::from(!vocabulary.domain.types.is_empty());
+    let closest = old.iter().filter_map(kinship).max().filter(|shared| *shared >= least);
+    old.retain(|name| closest.is_some() && kinship(name) == closest);
+    let readings = Vec::from_iter(old.iter().map(|name| substituted(last, name, new)));
+    let is_covered = |step: &Step| {
+        let other = Name::new("another");
+        old.iter().any(|name| step.robots.contains(name) || renamed(&step.goal, name, &other) != step.goal)
+    };
+    let names = Vec::from_iter(new.iter().map(Name::as_str)).join(" and ");
+    match Ranked::asking(format!("What of the last mission shall be done for {names}?"), readings) {
+        Ranked::Clarify(_, mut readings) if readings.len() == 1 && last.steps.iter().all(is_covered) => {
+            Ranked::Understood(readings.remove(0))
+        }
+        question => question,
+    }
+}
+
+/// The mission that brings objects back to their `origins`: all of the last mission's, or those that are `named`. What a
+/// fact without a place was before is not known, so its opposite is only offered.
+pub fn back(
+    request: &WorldRequest<'_>,
+    last: &Meaning,
+    origins: &BTreeSet<GroundAtom>,
+    named: Option<&BTreeSet<Name>>,
+) -> Ranked {
+    let domain = &request.vocabulary.domain;
+    let mut goals: Vec<Condition> = Vec::new();
+    let mut is_sure = true;
+    let lasting = last.steps.iter().filter(|step| step.lasting);
+    for (atom, value) in lasting.flat_map(|step| literals(&step.goal)) {
+        let Some(fact) = ground(&atom.predicate, &atom.args) else { continue };
+        let at = usize::from(has_place_first(domain, &fact.predicate));
+        let subject = fact.args.get(at);
+        if named.is_some_and(|named| subject.is_none_or(|it| !named.contains(it))) {
+            continue;
+        }
+        let is_origin = |it: &&GroundAtom| it.predicate == fact.predicate && it.args.get(at) == subject;
+        let goal = match origins.iter().find(is_origin).filter(|_| value && fact.args.len() > 1) {
+            Some(origin) if *origin == fact => continue,
+            Some(origin) => {
+                let args = origin.args.iter().cloned().map(Term::Constant).collect();
+                Condition::Atom(Atom { args, ..atom.clone() })
+            }
+            None if fact.args.len() > 1 || !achievable(domain, &fact.predicate, !value) => {
+                is_sure = false;
+                continue;
+            }
+            None => {
+                is_sure = false;
+                let same = Condition::Atom(atom.clone());
+                if value { not(same) } else { same }
+            }
+        };
+        if !goals.contains(&goal) {
+            goals.push(goal);
+        }
+    }
+    let meaning = Meaning { steps: goals.into_iter().map(step).collect(), ..Meaning::default() };
+    if meaning.steps.is_empty() {
+        Ranked::asking("I know of nothing that the last mission has moved. What shall be done?", Vec::new())
+    } else if is_sure {
+        Ranked::Understood(meaning)
+    } else {
+        Ranked::asking("Not all that the last mission has changed is known. Is this meant?", vec![meaning])
+    }
+}

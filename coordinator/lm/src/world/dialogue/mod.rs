@@ -1,0 +1,110 @@
+//! What surrounds the reading of one instruction: the readings that a question offers, answers to it, and sentences that
+//! refer to an earlier mission.
+
+pub mod answers;
+pub mod follow_up;
+mod phrases;
+pub mod reader;
+pub mod turn;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
+
+use super::{Forbidden, Interpretation, Meaning, Step};
+use crate::Clarification;
+
+/// A question offers at most so many readings.
+pub const MOST_READINGS: usize = 3;
+
+/// An interpretation, and the readings that its question offers.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Ranked {
+    /// Act on this.
+    Understood(Meaning),
+    /// Ask first. The readings are ordered, the likeliest first.
+    Clarify(Clarification, Vec<Meaning>),
+}
+
+impl Ranked {
+    /// A question that offers these readings, without repetitions.
+    pub fn offering(question: Clarification, readings: impl IntoIterator<Item = Meaning>) -> Self {
+        let mut distinct: Vec<Meaning> = Vec::new();
+        for reading in readings {
+            if !distinct.iter().any(|known| known.is_same_mission(&reading)) {
+                distinct.push(reading);
+            }
+            if distinct.len() == MOST_READINGS {
+                break;
+            }
+        }
+        Ranked::Clarify(question, distinct)
+    }
+
+    /// A question that is not about particular words.
+    pub fn asking(question: impl Into<String>, readings: Vec<Meaning>) -> Self {
+        Self::offering(Clarification { question: question.into(), ..Clarification::default() }, readings)
+    }
+
+    /// Adds a remark about the reader itself.
+    pub(crate) fn note(&mut self, note: String) {
+        match self {
+            Ranked::Understood(meaning) => meaning.assumptions.insert(0, note),
+            Ranked::Clarify(question, _) => question.not_understood.insert(0, note),
+        }
+    }
+}
+
+#[doc(hidden)]
+impl From<Interpretation> for Ranked {
+    fn from(interpretation: Interpretation) -> Self {
+        match interpretation {
+            Interpretation::Understood(meaning) => Ranked::Understood(meaning),
+            Interpretation::Clarify(question) => Ranked::Clarify(question, Vec::new()),
+        }
+    }
+}
+
+#[doc(hidden)]
+impl From<Ranked> for Interpretation {
+    fn from(ranked: Ranked) -> Self {
+        match ranked {
+            Ranked::Understood(meaning) => Interpretation::Understood(meaning),
+            Ranked::Clarify(question, _) => Interpretation::Clarify(question),
+        }
+    }
+}
+
+impl Meaning {
+    /// Whether two meanings differ in their wording at most.
+    pub(crate) fn is_same_mission(&self, other: &Meaning) -> bool {
+        let is_same = |(a, b): (&Step, &Step)| {
+            a.goal == b.goal
+                && a.after == b.after
+                && a.lasting == b.lasting
+                && a.robots == b.robots
+                && a.deadline == b.deadline
+        };
+        self.steps.len() == other.steps.len()
+            && self.steps.iter().zip(&other.steps).all(is_same)
+            && self.forbidden == other.forbidden
+            && self.invariants == other.invariants
+    }
+}
+
+/// A lasting sub-goal that anybody may reach at any time.
+pub fn step(goal: Condition) -> Step {
+    Step {
+        text: goal.to_string(),
+        goal,
+        after: Vec::new(),
+        lasting: true,
+        robots: Vec::new(),
+        deadline: None,
+        allocated: Vec::new(),
+    }
+}
+
+/// A pattern of forbidden actions.
+pub fn forbidden(action: Name, args: Vec<Option<Name>>) -> Forbidden {
+    Forbidden { action, args }
+}
