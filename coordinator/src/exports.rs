@@ -124,4 +124,6 @@ pub mod written {
 pub mod internal {
     pub use crate::auction::alone::plan;
     pub use crate::auction::inspect::{Inspection, Recognised, Unrecognised, inspect};
+    pub use crate::language::interpreted::Interpreted;
+    pub use crate::mission::reading::Choice;
 }

@@ -41,7 +41,7 @@ impl Machine for Coordinator {
                 }
                 Task::Ask(question) => Some(job(question)),
                 // Only a standing team asks for it.
-                Task::Alone(_) | Task::ReadRule(_) => None,
+                Task::Alone(_) | Task::ReadRule(_) | Task::ReadTurn(_) => None,
             });
             if output.is_some() {
                 return output;
@@ -56,7 +56,7 @@ impl Machine for Coordinator {
 
 fn job(question: Question) -> CoordinatorJob {
     match question {
-        Question::Understand { facts } => CoordinatorJob::Understand { facts },
+        Question::Understand { facts, .. } => CoordinatorJob::Understand { facts },
         Question::UnderstandAnew { facts, why } => CoordinatorJob::UnderstandAnew { facts, why },
         Question::Write(input) => CoordinatorJob::Write(input),
         Question::Combine(plans) => {
@@ -79,7 +79,7 @@ fn job(question: Question) -> CoordinatorJob {
 /// `None` for the answer to a job that a coordinator does not hand out.
 fn reply(done: CoordinatorDone) -> Option<Reply> {
     match done {
-        CoordinatorDone::Understood(understood) => Some(Reply::Understood(understood)),
+        CoordinatorDone::Understood(understood) => Some(Reply::Understood(Box::new((*understood).into()))),
         CoordinatorDone::Written(written) => Some(Reply::Written(written)),
         CoordinatorDone::Combined(combined) => Some(Reply::Combined(combined.map(|combined| {
             let Combined { plan, end, note, .. } = *combined;

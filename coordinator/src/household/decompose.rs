@@ -11,14 +11,16 @@ use lamma_domains::goal::{Content, GoalEntry};
 use lamma_domains::view::views;
 use lamma_domains::world::{Thing, WorldSetup};
 use lamma_lm::answer::LEFT_OUT;
-use lamma_lm::internal::{Constraints, Prohibition, named_robots};
+use lamma_lm::internal::{Constraints, Prohibition, completions, named_robots, split};
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
     Subtask,
 };
 use lamma_pddl::ast::GroundAtom;
 
+use super::read_back::read_back;
 use crate::baselines::written::{NotWritten, WriteInput};
+use crate::language::interpreted::{Candidate, Interpreted};
 use crate::mission::bans::Ban;
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
@@ -32,45 +34,95 @@ pub fn decompose(
     instruction: &Instruction,
     cancel: &AtomicBool,
 ) -> Understood {
-    let request = request(world, facts, instruction);
+    interpret_in_household(model, world, facts, instruction, cancel).into_understood()
+}
+
+/// The same, with the read-back or the readings that a question offers.
+#[doc(hidden)]
+pub fn interpret_in_household(
+    model: &mut dyn LanguageModel,
+    world: &WorldSetup,
+    facts: &BTreeSet<GroundAtom>,
+    instruction: &Instruction,
+    cancel: &AtomicBool,
+) -> Interpreted {
+    let mut request = request(world, facts, instruction);
+    match split(&instruction.text) {
+        (said, answers) if !answers.is_empty() && model.name() == "offline" => {
+            request.instruction = completed(model, &request, cancel).unwrap_or_else(|| said.to_owned());
+        }
+        _ => {}
+    }
     // No model's answer has a place for a deadline, or for a prohibition on one robot.
     let constraints = Constraints::of(&request);
     if let Some(gap) = constraints.unread_deadline.clone().filter(|_| !instruction.assume) {
         let question = format!("I cannot act on {gap}. Within how many steps shall all of it be done?");
-        return Understood::Ask(Clarification {
-            question,
-            not_understood: vec![gap],
-            ..Clarification::default()
-        });
+        let question = Clarification { question, not_understood: vec![gap], ..Clarification::default() };
+        return Interpreted::asking(question, Vec::new());
     }
+    let candidate = |decomposition: &Decomposition| candidate(world, &request, &constraints, decomposition);
     let mut decomposition = match model.decompose(&request, cancel) {
         Ok(Answer::Understood(decomposition)) => decomposition,
-        Ok(Answer::Clarify(clarification)) => return Understood::Ask(clarification),
-        Err(error) => return error.into(),
+        Ok(Answer::Clarify(question)) => {
+            let fitting = question.readings.iter().filter_map(|reading| candidate(reading).ok());
+            let candidates = fitting.filter(|it| !it.mission.subgoals.is_empty()).collect();
+            return Interpreted::asking(question, candidates);
+        }
+        Err(error) => return Understood::from(error).into(),
     };
     if instruction.assume {
         drop_unfit(world, &mut decomposition);
     }
-    match ground(world, &decomposition) {
-        Ok(understanding) if understanding.subgoals.is_empty() => {
-            Understood::Ask(nothing_to_do(instruction, &decomposition))
+    match candidate(&decomposition) {
+        Ok(candidate) if candidate.mission.subgoals.is_empty() => {
+            Interpreted::asking(nothing_to_do(instruction, &decomposition), Vec::new())
         }
-        Ok(mut understanding) => {
-            let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
-            let named = [named_in(&instruction.text, &team), named_robots(&request)].concat();
-            for subgoal in &mut understanding.subgoals {
-                subgoal.meant_for =
-                    subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
-            }
-            understanding.bans.extend(further_bans(world, &constraints, &understanding.subgoals));
-            Understood::Yes(understanding)
+        Ok(candidate) => Interpreted::sure(candidate),
+        Err(why) => {
+            let question = format!("That does not fit the scene: {why}. What should be done instead?");
+            let question = Clarification { question, not_understood: vec![why], ..Clarification::default() };
+            Interpreted::asking(question, Vec::new())
         }
-        Err(why) => Understood::Ask(Clarification {
-            question: format!("That does not fit the scene: {why}. What should be done instead?"),
-            not_understood: vec![why],
-            ..Clarification::default()
-        }),
     }
+}
+
+/// The instruction that the built-in model understands best, of those that the user's answers make. A chat model gets the
+/// whole exchange instead.
+fn completed(model: &mut dyn LanguageModel, request: &Request, cancel: &AtomicBool) -> Option<String> {
+    let is_named = |text: &str| {
+        let text = text.to_lowercase().replace(' ', "");
+        request.objects.iter().any(|object| text.contains(&object.kind.to_lowercase()))
+    };
+    let (_, answers) = split(&request.instruction);
+    // A name alone would be taken for a hint.
+    let is_name = answers.last().is_some_and(|answer| answer.split_whitespace().count() <= 2);
+    let groups = completions(&request.instruction, &is_named);
+    let mut confidence = |text: &String| match model
+        .decompose(&Request { instruction: text.clone(), assume: false, ..request.clone() }, cancel)
+    {
+        Ok(Answer::Understood(reading)) => Some(reading.confidence),
+        _ => None,
+    };
+    groups.into_iter().skip(usize::from(is_name)).find_map(|group| {
+        let understood = group.into_iter().filter_map(|text| Some((confidence(&text)?, text)));
+        understood.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, text)| text)
+    })
+}
+
+fn candidate(
+    world: &WorldSetup,
+    request: &Request,
+    constraints: &Constraints,
+    decomposition: &Decomposition,
+) -> Result<Candidate, String> {
+    let mut mission = ground(world, decomposition)?;
+    let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
+    let named = [named_in(&request.instruction, &team), named_robots(request)].concat();
+    for subgoal in &mut mission.subgoals {
+        subgoal.meant_for = subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
+    }
+    mission.bans.extend(further_bans(world, constraints, &mission.subgoals));
+    Ok(Candidate { read_back: read_back(world, decomposition, &mission), mission })
 }
 
 fn further_bans(world: &WorldSetup, constraints: &Constraints, subgoals: &[Subgoal]) -> Vec<Ban> {

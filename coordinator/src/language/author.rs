@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 use lamma_lm::Script;
 use lamma_pddl::ast::GroundAtom;
 
+use super::interpreted::Interpreted;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::mission::understand::Understood;
 
@@ -18,6 +19,20 @@ pub trait Author {
     fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
         let _ = why;
         self.understand(facts, cancel)
+    }
+
+    /// Either of these, with the read-back or the readings that a question offers.
+    #[doc(hidden)]
+    fn interpret(
+        &mut self,
+        facts: BTreeSet<GroundAtom>,
+        why: Option<&str>,
+        cancel: &AtomicBool,
+    ) -> Interpreted {
+        match why {
+            Some(why) => self.understand_anew(facts, why, cancel).into(),
+            None => self.understand(facts, cancel).into(),
+        }
     }
 
     /// Which plans wait for which, a list of others for each. What `check` finds wrong goes back to the model.

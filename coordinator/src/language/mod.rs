@@ -1,6 +1,8 @@
 //! What a language model is asked, in any world.
 
 pub(crate) mod author;
+pub(crate) mod interpreted;
 pub(crate) mod question;
 pub(crate) mod rule;
+pub(crate) mod turn;
 pub(crate) mod world;

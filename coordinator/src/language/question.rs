@@ -6,14 +6,15 @@ use std::sync::atomic::AtomicBool;
 use lamma_pddl::ast::GroundAtom;
 
 use super::author::Author;
+use super::interpreted::Interpreted;
 use crate::baselines::combiner::{Combination, Plans};
 use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
-use crate::mission::understand::Understood;
+use crate::mission::reading::Choice;
 
 #[derive(Debug)]
 pub(crate) enum Question {
     /// What the instruction means where these facts hold.
-    Understand { facts: BTreeSet<GroundAtom> },
+    Understand { facts: BTreeSet<GroundAtom>, choice: Option<Choice> },
     /// The same, after a planner has proved that what was understood is out of reach.
     UnderstandAnew { facts: BTreeSet<GroundAtom>, why: String },
     /// Which of the robots' plans waits for which.
@@ -24,7 +25,7 @@ pub(crate) enum Question {
 
 #[derive(Debug)]
 pub(crate) enum Reply {
-    Understood(Box<Understood>),
+    Understood(Box<Interpreted>),
     Combined(Result<Box<Combination>, String>),
     Written(Result<Box<WrittenPlan>, NotWritten>),
 }
@@ -32,9 +33,11 @@ pub(crate) enum Reply {
 impl Question {
     pub fn ask(self, author: &mut dyn Author, cancel: &AtomicBool) -> Reply {
         match self {
-            Question::Understand { facts } => Reply::Understood(Box::new(author.understand(facts, cancel))),
+            Question::Understand { facts, choice } => {
+                Reply::Understood(Box::new(author.interpret(facts, None, cancel).choose(choice.as_ref())))
+            }
             Question::UnderstandAnew { facts, why } => {
-                Reply::Understood(Box::new(author.understand_anew(facts, &why, cancel)))
+                Reply::Understood(Box::new(author.interpret(facts, Some(&why), cancel)))
             }
             Question::Combine(plans) => Reply::Combined(
                 plans.as_told(|plans, check| author.order(plans, check, cancel)).map(Box::new),
@@ -44,4 +47,13 @@ impl Question {
             }
         }
     }
+}
+
+/// What a model is told of a mission that has become impossible.
+pub(crate) fn objection(read_back: Option<&str>, why: &str) -> String {
+    let mission = read_back.map(|text| format!(" (\"{text}\")")).unwrap_or_default();
+    format!(
+        "it{mission} has become impossible while it was carried out: {why}. If the instruction has another reading, \
+         give that; otherwise repeat your answer."
+    )
 }

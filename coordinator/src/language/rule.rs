@@ -15,8 +15,9 @@ use lamma_pddl::ast::TypedName;
 use lamma_pddl::internal::Objects;
 use lamma_planner::WorldState;
 use lamma_protocol::internal::{Argument, Prohibition};
+use serde::{Deserialize, Serialize};
 
-use super::world::in_world;
+use super::world::interpret;
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
 use crate::mission::understand::{Understanding, Understood};
@@ -35,7 +36,7 @@ pub struct RuleReading {
 }
 
 /// What a rule in English comes to.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RuleMeaning {
     pub(crate) prohibitions: Vec<Prohibition>,
     /// In PDDL 3; `(and)` if there are only prohibitions.
@@ -73,6 +74,17 @@ impl RuleReading {
         time: std::time::Duration,
         cancel: &AtomicBool,
     ) -> Result<RuleMeaning, NoRule> {
+        self.read_back(model, vocabulary, time, cancel).map(|(meaning, _)| meaning)
+    }
+
+    /// The same, and the rule in English.
+    pub(crate) fn read_back(
+        &self,
+        model: &mut dyn LanguageModel,
+        vocabulary: Vocabulary,
+        time: std::time::Duration,
+        cancel: &AtomicBool,
+    ) -> Result<(RuleMeaning, String), NoRule> {
         let lower = self.text.to_lowercase();
         let mut words = lower.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c));
         let conditional = words.find(|word| CONDITIONAL_WORDS.contains(word));
@@ -81,9 +93,12 @@ impl RuleReading {
         }
         let vocabulary = vocabulary.for_rule().with_values(self.state.values.clone());
         let instruction = Instruction { text: self.text.clone(), assume: false, deadline: time };
-        match in_world(model, &vocabulary, &self.state.facts, &instruction, cancel) {
+        let interpreted = interpret(model, &vocabulary, &self.state.facts, &instruction, cancel);
+        match interpreted.understood {
             Understood::Yes(read) => {
-                self.meaning(&read, &vocabulary.objects_named(&self.state.facts, &self.text))
+                let meaning =
+                    self.meaning(&read, &vocabulary.objects_named(&self.state.facts, &self.text))?;
+                Ok((meaning, interpreted.read_back.unwrap_or_default()))
             }
             Understood::Ask(ask) => Err(NoRule::Unread(ask.question)),
             Understood::NoAnswer(why) | Understood::Failed(why) => Err(NoRule::Unread(why)),

@@ -3,14 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::world::{Interpretation, Meaning, Vocabulary, WorldRequest};
+use lamma_lm::internal::{self, Ranked};
+use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
 use super::author::Author;
+use super::interpreted::{Candidate, Interpreted};
 use crate::baselines::written::{NotWritten, WriteInput};
-use crate::mission::bans::Ban;
+use crate::mission::bans::{Ban, deadlines};
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
 use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
@@ -23,13 +25,66 @@ pub fn in_world(
     instruction: &Instruction,
     cancel: &AtomicBool,
 ) -> Understood {
+    interpret(model, vocabulary, facts, instruction, cancel).into_understood()
+}
+
+/// The same, with the read-back or the readings that a question offers.
+#[doc(hidden)]
+pub fn interpret(
+    model: &mut dyn LanguageModel,
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    instruction: &Instruction,
+    cancel: &AtomicBool,
+) -> Interpreted {
     let Instruction { text, assume, deadline } = instruction;
     let request = WorldRequest { vocabulary, facts, instruction: text, assume: *assume, deadline: *deadline };
-    match model.interpret(&request, cancel) {
-        Ok(Interpretation::Understood(meaning)) => Understood::Yes(understanding(meaning)),
-        Ok(Interpretation::Clarify(question)) => Understood::Ask(question),
-        Err(error) => error.into(),
+    match model.rank(&request, cancel) {
+        Ok(ranked) => interpreted(ranked, vocabulary, facts),
+        Err(error) => Understood::from(error).into(),
     }
+}
+
+pub(super) fn interpreted(
+    ranked: Ranked,
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+) -> Interpreted {
+    let candidate = |meaning: Meaning| Candidate {
+        read_back: internal::read_back(&meaning, vocabulary, facts),
+        mission: understanding(meaning),
+    };
+    match ranked {
+        Ranked::Understood(meaning) => Interpreted::sure(candidate(meaning)),
+        Ranked::Clarify(question, readings) => {
+            Interpreted::asking(question, readings.into_iter().map(candidate).collect())
+        }
+    }
+}
+
+/// The reverse of [`understanding`], without the user's words and the assumptions.
+pub(super) fn meaning_of(mission: &Understanding) -> Meaning {
+    let mut meaning = Meaning::default();
+    let deadlines = deadlines(&mission.bans);
+    for subgoal in &mission.subgoals {
+        let mut step = internal::step(subgoal.goal.clone());
+        step.after.clone_from(&subgoal.after);
+        step.lasting = subgoal.lasting;
+        step.robots = subgoal.meant_for.iter().map(Name::new).collect();
+        step.deadline = deadlines.iter().find(|(_, goal)| *goal == subgoal.goal).map(|(time, _)| *time);
+        meaning.steps.push(step);
+    }
+    for ban in &mission.bans {
+        match ban.constraint() {
+            Some(MissionConstraint::Always { condition }) => meaning.invariants.push(condition),
+            Some(_) => {}
+            None => {
+                let args = ban.pattern().into_iter().map(|arg| arg.map(Name::new)).collect();
+                meaning.forbidden.push(internal::forbidden(Name::new(&ban.skill), args));
+            }
+        }
+    }
+    meaning
 }
 
 fn understanding(meaning: Meaning) -> Understanding {
@@ -89,6 +144,18 @@ impl Author for WorldAuthor {
     fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
         self.model.object(why);
         self.understand(facts, cancel)
+    }
+
+    fn interpret(
+        &mut self,
+        facts: BTreeSet<GroundAtom>,
+        why: Option<&str>,
+        cancel: &AtomicBool,
+    ) -> Interpreted {
+        if let Some(why) = why {
+            self.model.object(why);
+        }
+        interpret(self.model.as_mut(), &self.vocabulary, &facts, &self.instruction, cancel)
     }
 
     fn order(

@@ -323,7 +323,7 @@ impl Coordinator {
             Input::Done(job, WorkDone(Done::Replied(done))) => self.done(job, done),
             Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
             // Only a standing team asks for it, and takes the answer itself.
-            Input::Done(_, WorkDone(Done::Alone(_) | Done::RuleRead(_))) => {}
+            Input::Done(_, WorkDone(Done::Alone(_) | Done::RuleRead(_) | Done::TurnRead(_))) => {}
             Input::Timeout => self.timeout(),
             // Certainty comes from the supervisor and from progress.
             Input::PeerHint(_) => {}

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::mission::reading::Choice;
 use crate::plan::request::Effort;
 
 /// Settings beside [`CoordinatorConfig`](super::CoordinatorConfig). Start from `Options::default()` and pass them to
@@ -26,6 +27,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub choice_ms: Option<u64>,
+    /// The reading that is carried out if the instruction leads to a question.
+    #[doc(hidden)]
+    #[serde(rename = "reading", skip_serializing_if = "Option::is_none")]
+    pub choice: Option<Choice>,
     /// What a plan is chosen by.
     pub objective: Objective,
     /// How much work goes into a plan.
@@ -66,6 +71,7 @@ impl Default for Options {
             recovery: Recovery::Repair,
             robot_slots: None,
             choice_ms: None,
+            choice: None,
             objective: Objective::Metric,
             effort: Effort::Normal,
         }

@@ -36,6 +36,9 @@ impl Coordinator {
             assumptions: understanding.assumptions.clone(),
             bans: understanding.bans.iter().map(ToString::to_string).collect(),
         }));
+        if let Some(text) = &self.mission.details.understood.read_back {
+            self.write(Entry::extension(&serde_json::json!({"kind": "read_back", "text": text})));
+        }
     }
 
     fn subtask(&self, subgoal: usize) -> String {

@@ -85,6 +85,9 @@ pub(crate) struct MissionState {
     /// How often the language model was asked again.
     #[serde(default)]
     pub refined: u32,
+    /// Why the mission has become impossible in mid-run, once the model has been told.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<String>,
     #[serde(default)]
     pub details: Details,
     /// The result as JSON, once there is one.
@@ -129,6 +132,7 @@ impl MissionState {
             failures: BTreeMap::new(),
             forbidden: BTreeSet::new(),
             refined: 0,
+            verdict: None,
             details: Details::default(),
             result: None,
             began: Tick(0),

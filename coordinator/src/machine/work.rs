@@ -8,6 +8,7 @@ use crate::auction::{Auction, Planned, Progress, Request, plan_alone};
 use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
+use crate::language::turn::{TurnMeaning, TurnReading};
 use crate::mission::understand::Understood;
 use crate::plan::allocation::NoAllocation;
 
@@ -23,6 +24,8 @@ pub(crate) enum Task {
     Alone(Box<Request>),
     /// Only a standing team asks for it; see [`run_rule_reading`].
     ReadRule(RuleReading),
+    /// The same; see [`run_turn_reading`].
+    ReadTurn(Box<TurnReading>),
 }
 
 /// What comes back from [`Work`].
@@ -35,6 +38,7 @@ pub(crate) enum Done {
     Resumed(Progress<'static>),
     Alone(Result<Box<Planned>, NoAllocation>),
     RuleRead(Result<RuleMeaning, NoRule>),
+    TurnRead(TurnMeaning),
 }
 
 impl Work {
@@ -45,6 +49,7 @@ impl Work {
             Task::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
             Task::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
             Task::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
+            Task::ReadTurn(_) => Done::TurnRead(Understood::Failed("this team has no reader".into()).into()),
         })
     }
 }
@@ -52,7 +57,7 @@ impl Work {
 /// Does work that needs no language model, and gives any other back.
 pub fn run_without_model(work: Work, cancel: &AtomicBool) -> Result<WorkDone, Box<Work>> {
     match work.0 {
-        Task::Ask(_) | Task::ReadRule(_) => Err(Box::new(work)),
+        Task::Ask(_) | Task::ReadRule(_) | Task::ReadTurn(_) => Err(Box::new(work)),
         Task::Resume(auction, bids) => Ok(WorkDone(Done::Resumed(auction.resume(bids)))),
         Task::Alone(request) => Ok(WorkDone(Done::Alone(plan_alone(*request, cancel)))),
     }
@@ -69,12 +74,23 @@ pub fn run_rule_reading(
     }
 }
 
+/// Has `read` do the work if it is the reading of a standing team's instruction, and gives any other back.
+pub fn run_turn_reading(
+    work: Work,
+    read: impl FnOnce(&TurnReading) -> TurnMeaning,
+) -> Result<WorkDone, Box<Work>> {
+    match &work.0 {
+        Task::ReadTurn(reading) => Ok(WorkDone(Done::TurnRead(read(reading)))),
+        _ => Err(Box::new(work)),
+    }
+}
+
 impl WorkDone {
     /// What the language model has answered, if it was asked to decompose.
     pub fn understood(&self) -> Option<&Understood> {
         match &self.0 {
-            Done::Replied(Reply::Understood(understood)) => Some(understood),
-            Done::Replied(_) | Done::Resumed(_) | Done::Alone(_) | Done::RuleRead(_) => None,
+            Done::Replied(Reply::Understood(interpreted)) => Some(&interpreted.understood),
+            _ => None,
         }
     }
 }

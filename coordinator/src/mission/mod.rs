@@ -7,6 +7,7 @@ pub(crate) mod instruction;
 pub(crate) mod method;
 pub(crate) mod parts;
 mod preferences;
+pub(crate) mod reading;
 pub(crate) mod result;
 pub(crate) mod text;
 pub(crate) mod understand;

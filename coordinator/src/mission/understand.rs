@@ -111,6 +111,18 @@ impl Understanding {
         ignored(&self.assumptions)
     }
 
+    /// Whether two missions have the same goals, order, robots and prohibitions. Deadlines do not count, since a standing
+    /// team keeps them elsewhere.
+    pub(crate) fn asks_the_same(&self, other: &Understanding) -> bool {
+        let is_same = |(a, b): (&Subgoal, &Subgoal)| {
+            a.goal == b.goal && a.after == b.after && a.meant_for == b.meant_for
+        };
+        let is_lasting = |ban: &&Ban| !matches!(ban.constraint(), Some(MissionConstraint::Within { .. }));
+        self.subgoals.len() == other.subgoals.len()
+            && self.subgoals.iter().zip(&other.subgoals).all(is_same)
+            && self.bans.iter().filter(is_lasting).eq(other.bans.iter().filter(is_lasting))
+    }
+
     /// The same as one task: what is reached on the way, and in which order, is lost.
     pub fn undivided(self) -> Self {
         let lasting = || self.subgoals.iter().filter(|s| s.lasting);

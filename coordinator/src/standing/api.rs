@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::mission::result::OutcomeKind;
+use crate::mission::result::{OutcomeKind, Reading};
 
 /// A client's request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -91,6 +91,13 @@ pub enum Request {
     RemoveRule {
         /// The rule.
         id: String,
+    },
+    /// Settles a question about a mission, which is queued again under its id.
+    Answer {
+        /// The mission.
+        id: String,
+        /// The number of a reading, from 1, or words.
+        answer: String,
     },
 }
 
@@ -207,7 +214,7 @@ pub enum State {
 }
 
 impl State {
-    /// Whether the state can no longer change.
+    /// Whether the state can no longer change, except that an answer queues a mission that needs clarification again.
     pub fn is_final(self) -> bool {
         matches!(self, State::NeedsClarification | State::Done | State::Failed | State::Cancelled)
     }
@@ -238,6 +245,15 @@ pub struct MissionStatus {
     /// With a deadline: from its submission to the end of its plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected_ms: Option<f64>,
+    /// What its instruction was taken to mean, in English that is generated from the mission.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_back: Option<String>,
+    /// What an answer may choose from.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub readings: Vec<Reading>,
+    /// The last answers to questions about it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub answers: Vec<String>,
 }
 
 /// What a robot is doing.
@@ -376,6 +392,7 @@ pub struct Ticket(pub u64);
 
 /// What a standing team has for the outside. It may be passed on once the team's `Persist` outputs are on disk.
 #[derive(Clone, Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "released: a box would change its type")]
 pub enum Notice {
     /// The answer to a request.
     Answer(Ticket, Result<Answer, Rejection>),

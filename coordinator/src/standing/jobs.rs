@@ -14,6 +14,7 @@ use super::api::{Request, State, Submission, Ticket};
 use super::range::RangeCheck;
 use super::store::{Hold, Key, Open};
 use crate::auction::{self, Planned};
+use crate::language::turn::TurnMeaning;
 use crate::machine::service::Activity;
 use crate::machine::work::{Task, Work, WorkDone};
 use crate::mission::result::OutcomeKind;
@@ -124,7 +125,7 @@ impl Standing {
         let mission =
             self.store.submitted().filter(|mission| !mission.is_dormant).filter(is_due).min_by_key(turn)?;
         let job = match &mission.understanding {
-            None => StandingJob::Read(mission.status.submission.clone(), self.core.expected_state()?.facts),
+            None => self.reading_job(mission)?,
             Some(task) => {
                 let request = self.core.request_for(task, &mission.reached)?;
                 let request = auction::Request { expansions: CHECK_EXPANSIONS, ..request };
@@ -205,20 +206,10 @@ impl Standing {
         }
     }
 
-    pub(super) fn read(&mut self, understood: Understood) {
-        let Some(Subject::Mission(key, _)) = self.jobs.running.take() else { return };
-        let (state, outcome, why) = match understood {
-            Understood::Yes(mut understanding) => {
-                self.take_deadline(key, &mut understanding);
-                return self.understand(key, understanding);
-            }
-            Understood::Ask(ask) => {
-                (State::NeedsClarification, OutcomeKind::NeedsClarification, ask.question)
-            }
-            Understood::NoAnswer(why) => (State::Failed, OutcomeKind::GaveUp, why),
-            Understood::Failed(why) => (State::Failed, OutcomeKind::Error, why),
-        };
-        self.store.end(key, state, outcome, Some(why), self.core.now());
+    pub(super) fn read(&mut self, meaning: TurnMeaning) {
+        if let Some(Subject::Mission(key, _)) = self.jobs.running.take() {
+            self.turn_read(key, meaning);
+        }
     }
 
     pub(super) fn checked(&mut self, proof: Option<String>) {

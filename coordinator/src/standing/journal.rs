@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Standing;
 use super::api::{Event, MissionStatus, State};
+use super::conversation;
 use super::lineup::Lineup;
 use super::store::{Changes, Store};
 use crate::machine::service::Activity;
@@ -36,6 +37,8 @@ struct Contents {
     paused: Option<bool>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     events: Vec<Event>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    conversation: conversation::Changes,
 }
 
 /// The record that voids the plan and takes all of so many robots off duty: for a team that has lost part of its state.
@@ -48,6 +51,7 @@ pub fn standstill_record(robots: u16) -> String {
         start_over: true,
         paused: None,
         events: Vec::new(),
+        conversation: Vec::new(),
     };
     // Numbers do encode.
     serde_json::to_string(&Record::Changed(contents)).unwrap_or_default()
@@ -77,7 +81,11 @@ impl Standing {
     pub(super) fn persist(&mut self) {
         let core = (self.core.epoch(), self.core.activity() == Activity::Executing);
         let moved = std::mem::replace(&mut self.journalled.core, core) != core;
-        if !(std::mem::take(&mut self.journalled.duty_changed) || moved || self.store.has_changes()) {
+        if !(std::mem::take(&mut self.journalled.duty_changed)
+            || moved
+            || self.store.has_changes()
+            || self.dialogue.conversation.has_changes())
+        {
             return;
         }
         let whole = self.journalled.bytes >= SNAPSHOT_AFTER;
@@ -92,6 +100,7 @@ impl Standing {
             start_over: false,
             paused: Some(self.pause.is_on),
             events: if whole { self.store.events.snapshot() } else { events },
+            conversation: self.dialogue.conversation.take_changes(whole),
         };
         let record = if whole { Record::Whole(contents) } else { Record::Changed(contents) };
         // Names, numbers and texts do encode.
@@ -108,10 +117,12 @@ impl Standing {
                 Record::Changed(contents) => contents,
                 Record::Whole(contents) => {
                     (self.store, self.journalled.bytes) = Default::default();
+                    self.dialogue.conversation = conversation::Conversation::default();
                     contents
                 }
             };
             self.store.apply(contents.missions);
+            self.dialogue.conversation.apply(contents.conversation);
             self.store.events.restore(contents.events);
             self.pause.is_on = contents.paused.unwrap_or(self.pause.is_on);
             self.leaving = contents.leaving;

@@ -6,7 +6,9 @@
 
 mod admission;
 mod api;
+mod conversation;
 mod deadlines;
+mod dialogue;
 mod events;
 mod failures;
 mod idle;
@@ -42,6 +44,7 @@ pub use api::{
     Answer, Event, EventKind, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState,
     RobotStatus, RuleStatus, RuleText, State, Submission, Ticket,
 };
+use dialogue::{Dialogue, RECONSIDERING_JOB};
 use failures::Failures;
 use idle::Setbacks;
 use internal::Rules;
@@ -72,7 +75,8 @@ pub mod internal {
     pub use super::idle::{IDLE_ROBOT, IdleRule};
     pub use super::journal::{open_missions, standstill_record};
     pub use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
-    pub use crate::machine::work::{run_rule_reading, run_without_model};
+    pub use crate::language::turn::{TurnMeaning, TurnReader, TurnReading, Words};
+    pub use crate::machine::work::{run_rule_reading, run_turn_reading, run_without_model};
     use crate::team::Team;
 
     /// What `world.toml` says about a standing team.
@@ -82,6 +86,10 @@ pub mod internal {
         pub time_unit: Option<Duration>,
         /// What a robot without work does.
         pub idle: Option<IdleRule>,
+        /// Whether the workers take [`run_turn_reading`]'s work, in the place of `StandingJob::Read`.
+        pub has_dialogue: bool,
+        /// Whether the language model is asked for another reading of a blocked mission.
+        pub reconsiders: bool,
     }
 
     /// Sets the rules, before the first input.
@@ -127,6 +135,7 @@ pub struct Standing {
     /// Clients that wait for the arbiter, by the number of their intervention.
     intervening: BTreeMap<u64, (Ticket, Forwarded)>,
     unread_rule: Option<UnreadRule>,
+    dialogue: Dialogue,
     pause: Pause,
     /// When the team was told to go down.
     stopping: Option<Tick>,
@@ -164,6 +173,7 @@ impl Standing {
             leaving: BTreeSet::new(),
             intervening: BTreeMap::new(),
             unread_rule: None,
+            dialogue: Dialogue::default(),
             pause: Pause::default(),
             stopping: None,
             notices: VecDeque::new(),
@@ -209,8 +219,12 @@ impl Machine for Standing {
                 self.planned_alone(job, planned)
             }
             Input::Done(_, StandingDone::Core(WorkDone(Done::RuleRead(meaning)))) => self.rule_read(meaning),
+            Input::Done(RECONSIDERING_JOB, StandingDone::Core(WorkDone(Done::TurnRead(meaning)))) => {
+                self.reconsidered(meaning)
+            }
+            Input::Done(_, StandingDone::Core(WorkDone(Done::TurnRead(meaning)))) => self.read(meaning),
             Input::Done(job, StandingDone::Core(done)) => self.core.input(Input::Done(job, done)),
-            Input::Done(_, StandingDone::Read(understood)) => self.read(*understood),
+            Input::Done(_, StandingDone::Read(understood)) => self.read((*understood).into()),
             Input::Done(_, StandingDone::Checked(impossible)) => self.checked(impossible),
             Input::Done(_, StandingDone::Request(ticket, request)) => self.request(ticket, request),
         }
@@ -222,6 +236,7 @@ impl Machine for Standing {
         self.schedule();
         self.keep_pause();
         self.go_down();
+        self.follow_dialogue();
         self.start_jobs();
         self.persist();
         for status in std::mem::take(&mut self.store.news) {

@@ -96,7 +96,9 @@ impl Standing {
                 !self.deferred.is_empty() || self.must_defer_rule()
             }
             Request::Rules => self.core.view().frame().is_none(),
-            Request::Submit(_) | Request::Leave { .. } | Request::Join { .. } => self.generation.is_none(),
+            Request::Submit(_) | Request::Answer { .. } | Request::Leave { .. } | Request::Join { .. } => {
+                self.generation.is_none()
+            }
             _ => false,
         }
     }

@@ -50,7 +50,8 @@ impl Standing {
             return self.deferred.push((ticket, request));
         }
         let answer = match request {
-            Request::Submit(submission) => self.submit(submission),
+            Request::Submit(submission) => self.submit_in_dialogue(submission),
+            Request::Answer { id, answer } => self.answer(&id, &answer),
             Request::Status { id } => self.status(id.as_deref()),
             Request::Wait { id } => self.mission(&id),
             Request::Cancel { id } => self.cancel(&id),
@@ -105,13 +106,13 @@ impl Standing {
         }
     }
 
-    fn mission(&self, id: &str) -> Result<Answer, Rejection> {
+    pub(super) fn mission(&self, id: &str) -> Result<Answer, Rejection> {
         let unknown =
             || Rejection::NotFound(format!("there is no mission {id:?}; `lamma status` lists them"));
         self.store.find(id).cloned().map(Answer::from).ok_or_else(unknown)
     }
 
-    fn cancel(&mut self, id: &str) -> Result<Answer, Rejection> {
+    pub(super) fn cancel(&mut self, id: &str) -> Result<Answer, Rejection> {
         let open = self.store.submitted().find(|mission| mission.id() == id);
         let keys = open.map(|mission| [Some(mission.key), self.open_occurrence(mission)]);
         for key in keys.into_iter().flatten().flatten() {

@@ -126,7 +126,7 @@ impl Standing {
     }
 
     /// The next epoch opens behind the rule, so the running missions are planned again with it.
-    fn impose(&mut self, ticket: Ticket, rule: OperatorInput) {
+    pub(super) fn impose(&mut self, ticket: Ticket, rule: OperatorInput) {
         self.forward(ticket, rule);
         self.core.fence();
     }

@@ -165,6 +165,9 @@ impl Open {
 pub(super) struct Changes {
     pub open: Vec<Open>,
     pub finished: Vec<(Key, MissionStatus)>,
+    /// Missions that go on under another key.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub forgotten: Vec<Key>,
 }
 
 #[derive(Debug, Default)]
@@ -174,6 +177,7 @@ pub(super) struct Store {
     next: Key,
     edited: BTreeSet<Key>,
     ended: Vec<(Key, MissionStatus)>,
+    forgotten: Vec<Key>,
     /// Changes that clients and the record have not been told.
     pub news: Vec<MissionStatus>,
     pub events: EventLog,
@@ -198,6 +202,9 @@ impl Store {
             first_step_ms: None,
             total_ms: None,
             expected_ms: None,
+            read_back: None,
+            readings: Vec::new(),
+            answers: Vec::new(),
         };
         let mission = Open {
             key,
@@ -262,6 +269,20 @@ impl Store {
         self.all().rfind(|status| status.submission.id == id)
     }
 
+    /// The key of an open or a recently finished mission.
+    pub fn key_of(&self, id: &str) -> Option<Key> {
+        let open = self.submitted().rfind(|mission| mission.id() == id).map(|mission| mission.key);
+        open.or_else(|| {
+            self.finished.iter().rfind(|(_, status)| status.submission.id == id).map(|(key, _)| *key)
+        })
+    }
+
+    /// Drops a mission without an outcome, since it is added again.
+    pub fn forget(&mut self, key: Key) {
+        self.forgotten.push(key);
+        self.apply(Changes { forgotten: vec![key], ..Changes::default() });
+    }
+
     /// Changes a mission, if it is open.
     pub fn edit(&mut self, key: Key, change: impl FnOnce(&mut Open)) {
         let Some(mission) = self.open.get_mut(&key) else { return };
@@ -296,7 +317,7 @@ impl Store {
         self.events.push_mission(&status);
         self.news.push(status.clone());
         self.ended.push((key, status.clone()));
-        self.apply(Changes { open: Vec::new(), finished: vec![(key, status)] });
+        self.apply(Changes { finished: vec![(key, status)], ..Changes::default() });
     }
 
     pub fn has_changes(&self) -> bool {
@@ -306,13 +327,18 @@ impl Store {
     pub fn take_changes(&mut self) -> Changes {
         let edited = std::mem::take(&mut self.edited);
         let open = edited.range(..IDLE_KEYS).filter_map(|key| self.open.get(key)).cloned().collect();
-        Changes { open, finished: std::mem::take(&mut self.ended) }
+        Changes {
+            open,
+            finished: std::mem::take(&mut self.ended),
+            forgotten: std::mem::take(&mut self.forgotten),
+        }
     }
 
     pub fn snapshot(&self) -> Changes {
         Changes {
             open: self.submitted().cloned().collect(),
             finished: self.finished.iter().cloned().collect(),
+            forgotten: Vec::new(),
         }
     }
 
@@ -328,6 +354,10 @@ impl Store {
                 self.finished.pop_front();
             }
             self.finished.push_back((key, status));
+        }
+        for key in changes.forgotten {
+            self.open.remove(&key);
+            self.finished.retain(|(other, _)| *other != key);
         }
     }
 }

@@ -11,8 +11,8 @@ const GROUPS: [(&str, &[&str]); 8] = [
     (
         "Standing teams",
         &[
-            "up", "submit", "status", "events", "cancel", "observe", "resolve", "rule", "add", "remove",
-            "leave", "join", "pause", "resume", "down",
+            "up", "submit", "answer", "status", "events", "cancel", "observe", "resolve", "rule", "add",
+            "remove", "leave", "join", "pause", "resume", "down",
         ],
     ),
     ("PDDL tools", &["plan", "validate", "explain"]),

@@ -4,6 +4,6 @@
 """
 
 from ._executor import Executor, Failed, Step, Unknown
-from ._team import Event, LammaError, Mission, Robot, Rule, Status, Team
+from ._team import Event, LammaError, Mission, Reading, Robot, Rule, Status, Team
 
-__all__ = ["Event", "Executor", "Failed", "LammaError", "Mission", "Robot", "Rule", "Status", "Step", "Team", "Unknown"]
+__all__ = ["Event", "Executor", "Failed", "LammaError", "Mission", "Reading", "Robot", "Rule", "Status", "Step", "Team", "Unknown"]

@@ -31,6 +31,14 @@ class LammaError(Exception):
 
 
 @dataclass(frozen=True)
+class Reading:
+    """One way to read an instruction: the mission in English, and its sub-goals in PDDL."""
+
+    text: str
+    goal: list[str] = field(hash=False)
+
+
+@dataclass(frozen=True)
 class Mission:
     """A mission at the time of the request."""
 
@@ -43,6 +51,12 @@ class Mission:
     total_ms: float | None
     team: Team = field(repr=False, compare=False)
     expected_ms: float | None = None
+    read_back: str | None = None
+    readings: list[Reading] = field(default_factory=list, hash=False)
+
+    def answer(self, answer: int | str) -> Mission:
+        """See `Team.answer`."""
+        return self.team.answer(self.id, answer)
 
     def wait(self, timeout: float | None = None) -> Mission:
         """See `Team.wait`."""
@@ -159,6 +173,10 @@ class Team:
                 raise TimeoutError(f"no outcome after {timeout} s: {mission}")
             time.sleep(0.02 if near else 0)
 
+    def answer(self, id: str, answer: int | str) -> Mission:
+        """Settle a question with the number of a reading, from 1, or with words. The mission goes on under its id."""
+        return self._call("answer", id=id, answer=str(answer)).missions[0]
+
     def status(self) -> Status:
         """List missions and robots."""
         return self._call("status")
@@ -261,6 +279,8 @@ class Team:
     def _call(self, kind: str, **fields: object) -> Status:
         answer = self._ask(kind, **fields)
         missions = [{**mission, "team": self} for mission in answer["missions"]]
+        for mission in missions:
+            mission["readings"] = [Reading(**_known(reading, Reading)) for reading in mission.get("readings", [])]
         return Status(
             [Mission(**_known(mission, Mission)) for mission in missions],
             [Robot(**_known(robot, Robot)) for robot in answer["robots"]],

@@ -213,7 +213,8 @@ impl Coordinator {
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.
     pub(crate) fn infeasible(&mut self, why: &str) {
         let untouched = self.mission.history.is_empty() && self.fleet.roster.lost().is_empty();
-        let read = matches!(self.config.mission, Mission::Divide(None));
+        let read = matches!(self.config.mission, Mission::Divide(None))
+            && self.mission.details.understood.reading.is_none();
         if read && untouched && self.mission.refined < self.config.method.refinements {
             let Some(facts) = self.fleet.view.state() else { return };
             self.mission.refined += 1;
@@ -247,6 +248,8 @@ impl Coordinator {
                 reason += &format!(" ({what}: {})", Vec::from_iter(texts).join(", "));
             }
         }
-        self.finish(kind, Some(reason));
+        if kind != OutcomeKind::Infeasible || !self.reconsider(&reason) {
+            self.finish(kind, Some(reason));
+        }
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::message::EventKind;
 
+use crate::language::interpreted::{Candidate, Interpreted};
 use crate::machine::Coordinator;
 use crate::mission::Mission;
 use crate::mission::bans::in_words;
@@ -13,32 +14,28 @@ use crate::mission::result::OutcomeKind;
 use crate::mission::understand::{Understanding, Understood};
 use crate::plan::team_plan::world_state;
 
+/// A line of progress has at most so many characters of a read-back. The result has all of it.
+const SHOWN: usize = 600;
+
+fn shortened(text: &str) -> String {
+    match text.char_indices().nth(SHOWN) {
+        Some((end, _)) => format!("{} …", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
 impl Coordinator {
-    pub(crate) fn understood(&mut self, understood: Understood) {
-        match understood {
+    pub(crate) fn understood(&mut self, interpreted: Interpreted) {
+        if let Some(verdict) = self.mission.verdict.clone() {
+            return self.reconsidered(verdict, interpreted);
+        }
+        let details = &mut self.mission.details.understood;
+        details.readings = interpreted.candidates.iter().map(Candidate::reading).collect();
+        details.reading = interpreted.chosen;
+        details.read_back = None;
+        match interpreted.understood {
             Understood::Yes(understanding) => {
-                for subgoal in &understanding.subgoals {
-                    let after: Vec<&str> =
-                        subgoal.after.iter().map(|&s| understanding.subgoals[s].id.as_str()).collect();
-                    let after = if after.is_empty() {
-                        String::new()
-                    } else {
-                        format!(" (after {})", after.join(", "))
-                    };
-                    self.event(EventKind::Note, format!("{}: {}{after}", subgoal.id, subgoal.text));
-                }
-                for line in in_words(&understanding.bans, &self.config.team.domain) {
-                    self.event(EventKind::Note, format!("constraint: {line}"));
-                }
-                for assumption in &understanding.assumptions {
-                    self.event(EventKind::Note, format!("assuming {assumption}"));
-                }
-                let already = self.already(&understanding);
-                let divide = self.config.method.divide;
-                self.mission.understanding =
-                    Some(if divide { understanding } else { understanding.undivided() });
-                already.into_iter().for_each(|text| self.remark(text));
-                self.write_understanding();
+                self.take_up(understanding, interpreted.read_back);
                 if self.fleet.roster.lost() == self.fleet.granted_lost {
                     self.plan_for_team()
                 } else {
@@ -53,6 +50,40 @@ impl Coordinator {
             Understood::NoAnswer(why) => self.finish(OutcomeKind::GaveUp, Some(why)),
             Understood::Failed(why) => self.finish(OutcomeKind::Error, Some(why)),
         }
+    }
+
+    /// Makes it the mission, and tells the user what it is.
+    pub(crate) fn take_up(&mut self, understanding: Understanding, read_back: Option<String>) {
+        if let Some(text) = &read_back {
+            self.event(EventKind::Note, format!("understood: {}", shortened(text)));
+        }
+        self.mission.details.understood.read_back = read_back;
+        for subgoal in &understanding.subgoals {
+            let after = Vec::from_iter(subgoal.after.iter().map(|&s| understanding.subgoals[s].id.as_str()));
+            let after =
+                if after.is_empty() { String::new() } else { format!(" (after {})", after.join(", ")) };
+            self.event(EventKind::Note, format!("{}: {}{after}", subgoal.id, subgoal.text));
+        }
+        for line in in_words(&understanding.bans, &self.config.team.domain) {
+            self.event(EventKind::Note, format!("constraint: {line}"));
+        }
+        for assumption in &understanding.assumptions {
+            self.event(EventKind::Note, format!("assuming {assumption}"));
+        }
+        let already = self.already(&understanding);
+        let divide = self.config.method.divide;
+        self.mission.understanding = Some(if divide { understanding } else { understanding.undivided() });
+        already.into_iter().for_each(|text| self.remark(text));
+        self.write_understanding();
+    }
+
+    /// The read-back of a goal that was given in PDDL.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_read_back(mut self, text: Option<String>) -> Self {
+        let known = &mut self.mission.details.understood.read_back;
+        *known = known.take().or(text);
+        self
     }
 
     /// What is asked for and is so from the start: a run that does nothing for it must say why.

@@ -30,13 +30,7 @@ impl Coordinator {
             self.outbox.ended = Some((kind, reason));
             return self.begin_epoch();
         }
-        if let Phase::Executing(following) = &self.phase {
-            let plan = following.plan.clone();
-            let done: Vec<StepIndex> = self.progress();
-            self.record(&plan, &done);
-        } else if let Some(plan) = self.mission.closing.take_if(|_| matches!(self.phase, Phase::Waiting)) {
-            self.record(&plan, &self.progress());
-        }
+        self.record_last_plan();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);
         if kind == OutcomeKind::Success && !given_up.is_empty() {
@@ -56,6 +50,17 @@ impl Coordinator {
             self.direct(agent, Order::Leave);
         }
         self.outbox.untold = true;
+    }
+
+    /// Adds to the history what was done of a plan that no new epoch has closed.
+    pub(crate) fn record_last_plan(&mut self) {
+        if let Phase::Executing(following) = &self.phase {
+            let plan = following.plan.clone();
+            let done: Vec<StepIndex> = self.progress();
+            self.record(&plan, &done);
+        } else if let Some(plan) = self.mission.closing.take_if(|_| matches!(self.phase, Phase::Waiting)) {
+            self.record(&plan, &self.progress());
+        }
     }
 
     pub(crate) fn build_result(

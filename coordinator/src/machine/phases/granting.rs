@@ -87,7 +87,7 @@ impl Coordinator {
             return self.plan_for_team();
         }
         let facts = self.fleet.view.state().unwrap_or_default();
-        let job = self.spawn(Question::Understand { facts });
+        let job = self.spawn(Question::Understand { facts, choice: self.options.choice.clone() });
         self.enter(Phase::Decomposing(job));
     }
 

@@ -10,4 +10,5 @@ mod executing;
 mod finished;
 mod granting;
 mod joining;
+mod reconsidering;
 mod writing;

@@ -6,6 +6,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::Value;
 
 use super::RunResult;
+use crate::mission::reading::Reading;
 
 /// A [`RunResult`] and its [`Details`], flattened into one JSON object at every level.
 #[derive(Clone, Debug, PartialEq)]
@@ -83,6 +84,14 @@ pub enum Origin {
 pub struct UnderstoodDetails {
     /// Parts of the instruction that led to nothing.
     pub ignored: Vec<String>,
+    /// The mission in English, generated from the mission itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub read_back: Option<String>,
+    /// What a question offers, or a chat model in the place of a mission that has become impossible.
+    pub readings: Vec<Reading>,
+    /// The number of the reading that the user has chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reading: Option<usize>,
 }
 
 impl From<RunResult> for FullResult {

@@ -4,6 +4,7 @@ mod details;
 
 use serde::{Deserialize, Serialize};
 
+pub use super::reading::Reading;
 pub use details::{Declined, Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
 
 /// How a run ended.

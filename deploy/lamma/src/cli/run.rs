@@ -46,6 +46,16 @@ pub struct RunArgs {
     #[arg(long, value_parser = values::privacy(), default_value = "trusted", requires = "codmap")]
     #[arg(help_heading = "Task")]
     pub privacy: Privacy,
+    /// Carry out this reading, from 1, of those that a question about the instruction offers.
+    #[arg(
+        long,
+        value_name = "N",
+        requires = "instruction",
+        conflicts_with = "assume",
+        help_heading = "Language model"
+    )]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=3))]
+    pub reading: Option<u8>,
     /// Inject a fault, such as "kill robot2 before 3" or "loss 30%"; may be repeated.
     #[arg(long, value_name = "FAULT", help_heading = "Faults and recovery")]
     pub fault: Vec<String>,

@@ -37,8 +37,8 @@ pub struct UpArgs {
 fn for_up(arg: Arg) -> Arg {
     let arg = arg.required_unless_present(Resettable::Reset);
     match arg.get_id().as_str() {
-        "instruction" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort" | "plan_file"
-        | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
+        "instruction" | "reading" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort"
+        | "plan_file" | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
         "time_limit" => arg.help("Time limit of each planning round, in seconds"),
         "back" => arg.help("Restart a robot this many seconds after its process has died [default: 1]"),
         "run_dir" => {
@@ -139,6 +139,19 @@ pub enum ClientCommand {
     Submit {
         #[command(flatten)]
         mission: SubmitArgs,
+        #[command(flatten)]
+        client: ClientArgs,
+    },
+    /// Answer a question about a mission, which goes on under its id.
+    Answer {
+        /// Mission id.
+        id: String,
+        /// The number of a reading, the missing words, a new instruction, or "no".
+        #[arg(required = true)]
+        answer: Vec<String>,
+        /// Wait for the outcome, and exit as `lamma run` would.
+        #[arg(long)]
+        wait: bool,
         #[command(flatten)]
         client: ClientArgs,
     },
@@ -244,6 +257,7 @@ pub enum ClientCommand {
 impl ClientCommand {
     pub fn client(&self) -> &ClientArgs {
         let (Self::Submit { client, .. }
+        | Self::Answer { client, .. }
         | Self::Status { client, .. }
         | Self::Cancel { client, .. }
         | Self::Observe { client, .. }

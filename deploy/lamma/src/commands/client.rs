@@ -13,6 +13,7 @@ use lamma_team::standing::{
 use lamma_team::text::plain;
 use serde_json::json;
 
+use super::answer;
 use crate::cli::{ClientCommand, Format, RuleCommand, StepOutcome, SubmitArgs};
 use crate::out::say;
 
@@ -29,6 +30,10 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
     let mut client = Client::new(TeamDir::find(command.client().run.as_deref())?);
     let request = match command {
         ClientCommand::Submit { mission, .. } => return submit(&mut client, mission, format),
+        ClientCommand::Answer { id, answer, wait, .. } => {
+            let mission = answer::send(&mut client, id, answer.join(" "))?;
+            return follow(&mut client, mission, wait, format);
+        }
         ClientCommand::Status { id, .. } => Request::Status { id },
         ClientCommand::Cancel { id, .. } => Request::Cancel { id },
         ClientCommand::Observe { observations, .. } => Request::Observe { observations },
@@ -126,21 +131,37 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
             eprintln!("note: {}", plain(why));
         }
     }
-    if args.wait {
+    follow(client, mission, args.wait, format)
+}
+
+/// Prints a mission once its instruction is read or, with `wait`, once it has an outcome. On a terminal, questions are
+/// answered in place.
+fn follow(
+    client: &mut Client,
+    mut mission: MissionStatus,
+    wait: bool,
+    format: Format,
+) -> Result<u8, Failure> {
+    let id = mission.submission.id.clone();
+    loop {
         let mut shown = String::new();
-        mission = client
-            .wait(&id, |mission| {
-                if std::mem::replace(&mut shown, describe(mission, 0)) != shown {
-                    eprintln!("{shown}");
-                }
-            })
-            .map_err(ClientError::failure)?;
+        let show = |mission: &MissionStatus| {
+            if std::mem::replace(&mut shown, describe(mission, 0)) != shown {
+                eprintln!("{shown}");
+            }
+        };
+        let later = if wait { client.wait(&id, show) } else { answer::once_read(client, mission) };
+        mission = later.map_err(ClientError::failure)?;
+        match answer::in_place(client, &mission, format)? {
+            Some(answered) => mission = answered,
+            None => break,
+        }
     }
     match format {
         Format::Json => say(json!(mission)),
         Format::Text => say(describe(&mission, 0)),
     }
-    Ok(mission.outcome.filter(|_| args.wait).map_or(exit::SUCCESS, exit::of))
+    Ok(mission.outcome.filter(|_| wait).map_or(exit::SUCCESS, exit::of))
 }
 
 /// The mission once its plan has been compared with its deadline, or once it is clear that this takes a while.
@@ -161,7 +182,10 @@ fn describe(mission: &MissionStatus, width: usize) -> String {
     if !mission.robots.is_empty() {
         text += &format!("  [{}]", mission.robots.join(", "));
     }
-    for line in mission.reason.iter().chain(&mission.assumptions) {
+    let read_back = mission.read_back.as_ref().map(|text| format!("understood: {text}"));
+    for line in
+        read_back.iter().chain(&mission.reason).chain(&mission.assumptions).chain(&answer::offer(mission))
+    {
         text += &format!("\n    {}", plain(line));
     }
     text

@@ -1,5 +1,6 @@
 //! One module per command.
 
+mod answer;
 pub mod bench;
 #[cfg(feature = "zenoh")]
 pub mod bridge;

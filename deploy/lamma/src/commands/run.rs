@@ -13,8 +13,10 @@ use lamma_team::launch::Launched;
 use lamma_team::run::account::Account;
 use lamma_team::run::events;
 use lamma_team::run::plan_file::plan_text;
+use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{World, WorldSource};
 
+use super::answer;
 use crate::cli::{CommonArgs, Format, RunArgs};
 use crate::console::progress::Progress;
 use crate::console::show;
@@ -42,11 +44,13 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     };
     // The household and factored tasks are never scheduled, and a team of one has nothing to allocate.
     let may_be_scheduled = args.scene.is_none() && args.codmap.is_none() && spec.team_size() > 1;
-    let mut progress = Progress::new(args.common.format, spec.team_size().into(), goals);
-    let launched = in_folder(spec, world, &args.common, &mut progress)?;
-    let is_brief =
-        args.common.format == Format::Text && progress.is_brief(launched.result.plan.actions.len());
-    drop(progress);
+    let launch = |spec: RunSpec| {
+        let mut progress = Progress::new(args.common.format, spec.team_size().into(), goals);
+        let launched = in_folder(spec, world.clone(), &args.common, &mut progress)?;
+        let is_brief = progress.is_brief(launched.result.plan.actions.len());
+        Ok((launched, is_brief && args.common.format == Format::Text))
+    };
+    let (launched, is_brief) = answer::until_settled(spec, args, launch)?;
     if let Some(warning) = show::missed_scheduler(&launched.result).filter(|_| may_be_scheduled) {
         eprintln!("{warning}");
     }

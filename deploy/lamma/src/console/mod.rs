@@ -1,6 +1,7 @@
 //! A run's progress and result as terminal text.
 
 pub mod progress;
+pub mod question;
 pub mod show;
 pub mod summary;
 pub mod watch;

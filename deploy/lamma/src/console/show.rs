@@ -6,6 +6,8 @@ use anstyle::{AnsiColor, Style};
 use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, Reference, RunResult};
 use lamma_team::text::plain;
 
+use super::question;
+
 const GOOD: Style = AnsiColor::Green.on_default().bold();
 const BAD: Style = AnsiColor::Red.on_default().bold();
 const HEAD: Style = Style::new().bold();
@@ -18,6 +20,7 @@ pub fn result(result: &FullResult) -> String {
     if let Some(ask) = &result.clarification {
         let _ = clarification(&mut out, ask);
     }
+    let _ = readings(&mut out, result);
     if !result.plan.actions.is_empty() {
         let _ = timeline(&mut out, &result.plan.actions);
     }
@@ -71,13 +74,24 @@ fn clarification(out: &mut String, ask: &serde_json::Value) -> std::fmt::Result 
             writeln!(out, "  {title}: {}", plain(item))?;
         }
     }
-    let readings = ask.get("readings").and_then(|v| v.as_array()).into_iter().flatten();
-    for (i, reading) in readings.enumerate() {
-        let subtasks = reading.get("subtasks").and_then(|v| v.as_array()).into_iter().flatten();
-        let texts: Vec<&str> = subtasks.filter_map(|s| s.get("text")?.as_str()).collect();
-        writeln!(out, "  reading {}: {}", i + 1, plain(&texts.join("; ")))?;
+    Ok(())
+}
+
+fn readings(out: &mut String, result: &FullResult) -> std::fmt::Result {
+    let readings = &result.details.understood.readings;
+    for line in question::numbered(readings) {
+        writeln!(out, "  {}", plain(&line))?;
     }
-    writeln!(out, "  (rephrase it, or pass --assume to use the most likely interpretation)")
+    match (result.outcome, readings.is_empty()) {
+        (OutcomeKind::NeedsClarification, true) => {
+            writeln!(out, "  (rephrase it, or pass --assume to use the most likely interpretation)")
+        }
+        (OutcomeKind::NeedsClarification, false) => {
+            writeln!(out, "  (pass --reading N to carry one out, or rephrase it)")
+        }
+        (_, false) => writeln!(out, "  (with --reading N a run goes on with that reading at this point)"),
+        (_, true) => Ok(()),
+    }
 }
 
 /// One row per robot with its steps, counted from 1 as everywhere, and the time step where it has waited for one.

@@ -8,6 +8,7 @@ mod bench;
 mod browser;
 mod comebacks;
 mod constraints;
+mod dialogue;
 mod endpoint;
 mod executors;
 mod experiments;

@@ -1,10 +1,13 @@
 //! What the reader of a run's instruction knows of the world.
 
-use lamma_lm::world::Vocabulary;
+use lamma_lm::internal::read_back;
+use lamma_lm::world::{Meaning, Vocabulary};
 use lamma_pddl::ast::Init;
+use lamma_pddl::parse_condition;
 use lamma_world::World;
 
 use super::user_world::vocabulary;
+use super::world::{Task, WorldSource};
 use crate::error::Failure;
 
 /// The world's words with its robots' actions and its initial numbers, for an instruction that is read at time 0.
@@ -17,4 +20,13 @@ pub(crate) fn at_start(world: &World) -> Result<Vocabulary, Failure> {
         .with_abilities(abilities.collect())
         .with_values(world.task.init.iter().filter_map(value).collect())
         .at_start(lamma_world::internal::time_unit(&world.settings)))
+}
+
+/// The goal of `--goal` in English, in a world of the user's own.
+pub(crate) fn read_back_of_goal(source: &WorldSource) -> Option<String> {
+    let Task::Condition(goal) = source.task()? else { return None };
+    let world = source.user_world().ok()??;
+    let fact = |item: &Init| if let Init::Fact(fact) = item { Some(fact.clone()) } else { None };
+    let facts = world.task.init.iter().filter_map(fact).collect();
+    Some(read_back(&Meaning::of_goal(&parse_condition(goal).ok()?), &at_start(&world).ok()?, &facts))
 }

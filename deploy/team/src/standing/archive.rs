@@ -4,7 +4,7 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::standing::MissionStatus;
+use lamma_coordinator::standing::{MissionStatus, State};
 
 /// JSON lines in 251 files, chosen by a hash of the id, so that a look-up reads little and needs no index.
 pub(super) struct Archive(PathBuf);
@@ -31,11 +31,11 @@ impl Archive {
         Ok(find(&self.read(id)?, id))
     }
 
-    /// Adds a mission unless it is there.
+    /// Adds a mission unless it is there. One that has been answered ends again, and its last line counts.
     pub fn add(&self, mission: &MissionStatus) -> io::Result<()> {
         let id = &mission.submission.id;
         let known = self.read(id)?;
-        if find(&known, id).is_some() {
+        if find(&known, id).is_some_and(|last| last.state != State::NeedsClarification || last == *mission) {
             return Ok(());
         }
         // A full disk may have left half a line.
@@ -48,5 +48,9 @@ impl Archive {
 fn find(lines: &[u8], id: &str) -> Option<MissionStatus> {
     let head = format!("{{\"id\":{},", serde_json::Value::from(id));
     let lines = String::from_utf8_lossy(lines);
-    lines.lines().filter(|line| line.starts_with(&head)).find_map(|line| serde_json::from_str(line).ok())
+    lines
+        .lines()
+        .rev()
+        .filter(|line| line.starts_with(&head))
+        .find_map(|line| serde_json::from_str(line).ok())
 }

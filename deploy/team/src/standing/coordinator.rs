@@ -1,6 +1,5 @@
 //! The coordinator process of a standing team.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -8,16 +7,15 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::driver::{Settings, Worker, drive_with_port};
-use lamma_coordinator::decompose::{Instruction, decompose, in_world};
+use lamma_coordinator::decompose::{Instruction, interpret_in_household};
 use lamma_coordinator::standing::internal::{
-    IDLE_ROBOT, IdleRule, NoRule, RuleMeaning, RuleReading, Rules, SPOKEN_UNIT, run_rule_reading,
-    run_without_model, with_rules,
+    IDLE_ROBOT, IdleRule, NoRule, RuleMeaning, RuleReading, Rules, SPOKEN_UNIT, TurnMeaning, TurnReader,
+    TurnReading, Words, run_rule_reading, run_turn_reading, run_without_model, with_rules,
 };
-use lamma_coordinator::standing::{Standing, StandingDone, StandingJob, Submission};
+use lamma_coordinator::standing::{Standing, StandingDone, StandingJob};
 use lamma_coordinator::{Member, Team, Understood};
 use lamma_lm::LanguageModel;
 use lamma_lm::world::Vocabulary;
-use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::multi_agent::TeamAgent;
 use lamma_protocol::Node;
 use lamma_world::internal::{idle, time_unit};
@@ -52,7 +50,12 @@ pub fn coordinate(
     let machine = Standing::resume(machine.0, kept.lines(), kept.now()).map_err(Failure::fault)?;
     let present = Present::default();
     let decomposer = Decomposer::new(spec, team.path(), world, present.clone())?;
-    let machine = with_rules(machine, decomposer.user_world.as_ref().map(rules).unwrap_or_default());
+    let rules = Rules {
+        has_dialogue: true,
+        reconsiders: spec.method.refinements > 0 && !matches!(*decomposer.world, World::Household(_)),
+        ..decomposer.user_world.as_ref().map(rules).unwrap_or_default()
+    };
+    let machine = with_rules(machine, rules);
     let shared = Arc::new((Mutex::new(planner), Mutex::new(decomposer)));
     let worker = || -> Worker<StandingJob, StandingDone> {
         let shared = shared.clone();
@@ -61,14 +64,18 @@ pub fn coordinate(
                 let read = |rule: &RuleReading| {
                     shared.1.lock().unwrap_or_else(PoisonError::into_inner).read_rule(rule, cancel)
                 };
-                let done = run_rule_reading(job, read).or_else(|job| run_without_model(*job, cancel));
+                let read_turn = |turn: &TurnReading| {
+                    shared.1.lock().unwrap_or_else(PoisonError::into_inner).read(turn, cancel)
+                };
+                let done = run_rule_reading(job, read)
+                    .or_else(|job| run_turn_reading(*job, read_turn))
+                    .or_else(|job| run_without_model(*job, cancel));
                 StandingDone::Core(done.unwrap_or_else(|job| {
                     shared.0.lock().unwrap_or_else(PoisonError::into_inner)(*job, cancel)
                 }))
             }
-            StandingJob::Read(submission, facts) => {
-                let mut decomposer = shared.1.lock().unwrap_or_else(PoisonError::into_inner);
-                StandingDone::Read(Box::new(decomposer.read(&submission, &facts, cancel)))
+            StandingJob::Read(..) => {
+                StandingDone::Read(Box::new(Understood::Failed("this team reads in a dialogue".into())))
             }
             StandingJob::Check(check) => StandingDone::Checked(check.run(cancel)),
         })
@@ -92,7 +99,7 @@ pub fn coordinate(
 fn rules(world: &lamma_world::World) -> Rules {
     let idle = idle(&world.settings)
         .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
-    Rules { time_unit: time_unit(&world.settings), idle }
+    Rules { time_unit: time_unit(&world.settings), idle, ..Rules::default() }
 }
 
 /// Reads the instructions of all missions with one language model.
@@ -129,19 +136,14 @@ impl Decomposer {
         })
     }
 
-    fn read(
-        &mut self,
-        submission: &Submission,
-        facts: &BTreeSet<GroundAtom>,
-        cancel: &AtomicBool,
-    ) -> Understood {
-        let instruction = Instruction {
-            text: submission.objective.text().trim().into(),
-            assume: self.assume || submission.assume,
-            deadline: self.deadline,
-        };
+    fn read(&mut self, turn: &TurnReading, cancel: &AtomicBool) -> TurnMeaning {
+        let (deadline, assume) = (self.deadline, self.assume);
         if let World::Household(setup) = &*self.world {
-            return decompose(self.model.as_mut(), setup, facts, &instruction, cancel);
+            let read = |model: &mut dyn LanguageModel, facts: &_, instruction: &Instruction| {
+                interpret_in_household(model, setup, facts, instruction, cancel)
+            };
+            let words = Words::Household(&read);
+            return TurnReader { model: self.model.as_mut(), words, deadline, assume, cancel }.read(turn);
         }
         let words = self.present_team().and_then(|team| match self.vocabulary.take() {
             Some((known, words)) if Arc::ptr_eq(&known, &team) => Ok((team, words)),
@@ -149,9 +151,10 @@ impl Decomposer {
         });
         match words {
             Ok(words) => {
-                in_world(self.model.as_mut(), &self.vocabulary.insert(words).1, facts, &instruction, cancel)
+                let words = Words::World(&self.vocabulary.insert(words).1);
+                TurnReader { model: self.model.as_mut(), words, deadline, assume, cancel }.read(turn)
             }
-            Err(failure) => Understood::Failed(failure.text),
+            Err(failure) => Understood::Failed(failure.text).into(),
         }
     }
 

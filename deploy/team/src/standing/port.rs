@@ -86,9 +86,9 @@ impl ControlPort {
     }
 
     fn archive_finished(&mut self) -> io::Result<()> {
-        while let Some(mission) = self.unarchived.last() {
+        while let Some(mission) = self.unarchived.first() {
             self.archive.add(mission)?;
-            self.unarchived.pop();
+            self.unarchived.remove(0);
         }
         Ok(())
     }
@@ -97,9 +97,9 @@ impl ControlPort {
     fn intercept(&mut self, submission: &Submission) -> Option<Reply> {
         let known = self.archive_finished().and_then(|()| self.archive.find(&submission.id));
         let why = match (known, free_bytes(self.team.path())) {
-            (Ok(Some(mission)), _) => return Some(Ok(mission.into())),
             // Every open mission has a span.
             _ if self.mission_spans.contains_key(&submission.id) => return None,
+            (Ok(Some(mission)), _) => return Some(Ok(mission.into())),
             (Err(error), _) => error.to_string(),
             (_, Ok(free)) if free >> 20 < MIN_FREE_MIB => {
                 format!("the disk is full (less than {MIN_FREE_MIB} MiB free)")

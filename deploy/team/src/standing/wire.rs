@@ -84,6 +84,9 @@ pub fn decode_request(line: &[u8]) -> Result<Request, Rejection> {
         }
         fields.entry("id").or_insert_with(|| fresh_rule_id().into());
     }
+    if let Some(number) = fields.get_mut("answer").filter(|answer| answer.is_number()) {
+        *number = number.to_string().into();
+    }
     serde_json::from_value(fields.into()).map_err(malformed)
 }
 

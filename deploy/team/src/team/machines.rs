@@ -10,8 +10,11 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
-use lamma_coordinator::decompose::{Instruction, decompose, given, in_world, score_goal, write};
+use lamma_coordinator::decompose::{
+    Instruction, given, interpret, interpret_in_household, score_goal, write,
+};
 use lamma_coordinator::house::{team, travel};
+use lamma_coordinator::internal::Interpreted;
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
@@ -37,7 +40,7 @@ use crate::record::recorded;
 use crate::run::account::accounted;
 use crate::run::artefacts::write_mission;
 use crate::run::events;
-use crate::run::reading::at_start;
+use crate::run::reading::{at_start, read_back_of_goal};
 use crate::run::spec::Allocator;
 use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
 use crate::run::world::Privacy;
@@ -292,6 +295,7 @@ pub fn coordinator_parts(
         None => Coordinator::new(config),
     };
     let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone()).with_metric(metric);
+    let machine = machine.with_read_back(read_back_of_goal(&spec.source));
     let machine = Responsive(match spec.source {
         // The agents tell theirs.
         WorldSource::Factored(_) => machine,
@@ -337,14 +341,18 @@ struct Reading {
 }
 
 impl Reading {
-    fn in_world(&mut self, facts: &BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Result<Understood, Failure> {
+    fn in_world(
+        &mut self,
+        facts: &BTreeSet<GroundAtom>,
+        cancel: &AtomicBool,
+    ) -> Result<Interpreted, Failure> {
         let world = self
             .spec
             .source
             .user_world()?
             .ok_or_else(|| Failure::bad_input("an instruction needs --world, --scene or --agent-type"))?;
         let (model, instruction) = self.model()?;
-        Ok(in_world(model, &at_start(&world)?, facts, instruction, cancel))
+        Ok(interpret(model, &at_start(&world)?, facts, instruction, cancel))
     }
 
     fn model(&mut self) -> Result<(&mut dyn LanguageModel, &Instruction), Failure> {
@@ -371,23 +379,32 @@ const NO_INSTRUCTION: &str = "this run has no instruction";
 
 impl Author for Reader {
     fn understand(&mut self, facts: BTreeSet<GroundAtom>, cancel: &AtomicBool) -> Understood {
-        match (&mut self.reading, self.household.as_deref()) {
-            (Some(reading), Some(World::Household(setup))) => match reading.model() {
-                Ok((model, instruction)) => decompose(model, setup, &facts, instruction, cancel),
-                Err(failure) => Understood::Failed(failure.text),
-            },
-            (Some(reading), _) => {
-                reading.in_world(&facts, cancel).unwrap_or_else(|failure| Understood::Failed(failure.text))
-            }
-            _ => Understood::Failed(NO_INSTRUCTION.into()),
-        }
+        self.interpret(facts, None, cancel).into_understood()
     }
 
     fn understand_anew(&mut self, facts: BTreeSet<GroundAtom>, why: &str, cancel: &AtomicBool) -> Understood {
-        if let Some(Ok((model, _))) = self.reading.as_mut().map(Reading::model) {
+        self.interpret(facts, Some(why), cancel).into_understood()
+    }
+
+    fn interpret(
+        &mut self,
+        facts: BTreeSet<GroundAtom>,
+        why: Option<&str>,
+        cancel: &AtomicBool,
+    ) -> Interpreted {
+        let Some(reading) = &mut self.reading else {
+            return Understood::Failed(NO_INSTRUCTION.into()).into();
+        };
+        if let (Some(why), Ok((model, _))) = (why, reading.model()) {
             model.object(why);
         }
-        self.understand(facts, cancel)
+        let interpreted = match self.household.as_deref() {
+            Some(World::Household(setup)) => reading.model().map(|(model, instruction)| {
+                interpret_in_household(model, setup, &facts, instruction, cancel)
+            }),
+            _ => reading.in_world(&facts, cancel),
+        };
+        interpreted.unwrap_or_else(|failure| Understood::Failed(failure.text).into())
     }
 
     fn order(

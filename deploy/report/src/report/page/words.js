@@ -34,6 +34,7 @@ function meaning(run) {
       (subtask.after || []).length > 0 && h('span', { class: 'soft' }, ` after ${list(subtask.after)}`)),
     subtask.goal !== subtask.text && h('code', {}, subtask.goal)));
   return section('meaning', run.task.instruction ? 'What was understood' : 'Goal', null, sentence,
+    run.last('read_back') && h('p', { class: 'read-back' }, h('span', { class: 'soft' }, 'Read back: '), own(run.last('read_back').text)),
     folded('ol', { class: 'subtasks' }, items, 12, 'sub-task'), leftOut(run.understood.left_out, 'sub-task'),
     assumptions.length > 0 && [h('h3', {}, 'Assumptions'), h('ul', {}, assumptions.map(text => h('li', {}, own(text))))],
     bans.length > 0 && [h('h3', {}, 'Prohibitions'), h('ul', {}, bans.map(text => h('li', {}, own(text))))]);

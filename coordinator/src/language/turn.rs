@@ -1,0 +1,298 @@
+//! Reads what is said to a standing team: work, a rule, a later start, or a word about the last mission.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+
+use lamma_lm::internal::{self, FollowUp, Turn, with_answer};
+use lamma_lm::world::{Vocabulary, WorldRequest};
+use lamma_lm::{Clarification, LanguageModel};
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+use serde::{Deserialize, Serialize};
+
+use super::interpreted::{Candidate, Interpreted};
+use super::rule::{NoRule, RuleMeaning, RuleReading};
+use super::world::{interpret, interpreted, meaning_of};
+use crate::mission::instruction::Instruction;
+use crate::mission::reading::Reading;
+use crate::mission::result::OutcomeKind;
+use crate::mission::understand::{Understanding, Understood};
+use crate::team::Team;
+
+/// A submission's instruction, with all that its meaning depends on.
+#[derive(Debug)]
+pub struct TurnReading {
+    /// With the answers to questions about it.
+    pub(crate) text: String,
+    pub(crate) assume: bool,
+    pub(crate) state: WorldState,
+    pub(crate) team: Arc<Team>,
+    pub(crate) previous: Option<Previous>,
+    /// Why its mission has become impossible, if another reading is sought.
+    pub(crate) objection: Option<String>,
+}
+
+/// The submission before the one that is read.
+#[derive(Debug)]
+pub(crate) struct Previous {
+    pub id: String,
+    pub is_open: bool,
+    /// Its text, if a question about it is open.
+    pub asked: Option<String>,
+    pub mission: Option<Understanding>,
+    /// Where its objects were when it began.
+    pub origins: BTreeSet<GroundAtom>,
+}
+
+/// What an instruction has a standing team do.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Directive {
+    pub read_back: String,
+    pub mission: Option<Understanding>,
+    /// A standing rule, and the words for it. It is imposed before the mission begins.
+    pub rule: Option<(String, RuleMeaning)>,
+    /// The mission waits so long.
+    pub after_ms: Option<u64>,
+    /// The mission that is withdrawn.
+    pub cancels: Option<String>,
+}
+
+impl Directive {
+    pub fn reading(&self) -> Reading {
+        Reading::new(&self.read_back, self.mission.as_ref())
+    }
+}
+
+impl From<Candidate> for Directive {
+    fn from(Candidate { read_back, mission }: Candidate) -> Self {
+        Directive { read_back, mission: Some(mission), ..Directive::default() }
+    }
+}
+
+/// What comes of a [`TurnReading`].
+#[derive(Debug)]
+pub struct TurnMeaning(pub(crate) Verdict);
+
+#[derive(Debug)]
+pub(crate) enum Verdict {
+    Act(Box<Directive>),
+    Ask(String, Vec<Directive>),
+    Fail(OutcomeKind, String),
+}
+
+impl Verdict {
+    fn asking(question: impl Into<String>) -> Self {
+        Verdict::Ask(question.into(), Vec::new())
+    }
+
+    /// Changes what is acted on, or each thing that is offered.
+    fn edit(&mut self, change: impl Fn(&mut Directive)) {
+        match self {
+            Verdict::Act(directive) => change(directive),
+            Verdict::Ask(_, offered) => offered.iter_mut().for_each(change),
+            Verdict::Fail(..) => {}
+        }
+    }
+}
+
+impl From<Interpreted> for Verdict {
+    fn from(Interpreted { understood, read_back, candidates, .. }: Interpreted) -> Self {
+        match understood {
+            Understood::Yes(mission) => {
+                Verdict::Act(Box::new(Candidate { read_back: read_back.unwrap_or_default(), mission }.into()))
+            }
+            Understood::Ask(Clarification { question, .. }) => {
+                Verdict::Ask(question, candidates.into_iter().map(Into::into).collect())
+            }
+            Understood::NoAnswer(why) => Verdict::Fail(OutcomeKind::GaveUp, why),
+            Understood::Failed(why) => Verdict::Fail(OutcomeKind::Error, why),
+        }
+    }
+}
+
+#[doc(hidden)]
+impl From<Understood> for TurnMeaning {
+    fn from(understood: Understood) -> Self {
+        TurnMeaning(Interpreted::from(understood).into())
+    }
+}
+
+/// How the plain instructions of a team are read.
+pub enum Words<'a> {
+    /// With the names of any world.
+    World(&'a Vocabulary),
+    /// By the household's reader.
+    Household(&'a dyn Fn(&mut dyn LanguageModel, &BTreeSet<GroundAtom>, &Instruction) -> Interpreted),
+}
+
+/// The reader of a standing team.
+pub struct TurnReader<'a> {
+    /// The team's language model.
+    pub model: &'a mut dyn LanguageModel,
+    /// Its world.
+    pub words: Words<'a>,
+    /// How long the model may take for one text.
+    pub deadline: Duration,
+    /// Whether the team takes the best reading of every instruction.
+    pub assume: bool,
+    /// Set when the answer is no longer wanted.
+    pub cancel: &'a AtomicBool,
+}
+
+impl TurnReader<'_> {
+    /// What an instruction has the team do.
+    pub fn read(mut self, said: &TurnReading) -> TurnMeaning {
+        self.assume |= said.assume;
+        TurnMeaning(match (&said.objection, FollowUp::of(last_words(&said.text))) {
+            (Some(_), Some(_)) => Verdict::asking("a follow-up has no other reading"),
+            (Some(why), None) => {
+                self.model.object(why);
+                self.plain(said, &Turn::of(&said.text).rest, false).into()
+            }
+            (None, Some(follow_up)) => self.follow_up(said, &follow_up),
+            (None, None) => self.instruction(said, &said.text),
+        })
+    }
+
+    fn plain(&mut self, said: &TurnReading, text: &str, assume: bool) -> Interpreted {
+        let instruction = Instruction { text: text.to_owned(), assume, deadline: self.deadline };
+        match self.words {
+            Words::World(vocabulary) => {
+                interpret(self.model, vocabulary, &said.state.facts, &instruction, self.cancel)
+            }
+            Words::Household(read) => read(self.model, &said.state.facts, &instruction),
+        }
+    }
+
+    fn instruction(&mut self, said: &TurnReading, text: &str) -> Verdict {
+        let turn = Turn::of(text);
+        let rule = match turn.rule.as_ref().map(|text| self.rule(said, text)).transpose() {
+            Ok(rule) => rule,
+            Err(why) => return Verdict::asking(format!("I cannot keep that from now on: {why}")),
+        };
+        let mut verdict = match (&rule, FollowUp::of(&turn.rest)) {
+            (Some(_), _) if turn.rest.is_empty() => Verdict::Act(Box::default()),
+            (_, Some(FollowUp::Cancel)) if turn.delay.is_some() => {
+                return Verdict::asking("A mission can only be cancelled at once. What shall be done?");
+            }
+            (_, Some(follow_up)) => self.follow_up(said, &follow_up),
+            (_, None) => self.work(said, &turn),
+        };
+        if let Some(delay) = &turn.delay {
+            let seconds = delay.time.as_secs_f64();
+            verdict.edit(|directive| {
+                directive.after_ms = Some((seconds * 1e3) as u64);
+                directive.read_back = format!("Wait {seconds} seconds. {}", directive.read_back);
+            });
+            if let (Verdict::Act(later), true) = (&verdict, delay.is_doubtful && !self.assume) {
+                let mut offered = vec![(**later).clone()];
+                if let Verdict::Act(at_once) = self.plain(said, text, false).into() {
+                    offered.push(*at_once);
+                }
+                verdict = Verdict::Ask(format!("Shall all of it start only after {seconds} s?"), offered);
+            }
+        }
+        if let Some(rule) = rule {
+            verdict.edit(|directive| {
+                directive.read_back = format!("{} {}", rule.read_back, directive.read_back).trim().to_owned();
+                directive.rule.clone_from(&rule.rule);
+            });
+        }
+        verdict
+    }
+
+    /// Words that are no mission by themselves may answer the question before them, or be meant as a rule.
+    fn work(&mut self, said: &TurnReading, turn: &Turn) -> Verdict {
+        let (mut question, mut offered) = match self.plain(said, &turn.rest, self.assume).into() {
+            Verdict::Ask(question, offered) => (question, offered),
+            verdict => return verdict,
+        };
+        if turn.has_vague_time {
+            question
+                .push_str(" For a later start, answer with a delay such as \"in 2 hours\", or else \"now\".");
+        }
+        let Words::World(vocabulary) = self.words else { return Verdict::Ask(question, offered) };
+        let request = self.request(said, vocabulary);
+        if let Some(Previous { id, asked: Some(asked), .. }) = &said.previous
+            && turn.rest == said.text
+            && internal::only_names(&request, &turn.rest).is_some()
+            && let Verdict::Act(mut completed) = self.instruction(said, &with_answer(asked, &turn.rest))
+        {
+            if let Some(mission) = &mut completed.mission {
+                mission.assumptions.push(format!("this answers the question about {id}"));
+            }
+            return Verdict::Act(completed);
+        }
+        if turn.rule.is_none() && turn.delay.is_none() && internal::is_prohibition(&request, &turn.rest) {
+            offered = Vec::from_iter(self.rule(said, &turn.rest).ok());
+        }
+        Verdict::Ask(question, offered)
+    }
+
+    fn rule(&mut self, said: &TurnReading, text: &str) -> Result<Directive, NoRule> {
+        let Words::World(vocabulary) = self.words else { return Err(NoRule::Unsupported) };
+        let reading =
+            RuleReading { text: text.to_owned(), state: said.state.clone(), team: said.team.clone() };
+        let (meaning, read_back) =
+            reading.read_back(self.model, vocabulary.clone(), self.deadline, self.cancel)?;
+        Ok(Directive {
+            read_back: format!("From now on: {read_back}"),
+            rule: Some((text.to_owned(), meaning)),
+            ..Directive::default()
+        })
+    }
+
+    fn request<'r>(&self, said: &'r TurnReading, vocabulary: &'r Vocabulary) -> WorldRequest<'r> {
+        let facts = &said.state.facts;
+        WorldRequest { vocabulary, facts, instruction: &said.text, assume: false, deadline: self.deadline }
+    }
+
+    fn follow_up(&mut self, said: &TurnReading, follow_up: &FollowUp) -> Verdict {
+        let Some(previous) = &said.previous else {
+            return Verdict::asking("I know of no earlier mission that this refers to. What shall be done?");
+        };
+        let id = &previous.id;
+        if *follow_up == FollowUp::Cancel {
+            if !previous.is_open {
+                return Verdict::asking(format!(
+                    "The last mission, {id}, has ended already. What shall be done?"
+                ));
+            }
+            let read_back = format!("Cancel the mission {id}.");
+            return Verdict::Act(Box::new(Directive {
+                read_back,
+                cancels: Some(id.clone()),
+                ..Directive::default()
+            }));
+        }
+        let (Some(last), Words::World(vocabulary)) = (&previous.mission, &self.words) else {
+            return Verdict::asking(format!(
+                "I cannot take the goals from {id}. What shall be done, in full?"
+            ));
+        };
+        let request = self.request(said, vocabulary);
+        let last = meaning_of(last);
+        let ranked = match follow_up {
+            FollowUp::Back(None) => internal::back(&request, &last, &previous.origins, None),
+            FollowUp::Back(Some(words)) | FollowUp::Same(words) => {
+                let Some(named) = internal::only_names(&request, words) else {
+                    return self.plain(said, &said.text, false).into();
+                };
+                match follow_up {
+                    FollowUp::Same(_) => internal::same_for(&request, &last, &named),
+                    _ => internal::back(&request, &last, &previous.origins, Some(&named)),
+                }
+            }
+            FollowUp::Again | FollowUp::Cancel => internal::Ranked::Understood(last),
+        };
+        interpreted(ranked, vocabulary, &said.state.facts).into()
+    }
+}
+
+/// The last answer, or else the instruction.
+fn last_words(text: &str) -> &str {
+    let (instruction, answers) = internal::split(text);
+    answers.last().copied().unwrap_or(instruction)
+}

@@ -1,0 +1,31 @@
+//! The readings that a question offers, and the user's choice among them.
+
+use serde::{Deserialize, Serialize};
+
+use super::understand::Understanding;
+
+/// One way to read an instruction.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reading {
+    /// The mission in English.
+    pub text: String,
+    /// Its sub-goals in PDDL, in their order.
+    pub goal: Vec<String>,
+}
+
+impl Reading {
+    pub(crate) fn new(text: &str, mission: Option<&Understanding>) -> Self {
+        let subgoals = mission.into_iter().flat_map(|mission| &mission.subgoals);
+        Reading { text: text.to_owned(), goal: subgoals.map(|subgoal| subgoal.goal.to_string()).collect() }
+    }
+}
+
+/// The answer to a question that a run will ask.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Choice {
+    /// The reading, from 1.
+    pub number: usize,
+    /// Its text, if the user has seen it. A chat model may offer other readings when it is asked again.
+    pub text: Option<String>,
+}

@@ -1,0 +1,128 @@
+//! What a standing team remembers of what it was told: the last submissions, and the readings of open questions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use super::store::Key;
+use crate::language::turn::Directive;
+use crate::mission::understand::Understanding;
+
+/// A follow-up is read soon after its submission, so few submissions before it are needed.
+const RECENT: usize = 64;
+/// The readings of so many questions are kept. Older questions can be answered in words.
+pub(super) const MOST_QUESTIONS: usize = 100;
+
+/// One submission of a client.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Exchange {
+    pub id: String,
+    /// What its instruction was taken to mean.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mission: Option<Understanding>,
+    /// Where its objects were when it began, as facts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub origins: Option<Vec<String>>,
+    /// The readings that wait for an answer.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub offered: Vec<Directive>,
+    /// What is done once the arbiter has accepted its rule.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pending: Option<Directive>,
+}
+
+/// For the journal: exchanges to replace, or to forget.
+pub(super) type Changes = Vec<(Key, Option<Exchange>)>;
+
+#[derive(Debug, Default)]
+pub(super) struct Conversation {
+    exchanges: BTreeMap<Key, Exchange>,
+    changed: BTreeSet<Key>,
+}
+
+impl Conversation {
+    pub fn begin(&mut self, key: Key, id: &str) {
+        self.exchanges.insert(key, Exchange { id: id.to_owned(), ..Exchange::default() });
+        self.changed.insert(key);
+        let mut questions = 0;
+        let mut stale = Vec::new();
+        for (age, (key, exchange)) in self.exchanges.iter().rev().enumerate() {
+            questions += usize::from(!exchange.offered.is_empty());
+            let is_asked = !exchange.offered.is_empty() && questions <= MOST_QUESTIONS;
+            if age >= RECENT && !is_asked && exchange.pending.is_none() {
+                stale.push(*key);
+            }
+        }
+        stale.into_iter().for_each(|key| self.forget(key));
+    }
+
+    pub fn forget(&mut self, key: Key) {
+        if self.exchanges.remove(&key).is_some() {
+            self.changed.insert(key);
+        }
+    }
+
+    pub fn get(&self, key: Key) -> Option<&Exchange> {
+        self.exchanges.get(&key)
+    }
+
+    pub fn all(&self) -> impl DoubleEndedIterator<Item = (Key, &Exchange)> {
+        self.exchanges.iter().map(|(key, exchange)| (*key, exchange))
+    }
+
+    /// The exchange before one that is still among the recent ones.
+    pub fn before(&self, key: Key) -> Option<(Key, &Exchange)> {
+        self.all().rev().take(RECENT).skip_while(|(other, _)| *other != key).nth(1)
+    }
+
+    /// Changes an exchange, or begins it again if it is forgotten.
+    pub fn edit(&mut self, key: Key, id: &str, change: impl FnOnce(&mut Exchange)) {
+        let fresh = || Exchange { id: id.to_owned(), ..Exchange::default() };
+        change(self.exchanges.entry(key).or_insert_with(fresh));
+        self.changed.insert(key);
+    }
+
+    pub fn has_changes(&self) -> bool {
+        !self.changed.is_empty()
+    }
+
+    /// What has changed since the last call, or with `whole` everything.
+    pub fn take_changes(&mut self, whole: bool) -> Changes {
+        let mut keys = std::mem::take(&mut self.changed);
+        if whole {
+            keys = self.exchanges.keys().copied().collect();
+        }
+        keys.into_iter().map(|key| (key, self.exchanges.get(&key).cloned())).collect()
+    }
+
+    pub fn apply(&mut self, changes: Changes) {
+        for (key, exchange) in changes {
+            match exchange {
+                Some(exchange) => self.exchanges.insert(key, exchange),
+                None => self.exchanges.remove(&key),
+            };
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_question_outlives_a_stream_of_missions_and_the_journal_rebuilds_it() {
+        let (mut live, mut replayed) = (Conversation::default(), Conversation::default());
+        live.begin(0, "asked");
+        live.edit(0, "asked", |exchange| exchange.offered = vec![Directive::default()]);
+        for key in 1..1_000 {
+            live.begin(key, "other");
+            replayed.apply(live.take_changes(false));
+        }
+        assert_eq!(replayed.exchanges, live.exchanges);
+        assert_eq!(live.exchanges.len(), RECENT + 1);
+        assert_eq!(live.get(0).unwrap().offered.len(), 1);
+        assert_eq!(live.before(999).map(|(key, _)| key), Some(998));
+        assert!(live.before(1_000 - RECENT as Key).is_none(), "the question is not the mission before it");
+    }
+}

@@ -1,0 +1,340 @@
+//! Read-backs, questions with readings, answers, and follow-ups. The sentences are model-written and model-labelled.
+
+use std::process::{Command, Stdio};
+use std::sync::{Arc, Mutex};
+
+use serde_json::{Value, json};
+
+use crate::endpoint::{last_said, model};
+use crate::team::Team;
+use crate::tools::{Folder, HANG, eventually, finish, json, missing, output};
+
+const QUICK: [&str; 5] = ["--bus", "inproc", "--no-improve", "--format", "json"];
+const KITCHEN: [&str; 4] = ["--scene", "FloorPlan6", "--team", "robot1"];
+
+/// Ordinary PDDL with durations. Only a crane lifts, and only `k1` reaches `berth3`.
+const DOMAIN: &str = "(define (domain quay) (:requirements :typing :durative-actions)
+  (:types crane crate berth)
+  (:predicates (stands ?c - crate ?b - berth) (reaches ?k - crane ?b - berth) (idle ?k - crane))
+  (:durative-action shift :parameters (?k - crane ?c - crate ?from ?to - berth) :duration (= ?duration 2)
+    :condition (and (at start (stands ?c ?from)) (at start (idle ?k)) (at start (reaches ?k ?to)))
+    :effect (and (at start (not (stands ?c ?from))) (at start (not (idle ?k)))
+                 (at end (stands ?c ?to)) (at end (idle ?k)))))";
+
+/// A folder with the worlds `warehouse` and `quay`.
+fn worlds(name: &str, crates: usize) -> Folder {
+    let folder = Folder::new(name);
+    assert!(output(&folder, &["new", "--world", "warehouse"]).status.success());
+    std::fs::create_dir(folder.0.join("quay")).unwrap();
+    let names: String = (1..=crates).map(|n| format!("crate{n} ")).collect();
+    let places: String = (1..=crates).map(|n| format!("(stands crate{n} berth1)")).collect();
+    let problem = format!(
+        "(define (problem day) (:domain quay) (:objects k1 k2 - crane {names} - crate berth1 berth2 berth3 - berth)
+           (:init {places} (idle k1) (idle k2) (reaches k1 berth3) (reaches k1 berth2) (reaches k2 berth2)
+                  (reaches k2 berth1)) (:goal (and)))"
+    );
+    folder.file("quay/domain.pddl", DOMAIN);
+    folder.file("quay/problem.pddl", &problem);
+    folder.file("quay/world.toml", "version = 1\nagent_types = [\"crane\"]\n");
+    folder
+}
+
+fn run(folder: &Folder, args: &[&str]) -> (i32, Value) {
+    json(&output(folder, &[args, &QUICK].concat()))
+}
+
+fn goals(result: &Value) -> Vec<&str> {
+    let subtasks = result["understood"]["subtasks"].as_array().unwrap();
+    subtasks.iter().map(|subtask| subtask["goal"][0].as_str().unwrap()).collect()
+}
+
+/// A text in which "tote 1" and "tote1" are the same.
+fn squashed(text: &Value) -> String {
+    text.as_str().unwrap_or_default().to_lowercase().replace(' ', "")
+}
+
+/// A chat model's answer.
+fn answer(goal: &str, never: &Value) -> String {
+    json!({"steps": [{"text": "as you wish", "goal": [{"pddl": goal}]}], "never": never}).to_string()
+}
+
+/// A chat model that answers by the last message, and the requests that it has got.
+fn chat(reply: impl Fn(&str) -> String + Send + Sync + 'static) -> (String, Arc<Mutex<Vec<Value>>>) {
+    let asked = Arc::new(Mutex::new(Vec::new()));
+    let log = asked.clone();
+    let url = model(move |_, body| {
+        log.lock().unwrap().push(body.clone());
+        reply(last_said(body))
+    });
+    (url, asked)
+}
+
+/// The mission once it is read, or has an outcome with `--wait`.
+fn say(folder: &Folder, args: &[&str]) -> Value {
+    json(&output(folder, &[args, &["--run", "run", "--format", "json"]].concat())).1
+}
+
+fn submit(folder: &Folder, id: &str, text: &str) -> Value {
+    say(folder, &["submit", "--id", id, text, "--wait"])
+}
+
+/// Whether a fact holds in a standing team: a mission for it needs no robot.
+fn holds(team: &Team<'_>, fact: &str) -> bool {
+    let mission = team.achieve(fact);
+    mission["state"] == "done" && mission["robots"] == json!([])
+}
+
+#[test]
+fn the_read_back_comes_from_the_mission_and_is_shown_everywhere() {
+    let folder = worlds("read-back", 2);
+    let (url, _) = chat(|_| answer("(stands crate2 berth2)", &json!([])));
+    let args =
+        ["run", "the second one over yonder", "--world", "quay", "--lm-url", &url, "--lm-model", "tiny"];
+    let (code, result) = run(&folder, &[&args[..], &["--run-dir", "one", "--report"]].concat());
+    let read_back = &result["understood"]["read_back"];
+    assert_eq!(code, 0, "{result}");
+    assert!(
+        squashed(read_back).contains("crate2") && !squashed(read_back).contains("asyouwish"),
+        "{read_back}"
+    );
+    let record = std::fs::read_to_string(folder.0.join("one/record.jsonl")).unwrap();
+    assert!(
+        record.lines().any(|line| line.contains("\"read_back\"") && line.contains(&read_back.to_string()))
+    );
+
+    let said = ["solve", "slice the tomato, then switch off the light", "--bus", "inproc"];
+    let text = String::from_utf8(output(&folder, &[&said[..], &KITCHEN].concat()).stdout).unwrap();
+    let expected = "understood: Make sure that Tomato is sliced. Then make sure that LightSwitch is off.";
+    assert!(text.contains(expected), "{text}");
+}
+
+#[test]
+fn a_reading_is_carried_out_by_its_number() {
+    let folder = Folder::new("reading");
+    let args = [&["solve", "slice the tomato and mop the floor"][..], &KITCHEN].concat();
+    let (code, asked) = run(&folder, &args);
+    let offered = &asked["understood"]["readings"][0];
+    assert_eq!((code, &offered["text"]), (12, &json!("Make sure that Tomato is sliced.")), "{asked}");
+    let (code, chosen) = run(&folder, &[&args[..], &["--reading", "1"]].concat());
+    assert_eq!((code, &json!(goals(&chosen))), (0, &offered["goal"]), "{chosen}");
+    let refused = output(&folder, &[&args[..], &["--reading", "3", "--bus", "inproc"]].concat());
+    assert_eq!(refused.status.code(), Some(20));
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("no such reading"), "{refused:?}");
+}
+
+#[test]
+fn a_chat_answer_that_passes_over_a_name_or_a_negation_is_sent_back_and_then_only_offered() {
+    let folder = worlds("coverage", 3);
+    let solve = |said: &str, url: &str, more: &[&str]| {
+        run(
+            &folder,
+            &[&["solve", said, "--world", "quay", "--lm-url", url, "--lm-model", "tiny"], more].concat(),
+        )
+    };
+    let (url, asked) = chat(|_| answer("(stands crate2 berth2)", &json!([])));
+    for (said, omitted) in [
+        ("crate 1 to berth 2", "names crate1"),
+        ("k2 is down. crate 2 to berth 2", "names k2"),
+        ("crate 2 to berth 2 without tilting it", "without tilting it"),
+        ("don't move crate 2 to berth 2", "move crate 2 to berth 2"),
+    ] {
+        let (code, result) = solve(said, &url, &[]);
+        assert_eq!(code, 12, "{said}: {result}");
+        assert!(result["reason"].as_str().unwrap().contains(omitted), "{said}: {result}");
+        assert!(last_said(asked.lock().unwrap().last().unwrap()).contains(omitted), "the model is told");
+        assert_eq!(result["understood"]["readings"][0]["goal"], json!(["(stands crate2 berth2)"]));
+    }
+    for said in ["don't forget to take crate 2 from berth 1 to berth 2", "crate 2 or crate 3 to berth 2"] {
+        assert_eq!(solve(said, &url, &[]).0, 0, "{said}");
+    }
+    let (_, chosen) = solve("crate 1 to berth 2", &url, &["--reading", "1"]);
+    assert!(chosen["understood"]["ignored"][0].as_str().unwrap().contains("crate1"), "{chosen}");
+
+    let (url, _) = chat(|said| {
+        let never = json!([{"robots": ["k2"], "actions": [{"action": "*", "args": []}]}]);
+        answer("(stands crate2 berth2)", &if said.contains("cannot be used") { never } else { json!([]) })
+    });
+    let (code, mended) = solve("crate 2 to berth 2, but not with k2", &url, &[]);
+    assert_eq!((code, &mended["plan"]["actions"][0]["robot"]), (0, &json!("k1")), "{mended}");
+}
+
+#[test]
+fn a_prompt_has_the_relevant_facts_behind_what_is_constant() {
+    let folder = worlds("relevance", 600);
+    let (url, asked) = chat(|_| json!({"steps": [], "unclear": ["all of it"]}).to_string());
+    for said in ["swap crate 598 and crate 599", "what is k2 doing?"] {
+        run(&folder, &["solve", said, "--world", "quay", "--lm-url", &url, "--lm-model", "tiny"]);
+    }
+    let asked = asked.lock().unwrap();
+    let [first, second] = [&asked[0], &asked[1]].map(|body| body["messages"].as_array().unwrap());
+    assert_eq!(first[..first.len() - 1], second[..second.len() - 1]);
+    let said = last_said(&asked[0]);
+    for fact in ["(stands crate598 berth1)", "(stands crate599 berth1)"] {
+        assert!(said.contains(fact), "{fact}: {said}");
+    }
+    assert!(said.starts_with("True now") && last_said(&asked[1]).contains("(idle k2)"), "{said}");
+}
+
+/// "The far end" is berth3, until the model hears that this has become impossible.
+fn far_end(said: &str) -> String {
+    let berth = if said.contains("has become impossible") { "berth2" } else { "berth3" };
+    answer(&format!("(stands crate1 {berth})"), &json!([]))
+}
+
+#[test]
+fn in_mid_run_a_chat_model_is_told_why_and_its_other_reading_needs_confirmation() {
+    let folder = worlds("mid-run", 2);
+    let (url, asked) = chat(far_end);
+    let args = ["run", "crate 1 to the far end", "--world", "quay", "--lm-url", &url, "--lm-model", "tiny"];
+    let args = [&args[..], &["--fault", "kill k1 before 1"]].concat();
+    let (code, result) = run(&folder, &args);
+    assert_eq!((code, &result["plan"]["length"]), (10, &json!(0)), "{result}");
+    assert_eq!(result["understood"]["readings"][0]["goal"], json!(["(stands crate1 berth2)"]), "{result}");
+    assert!(last_said(&asked.lock().unwrap()[1]).contains("k1"), "the reason names the lost robot");
+    let (code, result) = run(&folder, &[&args[..], &["--reading", "1"]].concat());
+    assert_eq!((code, goals(&result)), (0, vec!["(stands crate1 berth2)"]), "{result}");
+}
+
+#[test]
+fn a_blocked_mission_offers_another_reading() {
+    let folder = worlds("blocked-reading", 2);
+    let (url, _) = chat(far_end);
+    let team = Team::up(&folder, &["--world", "quay", "--lm-url", &url, "--lm-model", "tiny"]);
+    team.ok(&["observe", "(not (reaches k1 berth3))"]);
+    team.ok(&["submit", "--id", "far", "crate 1 to the far end"]);
+    let offer = eventually(HANG / 10, "a reading", || {
+        Some(team.mission("far")).filter(|it| it["readings"].is_array())
+    });
+    assert_eq!(
+        (&offer["state"], &offer["readings"][0]["goal"][0]),
+        (&json!("blocked"), &json!("(stands crate1 berth2)"))
+    );
+    assert_eq!(team.ok(&["answer", "far", "yes", "--wait"])["state"], "done");
+    assert!(holds(&team, "(stands crate1 berth2)"));
+}
+
+#[test]
+fn a_question_survives_a_restart_and_its_mission_keeps_its_id() {
+    let folder = worlds("answers", 2);
+    let team = Team::up(&folder, &["--world", "warehouse"]);
+    assert_eq!(submit(&folder, "rule", "nobody enter bay 6")["state"], "needs_clarification");
+    assert_eq!(submit(&folder, "which", "take it to bay 3")["state"], "needs_clarification");
+    assert_eq!(submit(&folder, "never", "tote 99 to bay 4")["state"], "needs_clarification");
+    drop(team);
+    let team = Team::resume(&folder, "run");
+    assert!(squashed(&team.mission("rule")["readings"][0]["text"]).starts_with("fromnowon"));
+    assert!(team.refused(&["answer", "rule", "2"]).contains("offers one reading"));
+    assert!(team.refused(&["answer", "nobody", "1"]).contains("no recent mission"));
+    assert_eq!(team.ok(&["answer", "rule", "1", "--wait"])["state"], "done");
+    assert_eq!(team.ok(&["rule", "list"])["rules"][0]["id"], "rule");
+    let done = team.ok(&["answer", "which", "tote 2", "--wait"]);
+    assert!(done["state"] == "done" && squashed(&done["read_back"]).contains("tote2"), "{done}");
+    assert!(holds(&team, "(tote-at tote2 bay3)"));
+    assert_eq!(team.ok(&["answer", "which", "tote 2"])["state"], "done", "a repeated answer changes nothing");
+    assert!(team.refused(&["answer", "which", "tote 3"]).contains("no open question"));
+    assert_eq!(team.ok(&["answer", "never", "no"])["state"], "cancelled");
+    drop(team);
+    let team = Team::resume(&folder, "run");
+    let listed = team.ok(&["status"]);
+    assert_eq!(listed["missions"].as_array().unwrap().iter().filter(|it| it["id"] == "which").count(), 1);
+    assert_eq!(
+        submit(&folder, "which", "take it to bay 3")["state"],
+        "done",
+        "the archive has its last state"
+    );
+}
+
+#[test]
+fn a_team_remembers_its_last_mission() {
+    let folder = worlds("follow-ups", 3);
+    let team = Team::up(&folder, &["--world", "quay"]);
+    assert_eq!(submit(&folder, "early", "put it back")["state"], "needs_clarification");
+    assert_eq!(submit(&folder, "first", "move crate 1 to berth 2")["state"], "done");
+    assert_eq!(submit(&folder, "same", "same for crate 2")["state"], "done");
+    assert!(holds(&team, "(stands crate2 berth2)"));
+    assert_eq!(team.achieve("(stands crate3 berth3)")["state"], "done");
+    drop(team);
+    let team = Team::resume(&folder, "run");
+    assert_eq!(submit(&folder, "back", "put it back")["state"], "done");
+    assert!(holds(&team, "(stands crate3 berth1)"));
+
+    team.ok(&["submit", "--id", "later", "in 2 hours, move crate 1 to berth 3"]);
+    let later = eventually(HANG / 10, "the delay", || {
+        Some(team.mission("later")).filter(|it| it["after_ms"] == 7_200_000)
+    });
+    assert_eq!((&later["state"], &later["robots"]), (&json!("queued"), &json!([])));
+    assert_eq!(submit(&folder, "stop", "cancel that")["state"], "done");
+    assert_eq!(team.mission("later")["state"], "cancelled");
+    assert_eq!(submit(&folder, "soon", "move crate 1 to berth 3 after 1 second")["after_ms"], 1_000);
+    assert!(holds(&team, "(stands crate1 berth3)"));
+
+    assert_eq!(submit(&folder, "asked", "move it to berth 1")["state"], "needs_clarification");
+    assert_eq!(submit(&folder, "word", "crate 2")["state"], "done");
+    assert!(holds(&team, "(stands crate2 berth1)"));
+}
+
+#[test]
+fn from_now_on_binds_later_missions() {
+    let folder = worlds("from-now-on", 2);
+    let team = Team::up(&folder, &["--world", "warehouse"]);
+    assert_eq!(submit(&folder, "shut", "From now on nobody enter bay 6. Tote 2 to bay 3")["state"], "done");
+    assert!(holds(&team, "(tote-at tote2 bay3)"));
+    let barred = team.achieve("(tote-at tote2 bay6)");
+    assert!(barred["state"] == "blocked" && barred["reason"].as_str().unwrap().contains("shut"), "{barred}");
+    let goal = submit(&folder, "goal", "from now on tote 1 to bay 4");
+    assert_eq!(goal["state"], "needs_clarification", "{goal}");
+    assert_eq!(team.ok(&["rule", "list"])["rules"].as_array().unwrap().len(), 1);
+}
+
+/// Runs a command on a pseudo-terminal, types a line at each prompt, and then answers a mission from Python.
+const TERMINAL: &str = r#"
+import os, pty, sys
+import lamma
+
+def converse(answers, *args):
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.execv(os.environ["LAMMA"], ["lamma", *args])
+    seen = b""
+    while True:
+        try:
+            text = os.read(terminal, 4096)
+        except OSError:
+            break
+        seen += text
+        if seen.endswith(b"leave it): "):
+            os.write(terminal, answers.pop(0).encode() + b"\n")
+    assert not answers, seen
+    return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), seen.decode()
+
+code, seen = converse(["7", "crate 2"], "solve", "move it to berth 2", "--world=quay", "--bus=inproc", "--run-dir=one")
+assert code == 0 and "names no reading" in seen and "shift(crate2" in seen, seen
+assert os.path.exists("one/result.json") and os.path.exists("one/question-1/result.json")
+assert converse([""], "solve", "move it to berth 2", "--world=quay", "--bus=inproc")[0] == 12
+kitchen = ["--scene=FloorPlan6", "--team=robot1", "--bus=inproc"]
+code, seen = converse(["yes"], "solve", "slice the tomato and mop the floor", *kitchen)
+assert code == 0 and "SliceObject(Tomato" in seen, seen
+code, seen = converse(["the apple"], "solve", "put the banana in the fridge", *kitchen)
+assert code == 0 and "Fridge contains Apple" in seen, seen
+with lamma.Team.up("warehouse", run_dir="run") as team:
+    code, seen = converse(["tote 1"], "submit", "take it to bay 3", "--wait", "--run=run")
+    assert code == 0 and "understood: " in seen, seen
+    asked = team.submit("nobody enter bay 6").wait()
+    assert asked.readings[0].text.startswith("From now on"), asked
+    done = asked.answer(1).wait()
+    assert (done.id, done.state, done.read_back) == (asked.id, "done", asked.readings[0].text), done
+"#;
+
+#[test]
+fn questions_are_answered_on_a_terminal_and_from_python() {
+    let folder = worlds("terminal", 2);
+    let _team = Team::at(&folder, "run");
+    let mut python = Command::new("python3");
+    python.args(["-B", "-c", TERMINAL]).current_dir(&folder.0).stdout(Stdio::piped()).stderr(Stdio::piped());
+    python.env("PYTHONPATH", concat!(env!("CARGO_MANIFEST_DIR"), "/../python"));
+    let Ok(child) = python.env("LAMMA", env!("CARGO_BIN_EXE_lamma")).spawn() else {
+        return missing("python3");
+    };
+    let ended = finish(child, HANG / 4);
+    assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+}
