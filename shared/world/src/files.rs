@@ -10,6 +10,9 @@ use crate::error::{WorldError, checked};
 use crate::goal::with_goal;
 use crate::settings::Settings;
 
+const NO_FOLDER: &str = "there is no such folder; a world is a folder with a domain.pddl and a problem.pddl, and \
+    `lamma new --world DIR` writes an example";
+
 /// A domain and whom it is for.
 pub(crate) struct DomainFile {
     /// A robot or a type of robot; `None` for all.
@@ -69,7 +72,7 @@ impl Files {
 fn entries(folder: &Path) -> Result<Vec<PathBuf>, WorldError> {
     let listing =
         std::fs::read_dir(folder).and_then(|listing| listing.map(|entry| Ok(entry?.path())).collect());
-    let mut paths: Vec<PathBuf> = listing.map_err(WorldError::io(folder))?;
+    let mut paths: Vec<PathBuf> = listing.map_err(WorldError::named(folder, NO_FOLDER))?;
     paths.sort();
     Ok(paths)
 }

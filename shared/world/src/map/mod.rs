@@ -16,6 +16,8 @@ pub(crate) use grid::aisles;
 use crate::error::WorldError;
 
 const MAX_FILE_MIB: u64 = 64;
+const NO_FILE: &str =
+    "there is no such file; give the path of a Nav2 route graph (.geojson) or a Moving AI grid (.map)";
 
 /// What to do with a map on which some place cannot be reached from another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +30,7 @@ pub enum Disconnected {
 
 /// Reads a Nav2 route graph or a Moving AI grid. The content says which it is.
 pub fn read_map(path: &Path, disconnected: Disconnected) -> Result<Map, WorldError> {
-    let metadata = path.metadata().map_err(WorldError::io(path))?;
+    let metadata = path.metadata().map_err(WorldError::named(path, NO_FILE))?;
     if !metadata.is_file() || metadata.len() > MAX_FILE_MIB << 20 {
         return Err(WorldError::invalid(path, format!("a map is a file of at most {MAX_FILE_MIB} MiB")));
     }
