@@ -83,6 +83,12 @@ impl Execution {
         self.steps.get(asked.index()).map(|step| self.request(step))
     }
 
+    /// The request for a step that follows an open one. The arbiter holds it until its gates are open.
+    pub fn request_at(&self, index: StepIndex) -> Option<Request> {
+        let step = self.steps.get(index.index()).filter(|_| self.refused.is_none())?;
+        Some(Request { step: index, ..self.request(step) })
+    }
+
     fn request(&self, step: &Step) -> Request {
         Request { epoch: self.epoch, step: self.done, act: step.act.clone(), gates: step.gates.clone() }
     }

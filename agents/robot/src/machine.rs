@@ -10,6 +10,7 @@ use lamma_protocol::message::{
     Ack, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
 use lamma_protocol::record::{Entry, Ordered};
+use lamma_protocol::status::Attempt;
 use lamma_protocol::{
     AgentId, Awaits, Epoch, Frame, JobId, Machine, PackageId, Repeat, Revision, StepIndex, Tick,
 };
@@ -102,6 +103,16 @@ impl Robot {
     pub(crate) fn pending(&self) -> Option<Request> {
         let Phase::Executing(execution) = &self.phase else { return None };
         execution.pending()
+    }
+
+    /// The request for the step that follows an open attempt.
+    pub(crate) fn request_after(&self, last: &Attempt) -> Option<Request> {
+        let Phase::Executing(execution) = &self.phase else { return None };
+        execution.request_at(if last.epoch == execution.epoch() {
+            last.step.next()
+        } else {
+            execution.done()
+        })
     }
 
     fn directive(&mut self, revision: Revision, directive: Directive) {

@@ -7,8 +7,10 @@ pub(crate) mod edits;
 mod epochs;
 mod injection;
 mod journal;
+mod look_ahead;
 mod monitors;
 mod objects;
+mod observations;
 mod outside;
 mod paces;
 mod requests;
@@ -17,14 +19,16 @@ mod steps;
 mod waits;
 mod wall_clock;
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::Domain;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::internal::{Input, ObjectChanges, Output, Payload, released_methods};
+use lamma_protocol::internal::{Input, ObjectChanges, Output, Payload, Readiness, Stage, released_methods};
 use lamma_protocol::message::{Ack, Grant, Refusal};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
@@ -32,6 +36,7 @@ use lamma_protocol::timing::Time;
 use lamma_protocol::{
     AgentId, Epoch, FrameHeader, Machine, Repeat, Revision, SaidToEach, Status, StepIndex, Tick,
 };
+use lamma_structure::actions::destinations;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -42,11 +47,13 @@ use crate::numbers::Numbers;
 use crate::observation::Observable;
 use crate::open_step::OpenStep;
 use crate::record;
+use crate::trial::Trial;
+use crate::variables::Variables;
 use crate::vocabulary::FactTable;
 use monitors::Watched;
 use objects::Declared;
 use paces::Paces;
-use requests::Held;
+use requests::{FromLink, Held};
 
 /// How often the arbiter looks whether something is to be said again, in milliseconds.
 const REPEAT_MS: u64 = 100;
@@ -84,6 +91,8 @@ struct StepState {
     /// The final refusals of the last closed epoch.
     #[serde(default)]
     refused: Vec<(AgentId, Refusal)>,
+    #[serde(default)]
+    readiness: BTreeMap<AgentId, Readiness>,
 }
 
 /// A world that cannot be.
@@ -103,10 +112,16 @@ pub struct Arbiter {
     declared: Option<Declared>,
     objects: ObjectChanges,
     observable: Observable,
+    domain: Domain,
+    /// The actions behind which a step may be granted ahead.
+    moves: BTreeSet<Name>,
+    variables: OnceCell<Variables>,
+    /// False only while the journal of a release is replayed that took observations literally.
+    completes_observations: bool,
     state: WorldState,
     watched: Watched,
     numbers: Numbers,
-    /// Steps that have begun and not ended.
+    /// Steps that have begun, or are granted ahead, and have not ended.
     open: Vec<OpenStep>,
     steps: StepState,
     facts: FactTable,
@@ -166,6 +181,7 @@ impl Arbiter {
             TimedInterpreter::new(&config.domain, &config.objects, &options.timing).map_err(invalid)?;
         let state = interpreter.initial(&config.init).map_err(invalid)?;
         let agents = config.agents.len();
+        let moves = config.domain.actions.iter().filter(|action| !destinations(action).is_empty());
         let mut arbiter = Arbiter {
             interpreter,
             facts: FactTable::of(&state),
@@ -177,6 +193,10 @@ impl Arbiter {
             objects: ObjectChanges::default(),
             observable: Observable::of(&config.domain),
             watched: Watched::new(options.constraints, &config.domain, &config.objects),
+            moves: moves.map(|action| action.name.clone()).collect(),
+            domain: config.domain,
+            variables: OnceCell::new(),
+            completes_observations: true,
             numbers: Numbers::of(&state),
             open: Vec::new(),
             steps: StepState::default(),
@@ -240,6 +260,14 @@ impl Arbiter {
     /// The logical time of the latest happening.
     fn time(&self) -> Time {
         self.wall_time().unwrap_or(self.steps.time.max(Time::from_units(self.clock.last())))
+    }
+
+    /// Lets `work` try effects, which are then taken back. Meanwhile only the trial has the state.
+    fn try_out<T>(&mut self, work: impl FnOnce(&Arbiter, &mut Trial) -> T) -> T {
+        let mut trial = Trial::new(std::mem::take(&mut self.state));
+        let result = work(self, &mut trial);
+        self.state = trial.revert();
+        result
     }
 
     fn repeat(&mut self) {
@@ -380,6 +408,11 @@ impl Arbiter {
         status.paused_at = self.paces.paused_at;
         status.monitors = self.monitor_records();
         status.carried_over.clone_from(&self.steps.carried_over);
+        let waiting = self.open.iter().map(|open| &open.begun).filter(|begun| begun.stage != Stage::Running);
+        status.stages =
+            waiting.filter_map(|begun| Some((begun.attempt.as_ref()?.id.clone(), begun.stage))).collect();
+        status.readiness.clone_from(&self.steps.readiness);
+        status.readiness.retain(|agent, _| self.executors.contains(agent));
         status
     }
 }
@@ -400,8 +433,8 @@ impl Machine for Arbiter {
                     self.control(packet.revision, grant, carry_over, inputs);
                 }
                 Payload::Request(agent, step) => self.request(agent, packet.revision, None, Some(step)),
-                Payload::ExecutorReport { agent, report, step } => {
-                    self.request(agent, packet.revision, Some(report), step);
+                Payload::ExecutorReport { agent, report, step, after, readiness } => {
+                    self.request(agent, packet.revision, Some(FromLink { report, after, readiness }), step);
                 }
                 Payload::Stop(_) => {
                     self.write(self.start.tell_end(&self.state));

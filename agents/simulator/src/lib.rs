@@ -26,12 +26,15 @@
 
 mod arbiter;
 mod clock;
+mod complements;
 mod config;
 mod events;
 mod numbers;
 mod observation;
 mod open_step;
 mod record;
+mod trial;
+mod variables;
 mod vocabulary;
 
 pub use arbiter::{Arbiter, ArbiterError};

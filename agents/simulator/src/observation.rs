@@ -10,11 +10,13 @@ use lamma_planner::interpreter::{
 use lamma_protocol::codec::MAX_MESSAGE_BYTES;
 use thiserror::Error;
 
+use crate::complements::{is_complement, negation};
+
 /// The facts, and the numbers, are each one message. The rest of it is for stale facts and for what steps add.
 const MAX_STATE_BYTES: usize = MAX_MESSAGE_BYTES / 8 * 5;
 
 /// Facts and numbers with the values that they are to have.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Observation {
     pub facts: BTreeMap<GroundAtom, bool>,
     pub values: BTreeMap<GroundAtom, f64>,
@@ -25,6 +27,17 @@ pub(crate) struct Observation {
 pub(crate) struct ObservationError {
     text: String,
     why: String,
+}
+
+impl ObservationError {
+    pub fn new(text: String, why: String) -> Self {
+        ObservationError { text, why }
+    }
+
+    /// The same problem with a fact that was taken.
+    pub fn applied_anyway(&self) -> String {
+        format!("{}, but {}", self.text, self.why)
+    }
 }
 
 /// The predicates and functions that have a value of their own.
@@ -100,6 +113,25 @@ impl Observable {
 }
 
 impl Observation {
+    /// What it states, with each negated fact as its complement.
+    pub fn values_stated(&self) -> impl Iterator<Item = GroundAtom> {
+        self.facts.iter().map(|(fact, holds)| if *holds { fact.clone() } else { negation(fact) })
+    }
+
+    /// Whether a fact or a complement holds, if it says.
+    pub fn says(&self, value: &GroundAtom) -> Option<bool> {
+        match is_complement(&value.predicate) {
+            true => self.facts.get(&negation(value)).map(|holds| !holds),
+            false => self.facts.get(value).copied(),
+        }
+    }
+
+    /// States a fact or a complement, unless it says otherwise.
+    pub fn imply(&mut self, value: &GroundAtom) {
+        let holds = !is_complement(&value.predicate);
+        self.facts.entry(if holds { value.clone() } else { negation(value) }).or_insert(holds);
+    }
+
     /// Refuses to let facts or numbers, whose text has so many bytes, grow beyond what a message holds.
     pub fn check_room(
         &self,

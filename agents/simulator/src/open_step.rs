@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
-use lamma_planner::timed::{Footprint, TimedAction, TimedInterpreter, Use};
+use lamma_planner::timed::{Footprint, Target, TimedAction, TimedInterpreter, Use};
+use lamma_protocol::internal::Stage;
 use lamma_protocol::message::Request;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
@@ -15,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::observation::Observation;
 
-/// A step that has begun, with what can be derived from its journalled part.
+/// A step that has begun or is granted ahead, with what can be derived from its journalled part.
 pub(crate) struct OpenStep {
     pub begun: Begun,
     pub action: TimedAction,
@@ -41,6 +43,11 @@ pub(crate) struct Begun {
     pub attempt: Option<Attempt>,
     /// What the executor observed, to be applied after the end effects.
     pub observed: Vec<String>,
+    #[serde(default)]
+    pub stage: Stage,
+    /// The state has changed outside the plan since it was checked, so its effects may meet observed facts.
+    #[serde(default)]
+    pub is_disturbed: bool,
 }
 
 impl OpenStep {
@@ -52,6 +59,19 @@ impl OpenStep {
         self.begun.attempt.as_ref().is_some_and(|attempt| attempt.doubt.is_some())
     }
 
+    /// Whether it is the step that this robot is carrying out.
+    pub fn is_running_for(&self, robot: Option<AgentId>) -> bool {
+        robot == Some(self.begun.agent) && self.begun.stage == Stage::Running
+    }
+
+    /// The facts that it makes true.
+    pub fn adds(&self) -> impl Iterator<Item = &GroundAtom> {
+        self.reserved.iter().filter_map(|used| match used {
+            (Target::Fact(fact), Use::Adds) => Some(fact),
+            _ => None,
+        })
+    }
+
     pub fn ask_to_stop(&mut self) {
         self.begun.attempt.iter_mut().for_each(|attempt| attempt.stop = true);
     }
@@ -59,6 +79,15 @@ impl OpenStep {
     /// The happening that completes it: an instantaneous action has only a start.
     pub fn last_moment(&self) -> Moment {
         if self.action.is_durative() { Moment::End } else { Moment::Start }
+    }
+
+    /// The happenings whose effects are still to come.
+    pub fn moments_left(&self) -> &'static [Moment] {
+        match (self.action.is_durative(), self.begun.stage) {
+            (false, _) => &[Moment::Start],
+            (true, Stage::Running) => &[Moment::End],
+            (true, Stage::Queued | Stage::Void) => &[Moment::Start, Moment::End],
+        }
     }
 
     /// Whether a step with this footprint must not run beside it.

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use lamma_pddl::multi_agent::Part;
 use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Share;
-use lamma_protocol::{AgentId, Epoch, Revision, Tick};
+use lamma_protocol::{AgentId, Epoch, Revision, StepIndex, Tick};
 
 use crate::fleet::world_view::WorldView;
 use crate::team::Team;
@@ -37,8 +37,8 @@ pub(crate) struct Fleet {
     pub granted_lost: Vec<AgentId>,
     /// It opens without waiting for running steps, as all do in a standing team.
     pub carries_over: bool,
-    /// The robots whose running step is in a run's history already, each with the epoch of that step.
-    pub carried_over: BTreeSet<(AgentId, Epoch)>,
+    /// The open steps that are in a run's history already.
+    pub carried_over: BTreeSet<(AgentId, Epoch, StepIndex)>,
     pub tempo: Tempo,
     /// The robots' parts of a factored task.
     pub shares: BTreeMap<AgentId, Share>,

@@ -22,6 +22,10 @@ pub(crate) struct Roster {
     pub in_doubt: BTreeSet<AgentId>,
     /// Those that the operator has taken off duty.
     pub off_duty: BTreeSet<AgentId>,
+    /// Those whose executor takes no steps for now, with its reason.
+    pub unavailable: BTreeMap<AgentId, String>,
+    /// A run has not yet waited for them in vain.
+    pub awaits_unavailable: bool,
     /// Those that pause after failed steps.
     pub resting: BTreeSet<AgentId>,
     /// Places whose robot was removed from the world.
@@ -63,6 +67,8 @@ impl Roster {
             paused: BTreeSet::new(),
             in_doubt: BTreeSet::new(),
             off_duty: BTreeSet::new(),
+            unavailable: BTreeMap::new(),
+            awaits_unavailable: false,
             resting: BTreeSet::new(),
             vacant: BTreeSet::new(),
             joining: BTreeSet::new(),
@@ -91,7 +97,7 @@ impl Roster {
     /// Whether a robot is out that may return by itself.
     pub fn is_short_handed(&self) -> bool {
         let sets = [&self.in_doubt, &self.resting, &self.joining];
-        !self.losses.lost.is_empty() || sets.iter().any(|set| !set.is_empty())
+        !self.losses.lost.is_empty() || !self.unavailable.is_empty() || sets.iter().any(|set| !set.is_empty())
     }
 
     fn is_member(&self, agent: AgentId) -> bool {
@@ -136,6 +142,13 @@ impl Roster {
         awaited.map(|(agent, _)| *agent).filter(|agent| !self.dead.contains(agent)).collect()
     }
 
+    /// The absent members, and those whose executor may take steps again.
+    pub fn awaited(&self) -> Vec<AgentId> {
+        let unavailable =
+            self.alive().filter(|agent| self.awaits_unavailable && self.unavailable.contains_key(agent));
+        self.absent().into_iter().chain(unavailable).collect()
+    }
+
     /// Lets every member return again, however often it has.
     pub fn forget_returns(&mut self) {
         self.losses.returns.clear();
@@ -143,6 +156,7 @@ impl Roster {
 
     pub fn give_up_absent(&mut self) {
         self.losses.lost.values_mut().for_each(|loss| loss.awaited = None);
+        self.awaits_unavailable = false;
     }
 
     /// Counts in again, and returns, the absent members that have reported since they were lost.
@@ -203,7 +217,7 @@ impl Roster {
     pub fn available(&self) -> Vec<usize> {
         self.alive()
             .filter(|agent| !self.in_doubt.contains(agent) && !self.off_duty.contains(agent))
-            .filter(|agent| !self.resting.contains(agent))
+            .filter(|agent| !self.resting.contains(agent) && !self.unavailable.contains_key(agent))
             .map(AgentId::index)
             .collect()
     }

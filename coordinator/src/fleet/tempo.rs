@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use lamma_protocol::internal::Stage;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Status, Tick};
 
@@ -29,6 +30,8 @@ struct Running {
     since: Tick,
     /// How long it had run when a plan last allowed for it, in microseconds.
     allowed_us: f64,
+    /// The logical time of the robot's steps that are granted behind it.
+    queued: f64,
 }
 
 /// Wall times of a step and of a unit of logical time, in microseconds.
@@ -63,9 +66,13 @@ impl Tempo {
                 Some(_) | None => {}
             }
         }
-        for attempt in status.attempts.iter().filter(|attempt| attempt.doubt.is_none()) {
-            let new = || Running { attempt: attempt.clone(), since: now, allowed_us: 0.0 };
-            self.running.entry(attempt.agent).or_insert_with(new);
+        let goes_on = |attempt: &&Attempt| attempt.doubt.is_none() && status.stage(attempt) != Stage::Void;
+        for attempt in status.attempts.iter().filter(goes_on) {
+            // A robot's first attempt is the one that runs, so a step is timed from the end of the one before.
+            let new = || Running { attempt: attempt.clone(), since: now, allowed_us: 0.0, queued: 0.0 };
+            let running = self.running.entry(attempt.agent).or_insert_with(new);
+            running.queued =
+                if running.attempt.id == attempt.id { 0.0 } else { running.queued + units(attempt) };
         }
     }
 
@@ -92,15 +99,15 @@ impl Tempo {
         Some(Usual { step_us, unit_us: median(self.latest.iter().map(|step| step.unit_us).collect())? })
     }
 
-    /// The logical time until the robot's running step ends. `None` if the robot is behind, in this step or in the last.
+    /// The logical time until the robot's open steps end. `None` if the robot is behind, in this step or in the last.
     pub fn time_left(&self, agent: AgentId, now: Tick) -> Option<f64> {
         if self.ratios.get(&agent).and_then(VecDeque::front).is_some_and(|ratio| *ratio > BEHIND) {
             return None;
         }
-        let Some(Running { attempt, since, .. }) = self.running.get(&agent) else { return Some(0.0) };
+        let Some(Running { attempt, since, queued, .. }) = self.running.get(&agent) else { return Some(0.0) };
         let (elapsed, rate) = (now.since_us(*since) as f64, self.rate(attempt));
         (elapsed <= BEHIND * rate * units(attempt) + NOISE_US)
-            .then(|| (units(attempt) - elapsed / rate).max(0.0))
+            .then(|| (units(attempt) - elapsed / rate).max(0.0) + queued)
     }
 
     /// The usual microseconds for a unit of this action, or else of any.

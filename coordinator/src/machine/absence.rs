@@ -1,5 +1,8 @@
 //! Waiting for a robot that is paused or unreachable, when the others cannot do without it.
 
+use std::collections::BTreeMap;
+
+use lamma_protocol::AgentId;
 use lamma_protocol::message::EventKind;
 
 use crate::machine::Coordinator;
@@ -14,7 +17,7 @@ impl Coordinator {
             return true;
         }
         let timeout = self.options.return_timeout_ms;
-        let absent = self.fleet.roster.absent();
+        let absent = self.fleet.roster.awaited();
         if absent.is_empty() || timeout == 0 || self.fleet.standing {
             return false;
         }
@@ -23,6 +26,28 @@ impl Coordinator {
         let (names, seconds) = (names.join(", "), timeout as f64 / 1e3);
         self.event(EventKind::Note, format!("no plan without {names}: waiting up to {seconds} s"));
         true
+    }
+
+    /// Takes from a new frame which executors take no steps. A run plans again; a standing team's scheduler decides.
+    pub(crate) fn follow_availability(&mut self) {
+        let readiness = self.fleet.view.status().readiness.iter();
+        let unavailable: BTreeMap<AgentId, String> = readiness
+            .filter_map(|(agent, readiness)| Some((*agent, readiness.unavailable.clone()?)))
+            .collect();
+        let before = std::mem::replace(&mut self.fleet.roster.unavailable, unavailable.clone());
+        if before.keys().eq(unavailable.keys()) || matches!(self.phase, Phase::Finished) {
+            return;
+        }
+        for (agent, why) in unavailable.iter().filter(|(agent, _)| !before.contains_key(agent)) {
+            self.fleet.roster.awaits_unavailable = true;
+            self.fault(format!("{} is not available: {why}", self.name_of(*agent)));
+        }
+        for agent in before.keys().filter(|agent| !unavailable.contains_key(agent)) {
+            self.recovery(format!("{} is available again", self.name_of(*agent)));
+        }
+        if !self.fleet.standing && (self.phase.has_plan() || matches!(self.phase, Phase::Waiting)) {
+            self.begin_epoch();
+        }
     }
 
     /// The timeout has passed.

@@ -3,6 +3,7 @@
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::internal::Stage;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 
@@ -21,7 +22,7 @@ fn describe_doubt(attempt: &Attempt) -> Option<String> {
 }
 
 impl Coordinator {
-    /// The attempts that are known to be running.
+    /// The attempts that are not in doubt: those that run, and those that are granted ahead.
     pub(crate) fn running_attempts(&self) -> impl Iterator<Item = &Attempt> {
         self.fleet.view.status().attempts.iter().filter(|attempt| attempt.doubt.is_none())
     }
@@ -37,8 +38,12 @@ impl Coordinator {
         Some(state)
     }
 
-    /// Applies what is left of an open step; false if it cannot be. A durative one has had its start effects.
+    /// Applies what is left of an open step; false if it cannot be. A durative one that runs has had its start effects.
     pub(crate) fn conclude(&self, state: &mut WorldState, attempt: &Attempt) -> bool {
+        let stage = self.fleet.view.status().stage(attempt);
+        if stage == Stage::Void {
+            return false;
+        }
         if self.timing.durative.iter().all(|action| action.name != attempt.act.action.as_str()) {
             return self.simulate(state, &attempt.act);
         }
@@ -47,7 +52,8 @@ impl Coordinator {
             self.timed.get_or_init(|| TimedInterpreter::new(&team.domain, &team.objects, &self.timing).ok());
         let Some(timed) = timed else { return false };
         let Ok(action) = timed.action(&ground_act(&attempt.act)) else { return false };
-        timed.advance(state, &[(&action, attempt.duration)], attempt.duration).is_ok()
+        (stage == Stage::Running || timed.apply(state, &action, Moment::Start, attempt.duration).is_ok())
+            && timed.advance(state, &[(&action, attempt.duration)], attempt.duration).is_ok()
             && timed.force(state, &action, Moment::End, attempt.duration).is_ok()
     }
 
@@ -113,10 +119,14 @@ impl Coordinator {
         retry
     }
 
-    /// A search that left out a failing action, or a robot whose step is in doubt, proves nothing about the task.
+    /// A search that left out a failing action, or a robot that is in doubt or not available, proves nothing about the task.
     pub(crate) fn qualify(&self, kind: OutcomeKind, reason: Option<String>) -> (OutcomeKind, Option<String>) {
         let failing = || self.mission.forbidden.first().map(|act| format!("{act} keeps failing"));
-        match self.doubt(|_| true).or_else(failing) {
+        let unavailable = || {
+            let (agent, why) = self.fleet.roster.unavailable.first_key_value()?;
+            Some(format!("{} is not available: {why}", self.name_of(*agent)))
+        };
+        match self.doubt(|_| true).or_else(failing).or_else(unavailable) {
             Some(cause) if kind == OutcomeKind::Infeasible => {
                 (OutcomeKind::GaveUp, Some(format!("{cause}; without it: {}", reason.unwrap_or_default())))
             }

@@ -317,6 +317,7 @@ impl Coordinator {
                     self.fleet.tempo.follow(self.fleet.view.status(), now);
                     self.forget_failed_steps();
                     self.tell_doubts();
+                    self.follow_availability();
                 }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }

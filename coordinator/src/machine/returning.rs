@@ -25,7 +25,7 @@ impl Coordinator {
         // The other phases look at who is there when they end.
         if !back.is_empty() && (waiting || self.phase.has_plan()) {
             self.begin_epoch();
-        } else if waiting && self.fleet.roster.absent().is_empty() {
+        } else if waiting && self.fleet.roster.awaited().is_empty() {
             self.give_up_absent();
         }
     }

@@ -126,6 +126,8 @@ impl Standing {
             (RobotState::Joining, None)
         } else if roster.off_duty.contains(&agent) {
             (RobotState::OffDuty, self.ranges.stranded.get(&agent).cloned())
+        } else if let Some(why) = roster.unavailable.get(&agent) {
+            (RobotState::OffDuty, Some(format!("its executor is not available: {why}")))
         } else if self.leaving.contains(&agent) {
             (RobotState::Leaving, None)
         } else if let Some(why) = self.failures.rest_reason(agent) {

@@ -54,7 +54,9 @@ impl Payload {
             (Topic::Report(agent), Message::Report(report)) => Payload::Report(agent, report),
             (Topic::Request(agent), Message::Request(request)) => {
                 match ExecutorReport::detach(request.clone()) {
-                    (Some(report), step) => Payload::ExecutorReport { agent, report, step },
+                    (Some(report), step) => {
+                        Payload::ExecutorReport { agent, report, step, after: None, readiness: None }
+                    }
                     (None, _) => Payload::Request(agent, request),
                 }
             }
@@ -85,7 +87,10 @@ impl Payload {
             Payload::Directive(_, directive) => Message::Directive(directive),
             Payload::Report(_, report) => Message::Report(report),
             Payload::Request(_, request) => Message::Request(request),
-            Payload::ExecutorReport { report, step, .. } => Message::Request(report.attach(step)),
+            // The released form has no look-ahead: such a step is asked for again when its turn comes.
+            Payload::ExecutorReport { report, step, after, .. } => {
+                Message::Request(report.attach(step.filter(|_| after.is_none())))
+            }
             Payload::Ack(_, ack) => Message::Ack(ack),
             Payload::FactTable { mut facts, numbering, objects } => {
                 let trailer = Trailer { objects, numbering };

@@ -25,6 +25,7 @@ pub mod frame;
 pub mod id;
 pub mod journal;
 pub mod liveness;
+mod look_ahead;
 pub mod machine;
 pub mod message;
 mod monitor;
@@ -54,6 +55,7 @@ pub use topic::Topic;
 pub mod internal {
     pub use crate::cause::Cause;
     pub use crate::codec::packets::{decode, encode};
+    pub use crate::look_ahead::{MAX_AHEAD, Readiness, Stage};
     pub use crate::monitor::{InstanceRecord, MonitorRecord};
     pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, OperatorInput, Packet, Payload};

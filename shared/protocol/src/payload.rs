@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::attempt::ExecutorReport;
 use crate::id::{AgentId, Revision};
 use crate::liveness::Liveness;
+use crate::look_ahead::Readiness;
 use crate::message::{Ack, Directive, Grant, Message, Outcome, Report, Request, Verdict};
 use crate::prohibition::Prohibition;
 use crate::timing::Time;
@@ -61,6 +62,10 @@ pub enum Payload {
         /// The step that it wants to begin.
         #[serde(with = "wire")]
         step: Option<Request>,
+        /// The open attempt that this step is to follow.
+        after: Option<String>,
+        /// What its executor takes, where the newest frame says otherwise.
+        readiness: Option<Readiness>,
     },
     /// From the arbiter to a robot.
     Ack(AgentId, #[serde(with = "wire")] Ack),

@@ -1,8 +1,11 @@
 //! The part of the world state that follows the facts in a frame: time, numbers and open attempts.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AgentId, Epoch, StepIndex};
+use crate::look_ahead::{Readiness, Stage};
 use crate::message::{Act, Refusal};
 use crate::monitor::MonitorRecord;
 use crate::pace::Pace;
@@ -22,7 +25,8 @@ pub struct Status {
     pub has_executors: bool,
     /// The numeric functions that have changed since the initial state, by term.
     pub numbers: Vec<(String, f64)>,
-    /// Executor steps that have begun and whose outcome is not known; at most one for each robot.
+    /// Executor steps whose outcome is not known. A robot has at most one, unless its executor has asked for steps ahead:
+    /// those follow it in their order.
     pub attempts: Vec<Attempt>,
     /// For each robot whose last attempt failed, that attempt and the reason.
     pub failed: Vec<(Attempt, String)>,
@@ -57,12 +61,18 @@ pub struct Status {
     /// A simulated robot has turned out to be slow, and logical time stands until the coordinator has decided.
     #[doc(hidden)]
     pub paused_at: Option<Time>,
-    /// The robots whose step of the last closed epoch was running when this one opened.
+    /// The robot of each step of the last closed epoch that was running or queued when this one opened.
     #[doc(hidden)]
     pub carried_over: Vec<AgentId>,
     /// The problem's constraints and the standing rules, with their states.
     #[doc(hidden)]
     pub monitors: Vec<MonitorRecord>,
+    /// By id, the attempts that have not begun.
+    #[doc(hidden)]
+    pub stages: BTreeMap<String, Stage>,
+    /// Of the executors that take other than one step at a time.
+    #[doc(hidden)]
+    pub readiness: BTreeMap<AgentId, Readiness>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.

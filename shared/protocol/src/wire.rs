@@ -234,8 +234,14 @@ pub(crate) mod tests {
                 Report { epoch, pid: 7, plans: Vec::new(), done: step, refused, broken: None, share: None },
             ),
             Payload::Request(agent, request.clone()),
-            Payload::ExecutorReport { agent, report: report.clone(), step: None },
-            Payload::ExecutorReport { agent, report, step: Some(request) },
+            Payload::ExecutorReport {
+                agent,
+                report: report.clone(),
+                step: None,
+                after: None,
+                readiness: None,
+            },
+            Payload::ExecutorReport { agent, report, step: Some(request), after: None, readiness: None },
             Payload::Ack(agent, Ack { epoch, step, verdict: Verdict::Refused(refusal) }),
             Payload::FactTable {
                 facts: vec!["(lit)".into()],

@@ -29,7 +29,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-timeline", &["lamma-pddl", "lamma-schedule"]),
     ("lamma-traffic", &["lamma-schedule"]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),
-    ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol"]),
+    ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-structure"]),
     (
         "lamma-coordinator",
         &[

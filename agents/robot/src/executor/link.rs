@@ -1,4 +1,4 @@
-//! The robot's account of its executor and of its one open attempt.
+//! The robot's account of its executor and of its open attempts.
 //!
 //! The robot keeps no journal. The arbiter binds each attempt to the session that asked for it, and only that session
 //! starts it, on first sight. Any later session can only ask what became of it.
@@ -7,6 +7,7 @@ use std::collections::VecDeque;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
+use lamma_protocol::internal::{MAX_AHEAD, Readiness};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::{AgentId, Frame, Tick};
@@ -19,15 +20,17 @@ const MAX_OBSERVATIONS: usize = 16;
 const MISSED_HEARTBEATS: f64 = 3.0;
 /// The shortest time between two progress entries in the record, in milliseconds.
 const PROGRESS_MS: u64 = 200;
+/// Every frame carries the reason why a robot is not available.
+const MAX_REASON_CHARS: usize = 200;
 
 #[derive(Debug, Default)]
 struct Connection {
     hello: Hello,
+    readiness: Readiness,
     heard_at: Tick,
-    told: Told,
 }
 
-/// What has been said about the open attempt on this connection.
+/// What has been said about an attempt on this connection.
 #[derive(Debug, Default)]
 struct Told {
     /// `start` or `recover` was sent.
@@ -39,15 +42,43 @@ struct Told {
 }
 
 #[derive(Debug)]
+struct Open {
+    attempt: Attempt,
+    state: AttemptState,
+    told: Told,
+}
+
+impl Open {
+    fn has_ended(&self) -> bool {
+        matches!(self.state, AttemptState::Ended(_))
+    }
+
+    /// Whether the next step may count on it.
+    fn may_succeed(&self) -> bool {
+        matches!(self.state, AttemptState::Running | AttemptState::Ended(Ending { failure: None, .. }))
+    }
+
+    /// An outcome, once reported, is final.
+    fn update(&mut self, new: AttemptState) {
+        if !self.has_ended() {
+            self.state = new;
+        }
+    }
+}
+
+#[derive(Debug)]
 pub(super) struct Link {
     agent: AgentId,
     session: Session,
     connection: Option<Connection>,
     /// The version of the newest frame: an older one could show an attempt again that is over.
     version: u64,
-    open: Option<(Attempt, AttemptState)>,
-    /// The id of the last attempt whose end the executor reported.
-    ended: String,
+    /// In their order. The arbiter hears only of the first, so it gets their ends in that order.
+    open: Vec<Open>,
+    /// What the newest frame says that the executor takes.
+    shown: Readiness,
+    /// The ids of the last attempts whose end the executor reported.
+    ended: VecDeque<String>,
     observations: Vec<(u64, Vec<String>)>,
     observed: u64,
     /// Why the robot cannot work.
@@ -63,8 +94,9 @@ impl Link {
             session,
             connection: None,
             version: 0,
-            open: None,
-            ended: String::new(),
+            open: Vec::new(),
+            shown: Readiness::default(),
+            ended: VecDeque::new(),
             observations: Vec::new(),
             observed: 0,
             broken: None,
@@ -73,19 +105,39 @@ impl Link {
         }
     }
 
+    /// Whether the executor would take a step behind its open ones.
+    fn has_room(&self) -> bool {
+        let Some(Connection { readiness, .. }) = &self.connection else { return false };
+        readiness.unavailable.is_none()
+            && self.open.iter().filter(|open| !open.has_ended()).count() < readiness.ahead
+            && self.open.iter().all(Open::may_succeed)
+    }
+
     /// Whether a step could be started now.
     pub fn is_free(&self) -> bool {
-        self.connection.is_some() && self.open.is_none() && self.broken.is_none()
+        self.open.is_empty() && self.has_room() && self.broken.is_none()
+    }
+
+    /// The last open attempt, if a step may be asked for behind it.
+    pub fn attempt_to_follow(&self) -> Option<&Attempt> {
+        let looks_ahead = self.connection.as_ref()?.readiness.ahead > 1;
+        let last = self.open.last().filter(|_| looks_ahead && self.has_room() && self.broken.is_none())?;
+        Some(&last.attempt)
     }
 
     /// The arbiter applies a report's observations before its outcome, so what follows an `end` has to wait.
     pub fn is_congested(&self) -> bool {
-        self.observations.len() >= MAX_OBSERVATIONS || matches!(self.open, Some((_, AttemptState::Ended(_))))
+        self.observations.len() >= MAX_OBSERVATIONS || self.open.first().is_some_and(Open::has_ended)
     }
 
     pub fn report(&self) -> ExecutorReport {
-        let attempt = self.open.as_ref().map(|(attempt, state)| (attempt.id.clone(), state.clone()));
+        let attempt = self.open.first().map(|open| (open.attempt.id.clone(), open.state.clone()));
         ExecutorReport { session: self.session, attempt, observations: self.observations.clone() }
+    }
+
+    /// What the executor takes, if the arbiter does not know.
+    pub fn new_readiness(&self) -> Option<Readiness> {
+        Some(&self.connection.as_ref()?.readiness).filter(|readiness| **readiness != self.shown).cloned()
     }
 
     pub fn see(&mut self, now: Tick, frame: &Frame<'_>) {
@@ -93,60 +145,65 @@ impl Link {
             return;
         }
         self.version = frame.version();
-        let status = frame.status();
+        let mut status = frame.status();
         if let Some((.., last)) =
             status.observed.iter().find(|(a, s, _)| (*a, *s) == (self.agent, self.session))
         {
             self.observations.retain(|(number, _)| number > last);
         }
-        let known = self.open.take();
-        let Some(attempt) = status.attempts.into_iter().find(|a| a.agent == self.agent) else { return };
-        let state = match known {
-            Some((known, state)) if known.id == attempt.id => state,
-            _ => self.first_sight(now, &attempt),
-        };
-        self.open = Some((attempt, state));
+        self.shown = status.readiness.remove(&self.agent).unwrap_or_default();
+        status.attempts.retain(|attempt| attempt.agent == self.agent);
+        let mut known = std::mem::take(&mut self.open);
+        // Heartbeats were not read while the last step's end was on its way.
+        if let Some(connection) = &mut self.connection
+            && known.first().map(|open| &open.attempt.id) != status.attempts.first().map(|first| &first.id)
+        {
+            connection.heard_at = now;
+        }
+        for attempt in status.attempts {
+            let open = match known.iter().position(|open| open.attempt.id == attempt.id) {
+                Some(index) => Open { attempt, ..known.remove(index) },
+                None => self.first_sight(attempt),
+            };
+            self.open.push(open);
+        }
         self.instruct();
     }
 
-    fn first_sight(&mut self, now: Tick, attempt: &Attempt) -> AttemptState {
-        self.connection.iter_mut().for_each(|connection| connection.told = Told::default());
-        if attempt.session != self.session {
-            return AttemptState::InDoubt("the robot's process was restarted during the step".into());
-        }
-        match &mut self.connection {
-            Some(connection) if attempt.doubt.is_none() && !attempt.stop => {
-                (connection.told.introduced, connection.heard_at) = (true, now);
-                self.commands.push_back(ToExecutor::Start(assignment(attempt)));
-                AttemptState::Running
-            }
-            _ => {
-                AttemptState::Ended(Ending { failure: Some("it was never started".into()), observed: vec![] })
-            }
-        }
+    fn first_sight(&mut self, attempt: Attempt) -> Open {
+        let mut told = Told::default();
+        let state = if attempt.session != self.session {
+            AttemptState::InDoubt("the robot's process was restarted during the step".into())
+        } else if self.has_room() && attempt.doubt.is_none() && !attempt.stop {
+            told.introduced = true;
+            self.commands.push_back(ToExecutor::Start(assignment(&attempt, &self.open)));
+            AttemptState::Running
+        } else {
+            AttemptState::Ended(Ending { failure: Some("it was never started".into()), observed: vec![] })
+        };
+        Open { attempt, state, told }
     }
 
     /// Sends `recover` and `stop`, once on each connection and only to an executor that has announced them.
     fn instruct(&mut self) {
-        let (Some(Connection { hello, told, .. }), Some((attempt, state))) =
-            (&mut self.connection, &self.open)
-        else {
-            return;
-        };
-        if matches!(state, AttemptState::Ended(_)) {
-            return;
-        }
-        if hello.recover && !std::mem::replace(&mut told.introduced, true) {
-            self.commands.push_back(ToExecutor::Recover(assignment(attempt)));
-        }
-        if hello.stop && attempt.stop && !std::mem::replace(&mut told.stop, true) {
-            self.commands.push_back(ToExecutor::Stop { id: attempt.id.clone() });
+        let Some(Connection { hello, .. }) = &self.connection else { return };
+        for index in 0..self.open.len() {
+            let (before, rest) = self.open.split_at_mut(index);
+            let Some(Open { attempt, told, .. }) = rest.first_mut().filter(|open| !open.has_ended()) else {
+                continue;
+            };
+            if hello.recover && !std::mem::replace(&mut told.introduced, true) {
+                self.commands.push_back(ToExecutor::Recover(assignment(attempt, before)));
+            }
+            if hello.stop && attempt.stop && !std::mem::replace(&mut told.stop, true) {
+                self.commands.push_back(ToExecutor::Stop { id: attempt.id.clone() });
+            }
         }
     }
 
     /// The run is over.
     pub fn leave(&mut self) {
-        self.open.iter_mut().for_each(|(attempt, _)| attempt.stop = true);
+        self.open.iter_mut().for_each(|open| open.attempt.stop = true);
         self.instruct();
     }
 
@@ -154,99 +211,122 @@ impl Link {
         match event {
             LinkEvent::Connected => {
                 self.connection = Some(Connection { heard_at: now, ..Connection::default() });
+                self.open.iter_mut().for_each(|open| open.told = Told::default());
                 self.broken = None;
             }
             LinkEvent::Message(message) => self.message(now, message),
-            LinkEvent::Malformed(why) => {
-                self.entries.push(Entry::Fault { text: why.clone() });
-                self.update(AttemptState::InDoubt(why));
-            }
+            LinkEvent::Malformed(why) => self.doubt(why),
             LinkEvent::Closed(why) => {
                 self.connection = None;
                 self.commands.clear();
-                self.entries.push(Entry::Fault { text: why.clone() });
-                self.update(AttemptState::InDoubt(why));
+                self.doubt(why);
             }
             LinkEvent::Unavailable(why) => self.broken = Some(why),
         }
         self.instruct();
     }
 
+    fn doubt(&mut self, why: String) {
+        self.open.iter_mut().for_each(|open| open.update(AttemptState::InDoubt(why.clone())));
+        self.entries.push(Entry::Fault { text: why });
+    }
+
     fn message(&mut self, now: Tick, message: FromExecutor) {
-        let Some(mut connection) = self.connection.take() else { return };
+        let Some(connection) = &mut self.connection else { return };
         connection.heard_at = now;
-        if std::mem::take(&mut connection.told.silent) {
-            self.update(AttemptState::Running);
+        for open in &mut self.open {
+            if std::mem::take(&mut open.told.silent) {
+                open.update(AttemptState::Running);
+            }
         }
-        let is_open = |id: &str| self.open.as_ref().is_some_and(|(attempt, _)| attempt.id == id);
         match message {
             FromExecutor::Hello(Hello { version: Some(other), .. }) if other != VERSION => {
                 self.broken =
                     Some(format!("its executor uses protocol version {other}; this program uses {VERSION}"));
             }
-            FromExecutor::Hello(hello) => connection.hello = hello,
+            FromExecutor::Hello(hello) => {
+                connection.readiness.ahead = hello.ahead.unwrap_or(1).clamp(1, MAX_AHEAD as u64) as usize;
+                connection.hello = hello;
+            }
+            FromExecutor::Available { ok, reason } => {
+                let reason = reason.as_deref().unwrap_or("no reason was given");
+                connection.readiness.unavailable =
+                    (!ok).then(|| reason.chars().take(MAX_REASON_CHARS).collect());
+            }
             FromExecutor::Observe { observations } => {
                 self.observed += 1;
                 self.observations.push((self.observed, observations));
             }
-            FromExecutor::Progress { id, text, fraction } if is_open(&id) => {
-                self.update(AttemptState::Running);
-                let words: Vec<String> =
-                    fraction.map(|f| format!("{:.0} %", f * 100.0)).into_iter().chain(text).collect();
-                if !words.is_empty() && now >= connection.told.next_progress {
-                    connection.told.next_progress = now.after_ms(PROGRESS_MS);
-                    self.entries
-                        .push(Entry::extension(&StepEntry::Progress { attempt: id, text: words.join(" ") }));
+            FromExecutor::Progress { id, text, fraction } => self.progress(now, id, text, fraction),
+            FromExecutor::Unknown { id, reason } => {
+                let reason = reason.unwrap_or("the executor does not know its outcome".into());
+                if let Some(open) = self.find(&id) {
+                    open.update(AttemptState::InDoubt(reason));
                 }
             }
-            FromExecutor::Unknown { id, reason } if is_open(&id) => {
-                self.update(AttemptState::InDoubt(
-                    reason.unwrap_or("the executor does not know its outcome".into()),
-                ));
-            }
-            FromExecutor::End { id, ok, reason, observations } if is_open(&id) => {
+            FromExecutor::End { id, ok, reason, observations } => {
                 let failure = (!ok).then(|| reason.unwrap_or("the executor gave no reason".into()));
-                self.update(AttemptState::Ended(Ending { failure, observed: observations }));
-                self.ended = id;
+                self.end(id, Ending { failure, observed: observations });
             }
-            FromExecutor::End { id, ok, .. } if id != self.ended => {
-                let text = format!(
-                    "the executor ended `{id}` (ok: {ok}), which is not open; if it was resolved otherwise, correct the \
-                     world state with `lamma observe`"
-                );
-                self.entries.push(Entry::Fault { text });
-            }
-            _ => {}
-        }
-        self.connection = Some(connection);
-    }
-
-    /// An outcome, once reported, is final.
-    fn update(&mut self, new: AttemptState) {
-        if let Some((_, state @ (AttemptState::Running | AttemptState::InDoubt(_)))) = &mut self.open {
-            *state = new;
+            FromExecutor::Heartbeat => {}
         }
     }
 
-    /// When the running attempt falls into doubt, unless the executor says something.
+    fn find(&mut self, id: &str) -> Option<&mut Open> {
+        self.open.iter_mut().find(|open| open.attempt.id == id)
+    }
+
+    fn progress(&mut self, now: Tick, id: String, text: Option<String>, fraction: Option<f64>) {
+        let Some(open) = self.find(&id) else { return };
+        open.update(AttemptState::Running);
+        let words: Vec<String> =
+            fraction.map(|f| format!("{:.0} %", f * 100.0)).into_iter().chain(text).collect();
+        if !words.is_empty() && now >= open.told.next_progress {
+            open.told.next_progress = now.after_ms(PROGRESS_MS);
+            self.entries.push(Entry::extension(&StepEntry::Progress { attempt: id, text: words.join(" ") }));
+        }
+    }
+
+    fn end(&mut self, id: String, ending: Ending) {
+        if let Some(open) = self.find(&id) {
+            open.update(AttemptState::Ended(ending));
+            self.ended.push_front(id);
+            self.ended.truncate(MAX_AHEAD);
+        } else if !self.ended.contains(&id) {
+            let text = format!(
+                "the executor ended `{id}` (ok: {}), which is not open; if it was resolved otherwise, correct the \
+                 world state with `lamma observe`",
+                ending.failure.is_none()
+            );
+            self.entries.push(Entry::Fault { text });
+        }
+    }
+
+    /// When the running attempts fall into doubt, unless the executor says something.
     pub fn deadline(&self) -> Option<Tick> {
-        let running = matches!(self.open, Some((_, AttemptState::Running)));
+        let running = self.open.first().is_some_and(|open| open.state == AttemptState::Running);
         let connection = self.connection.as_ref().filter(|_| running)?;
         let seconds = connection.hello.heartbeat.filter(|seconds| *seconds > 0.0)?;
         Some(connection.heard_at.after_us((seconds * MISSED_HEARTBEATS * 1e6) as u64))
     }
 
     pub fn timeout(&mut self, now: Tick) {
-        if self.deadline().is_some_and(|deadline| deadline <= now) {
-            self.connection.iter_mut().for_each(|connection| connection.told.silent = true);
-            self.update(AttemptState::InDoubt(format!("the executor missed {MISSED_HEARTBEATS} heartbeats")));
+        if self.deadline().is_none_or(|deadline| now < deadline) {
+            return;
+        }
+        for open in self.open.iter_mut().filter(|open| open.state == AttemptState::Running) {
+            open.told.silent = true;
+            open.state = AttemptState::InDoubt(format!("the executor missed {MISSED_HEARTBEATS} heartbeats"));
         }
     }
 }
 
-fn assignment(attempt: &Attempt) -> Assignment {
+/// The message about an attempt that follows the robot's open ones in `before`.
+fn assignment(attempt: &Attempt, before: &[Open]) -> Assignment {
     let robot = attempt.act.args.first().cloned().unwrap_or_default();
     let own = |name: &String| own_name(name, &robot).to_string();
     let (action, args) = (own(&attempt.act.action), attempt.act.args.iter().skip(1).map(own).collect());
-    Assignment { id: attempt.id.clone(), robot, action, args, duration: attempt.duration }
+    let last = before.last().filter(|last| !(last.has_ended() && last.may_succeed()));
+    let after = last.map(|last| last.attempt.id.clone());
+    Assignment { id: attempt.id.clone(), robot, action, args, duration: attempt.duration, after }
 }

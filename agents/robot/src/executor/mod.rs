@@ -67,12 +67,20 @@ impl LinkedRobot {
             }
             self.outputs.push_back(output);
         }
-        let (report, step) = (link.report(), self.robot.pending().filter(|_| link.is_free()));
-        if step.is_none() && report.attempt.is_none() && report.observations.is_empty() {
+        let last = link.attempt_to_follow();
+        let step = match last {
+            Some(last) => self.robot.request_after(last),
+            None => self.robot.pending().filter(|_| link.is_free()),
+        };
+        let after = last.filter(|_| step.is_some()).map(|last| last.id.clone());
+        let report = link.report();
+        let readiness = link.new_readiness();
+        if step.is_none() && report.attempt.is_none() && report.observations.is_empty() && readiness.is_none()
+        {
             (self.published, self.repeat) = (None, None);
             return;
         }
-        let request = Payload::ExecutorReport { agent: self.robot.id(), report, step };
+        let request = Payload::ExecutorReport { agent: self.robot.id(), report, step, after, readiness };
         let repeat = self.repeat.get_or_insert_default();
         if self.published.as_ref() != Some(&request) {
             repeat.news(now);

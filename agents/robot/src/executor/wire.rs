@@ -19,6 +19,9 @@ pub struct Assignment {
     pub args: Vec<String>,
     /// Its planned duration, in the domain's unit.
     pub duration: f64,
+    /// The open attempt that must succeed before this one begins.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<String>,
 }
 
 /// From the robot to its executor.
@@ -50,6 +53,8 @@ pub struct Hello {
     pub recover: bool,
     /// Seconds between its heartbeats.
     pub heartbeat: Option<f64>,
+    /// How many open steps it takes at once; one if it does not say.
+    pub ahead: Option<u64>,
 }
 
 /// From an executor to its robot.
@@ -91,6 +96,13 @@ pub enum FromExecutor {
     Observe {
         /// PDDL literals and assignments.
         observations: Vec<String>,
+    },
+    /// Whether the robot takes steps.
+    Available {
+        /// It does.
+        ok: bool,
+        /// Why not.
+        reason: Option<String>,
     },
     /// A sign of life, as is any message of an unknown type.
     #[serde(other)]

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
+use lamma_planner::timed::Footprint;
 use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output};
 use lamma_protocol::message::{Ack, Grant, Request};
 use lamma_protocol::status::Session;
@@ -40,6 +41,8 @@ enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         session: Option<Session>,
     },
+    /// A step was granted ahead.
+    Queued { at: Tick, agent: AgentId, request: Request, version: u64, session: Session },
     /// An epoch was granted.
     Granted {
         at: Tick,
@@ -53,7 +56,14 @@ enum Entry {
         at_once: bool,
     },
     /// Input came from an executor or the operator.
-    Outside { at: Tick, input: Outside, version: u64 },
+    Outside {
+        at: Tick,
+        input: Outside,
+        version: u64,
+        /// Observations were completed by what follows from them.
+        #[serde(default)]
+        completes: bool,
+    },
     /// Everything, as it is behind the records before this one.
     Whole(Box<Whole>),
 }
@@ -114,6 +124,7 @@ impl Arbiter {
                 )));
             }
         }
+        arbiter.completes_observations = true;
         if !records.is_empty() {
             arbiter.say_vocabulary();
             arbiter.say_frame();
@@ -140,8 +151,14 @@ impl Arbiter {
                 self.close_epoch(grant, at_once || carry_over && !self.temporal);
                 version
             }
-            Entry::Outside { at, input, version } => {
+            Entry::Queued { at, agent, request, version, session } => {
                 self.now = at;
+                self.queue(agent, &request, session);
+                version
+            }
+            Entry::Outside { at, input, version, completes } => {
+                self.now = at;
+                self.completes_observations = completes;
                 self.accept(input);
                 version
             }
@@ -161,6 +178,11 @@ impl Arbiter {
         self.keep(|| Entry::Judged { at, agent, request: request.clone(), version, session });
     }
 
+    pub(super) fn keep_queued(&mut self, agent: AgentId, request: &Request, session: Session) {
+        let (at, version) = (self.now, self.version);
+        self.keep(|| Entry::Queued { at, agent, request: request.clone(), version, session });
+    }
+
     /// Keeps that an epoch was opened.
     pub(super) fn keep_granted(&mut self, grant: Grant, at_once: bool) {
         let (at, version) = (self.now, self.version);
@@ -169,7 +191,7 @@ impl Arbiter {
 
     pub(super) fn keep_outside(&mut self, input: Outside) {
         let (at, version) = (self.now, self.version);
-        self.keep(|| Entry::Outside { at, input, version });
+        self.keep(|| Entry::Outside { at, input, version, completes: true });
     }
 
     fn keep(&mut self, entry: impl FnOnce() -> Entry) {
@@ -268,10 +290,11 @@ impl Arbiter {
         for begun in whole.open {
             let act = ground_act(&begun.request.act);
             let action = self.timed.action(&act).map_err(|e| format!("the step {act} is open: {e}"))?;
-            self.open.push(OpenStep {
-                reserved: footprint(&self.timed, &self.state, &action),
-                begun,
-                action,
+            self.open.push(OpenStep { reserved: Footprint::new(), begun, action });
+            let index = self.open.len() - 1;
+            self.open[index].reserved = self.try_out(|arbiter, trial| {
+                arbiter.steps_before(index).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
+                footprint(&arbiter.timed, trial.state(), &arbiter.open[index].action)
             });
         }
         self.clock.remember(whole.clock);

@@ -11,7 +11,8 @@ use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snap
 use lamma_planner::interpreter::ActError;
 use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
-use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition};
+use lamma_protocol::AgentId;
+use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition, Stage};
 use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use thiserror::Error;
@@ -136,31 +137,44 @@ impl Arbiter {
     }
 
     /// Refuses a step whose end would break a constraint, now or after the open steps that it is not ordered with. An
-    /// executor's work cannot be refused once it is done. `action` has not begun unless it is `own`'s.
+    /// executor's work cannot be refused once it is done. `own` is the step's index, if it is open.
     pub(super) fn may_end(
         &self,
         action: &TimedAction,
         (start, end): (Time, Time),
-        own: Option<&OpenStep>,
+        agent: AgentId,
+        own: Option<usize>,
     ) -> Result<(), Box<Breach>> {
         if self.watched.monitors.is_empty() {
             return Ok(());
         }
         let (mut state, mut monitors) = (self.state.clone(), self.watched.monitors.clone());
+        let earlier: Vec<&OpenStep> = match own {
+            Some(index) => self.steps_before(index).collect(),
+            None => self.steps_of(agent).collect(),
+        };
+        // Without durations, each step before this one takes a unit of time.
+        let mut delay = 0.0;
+        for open in &earlier {
+            delay += f64::from(!self.temporal);
+            let time = self.constraint_time(open.begun.end) + delay;
+            for &at in open.moments_left() {
+                let change =
+                    self.timed.force(&mut state, &open.action, at, open.duration()).unwrap_or_default();
+                monitors.advance(Snapshot { interpreter: &self.interpreter, state: &state, time }, &change);
+            }
+        }
         let duration = (end - start).units();
-        if action.is_durative() && own.is_none() {
+        if action.is_durative() && own.is_none_or(|index| self.open[index].begun.stage != Stage::Running) {
             let change = self.timed.force(&mut state, action, Moment::Start, duration).unwrap_or_default();
             let time = self.constraint_time(start);
-            monitors.advance(Snapshot { interpreter: &self.interpreter, state: &state, time }, &change);
-        }
-        let mut after_others = state.clone();
-        let others = self.open.iter().filter(|open| own.is_none_or(|own| !std::ptr::eq(*open, own)));
-        for open in others.filter(|open| !self.temporal || open.begun.request.epoch != self.epoch) {
-            let _ = self.timed.force(&mut after_others, &open.action, open.last_moment(), open.duration());
+            let next = Snapshot { interpreter: &self.interpreter, state: &state, time };
+            monitors.would_break(next, &change).map_or(Ok(()), |breach| Err(Box::new(breach)))?;
+            monitors.advance(next, &change);
         }
         let last = if action.is_durative() { Moment::End } else { Moment::Start };
-        let time = self.constraint_time(end) + f64::from(!self.temporal);
-        for mut state in [state, after_others] {
+        let time = self.constraint_time(end) + delay + f64::from(!self.temporal);
+        for mut state in self.states_beside(state, agent, own) {
             let mut change =
                 self.timed.advance(&mut state, &[(action, duration)], duration).unwrap_or_default();
             let discrete = self.timed.force(&mut state, action, last, duration).unwrap_or_default();
@@ -169,6 +183,32 @@ impl Arbiter {
             monitors.would_break(next, &change).map_or(Ok(()), |breach| Err(Box::new(breach)))?;
         }
         Ok(())
+    }
+
+    /// The state, and what it becomes when the other robots have each ended one step, two steps and so on: a robot
+    /// may stop anywhere in its queue.
+    fn states_beside(&self, mut state: WorldState, agent: AgentId, own: Option<usize>) -> Vec<WorldState> {
+        let mut by_depth: BTreeMap<usize, Vec<&OpenStep>> = BTreeMap::new();
+        for (index, open) in self.open.iter().enumerate() {
+            let is_own = own == Some(index) || open.begun.agent == agent && open.begun.attempt.is_some();
+            let is_ordered = self.temporal
+                && open.begun.request.epoch == self.epoch
+                && open.begun.request.act.slot().is_some();
+            if !is_own && !is_ordered {
+                by_depth.entry(self.steps_before(index).count()).or_default().push(open);
+            }
+        }
+        let mut states = Vec::new();
+        for steps in by_depth.into_values() {
+            states.push(state.clone());
+            for open in steps {
+                for &at in open.moments_left() {
+                    let _ = self.timed.force(&mut state, &open.action, at, open.duration());
+                }
+            }
+        }
+        states.push(state);
+        states
     }
 
     /// Adding the same rule again is no error, so a client may repeat it.
@@ -201,11 +241,18 @@ impl Arbiter {
             return Err(RuleError::Broken(Box::new(breach)));
         }
         // An executor need not obey a request to stop, so the rule could not be promised.
-        let breaks_it = |open: &&OpenStep| {
-            let end = self.may_end(&open.action, (open.begun.start, open.begun.end), Some(open));
+        let breaks_it = |(index, open): &(usize, &OpenStep)| {
+            let end = self.may_end(
+                &open.action,
+                (open.begun.start, open.begun.end),
+                open.begun.agent,
+                Some(*index),
+            );
             end.is_err() || self.is_forbidden(&open.begun.request.act, &prohibitions)
         };
-        if let Some(step) = self.open.iter().find(breaks_it).map(|open| open.begun.request.act.plain()) {
+        if let Some(step) =
+            self.open.iter().enumerate().find(breaks_it).map(|(_, open)| open.begun.request.act.plain())
+        {
             self.watched.monitors.remove(id);
             return Err(RuleError::Running(step));
         }

@@ -178,7 +178,7 @@ impl Arbiter {
         let mut changes = self.objects.clone();
         changes.added.push(object.clone());
         let interpreters = declared.interpreters(&changes)?;
-        let stated = self.observable.parse(&interpreters.flat, facts)?;
+        let stated = self.completed(self.observable.parse(&interpreters.flat, facts)?)?;
         if declared.is_robot(&interpreters.flat, &name, &stated) {
             changes.robots.push(self.new_robot(declared, &object)?);
         } else if self.ids.contains_key(&name) {

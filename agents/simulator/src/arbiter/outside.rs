@@ -1,13 +1,10 @@
 //! Input from outside the plan: executors' outcomes, observations and the operator's interventions.
 
-use lamma_pddl::durative::Moment;
-use lamma_planner::interpreter::Change;
-use lamma_planner::timed::{Target, Use};
 use lamma_protocol::AgentId;
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
 use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{Cause, OperatorInput};
-use lamma_protocol::record::{Entry, StepEntry};
+use lamma_protocol::internal::{Cause, OperatorInput, Readiness, Stage};
+use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -15,9 +12,8 @@ use thiserror::Error;
 use super::Arbiter;
 use super::monitors::RuleError;
 use super::objects::ObjectError;
-use crate::observation::{Observation, ObservationError};
-use crate::open_step::{OpenStep, ends_by_itself};
-use crate::record;
+use crate::observation::ObservationError;
+use crate::open_step::OpenStep;
 
 /// A robot repeats its report at least every two seconds. After this long without one, its attempt is in doubt.
 const SILENCE_MS: u64 = 10_000;
@@ -40,6 +36,10 @@ pub(super) enum Outside {
         number: u64,
         what: OperatorInput,
     },
+    Readiness {
+        agent: AgentId,
+        readiness: Readiness,
+    },
     /// The wall clock has reached the next timed literal.
     TimedLiteral,
 }
@@ -56,14 +56,25 @@ enum Rejection {
     NoAttempt(String),
     #[error("the attempt `{0}` is running; only one that is in doubt can be resolved")]
     Running(String),
+    #[error("the attempt `{0}` follows `{1}`: resolve that one first")]
+    Behind(String, String),
     #[error("this simulator does not take such input")]
     Unsupported,
 }
 
 impl Arbiter {
     /// Takes what is new in a robot's report.
-    pub(super) fn executor_report(&mut self, agent: AgentId, report: ExecutorReport) {
+    pub(super) fn executor_report(
+        &mut self,
+        agent: AgentId,
+        report: ExecutorReport,
+        readiness: Option<Readiness>,
+    ) {
         self.reported_at.insert(agent, self.now);
+        let known = self.steps.readiness.get(&agent).cloned().unwrap_or_default();
+        if let Some(readiness) = readiness.filter(|readiness| *readiness != known) {
+            self.accept(Outside::Readiness { agent, readiness });
+        }
         let session = report.session;
         for (number, texts) in report.observations {
             if !self.steps.observed.iter().any(|&(a, s, last)| (a, s) == (agent, session) && number <= last) {
@@ -71,7 +82,7 @@ impl Arbiter {
             }
         }
         let Some((id, state)) = report.attempt else { return };
-        let Some(attempt) = self.attempts().find(|a| a.id == id && a.agent == agent) else { return };
+        let Some(attempt) = self.attempts().find(|a| a.agent == agent).filter(|a| a.id == id) else { return };
         let is_new = match state {
             AttemptState::Running => attempt.doubt.is_some() && !self.lost.contains(&agent),
             AttemptState::InDoubt(_) => attempt.doubt.is_none(),
@@ -117,7 +128,7 @@ impl Arbiter {
         match input.clone() {
             Outside::Attempt { id, state } => match (self.find_attempt(&id), state) {
                 (Ok(index), AttemptState::Running) => {
-                    self.open[index].begun.attempt.iter_mut().for_each(|attempt| attempt.doubt = None);
+                    self.attempts_mut(self.open[index].begun.agent).for_each(|attempt| attempt.doubt = None);
                 }
                 (Ok(index), AttemptState::InDoubt(reason)) => self.doubt(index, reason),
                 (Ok(index), AttemptState::Ended(ending)) => self.conclude(index, ending),
@@ -127,6 +138,10 @@ impl Arbiter {
                 self.steps.observed.retain(|(known, ..)| *known != agent);
                 self.steps.observed.push((agent, session, number));
                 self.observed_by(agent, &texts);
+            }
+            Outside::Readiness { agent, readiness } => {
+                self.steps.readiness.insert(agent, readiness);
+                self.steps.readiness.retain(|_, readiness| *readiness != Readiness::default());
             }
             Outside::TimedLiteral => {
                 self.timed_literal();
@@ -154,6 +169,9 @@ impl Arbiter {
                 if !self.open[index].is_in_doubt() {
                     return Err(Rejection::Running(attempt));
                 }
+                if let Some(first) = self.steps_before(index).find_map(|open| open.begun.attempt.as_ref()) {
+                    return Err(Rejection::Behind(attempt, first.id.clone()));
+                }
                 self.observable.parse(&self.interpreter, &observed)?;
                 let failure = (!done).then(|| "the operator says so".into());
                 self.conclude(index, Ending { failure, observed });
@@ -178,18 +196,38 @@ impl Arbiter {
         Ok(())
     }
 
-    /// The step keeps its reservations until something settles it.
+    /// The step keeps its reservations until something settles it. So does the rest of its robot's queue, since a
+    /// vehicle that is cut off finishes what it was granted.
     pub(super) fn doubt(&mut self, index: usize, reason: String) {
-        let Some(attempt) = self.open[index].begun.attempt.as_mut().filter(|a| a.doubt.is_none()) else {
-            return;
-        };
-        attempt.doubt = Some(reason.clone());
-        let (robot, attempt) = (self.agents[attempt.agent.index()].name.to_string(), attempt.id.clone());
-        self.write_step(&StepEntry::InDoubt { robot, attempt, reason });
+        let agent = self.open[index].begun.agent;
+        let mut doubted = Vec::new();
+        for attempt in self.attempts_mut(agent).filter(|attempt| attempt.doubt.is_none()) {
+            attempt.doubt = Some(reason.clone());
+            doubted.push(attempt.id.clone());
+        }
+        for attempt in doubted {
+            let robot = self.agents[agent.index()].name.to_string();
+            self.write_step(&StepEntry::InDoubt { robot, attempt, reason: reason.clone() });
+        }
     }
 
-    /// The outcome of an attempt is known.
-    fn conclude(&mut self, index: usize, ending: Ending) {
+    fn attempts_mut(&mut self, agent: AgentId) -> impl Iterator<Item = &mut Attempt> {
+        let all = self.open.iter_mut().filter_map(|open| open.begun.attempt.as_mut());
+        all.filter(move |attempt| attempt.agent == agent)
+    }
+
+    /// The outcome of a robot's first open attempt is known.
+    pub(super) fn conclude(&mut self, index: usize, ending: Ending) {
+        match self.open[index].begun.stage {
+            Stage::Running => {}
+            Stage::Queued => self.begin_queued(index),
+            Stage::Void if ending.failure.is_some() => return self.drop_void(index, &ending.observed),
+            // The vehicle has driven on, and what an executor has done has happened.
+            Stage::Void => {
+                self.steps.disturbances += 1;
+                self.begin_queued(index);
+            }
+        }
         let begun = &mut self.open[index].begun;
         let Some(attempt) = begun.attempt.take() else { return };
         begun.observed = ending.observed;
@@ -201,79 +239,5 @@ impl Arbiter {
             }
             None => self.end_finished(),
         }
-    }
-
-    /// An executor's observation. One that does not fit the domain is recorded as a fault and changes nothing.
-    pub(super) fn observed_by(&mut self, agent: AgentId, texts: &[String]) {
-        if !texts.is_empty()
-            && let Err(error) = self.observe(Some(agent), texts)
-        {
-            self.write(Entry::Fault {
-                text: format!("{}'s executor: {error}", self.agents[agent.index()].name),
-            });
-        }
-    }
-
-    fn observe(&mut self, source: Option<AgentId>, texts: &[String]) -> Result<(), ObservationError> {
-        let observation = self.observable.parse(&self.interpreter, texts)?;
-        let number_bytes = self.numbers.changed().iter().map(|(term, _)| term.len() + size_of::<f64>()).sum();
-        observation.check_room(&self.state, self.facts.live_bytes(), number_bytes)?;
-        // Another robot's executor may be reporting its own work.
-        let may_settle = |open: &OpenStep| open.is_in_doubt() && source.is_none_or(|s| s == open.begun.agent);
-        while let Some(index) =
-            self.open.iter().position(|o| may_settle(o) && self.shows_done(o, &observation))
-        {
-            self.conclude(index, Ending::default());
-        }
-        let change = self.impose(&observation);
-        if change == Change::default() {
-            return Ok(());
-        }
-        self.disturbed(source);
-        let source = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
-        self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
-        Ok(())
-    }
-
-    /// The state has changed outside the plan. Others' steps that it invalidates are asked to stop.
-    fn disturbed(&mut self, source: Option<AgentId>) {
-        self.steps.disturbances += 1;
-        for index in 0..self.open.len() {
-            if source != Some(self.open[index].begun.agent) && !self.may_go_on(&self.open[index]) {
-                self.open[index].ask_to_stop();
-            }
-        }
-    }
-
-    /// Whether the observation states every fact that the step achieves and that did not hold before it.
-    fn shows_done(&self, open: &OpenStep, observation: &Observation) -> bool {
-        let restored = open.begun.undo.in_state(&self.state).facts;
-        let added = open.reserved.iter().filter_map(|used| match used {
-            (Target::Fact(fact), Use::Adds) => Some(fact),
-            _ => None,
-        });
-        let mut new = added.filter(|f| !self.state.facts.contains(f) && !restored.contains_key(f)).peekable();
-        new.peek().is_some() && new.all(|fact| observation.facts.get(fact) == Some(&true))
-    }
-
-    fn may_go_on(&self, open: &OpenStep) -> bool {
-        let times = (open.begun.start, open.begun.end);
-        if ends_by_itself(&open.begun.request) && self.may_end(&open.action, times, Some(open)).is_err() {
-            return false;
-        }
-        match open.action.is_durative() {
-            true => self.timed.invariant(&self.state, &open.action).is_ok(),
-            false => self.timed.apply(&mut self.state.clone(), &open.action, Moment::Start, 0.0).is_ok(),
-        }
-    }
-
-    /// Sets facts and numbers. Aborting a step does not take that back.
-    pub(super) fn impose(&mut self, observation: &Observation) -> Change {
-        for atom in observation.facts.keys().chain(observation.values.keys()) {
-            self.open.iter_mut().for_each(|open| open.begun.undo.forget(atom));
-        }
-        let change = observation.apply(&mut self.state);
-        self.follow(self.time(), self.time(), &change);
-        change
     }
 }

@@ -1,7 +1,7 @@
 //! From a robot's request to the begin of its step: fencing, ordering, reservations and permissions.
 
 use lamma_protocol::attempt::ExecutorReport;
-use lamma_protocol::internal::{Cause, Payload};
+use lamma_protocol::internal::{Cause, Payload, Readiness, Stage};
 use lamma_protocol::message::{Ack, Act, Gate, Refusal, Request, Verdict};
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Revision, Tick};
@@ -14,8 +14,17 @@ use crate::record;
 pub(super) struct Held {
     request: Request,
     session: Option<Session>,
+    /// The attempt that it is to follow, if it is asked for ahead.
+    after: Option<String>,
     /// When its delay is over; `None` once it waits only for other steps.
     pub due: Option<Tick>,
+}
+
+/// What a robot with an executor says beside its request.
+pub(super) struct FromLink {
+    pub report: ExecutorReport,
+    pub after: Option<String>,
+    pub readiness: Option<Readiness>,
 }
 
 impl Arbiter {
@@ -23,7 +32,7 @@ impl Arbiter {
         &mut self,
         agent: AgentId,
         revision: Revision,
-        report: Option<ExecutorReport>,
+        link: Option<FromLink>,
         request: Option<Request>,
     ) {
         let Some(heard) = self.heard.get_mut(agent.index()) else { return };
@@ -31,10 +40,11 @@ impl Arbiter {
             return;
         }
         *heard = Some(revision);
-        let session = report.as_ref().map(|report| report.session);
+        let session = link.as_ref().map(|link| link.report.session);
+        let after = link.as_ref().and_then(|link| link.after.clone());
         let known = self.held.remove(&agent);
-        if let Some(report) = report {
-            self.executor_report(agent, report);
+        if let Some(link) = link {
+            self.executor_report(agent, link.report, link.readiness);
         }
         let Some(request) = request else { return };
         // An action that a new epoch asks for again keeps the time that it has taken so far.
@@ -42,7 +52,7 @@ impl Arbiter {
             Some(known) => known.due,
             None => Some(self.now.after_ms(if session.is_some() { 0 } else { self.step_ms })),
         };
-        self.consider(agent, Held { request, session, due });
+        self.consider(agent, Held { request, session, after, due });
     }
 
     /// Judges every held request that no longer has to wait.
@@ -62,6 +72,14 @@ impl Arbiter {
     }
 
     fn consider(&mut self, agent: AgentId, held: Held) {
+        if let (Some(after), Some(session)) = (&held.after, held.session)
+            && !self.is_turn(agent, &held.request)
+        {
+            if !(self.follows(agent, &held.request, after) && self.queue(agent, &held.request, session)) {
+                self.held.insert(agent, Held { due: None, ..held });
+            }
+            return;
+        }
         let still = self.events.is_due(agent).then(|| self.events.still_at());
         let due = held.due.max(still).filter(|at| *at > self.now);
         if due.is_some() || self.must_wait(agent, &held.request) {
@@ -69,6 +87,12 @@ impl Arbiter {
         } else {
             self.settle(agent, &held.request, held.session);
         }
+    }
+
+    /// Whether this is the robot's next step, and it has no open one.
+    fn is_turn(&self, agent: AgentId, request: &Request) -> bool {
+        (request.epoch, request.step) == (self.epoch, self.progress[agent.index()])
+            && self.steps_of(agent).next().is_none()
     }
 
     /// Whether the agent's next step waits for the schedule or for an open step. This comes before the preconditions,
@@ -93,6 +117,7 @@ impl Arbiter {
         }
         // Steps that are meant to overlap are protected by their order and their invariants.
         let is_meant = |begun: &Begun| match clocked {
+            _ if begun.stage != Stage::Running => false,
             Some(_) => begun.on_clock,
             None => begun.request.epoch == self.epoch && slot.is_some_and(|slot| slot.start < begun.end),
         };
@@ -147,7 +172,12 @@ impl Arbiter {
     }
 
     /// Why the agent may not do this in any state.
-    fn objection(&self, agent: AgentId, request: &Request, session: Option<Session>) -> Option<String> {
+    pub(super) fn objection(
+        &self,
+        agent: AgentId,
+        request: &Request,
+        session: Option<Session>,
+    ) -> Option<String> {
         let (spec, act, slot) = (&self.agents[agent.index()], ground_act(&request.act), request.act.slot());
         let mut robots = std::iter::once(agent).chain(self.robots_in(&request.act));
         if let Some(lost) = robots.find(|robot| self.lost.contains(robot)) {

@@ -5,7 +5,7 @@ use lamma_planner::internal::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::Cause;
+use lamma_protocol::internal::{Cause, Stage};
 use lamma_protocol::message::{Ack, Request, Verdict};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
@@ -15,6 +15,7 @@ use thiserror::Error;
 use super::Arbiter;
 use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, footprint, ground_act};
 use crate::record;
+use crate::trial::{self, Trial};
 
 /// Why a step cannot begin.
 #[derive(Debug, Error)]
@@ -49,29 +50,88 @@ impl Arbiter {
             Some(_) => self.run_until(Some(start)),
             None => self.bring_about(&request.act.waits().begin),
         }
-        let act = ground_act(&request.act);
-        let action = self.timed.action(&act)?;
-        let planned = match slot {
-            Some(slot) => slot.duration.units(),
-            None => self.interpreter.duration(&self.state, &self.interpreter.instantiate(&act)?)?,
-        };
+        let action = self.timed.action(&ground_act(&request.act))?;
+        let planned = self.planned_duration(&self.state, request)?;
         let duration = self.paces.duration(agent, planned);
         let reserved = footprint(&self.timed, &self.state, &action);
         let end = start + Time::from_units(duration);
-        let (after, change) = self.start_effects(&action, planned, duration)?;
-        self.keeps_constraints(&after, &change, start, !action.is_durative())?;
+        let holding = self.invariants_that_hold();
+        let change = self.try_out(|arbiter, trial| -> Result<Change, BeginError> {
+            let change = arbiter.start_effects(trial, &action, planned, duration)?;
+            for &index in &holding {
+                arbiter
+                    .timed
+                    .invariant(trial.state(), &arbiter.open[index].action)
+                    .map_err(BeginError::Invariant)?;
+            }
+            arbiter.keeps_constraints(trial.state(), &change, start, !action.is_durative())?;
+            Ok(change)
+        })?;
         if session.is_some() && ends_by_itself(request) {
-            self.may_end(&action, (start, end), None)?;
+            self.may_end(&action, (start, end), agent, None)?;
         }
         // An instantaneous action takes effect at its end.
         let change = if action.is_durative() { change } else { Change::default() };
-        let undo = Undo::of(&self.state, &change);
-        if action.is_durative() {
-            self.state = after;
+        let begun = Begun {
+            agent,
+            request: request.clone(),
+            start,
+            end,
+            reached: start,
+            on_clock: clocked.is_some(),
+            awaited: !clocked.is_some_and(|slot| slot.overlapped),
+            undo: Undo::of(&self.state, &change),
+            attempt: session.map(|session| self.new_attempt(agent, request, session, duration)),
+            observed: Vec::new(),
+            stage: Stage::Running,
+            is_disturbed: false,
+        };
+        trial::apply(&mut self.state, &change);
+        self.paces.note(agent, request, start, end);
+        if action.is_durative() || begun.attempt.is_some() {
+            self.write_begun(&begun, &change);
         }
-        let name = &self.agents[agent.index()].name;
-        let attempt = session.map(|session| Attempt {
-            id: format!("{name}-{}-{:08x}", self.requested, session.0 as u32),
+        self.follow(start, start, &change);
+        self.steps.failed.retain(|(failed, _)| failed.agent != agent);
+        if !begun.awaited {
+            self.complete(agent, start.units());
+        }
+        self.open.push(OpenStep { begun, action, reserved });
+        match clocked {
+            Some(slot) => self.took_turn(slot),
+            None => {
+                self.note_last_slot(request);
+                self.end_finished();
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn planned_duration(&self, state: &WorldState, request: &Request) -> Result<f64, BeginError> {
+        if let Some(slot) = request.act.slot() {
+            return Ok(slot.duration.units());
+        }
+        let action = self.interpreter.instantiate(&ground_act(&request.act))?;
+        Ok(self.interpreter.duration(state, &action)?)
+    }
+
+    /// The running steps whose `over all` conditions hold, by index.
+    fn invariants_that_hold(&self) -> Vec<usize> {
+        let holds = |open: &OpenStep| {
+            open.begun.stage == Stage::Running && self.timed.invariant(&self.state, &open.action).is_ok()
+        };
+        (0..self.open.len()).filter(|&index| holds(&self.open[index])).collect()
+    }
+
+    pub(super) fn new_attempt(
+        &self,
+        agent: AgentId,
+        request: &Request,
+        session: Session,
+        duration: f64,
+    ) -> Attempt {
+        Attempt {
+            id: format!("{}-{}-{:08x}", self.agents[agent.index()].name, self.requested, session.0 as u32),
             agent,
             session,
             epoch: request.epoch,
@@ -80,40 +140,20 @@ impl Arbiter {
             duration,
             doubt: None,
             stop: false,
-        });
-        self.paces.note(agent, request, start, end);
-        if action.is_durative() || attempt.is_some() {
-            let step = record::step(name, request, (start.units(), end.units()), &change);
-            self.write_step(&StepEntry::Begun { step, attempt: attempt.as_ref().map(|a| a.id.clone()) });
         }
-        self.follow(start, start, &change);
-        self.steps.failed.retain(|(failed, _)| failed.agent != agent);
-        let awaited = !clocked.is_some_and(|slot| slot.overlapped);
-        if !awaited {
-            self.complete(agent, start.units());
-        }
-        let begun = Begun {
-            agent,
-            request: request.clone(),
-            start,
-            end,
-            reached: start,
-            on_clock: clocked.is_some(),
-            awaited,
-            undo,
-            attempt,
-            observed: Vec::new(),
-        };
-        self.open.push(OpenStep { begun, action, reserved });
-        match clocked {
-            Some(slot) => self.took_turn(slot),
-            None => {
-                let last = slot.filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
-                self.steps.planned = self.steps.planned.or(last.map(|slot| slot.rank as usize + 1));
-                self.end_finished();
-            }
-        }
-        Ok(())
+    }
+
+    pub(super) fn write_begun(&mut self, begun: &Begun, change: &Change) {
+        let name = &self.agents[begun.agent.index()].name;
+        let step = record::step(name, &begun.request, (begun.start.units(), begun.end.units()), change);
+        let attempt = begun.attempt.as_ref().map(|attempt| attempt.id.clone());
+        self.write_step(&StepEntry::Begun { step, attempt });
+    }
+
+    /// The last step of a plan that does not keep to the clock tells how many steps it has.
+    pub(super) fn note_last_slot(&mut self, request: &Request) {
+        let last = request.act.slot().filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
+        self.steps.planned = self.steps.planned.or(last.map(|slot| slot.rank as usize + 1));
     }
 
     /// A simulated classical step has nothing between begin and end, so it needs no reservation and no copy of the state.
@@ -133,22 +173,19 @@ impl Arbiter {
         Ok(())
     }
 
-    /// The state after the start of an action, if it may start.
-    fn start_effects(
+    /// Tries the start of an action.
+    pub(super) fn start_effects(
         &self,
+        trial: &mut Trial,
         action: &TimedAction,
         planned: f64,
         duration: f64,
-    ) -> Result<(WorldState, Change), BeginError> {
-        let mut after = self.state.clone();
-        let change = self.timed.apply(&mut after, action, Moment::Start, duration)?;
-        let running = self.open.iter().map(|open| &open.action);
-        for protected in running.filter(|a| self.timed.invariant(&self.state, a).is_ok()).chain([action]) {
-            self.timed.invariant(&after, protected).map_err(BeginError::Invariant)?;
-        }
-        let fits = self.timed.check_duration(&self.state, action, Moment::Start, planned, SEPARATION);
+    ) -> Result<Change, BeginError> {
+        let fits = self.timed.check_duration(trial.state(), action, Moment::Start, planned, SEPARATION);
+        let change = trial.start(&self.timed, action, duration)?;
+        self.timed.invariant(trial.state(), action).map_err(BeginError::Invariant)?;
         fits.map_err(BeginError::Duration)?;
-        Ok((after, change))
+        Ok(change)
     }
 
     /// Refuses the end of a simulated step that would break a constraint.
@@ -185,12 +222,16 @@ impl Arbiter {
         let begun = self.open.remove(index).begun;
         self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
         if begun.awaited {
-            match self.open.iter_mut().find(|open| open.begun.agent == agent) {
+            match self.open.iter_mut().find(|open| open.is_running_for(Some(agent))) {
                 Some(earlier) => earlier.begun.awaited = true,
                 None => self.complete(agent, end.units()),
             }
         }
+        if begun.is_disturbed {
+            self.prefer_effects(agent, &change);
+        }
         self.observed_by(agent, &begun.observed);
+        self.begin_next(agent);
     }
 
     /// Ends an open step without its end effects. Its start effects are undone; continuous effects so far stay.
@@ -210,6 +251,10 @@ impl Arbiter {
             self.refuse(agent, &current, cause, details);
         } else {
             self.steps.disturbances += 1;
+        }
+        self.void_queue(agent);
+        if begun.is_disturbed {
+            self.prefer_observed(agent, &change);
         }
         self.observed_by(agent, &begun.observed);
     }

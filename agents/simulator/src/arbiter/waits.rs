@@ -3,7 +3,7 @@
 //! Timed literals that do not follow the wall clock happen when a step needs them. Such a step also waits for all steps
 //! that must precede the literal.
 
-use lamma_protocol::internal::Awaited;
+use lamma_protocol::internal::{Awaited, Stage};
 use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
 
@@ -26,6 +26,7 @@ impl Arbiter {
                 let is_it = |open: &OpenStep| {
                     let Request { epoch, step, .. } = open.begun.request;
                     (epoch, open.begun.agent, step.next()) == (self.epoch, gate.agent, gate.done)
+                        && open.begun.stage == Stage::Running
                 };
                 self.is_open(gate) || self.open.iter().any(|open| is_it(open) && !open.is_in_doubt())
             }

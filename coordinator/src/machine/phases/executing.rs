@@ -142,11 +142,17 @@ impl Coordinator {
         }
     }
 
-    /// A step that was carried over went into the history while it ran, and leaves it if it fails.
+    /// A step that was carried over went into the history while it ran. If it fails, it leaves with those behind it.
     pub(crate) fn forget_failed_steps(&mut self) {
         for (attempt, _) in &self.fleet.view.status().failed {
-            if self.fleet.carried_over.remove(&(attempt.agent, attempt.epoch)) {
-                let robot = self.name_of(attempt.agent);
+            let failed = (attempt.agent, attempt.epoch, attempt.step);
+            if !self.fleet.carried_over.contains(&failed) {
+                continue;
+            }
+            let robot = self.name_of(attempt.agent);
+            let later = self.fleet.carried_over.range(failed..).filter(|(agent, ..)| *agent == attempt.agent);
+            for step in Vec::from_iter(later.copied()) {
+                self.fleet.carried_over.remove(&step);
                 if let Some(at) = self.mission.history.iter().rposition(|step| step.robot == robot) {
                     self.mission.history.remove(at);
                 }

@@ -48,8 +48,8 @@ impl Coordinator {
                 .collect();
             if !self.fleet.standing {
                 for &agent in &self.fleet.view.status().carried_over {
+                    self.fleet.carried_over.insert((agent, self.mission.plan_epoch, done[agent.index()]));
                     done[agent.index()] = done[agent.index()].next();
-                    self.fleet.carried_over.insert((agent, self.mission.plan_epoch));
                 }
             }
             self.record(&plan, &done);
@@ -115,7 +115,7 @@ impl Coordinator {
         let left = plan.timeline.iter().filter(|step| step.index >= done[step.member]).filter_map(|step| {
             let (member, job) = (step.member, job_of(step.member, step.index)?);
             let running =
-                step.index == done[member] && self.running_attempts().any(|attempt| attempt.act == step.act);
+                self.running_attempts().any(|attempt| attempt.step == step.index && attempt.act == step.act);
             let refused = self.fleet.view.status().refused.iter().any(|(agent, _)| agent.index() == member);
             let given_up = self.options.recovery == Recovery::None
                 && refused

@@ -1,6 +1,6 @@
 //! What a standing team may read of its coordinator.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_pddl::ast::Condition;
@@ -105,12 +105,14 @@ impl Service {
         self.core.expected_state()
     }
 
-    /// The state of the newest frame, and what it becomes if any one open step ends next.
+    /// The state of the newest frame, and what it becomes if any one robot goes on with its open steps.
     pub fn possible_states(&self) -> Option<Vec<WorldState>> {
         let mut states = vec![self.world_state()?];
+        let mut latest = BTreeMap::new();
         for attempt in &self.view().status().attempts {
-            let mut after = states[0].clone();
+            let mut after = states[latest.get(&attempt.agent).copied().unwrap_or(0)].clone();
             if self.core.conclude(&mut after, attempt) {
+                latest.insert(attempt.agent, states.len());
                 states.push(after);
             }
         }

@@ -205,6 +205,11 @@ impl Connection {
             tracing::warn!("{}'s executor printed: {text:.200}", self.robot);
             return None;
         };
+        // A program that serves several robots cannot tell their connections apart before their first steps.
+        let is_other = |robot: &str| !robot.eq_ignore_ascii_case(&self.robot);
+        if json["type"] == "available" && json["robot"].as_str().is_some_and(is_other) {
+            return None;
+        }
         Some(match FromExecutor::deserialize(&json) {
             Ok(message) => LinkEvent::Message(message),
             Err(error) if json["type"] == "end" => {

@@ -1,0 +1,199 @@
+//! Observations: what they settle, what follows from them, and which open steps they contradict.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::interpreter::Change;
+use lamma_planner::timed::{Target, Use};
+use lamma_protocol::AgentId;
+use lamma_protocol::attempt::Ending;
+use lamma_protocol::internal::Stage;
+use lamma_protocol::record::{Entry, StepEntry};
+
+use super::Arbiter;
+use crate::complements::negation;
+use crate::observation::{Observation, ObservationError};
+use crate::open_step::{OpenStep, ends_by_itself};
+use crate::record;
+use crate::variables::Variables;
+
+impl Arbiter {
+    /// Most runs have no observation, and need no analysis.
+    fn variables(&self) -> &Variables {
+        self.variables.get_or_init(|| Variables::of(&self.domain, &self.start.facts))
+    }
+
+    /// An operator's observation with what follows from it.
+    pub(super) fn completed(&self, mut observation: Observation) -> Result<Observation, ObservationError> {
+        if self.completes_observations {
+            self.variables().check(&observation)?;
+            self.variables().complete(&mut observation, &self.state.facts)?;
+        }
+        Ok(observation)
+    }
+
+    /// An executor's observation. One that does not fit the domain is recorded as a fault and changes nothing.
+    pub(super) fn observed_by(&mut self, agent: AgentId, texts: &[String]) {
+        if !texts.is_empty()
+            && let Err(error) = self.observe(Some(agent), texts)
+        {
+            self.write(Entry::Fault {
+                text: format!("{}'s executor: {error}", self.agents[agent.index()].name),
+            });
+        }
+    }
+
+    /// Without a source it is the operator's.
+    pub(super) fn observe(
+        &mut self,
+        source: Option<AgentId>,
+        texts: &[String],
+    ) -> Result<(), ObservationError> {
+        let mut observation = self.observable.parse(&self.interpreter, texts)?;
+        let number_bytes = self.numbers.changed().iter().map(|(term, _)| term.len() + size_of::<f64>()).sum();
+        observation.check_room(&self.state, self.facts.live_bytes(), number_bytes)?;
+        match source {
+            None => drop(self.completed(observation.clone())?),
+            Some(_) if self.completes_observations => self.variables().check(&observation)?,
+            Some(_) => {}
+        }
+        while let Some(index) = self.settled_by(source, &observation) {
+            self.conclude(index, Ending::default());
+        }
+        let name = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
+        // An executor cannot be asked for more, and its robot is where it says: what can be told is applied.
+        if self.completes_observations
+            && let Err(conflict) = self.variables().complete(&mut observation, &self.state.facts)
+        {
+            self.write(Entry::Fault { text: format!("{name} has observed {}", conflict.applied_anyway()) });
+        }
+        let change = self.impose(&observation);
+        if change == Change::default() {
+            return Ok(());
+        }
+        self.disturbed(source);
+        if self.completes_observations {
+            self.stop_contradicted(source, &change);
+        }
+        self.write_step(&StepEntry::Observed { source: name, change: record::change(&change) });
+        Ok(())
+    }
+
+    /// The first step in doubt that the observation shows to be done, itself or by a later step of its robot.
+    fn settled_by(&mut self, source: Option<AgentId>, observation: &Observation) -> Option<usize> {
+        for index in 0..self.open.len() {
+            let open = &self.open[index];
+            let agent = open.begun.agent;
+            // Another robot's executor may be reporting its own work.
+            if !open.is_in_doubt() || open.begun.stage != Stage::Running || source.is_some_and(|s| s != agent)
+            {
+                continue;
+            }
+            let mut before = self.state.clone();
+            open.begun.undo.in_state(&self.state).apply(&mut before);
+            let mut observation = observation.clone();
+            if self.completes_observations {
+                // What cannot be told shows nothing.
+                let _ = self.variables().complete(&mut observation, &before.facts);
+            }
+            let queued = self.steps_of(agent).filter(|later| later.begun.stage == Stage::Queued);
+            if queued.chain([open]).any(|step| self.shows_done(step, &before.facts, &observation)) {
+                return Some(index);
+            }
+        }
+        None
+    }
+
+    /// Whether the observation states every fact that the step achieves and that did not hold before it.
+    fn shows_done(&self, open: &OpenStep, before: &BTreeSet<GroundAtom>, observation: &Observation) -> bool {
+        let is_new = |fact: &&GroundAtom| !before.contains(fact) && !self.state.facts.contains(fact);
+        let mut new = open.adds().filter(is_new).peekable();
+        new.peek().is_some() && new.all(|fact| observation.facts.get(fact) == Some(&true))
+    }
+
+    /// The state has changed outside the plan. The steps that this invalidates are asked to stop, except for the
+    /// running one of the executor that reports it.
+    pub(super) fn disturbed(&mut self, source: Option<AgentId>) {
+        self.steps.disturbances += 1;
+        for index in 0..self.open.len() {
+            if !self.open[index].is_running_for(source) && !self.may_go_on(index) {
+                self.open[index].ask_to_stop();
+            }
+        }
+    }
+
+    fn may_go_on(&mut self, index: usize) -> bool {
+        let open = &self.open[index];
+        let times = (open.begun.start, open.begun.end);
+        if ends_by_itself(&open.begun.request)
+            && self.may_end(&open.action, times, open.begun.agent, Some(index)).is_err()
+        {
+            return false;
+        }
+        if open.action.is_durative() && open.begun.stage == Stage::Running {
+            return self.timed.invariant(&self.state, &open.action).is_ok();
+        }
+        self.try_out(|arbiter, trial| {
+            let open = &arbiter.open[index];
+            arbiter.steps_before(index).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
+            trial.start(&arbiter.timed, &open.action, open.duration()).is_ok()
+                && arbiter.timed.invariant(trial.state(), &open.action).is_ok()
+        })
+    }
+
+    /// Stops the steps whose end would give an observed variable a second value, such as a move to an occupied place.
+    fn stop_contradicted(&mut self, source: Option<AgentId>, change: &Change) {
+        let observed: BTreeSet<GroundAtom> = change.added.iter().cloned().collect();
+        for index in 0..self.open.len() {
+            let open = &self.open[index];
+            let stays = |rival: GroundAtom| {
+                observed.contains(&rival) && !open.reserved.contains(&(Target::Fact(rival), Use::Deletes))
+            };
+            let stops = open.begun.stage == Stage::Running
+                && !open.is_running_for(source)
+                && open.adds().flat_map(|fact| self.variables().rivals(fact, &observed)).any(stays);
+            if stops {
+                self.open[index].ask_to_stop();
+            }
+            self.open[index].begun.is_disturbed = true;
+        }
+    }
+
+    /// A step that was open during an observation has succeeded: its effects replace the observed values.
+    pub(super) fn prefer_effects(&mut self, agent: AgentId, change: &Change) {
+        self.reassert(agent, change.added.clone());
+    }
+
+    /// Such a step has failed: the observed values replace those that it had taken at its start.
+    pub(super) fn prefer_observed(&mut self, agent: AgentId, undone: &Change) {
+        let restored = undone.added.iter().cloned().chain(undone.deleted.iter().map(negation));
+        let rivals = restored.flat_map(|value| self.variables().rivals(&value, &self.state.facts)).collect();
+        self.reassert(agent, rivals);
+    }
+
+    fn reassert(&mut self, agent: AgentId, values: Vec<GroundAtom>) {
+        let mut observation = Observation::default();
+        values.iter().for_each(|value| observation.imply(value));
+        let source = self.agents[agent.index()].name.to_string();
+        if let Err(conflict) = self.variables().complete(&mut observation, &self.state.facts) {
+            self.write(Entry::Fault {
+                text: format!("{source}'s step leaves {}", conflict.applied_anyway()),
+            });
+        }
+        let change = self.impose(&observation);
+        if change != Change::default() {
+            self.disturbed(Some(agent));
+            self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
+        }
+    }
+
+    /// Sets facts and numbers. Aborting a step does not take that back.
+    pub(super) fn impose(&mut self, observation: &Observation) -> Change {
+        for atom in observation.facts.keys().chain(observation.values.keys()) {
+            self.open.iter_mut().for_each(|open| open.begun.undo.forget(atom));
+        }
+        let change = observation.apply(&mut self.state);
+        self.follow(self.time(), self.time(), &change);
+        change
+    }
+}

@@ -1,0 +1,108 @@
+//! Effects that are tried on the world state and taken back, at a cost that does not grow with the state.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::durative::Moment;
+use lamma_planner::interpreter::{Change, Violation, WorldState};
+use lamma_planner::timed::{Target, TimedAction, TimedInterpreter};
+use lamma_protocol::internal::Stage;
+
+use crate::open_step::OpenStep;
+
+/// A state, with the former values of what has changed in it.
+pub(crate) struct Trial {
+    state: WorldState,
+    facts: BTreeMap<GroundAtom, bool>,
+    values: BTreeMap<GroundAtom, Option<f64>>,
+}
+
+impl Trial {
+    pub fn new(state: WorldState) -> Trial {
+        Trial { state, facts: BTreeMap::new(), values: BTreeMap::new() }
+    }
+
+    pub fn state(&self) -> &WorldState {
+        &self.state
+    }
+
+    /// Checks the conditions of an action's start, and applies its effects.
+    pub fn start(
+        &mut self,
+        timed: &TimedInterpreter,
+        action: &TimedAction,
+        duration: f64,
+    ) -> Result<Change, Violation> {
+        self.note_numbers(timed, action, Moment::Start);
+        let change = timed.apply(&mut self.state, action, Moment::Start, duration)?;
+        self.note_facts(&change);
+        Ok(change)
+    }
+
+    /// Applies the effects of a start or end, whatever its conditions say.
+    pub fn force(&mut self, timed: &TimedInterpreter, open: &OpenStep, at: Moment) -> Change {
+        self.note_numbers(timed, &open.action, at);
+        let change = timed.force(&mut self.state, &open.action, at, open.duration()).unwrap_or_default();
+        self.note_facts(&change);
+        change
+    }
+
+    /// Applies what is left of an open step.
+    pub fn finish(&mut self, timed: &TimedInterpreter, open: &OpenStep) {
+        if open.action.is_durative() && open.begun.stage != Stage::Running {
+            self.force(timed, open, Moment::Start);
+        }
+        if open.action.is_continuous() {
+            self.note_numbers(timed, &open.action, Moment::End);
+            let left = (open.begun.end - open.begun.reached).units();
+            // A step whose invariant fails on the way has no continuous effects.
+            let _ = timed.advance(&mut self.state, &[(&open.action, open.duration())], left);
+        }
+        self.force(timed, open, open.last_moment());
+    }
+
+    /// The state as it was.
+    pub fn revert(mut self) -> WorldState {
+        for (fact, held) in self.facts {
+            if held {
+                self.state.facts.insert(fact);
+            } else {
+                self.state.facts.remove(&fact);
+            }
+        }
+        for (term, value) in self.values {
+            match value {
+                Some(value) => self.state.values.insert(term, value),
+                None => self.state.values.remove(&term),
+            };
+        }
+        self.state
+    }
+
+    fn note_numbers(&mut self, timed: &TimedInterpreter, action: &TimedAction, at: Moment) {
+        for (target, how) in timed.footprint(&self.state, action, at) {
+            if let (Target::Number(term), true) = (target, how.writes()) {
+                let value = self.state.values.get(&term).copied();
+                self.values.entry(term).or_insert(value);
+            }
+        }
+    }
+
+    fn note_facts(&mut self, change: &Change) {
+        for fact in &change.added {
+            self.facts.entry(fact.clone()).or_insert(false);
+        }
+        for fact in &change.deleted {
+            self.facts.entry(fact.clone()).or_insert(true);
+        }
+    }
+}
+
+/// Makes a change that was tried in this state.
+pub(crate) fn apply(state: &mut WorldState, change: &Change) {
+    for fact in &change.deleted {
+        state.facts.remove(fact);
+    }
+    state.facts.extend(change.added.iter().cloned());
+    state.values.extend(change.values.iter().cloned());
+}

@@ -1,0 +1,51 @@
+//! Steps that are granted while the robot's earlier ones are open, and what an executor is ready to take.
+
+use serde::{Deserialize, Serialize};
+
+use crate::id::AgentId;
+use crate::status::{Attempt, Status};
+
+/// The most open steps of one robot.
+pub const MAX_AHEAD: usize = 16;
+
+/// How far an open step is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Stage {
+    /// It has had its start effects.
+    #[default]
+    Running,
+    /// It has its reservations, and begins when the step before it has succeeded.
+    Queued,
+    /// A step before it has failed. It keeps its reservations until the executor has ended it.
+    Void,
+}
+
+/// What a robot's executor has said that it takes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Readiness {
+    /// How many steps may be open at once.
+    pub ahead: usize,
+    /// Why it takes none for now.
+    pub unavailable: Option<String>,
+}
+
+impl Default for Readiness {
+    fn default() -> Self {
+        Readiness { ahead: 1, unavailable: None }
+    }
+}
+
+impl Status {
+    /// How far one of its attempts is.
+    #[doc(hidden)]
+    pub fn stage(&self, attempt: &Attempt) -> Stage {
+        self.stages.get(&attempt.id).copied().unwrap_or_default()
+    }
+
+    /// How many open steps the robot's executor takes.
+    #[doc(hidden)]
+    pub fn ahead(&self, agent: AgentId) -> usize {
+        self.readiness.get(&agent).map_or(1, |readiness| readiness.ahead)
+    }
+}
