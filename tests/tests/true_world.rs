@@ -31,6 +31,7 @@ fn every_seeded_bug_breaks_its_invariant() {
         (SeededBug::ObservationsDropped, Invariant::BeliefIsTruth),
         (SeededBug::RuleDropped, Invariant::RulesKept),
         (SeededBug::PauseIgnored, Invariant::PauseKept),
+        (SeededBug::GoesOnAfterFailure, Invariant::BeliefIsTruth),
     ] {
         let caught =
             (0..500).any(|seed| schedules.run(seed, Some(bug)).is_err_and(|(broken, _)| broken == invariant));

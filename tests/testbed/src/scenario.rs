@@ -20,6 +20,9 @@ use crate::bugs::Bug;
 const MINI: &str = include_str!("../domains/mini.pddl");
 const WORKSHOP: &str = include_str!("../domains/workshop.pddl");
 
+/// The places of [`Scenario::grid`], named by column and row.
+pub(crate) const CELLS: [&str; 12] = ["a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3", "d1", "d2", "d3"];
+
 /// A world, a team and a goal.
 pub struct Scenario {
     /// The team.
@@ -175,6 +178,30 @@ impl Scenario {
         let mut init = vec!["(open table)", "(open floor)"];
         init.extend(own.iter().map(String::as_str));
         Scenario::build(MINI, robots, &objects, &init, &[], "(dark)")
+    }
+
+    /// Three robots and two totes on a grid of exclusive cells, for a standing team.
+    pub(crate) fn grid() -> Self {
+        let starts = [("ann", "a1"), ("bo", "d3"), ("cy", "b3")];
+        let robots = starts.map(|(name, _)| (name, &["drive", "load", "unload"][..]));
+        let mut objects = Vec::from(CELLS.map(|cell| (cell, "place")));
+        objects.extend([("apple", "tote"), ("pear", "tote")]);
+        let mut init = vec!["(tote-at apple d1)".to_owned(), "(tote-at pear a3)".to_owned()];
+        for (name, cell) in starts {
+            init.extend([format!("(robot-at {name} {cell})"), format!("(empty {name})")]);
+        }
+        let distance = |a: &str, b: &str| a.bytes().zip(b.bytes()).map(|(a, b)| a.abs_diff(b)).sum::<u8>();
+        for cell in CELLS {
+            let neighbours = CELLS.iter().filter(|other| distance(cell, other) == 1);
+            init.extend(neighbours.map(|other| format!("(lane {cell} {other})")));
+            init.extend(starts.iter().all(|(_, taken)| *taken != cell).then(|| format!("(free {cell})")));
+        }
+        let init = Vec::from_iter(init.iter().map(String::as_str));
+        let domain = traffic_texts(1, 0, 0).0;
+        Scenario {
+            on_lost: Name::new("clear-away"),
+            ..Scenario::build(domain, &robots, &objects, &init, &[], "(or)")
+        }
     }
 
     pub(crate) fn interpreter(&self) -> &Interpreter {

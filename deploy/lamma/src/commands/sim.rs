@@ -96,11 +96,16 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         rules,
         ruled_steps,
         observations,
+        steps_ahead,
+        void_steps,
+        urgent_missions,
+        absences,
         ..
     } = totals;
     let text = format!(
         "{missions} missions, {steps} steps\n{restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed\n\
-         {rules} rules with {ruled_steps} steps under them, {observations} pauses with observations"
+         {rules} rules with {ruled_steps} steps under them, {observations} pauses with observations\n\
+         {steps_ahead} steps granted ahead, {void_steps} of them behind a failure, {urgent_missions} urgent missions, {absences} robots not available"
     );
     let figures = json!({
         "missions": missions,
@@ -111,6 +116,10 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         "rules": rules,
         "ruled_steps": ruled_steps,
         "observations": observations,
+        "steps_ahead": steps_ahead,
+        "void_steps": void_steps,
+        "urgent_missions": urgent_missions,
+        "absences": absences,
     });
     Findings { violations, figures, text, runs }
 }

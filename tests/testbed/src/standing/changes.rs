@@ -18,6 +18,7 @@ struct Change {
     due: Tick,
 }
 
+#[derive(Default)]
 pub(super) struct Changes {
     all: Vec<Change>,
     /// How many of them the team has confirmed.

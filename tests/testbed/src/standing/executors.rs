@@ -31,19 +31,30 @@ pub(super) struct Executors<'a> {
     /// Every attempt for which a `start` has arrived.
     pub starts: BTreeSet<String>,
     pub outcomes: BTreeMap<String, Outcome>,
+    /// The steps that were granted ahead and have not begun, by the attempt that they follow.
+    pub queued: BTreeMap<String, Assignment>,
 }
 
 impl Executors<'_> {
-    /// False if the attempt is barred.
-    pub fn start(&mut self, step: &Assignment) -> Result<bool, Violation> {
+    /// A `start` has arrived.
+    pub fn receive(&mut self, step: &Assignment) -> Result<(), Violation> {
         if !self.starts.insert(step.id.clone()) {
             return Err((Invariant::StartedOnce, format!("{} is started again", step.id)));
         }
-        if self.outcomes.contains_key(&step.id) {
-            return Ok(false);
-        }
+        Ok(())
+    }
+
+    pub fn is_open(&self, id: &str) -> bool {
+        self.truth.running.contains_key(id) || self.queued.values().any(|step| step.id == id)
+    }
+
+    pub fn has_succeeded(&self, id: &str) -> bool {
+        self.outcomes.get(id).is_some_and(|outcome| outcome.ok)
+    }
+
+    pub fn begin(&mut self, step: &Assignment) -> Result<(), Violation> {
         let args = std::iter::once(&step.robot).chain(&step.args).map(String::as_str);
-        self.truth.start(&step.id, &GroundAct::new(step.action.as_str(), args)).map(|()| true)
+        self.truth.start(&step.id, &GroundAct::new(step.action.as_str(), args))
     }
 
     pub fn finish(&mut self, id: &str, ok: bool, forgotten: bool) -> Result<Outcome, Violation> {
@@ -52,8 +63,8 @@ impl Executors<'_> {
         Ok(outcome)
     }
 
-    /// `None` while the attempt is running. One that never started is barred from now on.
+    /// `None` while the attempt is open. One that never started is barred from now on.
     pub fn look_up(&mut self, id: &str) -> Option<Outcome> {
-        (!self.truth.running.contains_key(id)).then(|| self.outcomes.entry(id.into()).or_default().clone())
+        (!self.is_open(id)).then(|| self.outcomes.entry(id.into()).or_default().clone())
     }
 }

@@ -6,6 +6,7 @@ use lamma_planner::WorldState;
 use lamma_protocol::Tick;
 
 use crate::rng::Rng;
+use crate::scenario::CELLS;
 
 const PAUSE: Ticket = Ticket(3_000);
 const OBSERVE: Ticket = Ticket(3_001);
@@ -24,16 +25,18 @@ enum Stage {
 
 pub(super) struct Handling {
     due: Tick,
-    /// Where the apple is put, if it lies somewhere. The cupboard is closed in any case.
+    /// Where the apple is put, if it lies somewhere; the cupboard is closed in any case. On the grid, where a robot is
+    /// pushed, if that is free.
     place: &'static str,
     stage: Stage,
     pub observations: usize,
 }
 
 impl Handling {
-    pub fn draw(rng: &mut Rng) -> Handling {
+    pub fn draw(rng: &mut Rng, is_grid: bool) -> Handling {
         let stage = if rng.chance(0.4) { Stage::Pausing } else { Stage::Done };
-        let place = ["table", "floor", "cupboard"][rng.range(0, 3) as usize];
+        let places: &[&str] = if is_grid { &CELLS } else { &["table", "floor", "cupboard"] };
+        let place = places[rng.range(0, places.len() as u64) as usize];
         Handling { due: Tick(rng.range(0, 900_000)), place, stage, observations: 0 }
     }
 
@@ -42,6 +45,25 @@ impl Handling {
         if self.stage != Stage::Paused {
             return;
         }
+        let observations =
+            if CELLS.contains(&self.place) { self.push_robot(truth) } else { self.move_apple(truth) };
+        self.stage = Stage::Reporting(observations, None);
+    }
+
+    /// Only the new place is reported: the team has to find what follows from it.
+    fn push_robot(&self, truth: &mut WorldState) -> Vec<String> {
+        let is_its_place = |fact: &&GroundAtom| fact.predicate == "robot-at" && fact.args[0] == "ann";
+        let Some(old) = truth.facts.iter().find(is_its_place).cloned() else { return Vec::new() };
+        if !truth.facts.remove(&GroundAtom::new("free", [self.place])) {
+            return vec![old.to_string()];
+        }
+        let new = GroundAtom::new("robot-at", ["ann", self.place]);
+        truth.facts.remove(&old);
+        truth.facts.extend([new.clone(), GroundAtom::new("free", [old.args[1].clone()])]);
+        vec![new.to_string()]
+    }
+
+    fn move_apple(&self, truth: &mut WorldState) -> Vec<String> {
         let lying =
             truth.facts.iter().find(|fact| fact.predicate == "in" && fact.args[0] == "apple").cloned();
         let mut observations = Vec::new();
@@ -54,7 +76,7 @@ impl Handling {
             observations.push(put.to_string());
             truth.facts.insert(put);
         }
-        self.stage = Stage::Reporting(observations, None);
+        observations
     }
 
     pub fn request(&mut self, now: Tick, incarnation: u32) -> Option<(Ticket, Request)> {

@@ -45,6 +45,9 @@ pub enum SeededBug {
     RuleDropped,
     /// A pause is confirmed, and has no effect.
     PauseIgnored,
+    /// An executor begins a step that was granted ahead although the one before it has failed.
+    #[doc(hidden)]
+    GoesOnAfterFailure,
 }
 
 /// What the schedules have exercised.
@@ -73,6 +76,18 @@ pub struct Totals {
     pub ruled_steps: usize,
     /// Changes by hand that were reported during a pause.
     pub observations: usize,
+    /// Steps that were started behind an open one.
+    #[doc(hidden)]
+    pub steps_ahead: usize,
+    /// Those of them that were given up because one before them failed.
+    #[doc(hidden)]
+    pub void_steps: usize,
+    /// Missions of a higher priority than the one before.
+    #[doc(hidden)]
+    pub urgent_missions: usize,
+    /// Times that an executor took its robot off duty.
+    #[doc(hidden)]
+    pub absences: usize,
 }
 
 impl Totals {
@@ -87,5 +102,9 @@ impl Totals {
         self.rules += other.rules;
         self.ruled_steps += other.ruled_steps;
         self.observations += other.observations;
+        self.steps_ahead += other.steps_ahead;
+        self.void_steps += other.void_steps;
+        self.urgent_missions += other.urgent_missions;
+        self.absences += other.absences;
     }
 }

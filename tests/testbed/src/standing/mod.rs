@@ -1,7 +1,8 @@
 //! A standing team with executors, in a true world apart from the arbiter's belief.
 //!
-//! The seed draws the team, whether actions are durative, the missions, which items and robots are added and removed,
-//! standing rules, a pause with observations, the executors' abilities and failures, and the faults of [`crate::faults`].
+//! The seed draws the world and its team, whether actions are durative, the missions with their priorities, which items and
+//! robots are added and removed, standing rules, a pause with observations, the executors' abilities, look-ahead, failures
+//! and time off duty, and the faults of [`crate::faults`].
 
 mod batch;
 mod changes;

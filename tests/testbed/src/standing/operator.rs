@@ -8,6 +8,7 @@ use lamma_protocol::Tick;
 use super::changes::{Changes, ITEMS};
 use super::invariants::{Invariant, Violation};
 use crate::rng::Rng;
+use crate::scenario::CELLS;
 
 struct Wanted {
     submission: Submission,
@@ -16,6 +17,15 @@ struct Wanted {
     accepted: bool,
     /// The goal has truly held.
     reached: bool,
+}
+
+impl Wanted {
+    fn draw(rng: &mut Rng, number: u64, goal: GroundAtom) -> Wanted {
+        let mut submission = Submission::new(format!("m{number}"), Objective::Goal(goal.to_string()));
+        submission.priority = rng.range(0, 3) as i32;
+        let due = Tick(number * rng.range(0, 400_000));
+        Wanted { submission, goal, due, accepted: false, reached: false }
+    }
 }
 
 pub(super) struct Operator {
@@ -30,13 +40,29 @@ impl Operator {
         for number in 0..rng.range(1, 4) {
             let item = ITEMS[rng.range(0, ITEMS.len() as u64) as usize];
             let goal = GroundAtom::new("in", [item, if rng.chance(0.5) { "cupboard" } else { "floor" }]);
-            let mut submission = Submission::new(format!("m{number}"), Objective::Goal(goal.to_string()));
-            submission.priority = rng.range(0, 2) as i32;
-            let due = Tick(number * rng.range(0, 400_000));
-            wanted.push(Wanted { submission, goal, due, accepted: false, reached: false });
+            wanted.push(Wanted::draw(rng, number, goal));
             items.push(item);
         }
         Operator { wanted, changes: Changes::draw(rng, is_declared, &items) }
+    }
+
+    /// Deliveries on the grid.
+    pub fn draw_deliveries(rng: &mut Rng) -> Operator {
+        let mut wanted = Vec::new();
+        for number in 0..rng.range(1, 4) {
+            let tote = ITEMS[rng.range(0, 2) as usize];
+            let cell = CELLS[rng.range(0, CELLS.len() as u64) as usize];
+            wanted.push(Wanted::draw(rng, number, GroundAtom::new("tote-at", [tote, cell])));
+        }
+        Operator { wanted, changes: Changes::default() }
+    }
+
+    /// The missions that are more urgent than one before them.
+    pub fn urgent(&self) -> usize {
+        self.wanted
+            .windows(2)
+            .filter(|pair| pair[1].submission.priority > pair[0].submission.priority)
+            .count()
     }
 
     /// A request is repeated until it is answered, and never after that.

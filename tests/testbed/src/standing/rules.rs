@@ -68,6 +68,7 @@ struct Rule {
     stage: Stage,
 }
 
+#[derive(Default)]
 pub(super) struct Rules {
     all: Vec<Rule>,
     /// The robots that have ever been at the cupboard.

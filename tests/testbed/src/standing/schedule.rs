@@ -15,7 +15,7 @@ use lamma_protocol::internal::{Input, Output, Packet, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
-use lamma_robot::executor::wire::{FromExecutor, Hello, LinkEvent, ToExecutor};
+use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_simulator::internal::{Site, with_site};
 use lamma_simulator::{Arbiter, WorldOptions};
@@ -34,6 +34,9 @@ use crate::rng::Rng;
 use crate::scenario::Scenario;
 
 const DURATIVE: &str = include_str!("../../domains/mini-durative.pddl");
+const DURATIVE_DRIVE: &str = include_str!("../../domains/traffic-durative.pddl");
+/// One in so many groups of four seeds is on the grid, whose plans take longer to make.
+const GRID_SHARE: u64 = 4;
 /// How often the operator looks at the team, in microseconds.
 const VISIT_US: u64 = 150_000;
 /// The robots of the true world, of which the team starts with two or three.
@@ -48,6 +51,9 @@ pub struct Schedules {
     whole: Scenario,
     /// Without and with durative actions.
     timings: [Timing; 2],
+    /// The same for the world with exclusive cells.
+    grid: (Scenario, PlanCache),
+    grid_timings: [Timing; 2],
     /// What they have exercised so far.
     pub totals: Totals,
     /// Print every record entry.
@@ -57,47 +63,73 @@ pub struct Schedules {
 impl Default for Schedules {
     fn default() -> Self {
         let worlds = [2, 3].map(|robots| (Scenario::carriers(robots, &ITEMS[..2]), PlanCache::new()));
-        let domain =
-            parse_timed_domain(&Source::new("the durative domain", DURATIVE)).expect("the domain parses");
-        let timings = [Timing::default(), Timing::new(domain.value.durative, Vec::new())];
+        let [timings, grid_timings] = [DURATIVE, DURATIVE_DRIVE].map(|text| {
+            let domain =
+                parse_timed_domain(&Source::new("the durative domain", text)).expect("the domain parses");
+            [Timing::default(), Timing::new(domain.value.durative, Vec::new())]
+        });
+        let grid = (Scenario::grid(), PlanCache::new());
         let whole = Scenario::carriers(ROBOTS.into(), &ITEMS);
-        Schedules { worlds, whole, timings, totals: Totals::default(), verbose: false }
+        Schedules { worlds, whole, timings, grid, grid_timings, totals: Totals::default(), verbose: false }
     }
 }
 
 impl Schedules {
     /// Runs the schedule of a seed.
     pub fn run(&mut self, seed: u64, bug: Option<SeededBug>) -> Result<(), Violation> {
-        let (scenario, plans) = &mut self.worlds[(seed % 2) as usize];
-        let (mut rng, whole, team) = (Rng::new(seed), &self.whole, scenario.team.clone());
+        let is_grid = seed / 4 % GRID_SHARE == GRID_SHARE - 1;
+        let (scenario, plans) = if is_grid { &mut self.grid } else { &mut self.worlds[(seed % 2) as usize] };
+        let scenario = &*scenario;
+        let whole = if is_grid { scenario } else { &self.whole };
+        let timings = if is_grid { &self.grid_timings } else { &self.timings };
+        let mut rng = Rng::new(seed);
+        let is_declared = |name: &str| scenario.team.objects.iter().any(|object| object.name == name);
         let truth =
             Truth { interpreter: whole.interpreter(), state: whole.start(), running: BTreeMap::new() };
         let mut habits = Rng::new(!seed);
         let mut run = Run {
-            rules: Rules::draw(&mut habits),
-            handling: Handling::draw(&mut habits),
+            rules: if is_grid { Rules::default() } else { Rules::draw(&mut habits) },
+            handling: Handling::draw(&mut habits, is_grid),
+            ahead: [(); ROBOTS as usize].map(|()| habits.range(1, 4)),
+            unavailable: BTreeSet::new(),
             scenario,
-            timing: &self.timings[(seed / 2 % 2) as usize],
+            timing: &timings[(seed / 2 % 2) as usize],
             plans,
             totals: &mut self.totals,
             verbose: self.verbose,
             bug,
             faults: FaultPlan::draw(&mut rng, ROBOTS.into()),
-            operator: Operator::draw(&mut rng, |name| team.objects.iter().any(|object| object.name == name)),
+            operator: if is_grid {
+                Operator::draw_deliveries(&mut rng)
+            } else {
+                Operator::draw(&mut rng, is_declared)
+            },
             has_ledger: rng.chance(0.7),
             rng,
-            executors: Executors { truth, starts: BTreeSet::new(), outcomes: BTreeMap::new() },
+            executors: Executors {
+                truth,
+                starts: BTreeSet::new(),
+                outcomes: BTreeMap::new(),
+                queued: BTreeMap::new(),
+            },
             now: Tick(0),
             agenda: BTreeMap::new(),
             scheduled: 0,
             hosts: BTreeMap::new(),
-            roster: (0..).map(AgentId).zip(team.members.iter().cloned()).collect(),
+            roster: (0..).map(AgentId).zip(scenario.team.members.iter().cloned()).collect(),
             arbiter: None,
             team: None,
             robots: BTreeMap::new(),
             reported_dead: None,
         };
+        if habits.chance(0.25) {
+            let agent = AgentId(habits.range(0, ROBOTS.into()) as u16);
+            let from = habits.range(0, 900_000);
+            run.after(from, Event::Available(agent, false));
+            run.after(from + habits.range(1_000, 2_000_000), Event::Available(agent, true));
+        }
         let end = run.until_served();
+        run.totals.urgent_missions += run.operator.urgent();
         run.totals.missions += run.operator.accepted();
         let (items, robots) = run.operator.changes.counts();
         run.totals.item_changes += items;
@@ -133,6 +165,7 @@ enum Event {
     Doom(Node, Back),
     Start(Node),
     StepEnds(AgentId, String),
+    Available(AgentId, bool),
     Visit,
 }
 
@@ -150,6 +183,10 @@ struct Run<'a> {
     handling: Handling,
     executors: Executors<'a>,
     has_ledger: bool,
+    /// How many open steps each robot's executor takes.
+    ahead: [u64; ROBOTS as usize],
+    /// The robots that their executors have taken off duty.
+    unavailable: BTreeSet<AgentId>,
     now: Tick,
     agenda: BTreeMap<(Tick, u64), Event>,
     scheduled: u64,
@@ -179,6 +216,7 @@ impl Run<'_> {
                 Event::Doom(node, back) => self.host(node).doomed = Some(back),
                 Event::Start(node) => self.start(node).map_err(|why| (Invariant::MissionKept, why))?,
                 Event::StepEnds(agent, id) => self.end_step(agent, id)?,
+                Event::Available(agent, ok) => self.set_available(agent, ok),
                 Event::Visit if self.visit()? => return Ok(()),
                 Event::Visit => self.after(VISIT_US, Event::Visit),
             }
@@ -398,31 +436,68 @@ impl Run<'_> {
     fn connect(&mut self, agent: AgentId) {
         let mut hello = Hello::default();
         hello.recover = self.has_ledger;
+        hello.ahead = Some(self.ahead[agent.index()]).filter(|ahead| *ahead > 1);
         self.link(agent, LinkEvent::Connected);
         self.link(agent, LinkEvent::Message(FromExecutor::Hello(hello)));
+        if self.unavailable.contains(&agent) {
+            self.link(agent, LinkEvent::Message(FromExecutor::Available { ok: false, reason: None }));
+        }
+    }
+
+    fn set_available(&mut self, agent: AgentId, ok: bool) {
+        if ok {
+            self.unavailable.remove(&agent);
+        } else {
+            self.unavailable.insert(agent);
+            self.totals.absences += 1;
+        }
+        self.link(agent, LinkEvent::Message(FromExecutor::Available { ok, reason: None }));
     }
 
     fn command(&mut self, agent: AgentId, command: ToExecutor) -> Result<(), Violation> {
-        let (id, outcome) = match command {
-            ToExecutor::Start(step) if self.executors.start(&step)? => {
-                // Some steps outlast the stall timeout.
-                let longest = if self.rng.chance(0.005) { 8_000_000 } else { 150_000 };
-                let duration = self.rng.range(1_000, longest);
-                self.after(duration, Event::StepEnds(agent, step.id.clone()));
-                if self.bug != Some(SeededBug::ReleasedAtStart) {
-                    return Ok(());
+        match command {
+            ToExecutor::Start(step) => {
+                self.executors.receive(&step)?;
+                self.totals.steps_ahead += usize::from(step.after.is_some());
+                let is_barred = self.executors.outcomes.contains_key(&step.id);
+                match step.after.clone().filter(|before| self.executors.is_open(before)) {
+                    _ if is_barred || self.unavailable.contains(&agent) => self.answer(agent, step.id),
+                    Some(before) => drop(self.executors.queued.insert(before, step)),
+                    None => self.take_turn(agent, step)?,
                 }
-                (step.id, Some(Outcome { ok: true, ..Outcome::default() }))
             }
-            ToExecutor::Start(step) => (step.id, Some(Outcome::default())),
             ToExecutor::Recover(step) => {
                 self.totals.recoveries += 1;
-                (step.id.clone(), self.executors.look_up(&step.id))
+                self.answer(agent, step.id);
             }
-            _ => return Ok(()),
-        };
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Says what has become of an attempt. One that is not known has failed.
+    fn answer(&mut self, agent: AgentId, id: String) {
         let running = FromExecutor::Progress { id: id.clone(), text: None, fraction: None };
-        self.link(agent, LinkEvent::Message(outcome.map_or(running, |outcome| outcome.message(id))));
+        let message = self.executors.look_up(&id).map_or(running, |outcome| outcome.message(id));
+        self.link(agent, LinkEvent::Message(message));
+    }
+
+    /// No step of the robot is open before this one.
+    fn take_turn(&mut self, agent: AgentId, step: Assignment) -> Result<(), Violation> {
+        let is_void = step.after.as_ref().is_some_and(|before| !self.executors.has_succeeded(before));
+        if is_void && self.bug != Some(SeededBug::GoesOnAfterFailure) {
+            self.totals.void_steps += 1;
+            self.answer(agent, step.id.clone());
+            return self.executors.queued.remove(&step.id).map_or(Ok(()), |next| self.take_turn(agent, next));
+        }
+        self.executors.begin(&step)?;
+        // Some steps outlast the stall timeout.
+        let longest = if self.rng.chance(0.005) { 8_000_000 } else { 150_000 };
+        let duration = self.rng.range(1_000, longest);
+        self.after(duration, Event::StepEnds(agent, step.id.clone()));
+        if self.bug == Some(SeededBug::ReleasedAtStart) {
+            self.link(agent, LinkEvent::Message(Outcome { ok: true, ..Outcome::default() }.message(step.id)));
+        }
         Ok(())
     }
 
@@ -441,9 +516,10 @@ impl Run<'_> {
             self.link(agent, LinkEvent::Closed("the executor crashed".into()));
             self.connect(agent);
         } else {
-            self.link(agent, LinkEvent::Message(outcome.message(id)));
+            self.link(agent, LinkEvent::Message(outcome.message(id.clone())));
         }
-        Ok(())
+        // A vehicle finishes what it was granted, also if its executor has crashed.
+        self.executors.queued.remove(&id).map_or(Ok(()), |next| self.take_turn(agent, next))
     }
 
     fn judge_by_rules(&mut self, before: &WorldState) -> Result<(), Violation> {
