@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::metrics::Metrics;
 use crate::mission::result::{OutcomeKind, Reading};
 
 /// A client's request.
@@ -319,6 +320,9 @@ pub struct Answer {
     /// For `events`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub events: Vec<Event>,
+    /// For `status` without an id.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub metrics: Option<Metrics>,
 }
 
 /// A change of a mission's state, or of the team's.

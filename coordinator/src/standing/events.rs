@@ -53,7 +53,17 @@ impl EventLog {
         self.kept.iter().cloned().collect()
     }
 
-    fn last_cursor(&self) -> u64 {
+    /// The time from which no event is missing.
+    pub fn complete_since_ms(&self) -> u64 {
+        self.kept.front().filter(|oldest| oldest.cursor > 1).map_or(0, |oldest| oldest.time_ms)
+    }
+
+    /// What has happened from this time on, newest first.
+    pub fn since(&self, time_ms: u64) -> impl Iterator<Item = &EventKind> {
+        self.kept.iter().rev().take_while(move |event| event.time_ms >= time_ms).map(|event| &event.kind)
+    }
+
+    pub fn last_cursor(&self) -> u64 {
         self.kept.back().map_or(0, |event| event.cursor)
     }
 

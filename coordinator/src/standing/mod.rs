@@ -17,6 +17,7 @@ mod journal;
 mod lineup;
 mod loads;
 mod lookahead;
+mod metrics;
 mod objects;
 mod pause;
 mod progress;
@@ -52,6 +53,8 @@ use jobs::Jobs;
 pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journalled;
 use lineup::Lineup;
+use metrics::Meter;
+pub use metrics::{Metrics, Shares, Times};
 use pause::Pause;
 use progress::Progress;
 use requests::Forwarded;
@@ -97,6 +100,11 @@ pub mod internal {
         Standing { rules, ..standing }
     }
 
+    /// Says why no mission can be stored, or that one can again.
+    pub fn set_storage_fault(standing: &mut Standing, why: Option<String>) {
+        standing.storage_fault = why;
+    }
+
     /// The team with its present objects; `None` until the arbiter has said which exist.
     pub fn team(standing: &Standing) -> Option<&Arc<Team>> {
         standing.generation.map(|_| standing.core.team())
@@ -137,6 +145,9 @@ pub struct Standing {
     unread_rule: Option<UnreadRule>,
     dialogue: Dialogue,
     pause: Pause,
+    meter: Meter,
+    /// Why no mission can be stored, so that none recurs.
+    storage_fault: Option<String>,
     /// When the team was told to go down.
     stopping: Option<Tick>,
     notices: VecDeque<Notice>,
@@ -175,6 +186,8 @@ impl Standing {
             unread_rule: None,
             dialogue: Dialogue::default(),
             pause: Pause::default(),
+            meter: Meter::default(),
+            storage_fault: None,
             stopping: None,
             notices: VecDeque::new(),
             outputs: VecDeque::new(),
@@ -239,6 +252,7 @@ impl Machine for Standing {
         self.follow_dialogue();
         self.start_jobs();
         self.persist();
+        self.measure();
         for status in std::mem::take(&mut self.store.news) {
             self.core.write(Entry::extension(&MissionEntry::Mission(status.clone())));
             self.notices.push_back(Notice::Mission(status));

@@ -185,7 +185,7 @@ impl Standing {
             None => self.store.all().cloned().collect(),
         };
         let robots = self.robot_statuses(&self.agents());
-        Ok(Answer { missions, robots, ..self.list_rules() })
+        Ok(Answer { missions, robots, metrics: id.is_none().then(|| self.metrics()), ..self.list_rules() })
     }
 
     /// Passes a request on to the arbiter. It is answered when a frame shows it, and so once it is journalled there.

@@ -5,6 +5,7 @@ use lamma_protocol::Tick;
 use super::Standing;
 use super::api::{Rejection, State, Submission};
 use super::store::{Key, MAX_ID_BYTES, Open};
+use crate::mission::result::OutcomeKind;
 
 /// The coordinator looks at its timers this often.
 const MIN_PERIOD_MS: u64 = 100;
@@ -33,6 +34,10 @@ fn next_due(due: Tick, period_ms: u64, now: Tick) -> Tick {
     due.after_ms((missed + 1) * period_ms)
 }
 
+fn recurs(period_ms: u64) -> String {
+    format!("recurs every {} s until it is cancelled", period_ms as f64 / 1e3)
+}
+
 fn occurrence_id(series: &Open, number: u64) -> String {
     format!("{}/{number}", series.id())
 }
@@ -42,10 +47,9 @@ impl Standing {
     pub(super) fn set_timer(&mut self, key: Key) {
         self.store.edit(key, |mission| {
             let Submission { after_ms, every_ms, .. } = mission.status.submission;
-            let seconds = |ms: u64| ms as f64 / 1e3;
             mission.status.reason = Some(match (every_ms, after_ms) {
-                (Some(period), _) => format!("recurs every {} s until it is cancelled", seconds(period)),
-                (None, Some(delay)) => format!("starts {} s after its submission", seconds(delay)),
+                (Some(period), _) => recurs(period),
+                (None, Some(delay)) => format!("starts {} s after its submission", delay as f64 / 1e3),
                 (None, None) => return,
             });
             mission.is_dormant = true;
@@ -54,6 +58,7 @@ impl Standing {
     }
 
     pub(super) fn start_due_missions(&mut self) {
+        self.end_unclear_series();
         let now = self.core.now();
         // A goal is checked against the objects, which the arbiter has to name first.
         if self.generation.is_none() || self.stopping.is_some() {
@@ -71,11 +76,42 @@ impl Standing {
         }
     }
 
-    /// Submits the next occurrence, unless the last one is still open or the queue is full.
+    /// Ends a series whose instruction was not understood: each turn would ask the same question.
+    fn end_unclear_series(&mut self) {
+        let unclear = self.store.news.iter().filter(|mission| mission.state == State::NeedsClarification);
+        for mission in Vec::from_iter(unclear.cloned()) {
+            let id = &mission.submission.id;
+            let why = format!(
+                "it does not recur, since {id} was not understood: {}",
+                mission.reason.unwrap_or_default()
+            );
+            for key in self
+                .store
+                .keys(|series| series.occurrences > 0 && occurrence_id(series, series.occurrences) == *id)
+            {
+                self.store.end(
+                    key,
+                    mission.state,
+                    OutcomeKind::NeedsClarification,
+                    Some(why.clone()),
+                    self.core.now(),
+                );
+            }
+        }
+    }
+
+    /// Submits the next occurrence, unless the last one is still open, or the queue or the disk is full.
     fn recur(&mut self, series: &Open, period_ms: u64) {
         let next = next_due(series.submitted, period_ms, self.core.now());
-        self.store.edit(series.key, |series| series.submitted = next);
-        if self.open_occurrence(series).is_some() {
+        let reason = match &self.storage_fault {
+            Some(why) => format!("skips its turns, since {why}"),
+            None => recurs(period_ms),
+        };
+        self.store.edit(series.key, |series| {
+            series.submitted = next;
+            series.status.reason = Some(reason);
+        });
+        if self.storage_fault.is_some() || self.open_occurrence(series).is_some() {
             return;
         }
         // A user's own mission may have the id that comes next.

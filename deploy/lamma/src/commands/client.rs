@@ -7,8 +7,8 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::standing::internal::fresh_rule_id;
 use lamma_team::standing::{
-    Answer, Client, ClientError, MissionStatus, Objective, Request, RuleStatus, RuleText, State, Submission,
-    TeamDir, fresh_id,
+    Answer, Client, ClientError, Metrics, MissionStatus, Objective, Request, RuleStatus, RuleText, State,
+    Submission, TeamDir, Times, fresh_id,
 };
 use lamma_team::text::plain;
 use serde_json::json;
@@ -199,6 +199,29 @@ fn describe_rule(rule: &RuleStatus) -> String {
     format!("rule {}: {}", plain(&rule.id), lines.join("\n    "))
 }
 
+fn describe_metrics(metrics: &Metrics) -> String {
+    let Metrics { window_ms, done, failed, throughput_per_hour, shares, .. } = metrics;
+    let seconds = window_ms / 1_000;
+    let window = if seconds < 120 { format!("{seconds} s") } else { format!("{} min", seconds / 60) };
+    let mut lines =
+        vec![format!("last {window}: {done} done ({throughput_per_hour:.1} an hour), {failed} failed")];
+    for (name, times) in [("waiting time", metrics.waiting_ms), ("service time", metrics.service_ms)] {
+        let Some(Times { mean, p95, max, .. }) = times else { continue };
+        let [mean, p95, max] = [mean, p95, max].map(|ms| ms / 1e3);
+        lines.push(format!("{name}: mean {mean:.1} s, 95 % within {p95:.1} s, longest {max:.1} s"));
+    }
+    let shares = [
+        ("working", shares.working),
+        ("driving", shares.driving),
+        ("waiting", shares.waiting),
+        ("idle", shares.idle),
+        ("unavailable", shares.unavailable),
+    ];
+    let shares = shares.map(|(name, share)| format!("{:.0} % {name}", share * 100.0));
+    lines.push(format!("robots' time: {}", shares.join(", ")));
+    lines.join("\n")
+}
+
 fn print(answer: &Answer) {
     if answer.paused {
         say("the team is paused");
@@ -225,5 +248,8 @@ fn print(answer: &Answer) {
         let details: Vec<String> =
             [&robot.step, &attempt, &load, &robot.reason].into_iter().flatten().map(|d| plain(d)).collect();
         say(format!("{:width$}  {:10}  {}", robot.name, robot.state, details.join("; ")).trim_end());
+    }
+    if let Some(metrics) = answer.metrics.as_ref().filter(|_| !answer.missions.is_empty()) {
+        say(format_args!("\n{}", describe_metrics(metrics)));
     }
 }

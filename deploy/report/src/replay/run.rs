@@ -109,7 +109,7 @@ impl Run {
                 self.failure(&line.kind, line.parse()?);
             }
             "awarded" | "model" => self.notes.add(&line.kind, line.parse()?),
-            "begin" | "outcome" | "read_back" | "world_end" | "timed_literals" => {
+            "begin" | "outcome" | "read_back" | "world_end" | "timed_literals" | "metrics" => {
                 self.notes.replace(&line.kind, line.parse()?)
             }
             _ => return None,

@@ -28,8 +28,8 @@ pub use client::{Client, ClientError};
 pub use coordinator::coordinate;
 pub use folder::TeamDir;
 pub use lamma_coordinator::standing::{
-    Answer, Event, EventKind, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus,
-    RuleStatus, RuleText, State, Submission,
+    Answer, Event, EventKind, Metrics, MissionStatus, Objective, Rejection, Request, RobotState, RobotStatus,
+    RuleStatus, RuleText, Shares, State, Submission, Times,
 };
 pub use supervisor::{start, supervise};
 pub use wire::fresh_id;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::task::Waker;
+use std::time::{Duration, Instant};
 
 use lamma_bus::disk::free_bytes;
 use lamma_bus::driver::Port;
@@ -25,6 +26,8 @@ use crate::team::roster::Roster;
 
 /// With less free disk space no mission is accepted: it is kept for those that were.
 const MIN_FREE_MIB: u64 = 16;
+/// How often the disk is looked at for the missions that recur: as often as they may.
+const STORAGE_POLL: Duration = Duration::from_millis(100);
 
 /// The team with its present objects, for the thread that reads instructions.
 pub(super) type Present = Arc<Mutex<Option<Arc<Team>>>>;
@@ -43,6 +46,7 @@ pub(super) struct ControlPort {
     archive: Archive,
     /// Finished missions that could not be archived yet. No mission is accepted meanwhile, which bounds them.
     unarchived: Vec<MissionStatus>,
+    next_storage_poll: Instant,
     /// By mission id, and by robot.
     mission_spans: BTreeMap<String, Span>,
     step_spans: BTreeMap<String, Span>,
@@ -64,6 +68,7 @@ impl ControlPort {
             next_ticket: 0,
             asked: BTreeMap::new(),
             waiting: Vec::new(),
+            next_storage_poll: Instant::now(),
             mission_spans: open.map(|id| (id.clone(), mission_span(id))).collect(),
             step_spans: BTreeMap::new(),
         })
@@ -93,18 +98,24 @@ impl ControlPort {
         Ok(())
     }
 
+    /// Why no further mission can be stored.
+    fn storage_fault(&mut self) -> Option<String> {
+        if let Err(error) = self.archive_finished() {
+            return Some(error.to_string());
+        }
+        let is_full = free_bytes(self.team.path()).is_ok_and(|free| free >> 20 < MIN_FREE_MIB);
+        is_full.then(|| format!("the disk is full (less than {MIN_FREE_MIB} MiB free)"))
+    }
+
     /// The answer to a submission that the state machine must not see: an archived id, or no room on the disk.
     fn intercept(&mut self, submission: &Submission) -> Option<Reply> {
         let known = self.archive_finished().and_then(|()| self.archive.find(&submission.id));
-        let why = match (known, free_bytes(self.team.path())) {
+        let why = match known {
             // Every open mission has a span.
             _ if self.mission_spans.contains_key(&submission.id) => return None,
-            (Ok(Some(mission)), _) => return Some(Ok(mission.into())),
-            (Err(error), _) => error.to_string(),
-            (_, Ok(free)) if free >> 20 < MIN_FREE_MIB => {
-                format!("the disk is full (less than {MIN_FREE_MIB} MiB free)")
-            }
-            _ => return None,
+            Ok(Some(mission)) => return Some(Ok(mission.into())),
+            Err(error) => error.to_string(),
+            Ok(None) => self.storage_fault()?,
         };
         let folder = self.team.path().display();
         Some(Err(Rejection::Storage(format!(
@@ -195,6 +206,10 @@ impl Port<Standing> for ControlPort {
 
     fn flush(&mut self, _: Node, machine: &mut Standing) {
         self.follow_objects(machine);
+        if Instant::now() >= self.next_storage_poll {
+            self.next_storage_poll = Instant::now() + STORAGE_POLL;
+            internal::set_storage_fault(machine, self.storage_fault());
+        }
         while let Some(notice) = machine.poll_notice() {
             match notice {
                 Notice::Answer(ticket, reply) => {

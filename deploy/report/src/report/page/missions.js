@@ -17,3 +17,26 @@ function missions(run) {
     rest.length > 0 && h('details', {}, h('summary', {}, plural(rest.length, 'more mission')), some('More missions', rest)),
     total > rows.length && h('p', { class: 'soft' }, `${plural(total - rows.length, 'older mission')} that succeeded are not listed.`));
 }
+
+const SHARES = ['working', 'driving', 'waiting', 'idle', 'unavailable'];
+
+/** The newest figures that the team has written. */
+function service(run) {
+  const [metrics] = run.of('metrics');
+  if (!metrics) return null;
+  const times = (name, meaning, ms) => ms && [[name, `${meaning} The mean, and the time that 95 % stay within.`, `${time(ms.mean * 1e3)} / ${time(ms.p95 * 1e3)}`]];
+  const cards = [
+    ['Throughput', 'Missions done per hour.', `${number(Math.round(metrics.throughput_per_hour * 10) / 10)} / h`],
+    ['Done', 'Missions that were done in this time.', String(metrics.done)],
+    ['Failed', 'Missions that failed in this time.', String(metrics.failed)],
+    ...times('Waiting time', 'From submission to the first step.', metrics.waiting_ms) || [],
+    ...times('Service time', 'From submission until the mission is done.', metrics.service_ms) || []];
+  const colour = i => `--c:var(--r${i % COLOURS})`;
+  return section('service', 'Service', `The last ${time(metrics.window_ms * 1e3)}.`,
+    h('dl', { class: 'cards' }, cards.map(([name, meaning, value]) => h('div', {}, h('dt', {}, tip(name, meaning)), h('dd', {}, value)))),
+    h('h3', {}, 'The robots’ time'),
+    h('div', { class: 'shares', 'aria-hidden': 'true' }, SHARES.map((name, i) =>
+      metrics.shares[name] > 0 && h('span', { style: `flex-grow:${Number(metrics.shares[name])};${colour(i)}` }))),
+    h('ul', { class: 'shares-key' }, SHARES.map((name, i) =>
+      h('li', { style: colour(i) }, `${name} ${Math.round(metrics.shares[name] * 100)} %`))));
+}
