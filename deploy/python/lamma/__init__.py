@@ -4,6 +4,22 @@
 """
 
 from ._executor import Executor, Failed, Step, Unknown
-from ._team import Event, LammaError, Mission, Reading, Robot, Rule, Status, Team
+from ._team import Event, LammaError, Metrics, Mission, Reading, Robot, Rule, Shares, Status, Team, Times
 
-__all__ = ["Event", "Executor", "Failed", "LammaError", "Mission", "Reading", "Robot", "Rule", "Status", "Step", "Team", "Unknown"]
+__all__ = [
+    "Event",
+    "Executor",
+    "Failed",
+    "LammaError",
+    "Metrics",
+    "Mission",
+    "Reading",
+    "Robot",
+    "Rule",
+    "Shares",
+    "Status",
+    "Step",
+    "Team",
+    "Times",
+    "Unknown",
+]

@@ -14,6 +14,7 @@ import sys
 import threading
 import traceback
 from collections.abc import Callable
+from concurrent.futures import Future
 from pathlib import Path
 from typing import BinaryIO, TypeVar, overload
 
@@ -22,6 +23,7 @@ from ._ledger import Ledger, Message
 _HEARTBEAT_SECONDS = 2
 # Keeps a line within the protocol's 64 KiB.
 _MAX_TEXT = 2000
+_MAX_AHEAD = 16
 
 F = TypeVar("F", bound=Callable[..., object])
 
@@ -37,11 +39,12 @@ class Unknown(Exception):
 class _Link:
     """One connection to a robot's process."""
 
-    def __init__(self, output: BinaryIO) -> None:
+    def __init__(self, output: BinaryIO, ahead: int) -> None:
         self._output = output
         self._lock = threading.Lock()
         self.closed = threading.Event()
-        self.send({"type": "hello", "version": 1, "stop": True, "recover": True, "heartbeat": _HEARTBEAT_SECONDS})
+        hello = {"type": "hello", "version": 1, "stop": True, "recover": True, "heartbeat": _HEARTBEAT_SECONDS}
+        self.send({**hello, "ahead": ahead} if ahead > 1 else hello)
         threading.Thread(target=self._beat, daemon=True).start()
 
     def send(self, message: Message) -> None:
@@ -56,7 +59,11 @@ class _Link:
 
 
 class Step:
-    """One attempt at an action. `stop` is set when lamma asks for it to end early."""
+    """One attempt at an action. `stop` is set when lamma asks for it to end early.
+
+    With look-ahead, `next` becomes the robot's following step as soon as that is granted, and `after` is the id of the
+    step behind which this one was granted.
+    """
 
     def __init__(self, message: Message, link: _Link) -> None:
         self.id: str = message["id"]
@@ -64,6 +71,9 @@ class Step:
         self.action: str = message["action"]
         self.args: list[str] = message["args"]
         self.stop = threading.Event()
+        self.after: str | None = message.get("after")
+        self.next: Step | None = None
+        self._answer: Future[Message] = Future()
         self._link = link
         self._observations: list[str] = []
 
@@ -99,9 +109,18 @@ def _interrupted(_: Step) -> bool:
 
 
 class Executor:
-    """Carries out steps, each on a thread of its own, and starts none twice."""
+    """Carries out steps, each on a thread of its own, and starts none twice.
 
-    def __init__(self) -> None:
+    With `ahead`, a robot is granted up to that many steps at once. Their functions are still called one after the
+    other, and one that sees `Step.next` need not bring its vehicle to a stand unless it fails.
+    """
+
+    def __init__(self, *, ahead: int = 1) -> None:
+        if type(ahead) is not int or not 1 <= ahead <= _MAX_AHEAD:
+            raise ValueError(f"ahead is {ahead!r}: give a whole number from 1 to {_MAX_AHEAD}")
+        self._ahead = ahead
+        # The last `available` message for all robots, under `None`, and the later ones for single robots.
+        self._availability: dict[str | None, Message] = {}
         self._actions: dict[str, Callable[..., object]] = {}
         self._recover: Callable[[Step], bool] = _interrupted
         self._running: dict[str, Step] = {}
@@ -138,6 +157,21 @@ class Executor:
             link = self._links[-1]
         link.send({"type": "observe", "observations": observations})
 
+    def available(self, ok: bool, reason: str = "", *, robot: str | None = None) -> None:
+        """Take a robot off duty or put it back, from any thread; without a name, all robots that this executor serves.
+
+        Steps that it has been given go on. This may be called before `run` or `serve`.
+        """
+        message: Message = {"type": "available", "ok": bool(ok), "reason": str(reason)[:_MAX_TEXT] or None}
+        with self._lock:
+            if robot is None:
+                self._availability.clear()
+            else:
+                message["robot"] = robot = robot.lower()
+            self._availability[robot] = message
+            for link in self._links:
+                link.send(message)
+
     def run(self) -> None:
         """Serve one robot over the standard streams, as `--executor COMMAND` expects."""
         if "LAMMA_LEDGER" not in os.environ:
@@ -150,7 +184,7 @@ class Executor:
             sys.stdout.reconfigure(line_buffering=True)
         # Ends any line that was printed earlier.
         output.write(b"\n")
-        self._converse(lines, _Link(output), Ledger(Path(os.environ["LAMMA_LEDGER"])))
+        self._converse(lines, _Link(output, self._ahead), Ledger(Path(os.environ["LAMMA_LEDGER"])))
         with self._lock:
             for step in self._running.values():
                 step.stop.set()
@@ -162,7 +196,7 @@ class Executor:
 
         def converse(connection: socket.socket) -> None:
             with contextlib.suppress(OSError), connection, connection.makefile("wb") as output:
-                self._converse(connection.makefile("rb"), _Link(output), ledger)
+                self._converse(connection.makefile("rb"), _Link(output, self._ahead), ledger)
 
         if path.is_socket():
             path.unlink()
@@ -175,6 +209,8 @@ class Executor:
 
     def _converse(self, lines: BinaryIO, link: _Link, ledger: Ledger) -> None:
         with self._lock:
+            for message in self._availability.values():
+                link.send(message)
             self._links.append(link)
             self._lock.notify_all()
         try:
@@ -195,25 +231,19 @@ class Executor:
         if kind not in ("start", "recover"):
             return
         if running:
-            running._link = link
+            # A `start` that was in transit on an old connection must not divert the answer.
+            if kind == "recover" or running._link.closed.is_set():
+                running._link = link
             running.progress("still running")
             return
         step = Step(message, link)
-        try:
-            covered, new = ledger.covers(step.robot), ledger.claim(step.id, step.robot)
-            if new and covered and kind == "recover":
-                # The entry also bars a `start` that is still in transit.
-                ledger.close(step._end(False, "it was never started"))
-        except sqlite3.Error as error:
-            reason = f"the executor's ledger cannot be written: {error}"
-            link.send(step._end(False, reason) if kind == "start" else step._unknown(reason))
-            return
-        if end := ledger.outcome(step.id):
-            link.send(end)
-            return
+        before = self._running.get(step.after or "")
         self._running[step.id] = step
-        work = self._perform if new and kind == "start" else self._investigate
-        threading.Thread(target=self._attempt, args=(work, step, ledger)).start()
+        availability = self._availability.get(step.robot.lower()) or self._availability.get(None)
+        refusal = None
+        if kind == "start" and availability and not availability["ok"]:
+            refusal = f"the robot is not available: {availability['reason'] or 'no reason was given'}"
+        threading.Thread(target=self._attempt, args=(step, kind == "start", before, refusal, ledger)).start()
 
     def _perform(self, step: Step) -> bool:
         function = self._actions.get(_key(step.action))
@@ -240,20 +270,57 @@ class Executor:
             raise Unknown("the recovery function returned neither True nor False")
         return done
 
-    def _attempt(self, work: Callable[[Step], bool], step: Step, ledger: Ledger) -> None:
+    def _attempt(self, step: Step, is_start: bool, before: Step | None, refusal: str | None, ledger: Ledger) -> None:
+        answer = step._unknown("the executor has failed; see its error output")
         try:
-            answer = step._end(work(step), "the executor's function returned False")
-        except Unknown as error:
-            answer = step._unknown(str(error))
-        except Failed as error:
-            answer = step._end(False, str(error))
-        except BaseException as error:  # noqa: BLE001 - a cancelled coroutine or `sys.exit` must end the step too
-            traceback.print_exc()
-            answer = step._end(False, repr(error))
-        with self._lock:
             try:
-                if answer["type"] == "end":
-                    ledger.close(answer)
-            finally:
+                # The entry for an unknown step also bars a `start` that is still in transit.
+                never = None if is_start else step._end(False, "it was never started")
+                new, known = ledger.claim(step.id, step.robot, never)
+                earlier = ledger.outcome(step.after) if step.after and not before else None
+            except sqlite3.Error as error:
+                reason = f"the executor's ledger cannot be written: {error}"
+                answer = step._end(False, reason) if is_start else step._unknown(reason)
+                return
+            if known:
+                answer = known
+                return
+            if new and is_start:
+                answer = step._end(False, refusal) if refusal else self._take_turn(step, before, earlier)
+            else:
+                if before:
+                    before._answer.result()
+                answer = _answer_of(self._investigate, step)
+            if answer["type"] == "end":
+                ledger.close(answer)
+        finally:
+            if before:
+                before._answer.result()
+            with self._lock:
                 del self._running[step.id]
                 step._link.send(answer)
+            step._answer.set_result(answer)
+
+    def _take_turn(self, step: Step, before: Step | None, earlier: Message | None) -> Message:
+        """Carries the step out once the one before it has succeeded. That is still open, or has ended as `earlier`."""
+        if before:
+            # Only now that it is in the ledger may a vehicle roll on into this step.
+            before.next = step
+            earlier = before._answer.result()
+            if earlier["type"] == "unknown":
+                return step._unknown("the outcome of the step before it is not known")
+        if step.after and not (earlier and earlier["ok"]):
+            return step._end(False, "the step before it has not succeeded")
+        return _answer_of(self._perform, step)
+
+
+def _answer_of(work: Callable[[Step], bool], step: Step) -> Message:
+    try:
+        return step._end(work(step), "the executor's function returned False")
+    except Unknown as error:
+        return step._unknown(str(error))
+    except Failed as error:
+        return step._end(False, str(error))
+    except BaseException as error:  # noqa: BLE001 - a cancelled coroutine or `sys.exit` must end the step too
+        traceback.print_exc()
+        return step._end(False, repr(error))

@@ -87,6 +87,41 @@ class Rule:
 
 
 @dataclass(frozen=True)
+class Times:
+    """Milliseconds that the missions took."""
+
+    mean: float
+    median: float
+    p95: float
+    max: float
+
+
+@dataclass(frozen=True)
+class Shares:
+    """Parts of the robots' time, which add up to 1."""
+
+    working: float
+    driving: float
+    waiting: float
+    idle: float
+    unavailable: float
+
+
+@dataclass(frozen=True)
+class Metrics:
+    """How the team has served in the last `window_ms`. The times are `None` until a mission is done."""
+
+    window_ms: int
+    done: int
+    failed: int
+    throughput_per_hour: float
+    waiting_ms: Times | None
+    service_ms: Times | None
+    shares: Shares
+    robots: dict[str, Shares] = field(hash=False)
+
+
+@dataclass(frozen=True)
 class Status:
     """The open and recently finished missions, and the robots."""
 
@@ -94,6 +129,7 @@ class Status:
     robots: list[Robot]
     paused: bool = False
     rules: list[Rule] = field(default_factory=list)
+    metrics: Metrics | None = None
 
 
 @dataclass(frozen=True)
@@ -178,7 +214,7 @@ class Team:
         return self._call("answer", id=id, answer=str(answer)).missions[0]
 
     def status(self) -> Status:
-        """List missions and robots."""
+        """List missions and robots, with the team's metrics."""
         return self._call("status")
 
     def mission(self, id: str) -> Mission:
@@ -286,6 +322,7 @@ class Team:
             [Robot(**_known(robot, Robot)) for robot in answer["robots"]],
             answer.get("paused", False),
             [Rule(**_known(rule, Rule)) for rule in answer.get("rules", [])],
+            _metrics(answer["metrics"]) if "metrics" in answer else None,
         )
 
     def _ask(self, kind: str, **fields: object) -> Any:
@@ -321,6 +358,15 @@ class Team:
 
 def _known(fields: dict[str, Any], kind: type) -> dict[str, Any]:
     return {key: value for key, value in fields.items() if key in kind.__annotations__}
+
+
+def _metrics(fields: dict[str, Any]) -> Metrics:
+    parts = _known(fields, Metrics)
+    for key in "waiting_ms", "service_ms":
+        parts[key] = fields[key] and Times(**_known(fields[key], Times))
+    parts["shares"] = Shares(**_known(fields["shares"], Shares))
+    parts["robots"] = {name: Shares(**_known(shares, Shares)) for name, shares in fields.get("robots", {}).items()}
+    return Metrics(**parts)
 
 
 def command(*args: str) -> str:

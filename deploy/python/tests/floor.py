@@ -49,7 +49,7 @@ class Layout:
 class Floor:
     """`before` is called at the start of each step with its duration, and may block or raise."""
 
-    def __init__(self, layout: Layout, seed: int = 0) -> None:
+    def __init__(self, layout: Layout, seed: int = 0, ahead: int = 1) -> None:
         rng, self.layout = random.Random(seed), layout
         points = list(itertools.product(range(layout.width), range(layout.height)))
         self.cells = [f"c{x}-{y}" for x, y in points]
@@ -69,7 +69,7 @@ class Floor:
         self.stranded: set[str] = set()
         self.before: Callable[[Step, int], object] = lambda *_: None
         self.lock = threading.Lock()
-        self.executor = Executor()
+        self.executor = Executor(ahead=ahead)
         for action in ("drive", "pick", "place", "charge"):
             self.executor.action(action)(self.perform)
 

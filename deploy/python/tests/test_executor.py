@@ -4,14 +4,18 @@ import asyncio
 import json
 import os
 import socket
+import sqlite3
 import subprocess
+import threading
 import unittest
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import numpy
 from lamma import Executor, Step
+from lamma._ledger import Ledger
 from support import HANG, InFolder, eventually
 
 
@@ -54,6 +58,52 @@ class Answers(InFolder):
             executor.action("act")(function)
             answer = start(str(number), "act")
             self.assertEqual((answer["type"], answer.get("ok")), ("unknown" if ok is None else "end", ok), number)
+
+    def test_robots_share_the_commits_of_their_ledger(self) -> None:
+        """Thirty robots start a step while the disk is busy with one commit."""
+        commits, disk = [], threading.Event()
+        arrived, all_run = threading.Semaphore(0), threading.Barrier(30)
+        claim, connect = Ledger.claim, sqlite3.connect
+
+        def counted_claim(*args: Any) -> Any:
+            arrived.release()
+            return claim(*args)
+
+        def trace(statement: str) -> None:
+            if statement == "COMMIT":
+                commits.append(statement)
+                disk.wait(HANG)
+
+        def traced(*args: Any, **options: Any) -> Any:
+            database = connect(*args, **options)
+            database.set_trace_callback(trace)
+            return database
+
+        executor, claims = Executor(), []
+
+        @executor.action
+        def act(_: Step) -> None:
+            claims.append(len(commits))
+            all_run.wait(HANG)
+
+        disk.set()
+        with mock.patch("sqlite3.connect", traced), mock.patch.object(Ledger, "claim", counted_claim):
+            path = self.serve(executor).removeprefix("--executor=unix:")
+            disk.clear()
+            commits.clear()
+            robots = [socket.socket(socket.AF_UNIX) for _ in range(30)]
+            for number, robot in enumerate(robots):
+                self.addCleanup(robot.close)
+                eventually(lambda: robot.connect_ex(path) == 0)  # noqa: B023
+                step = {"type": "start", "id": str(number), "robot": f"r{number}", "action": "act", "args": []}
+                robot.sendall(json.dumps(step).encode() + b"\n")
+                self.assertTrue(arrived.acquire(timeout=HANG))
+            self.assertEqual(claims, [], "no step runs before it is on disk")
+            disk.set()
+            for robot in robots:
+                self.assertTrue(next(answer for answer in map(json.loads, robot.makefile()) if "ok" in answer)["ok"])
+        # The last robot may just miss the second commit.
+        self.assertLessEqual(max(claims), 3)
 
     @unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs a mount namespace of its own")
     def test_steps_go_on_when_the_disk_is_full(self) -> None:

@@ -1,4 +1,4 @@
-"""What an operator does daily: pauses, timed missions and events."""
+"""What an operator does daily: pauses, timed missions, events and metrics."""
 
 import json
 import threading
@@ -65,6 +65,34 @@ class Operating(InFolder):
         self.assertEqual(team.mission("tomorrow").state, "queued")
         with self.assertRaisesRegex(LammaError, "at least 100 ms"):
             team.submit(goal="(tote-at tote2 bay3)", every=0)
+
+    def test_a_series_that_is_not_understood_ends(self) -> None:
+        team = self.up("w")
+        series = team.submit("Flibber the gromp", id="round", every=0.1).wait(HANG)
+        self.assertEqual((series.state, "round/1" in (series.reason or "")), ("needs_clarification", True))
+        self.assertEqual({mission.id for mission in team.status().missions}, {"round", "round/1"})
+
+    def test_metrics_count_missions_and_the_time_of_each_robot(self) -> None:
+        robot = Executor()
+        for action in ("drive", "load", "unload"):
+            robot.action(action)(lambda *_: time.sleep(0.05))
+        team = self.up("w", self.serve(robot))
+        team.leave("r2")
+        missions = [team.submit(goal=f"(tote-at tote1 bay{n})").wait(HANG) for n in (1, 2)]
+        metrics = team.status().metrics
+        assert metrics and metrics.service_ms and metrics.waiting_ms
+        self.assertAlmostEqual(metrics.throughput_per_hour, 2 * 3.6e6 / metrics.window_ms, places=1)
+        self.assertEqual(metrics.service_ms.max, max(mission.total_ms or 0 for mission in missions))
+        self.assertEqual(metrics.waiting_ms.max, max(mission.first_step_ms or 0 for mission in missions))
+        worker, other = metrics.robots["r1"], metrics.robots["r2"]
+        self.assertTrue(worker.working > 0 and worker.driving > 0 and other.unavailable > 0, metrics)
+        self.assertEqual((other.working, other.driving), (0, 0))
+        self.assertAlmostEqual(sum(vars(metrics.shares).values()), 1, places=2)
+        self.assertRegex(command("status"), r"2 done \([\d.]+ an hour\), 0 failed\nwaiting time: mean")
+        eventually(lambda: '"done":2' in (team.run_dir / "record.jsonl").read_text())
+        crash_and_resume(team)
+        after = team.status().metrics
+        self.assertEqual(after and (after.done, after.service_ms), (2, metrics.service_ms))
 
     def test_a_cursor_outlives_every_process(self) -> None:
         team = self.up("w")

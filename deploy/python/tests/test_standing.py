@@ -184,6 +184,7 @@ class FullDisk(Warehouse):
         )
         team = self.up("w", "--run-dir=disk/team", f"--executor={sys.executable} robot.py")
         missions = [team.submit(goal=f"(tote-at tote1 bay{n})") for n in (1, 16, 4)]
+        team.submit(goal="(tote-at tote2 bay3)", id="round", every=0.1, after=0.5)
         with self.assertRaises(OSError):
             Path("disk/filler").write_bytes(bytes(40 << 20))
         with self.assertRaisesRegex(LammaError, "not accepted"):
@@ -192,7 +193,14 @@ class FullDisk(Warehouse):
         # Only now do the executors create their ledgers.
         Path("filled").touch()
         self.done(*missions)
+        eventually(lambda: "the disk is full" in (team.mission("round").reason or ""))
+        eventually(lambda: all(m.outcome or m.id == "round" for m in team.status().missions))
+        count = len(team.status().missions)
+        time.sleep(0.3)
+        self.assertEqual(len(team.status().missions), count)
         os.remove("disk/filler")
+        eventually(lambda: len(team.status().missions) > count)
+        team.cancel("round")
         self.done(team.submit(goal="(tote-at tote2 bay1)"))
 
 

@@ -129,6 +129,16 @@ fn pauses_timed_missions_and_events() {
 }
 
 #[test]
+fn look_ahead_availability_and_robots_moved_by_hand() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_look_ahead"]);
+}
+
+#[test]
+fn vehicles_that_brake_never_share_a_place() {
+    python(&[], "sqlite3", &["braking", "--only=safety", "--speed=200", "--robots=3", "--kills=3"]);
+}
+
+#[test]
 fn rules_and_constraints_bind_a_team_that_changes() {
     python(&[], "sqlite3", &["unittest", "-b", "test_rules"]);
 }
