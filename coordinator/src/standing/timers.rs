@@ -81,21 +81,14 @@ impl Standing {
         let unclear = self.store.news.iter().filter(|mission| mission.state == State::NeedsClarification);
         for mission in Vec::from_iter(unclear.cloned()) {
             let id = &mission.submission.id;
-            let why = format!(
-                "it does not recur, since {id} was not understood: {}",
-                mission.reason.unwrap_or_default()
-            );
-            for key in self
-                .store
-                .keys(|series| series.occurrences > 0 && occurrence_id(series, series.occurrences) == *id)
-            {
-                self.store.end(
-                    key,
-                    mission.state,
-                    OutcomeKind::NeedsClarification,
-                    Some(why.clone()),
-                    self.core.now(),
-                );
+            let question = mission.reason.unwrap_or_default();
+            let why =
+                format!("{id} was not understood, so submit the series again in other words: {question}");
+            let is_its_series =
+                |series: &Open| series.occurrences > 0 && occurrence_id(series, series.occurrences) == *id;
+            for key in self.store.keys(is_its_series) {
+                let now = self.core.now();
+                self.store.end(key, State::Failed, OutcomeKind::NeedsClarification, Some(why.clone()), now);
             }
         }
     }

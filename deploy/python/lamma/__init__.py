@@ -4,7 +4,19 @@
 """
 
 from ._executor import Executor, Failed, Step, Unknown
-from ._team import Event, LammaError, Metrics, Mission, Reading, Robot, Rule, Shares, Status, Team, Times
+from ._team import (
+    Event,
+    LammaError,
+    Metrics,
+    Mission,
+    Reading,
+    Robot,
+    Rule,
+    Shares,
+    Status,
+    Team,
+    Times,
+)
 
 __all__ = [
     "Event",

@@ -69,7 +69,8 @@ class Operating(InFolder):
     def test_a_series_that_is_not_understood_ends(self) -> None:
         team = self.up("w")
         series = team.submit("Flibber the gromp", id="round", every=0.1).wait(HANG)
-        self.assertEqual((series.state, "round/1" in (series.reason or "")), ("needs_clarification", True))
+        self.assertEqual((series.state, series.outcome), ("failed", "needs_clarification"))
+        self.assertIn("round/1 was not understood", series.reason or "")
         self.assertEqual({mission.id for mission in team.status().missions}, {"round", "round/1"})
 
     def test_metrics_count_missions_and_the_time_of_each_robot(self) -> None:

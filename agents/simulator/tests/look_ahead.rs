@@ -1,0 +1,248 @@
+//! Steps that are granted ahead, and observations that meet open steps.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+
+use lamma_pddl::{Name, Source, Timing, parse_problem, parse_timed_domain};
+use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
+use lamma_protocol::internal::{Input, OperatorInput, Output, Packet, Payload, Stage};
+use lamma_protocol::message::{Gate, Grant, Request};
+use lamma_protocol::status::Session;
+use lamma_protocol::{Act, AgentId, Epoch, Frame, Machine, Revision, Status, StepIndex, Tick};
+use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
+
+const INSTANT: &str = "(:action go :parameters (?r ?a ?b) :precondition (and (on ?r ?a) (clear ?b))
+  :effect (and (not (on ?r ?a)) (on ?r ?b) (not (clear ?b)) (clear ?a)))";
+const DURATIVE: &str = "(:durative-action go :parameters (?r ?a ?b) :duration (= ?duration 2)
+  :condition (and (at start (on ?r ?a)) (at start (clear ?b)))
+  :effect (and (at start (not (on ?r ?a))) (at start (not (clear ?b))) (at end (on ?r ?b)) (at end (clear ?a))))";
+const PROBLEM: &str = "(define (problem p) (:domain d) (:objects r s a b c d y z)
+  (:init (on r a) (on s z) (clear b) (clear c) (clear d) (clear y)) (:goal (and)))";
+const NAMES: [&str; 2] = ["r", "s"];
+const R: AgentId = AgentId(0);
+const S: AgentId = AgentId(1);
+
+struct Run {
+    go: &'static str,
+    arbiter: Arbiter,
+    revision: Revision,
+    journal: Vec<String>,
+    status: Status,
+    /// How many steps each robot has been granted in this epoch.
+    granted: [u32; 2],
+}
+
+fn arbiter(go: &str, journal: &[String]) -> Arbiter {
+    let text = format!(
+        "(define (domain d) (:requirements :durative-actions) (:predicates (on ?r ?p) (clear ?p) (waved ?r)) {go}
+           (:action wave :parameters (?r) :effect (waved ?r)))"
+    );
+    let timed = parse_timed_domain(&Source::new("domain", text)).unwrap().value;
+    let problem = parse_problem(&Source::new("problem", PROBLEM)).unwrap().value;
+    let agents =
+        NAMES.map(|name| AgentSpec { name: Name::new(name), skills: ["go", "wave"].map(Name::new).into() });
+    let config = WorldConfig {
+        domain: timed.domain,
+        objects: problem.objects,
+        init: problem.init,
+        agents: agents.into(),
+        on_lost: None,
+        step_ms: 0,
+        events: vec![],
+        travel: None,
+    };
+    let options =
+        WorldOptions::default().with_timing(Timing::new(timed.durative, vec![])).with_executors([R, S]);
+    Arbiter::with_options(config, options).unwrap().replay(journal.iter().map(String::as_str)).unwrap()
+}
+
+impl Run {
+    /// Without and with durations.
+    fn both() -> [Run; 2] {
+        [INSTANT, DURATIVE].map(|go| {
+            let (revision, journal, status, granted) = Default::default();
+            let mut run = Run { go, arbiter: arbiter(go, &[]), revision, journal, status, granted };
+            run.next_epoch();
+            run
+        })
+    }
+
+    fn send(&mut self, payload: Payload) {
+        self.revision = self.revision.next();
+        let topic = payload.topic();
+        self.arbiter
+            .handle_typed(Tick(0), Input::Message(topic, Packet { revision: self.revision, payload }));
+        while let Some(output) = self.arbiter.poll_typed() {
+            match output {
+                Output::Persist(record) => self.journal.push(record),
+                Output::PublishFrame(words) => self.status = Frame::new(&words).unwrap().status(),
+                _ => {}
+            }
+        }
+    }
+
+    fn restart(&mut self) {
+        self.arbiter = arbiter(self.go, &self.journal);
+    }
+
+    fn next_epoch(&mut self) {
+        let grant = Grant { epoch: self.arbiter.epoch().next(), lost: vec![] };
+        self.send(Payload::Control { grant, carry_over: true, inputs: vec![] });
+        self.granted = [0, 0];
+    }
+
+    fn input(&mut self, input: OperatorInput) {
+        let (grant, inputs) =
+            (Grant { epoch: Epoch(0), lost: vec![] }, vec![(self.status.handled + 1, input)]);
+        self.send(Payload::Control { grant, carry_over: true, inputs });
+    }
+
+    fn observe(&mut self, text: &str) {
+        self.input(OperatorInput::Observe(vec![text.into()]));
+    }
+
+    fn ids(&self, agent: AgentId) -> Vec<String> {
+        self.status.attempts.iter().filter(|it| it.agent == agent).map(|it| it.id.clone()).collect()
+    }
+
+    fn stages(&self) -> Vec<Stage> {
+        self.status.attempts.iter().map(|attempt| self.status.stage(attempt)).collect()
+    }
+
+    /// Whether the step is granted. If not, the request is withdrawn.
+    fn ask_behind(&mut self, agent: AgentId, words: &str, gates: Vec<Gate>) -> bool {
+        let mut words = words.split(' ');
+        let act = Act::new(words.next().unwrap(), [NAMES[agent.index()]].into_iter().chain(words));
+        let step =
+            Request { epoch: self.arbiter.epoch(), step: StepIndex(self.granted[agent.index()]), act, gates };
+        let open = self.ids(agent);
+        let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
+        for step in [Some(step), None] {
+            let (report, after) = (report.clone(), open.last().cloned());
+            self.send(Payload::ExecutorReport { agent, report, step, after, readiness: None });
+        }
+        let is_granted = self.ids(agent).len() > open.len();
+        self.granted[agent.index()] += u32::from(is_granted);
+        is_granted
+    }
+
+    fn ask(&mut self, agent: AgentId, words: &str) -> bool {
+        self.ask_behind(agent, words, vec![])
+    }
+
+    fn end(&mut self, agent: AgentId, ok: bool) {
+        let ending = Ending { failure: (!ok).then(|| "no".into()), observed: vec![] };
+        let attempt = Some((self.ids(agent).remove(0), AttemptState::Ended(ending)));
+        let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
+        self.send(Payload::ExecutorReport { agent, report, step: None, after: None, readiness: None });
+    }
+
+    /// Where `r` is, and the places that are not clear.
+    fn world(&self) -> String {
+        let facts = self.arbiter.state().facts.iter().map(ToString::to_string).collect::<String>();
+        let places = ["a", "b", "c", "d"].into_iter();
+        let own: String = places.clone().filter(|at| facts.contains(&format!("(on r {at})"))).collect();
+        let taken: String = places.filter(|at| !facts.contains(&format!("(clear {at})"))).collect();
+        format!("{own}/{taken}")
+    }
+}
+
+#[test]
+fn a_step_is_granted_only_behind_a_move_and_if_it_needs_nothing_of_others() {
+    for mut run in Run::both() {
+        assert!(run.ask(S, "go z d") && run.ask(R, "go a b"));
+        assert!(!run.ask(R, "go a c"), "it will have left");
+        assert!(!run.ask(R, "go b d"), "another robot is on its way there");
+        assert!(!run.ask(R, "go b z"), "that robot may never leave");
+        assert!(!run.ask_behind(R, "go b c", vec![Gate { agent: S, done: StepIndex(1) }]));
+        assert!(run.ask(R, "go b c") && run.ask(R, "wave") && !run.ask(R, "go c b"));
+        run.next_epoch();
+        assert_eq!((&run.status.carried_over[..], &run.status.refused[..]), (&[S, R, R, R][..], &[][..]));
+    }
+}
+
+#[test]
+fn void_steps_keep_their_places_until_the_vehicle_stands_also_after_a_snapshot() {
+    for mut run in Run::both() {
+        assert!(run.ask(R, "go a b") && run.ask(R, "go b c"));
+        (0..510).for_each(|_| run.observe("(not (waved s))"));
+        assert!(run.journal.iter().any(|record| Arbiter::is_snapshot(record)));
+        run.restart();
+        run.end(R, false);
+        assert_eq!((run.world().as_str(), run.stages()), ("a/a", vec![Stage::Void]));
+        assert!(run.status.attempts[0].stop && !run.ask(S, "go z c") && !run.ask(S, "go z b"));
+        run.end(R, false);
+        assert_eq!((run.status.failed.len(), run.ask(S, "go z c")), (1, true));
+    }
+}
+
+#[test]
+fn a_vehicle_that_drives_on_after_a_failure_is_in_one_place() {
+    for mut run in Run::both() {
+        assert!(run.ask(R, "go a b") && run.ask(R, "go b c"));
+        run.end(R, false);
+        run.end(R, true);
+        run.restart();
+        assert_eq!(run.world(), "c/c");
+    }
+}
+
+#[test]
+fn a_step_follows_one_of_an_earlier_epoch_and_is_refused_if_that_fails() {
+    for ok in [true, false] {
+        for mut run in Run::both() {
+            assert!(run.ask(R, "go a b"));
+            run.next_epoch();
+            assert!(run.ask(R, "go b c"));
+            run.restart();
+            run.end(R, ok);
+            run.end(R, ok);
+            assert_eq!(run.arbiter.progress()[0], StepIndex(ok.into()));
+            run.next_epoch();
+            assert_eq!(
+                (run.world().as_str(), run.status.refused.len()),
+                if ok { ("c/c", 0) } else { ("a/a", 1) }
+            );
+        }
+    }
+}
+
+#[test]
+fn a_rule_holds_wherever_a_robot_stops_in_its_queue() {
+    for mut run in Run::both() {
+        let constraint = "(always (not (and (on r c) (on s y))))".into();
+        run.input(OperatorInput::AddRule {
+            id: "apart".into(),
+            constraint,
+            source: None,
+            prohibitions: vec![],
+        });
+        assert!(run.ask(R, "go a b") && run.ask(R, "go b c") && run.ask(R, "go c d"));
+        assert!(!run.ask(S, "go z y"));
+    }
+}
+
+#[test]
+fn a_robot_that_is_observed_during_a_step_ends_up_in_one_place() {
+    for (ok, world) in [(true, "b/b"), (false, "d/d")] {
+        for mut run in Run::both() {
+            assert!(run.ask(R, "go a b"));
+            run.observe("(on r d)");
+            assert!(run.status.attempts[0].stop);
+            run.end(R, ok);
+            assert_eq!(run.world(), world);
+        }
+    }
+}
+
+#[test]
+fn the_observations_in_the_journal_of_a_release_stay_as_they_were() {
+    let [mut run, _] = Run::both();
+    run.observe("(on r d)");
+    run.restart();
+    assert_eq!(run.world(), "d/d");
+    run.journal.iter_mut().for_each(|record| *record = record.replace(",\"completes\":true", ""));
+    run.restart();
+    assert_eq!(run.world(), "ad/a");
+    run.observe("(on r d)");
+    assert_eq!(run.world(), "d/d");
+}
