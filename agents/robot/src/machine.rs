@@ -50,6 +50,8 @@ pub struct Robot {
     config: RobotConfig,
     /// Its name, where its place in the roster may pass to another robot.
     name: Option<Name>,
+    /// Its link to an executor makes and repeats its requests.
+    is_linked: bool,
     epoch: Epoch,
     phase: Phase,
     /// The packages that it is planning, in any phase.
@@ -73,6 +75,7 @@ impl Robot {
         Robot {
             config,
             name: None,
+            is_linked: false,
             epoch: Epoch(0),
             phase: Phase::Idle,
             jobs: BTreeMap::new(),
@@ -93,6 +96,10 @@ impl Robot {
     #[must_use]
     pub fn only_as(self, name: &str) -> Self {
         Robot { name: Some(Name::new(name)), ..self }
+    }
+
+    pub(crate) fn linked(self, is_linked: bool) -> Self {
+        Robot { is_linked, ..self }
     }
 
     pub(crate) fn id(&self) -> AgentId {
@@ -252,7 +259,9 @@ impl Robot {
         let request = execution.look(frame);
         let changed = execution.done() != before;
         if let Some(request) = request {
-            self.repeat.news(self.now);
+            if !self.is_linked {
+                self.repeat.news(self.now);
+            }
             self.write(Entry::Requested { epoch: request.epoch.0, step: request.step.0 + 1 });
             self.outputs.push_back(Payload::Request(self.config.id, request).publish());
         }

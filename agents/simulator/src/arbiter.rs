@@ -5,6 +5,7 @@
 
 pub(crate) mod edits;
 mod epochs;
+mod frames;
 mod injection;
 mod journal;
 mod look_ahead;
@@ -23,19 +24,16 @@ use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Domain;
+use lamma_pddl::ast::{Domain, GroundAtom};
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::frame::write_frame;
 use lamma_protocol::internal::{Input, ObjectChanges, Output, Payload, Readiness, Stage, released_methods};
-use lamma_protocol::message::{Ack, Grant, Refusal};
+use lamma_protocol::message::{Ack, Grant, Refusal, Verdict};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{
-    AgentId, Epoch, FrameHeader, Machine, Repeat, Revision, SaidToEach, Status, StepIndex, Tick,
-};
+use lamma_protocol::{AgentId, Epoch, Machine, Repeat, Revision, SaidToEach, Status, StepIndex, Tick};
 use lamma_structure::actions::destinations;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -50,6 +48,7 @@ use crate::record;
 use crate::trial::Trial;
 use crate::variables::Variables;
 use crate::vocabulary::FactTable;
+use frames::Frames;
 use monitors::Watched;
 use objects::Declared;
 use paces::Paces;
@@ -154,6 +153,7 @@ pub struct Arbiter {
     now: Tick,
     repeat_at: Tick,
     events: Events,
+    frames: Frames,
     frame_repeat: Repeat,
     vocabulary_repeat: Repeat,
     /// When the vocabulary may be said the next time, and whether it has grown since it was said.
@@ -225,6 +225,7 @@ impl Arbiter {
             now: Tick(0),
             repeat_at: Tick(0),
             events: Events::new(config.events, agents),
+            frames: Frames::default(),
             frame_repeat: Repeat::default(),
             vocabulary_repeat: Repeat::default(),
             vocabulary_free: Tick(0),
@@ -277,7 +278,11 @@ impl Arbiter {
         if self.frame_repeat.take(self.now) {
             self.say_frame();
         }
-        let acks = self.acks.due(self.now);
+        // A robot with an executor learns of its steps' ends from the frames.
+        let is_shown = |agent: AgentId, ack: &Ack| {
+            self.executors.contains(&agent) && matches!(ack.verdict, Verdict::Applied { .. })
+        };
+        let acks = self.acks.due(self.now).filter(|(agent, ack)| !is_shown(*agent, ack));
         self.outputs.extend(acks.map(|(agent, ack)| Payload::Ack(agent, ack).publish()));
     }
 
@@ -338,8 +343,16 @@ impl Arbiter {
         for sample in self.numbers.change(from, to, &change.values) {
             self.write_step(&sample);
         }
-        for open in &mut self.open {
-            change.added.iter().chain(&change.deleted).for_each(|fact| open.begun.undo.forget(fact));
+        change.added.iter().chain(&change.deleted).for_each(|fact| self.keep_on_abort(fact));
+    }
+
+    /// No open step takes back this fact or number any more.
+    fn keep_on_abort(&mut self, atom: &GroundAtom) {
+        let mut undos =
+            self.open.iter_mut().map(|open| &mut open.begun.undo).filter(|undo| !undo.is_empty()).peekable();
+        if undos.peek().is_some() {
+            let text = atom.to_string();
+            undos.for_each(|undo| undo.forget(&text));
         }
     }
 
@@ -349,7 +362,7 @@ impl Arbiter {
         self.version += 1;
         self.events.changed(self.now);
         self.frame_repeat.news(self.now);
-        self.say_frame();
+        self.show_change();
     }
 
     /// Says a vocabulary that has grown, but not again and again while it grows: the message is the whole list.
@@ -367,22 +380,6 @@ impl Arbiter {
         let table =
             Payload::FactTable { facts, numbering: self.facts.numbering(), objects: self.objects.clone() };
         self.outputs.push_back(table.publish());
-    }
-
-    fn say_frame(&mut self) {
-        let header = FrameHeader {
-            epoch: self.epoch,
-            version: self.version,
-            requested: self.requested,
-            applied: self.applied,
-            makespan: self.clock.makespan(),
-            progress: self.progress.clone(),
-            closed: self.closed.clone(),
-            facts: self.facts.facts().len() as u32,
-        };
-        let mut words = write_frame(&header, self.facts.words());
-        self.status().append_to(&mut words);
-        self.outputs.push_back(Output::PublishFrame(words));
     }
 
     fn status(&self) -> Status {
@@ -426,6 +423,7 @@ impl Machine for Arbiter {
     fn handle_typed(&mut self, now: Tick, input: Input<'_, ()>) {
         self.now = now;
         let version = self.version;
+        let is_timeout = matches!(input, Input::Timeout);
         self.follow_wall_clock();
         match input {
             Input::Message(topic, packet) => match packet.payload {
@@ -461,6 +459,9 @@ impl Machine for Arbiter {
         if self.version != version {
             self.release();
         }
+        if is_timeout {
+            self.say_owed_frame();
+        }
     }
 
     fn poll_typed(&mut self) -> Option<Output<()>> {
@@ -470,6 +471,6 @@ impl Machine for Arbiter {
     fn poll_timeout(&self) -> Option<Tick> {
         let due = self.held.values().filter_map(|held| held.due).min();
         let owed = self.vocabulary_owed.then_some(self.vocabulary_free);
-        [Some(self.repeat_at), due, owed].into_iter().flatten().min()
+        [Some(self.repeat_at), due, owed, self.frames.due()].into_iter().flatten().min()
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
-use lamma_pddl::parse_ground_atom;
+use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
 use lamma_planner::timed::{Footprint, Target, TimedAction, TimedInterpreter, Use};
@@ -92,10 +92,19 @@ impl OpenStep {
 
     /// Whether a step with this footprint must not run beside it.
     pub fn conflicts_with(&self, other: &Footprint) -> bool {
+        // Both are sorted by target.
+        let mut own = self.reserved.iter().peekable();
         other.iter().any(|(target, how)| {
-            let same = self.reserved.range((target.clone(), Use::Reads)..).take_while(|(t, _)| t == target);
-            same.into_iter().any(|(_, reserved)| how.clashes(*reserved))
+            while own.next_if(|(reserved, _)| reserved < target).is_some() {}
+            own.clone()
+                .take_while(|(reserved, _)| reserved == target)
+                .any(|(_, reserved)| how.clashes(*reserved))
         })
+    }
+
+    /// Whether one of these robots acts or takes part in it.
+    pub fn involves(&self, robots: &[Name]) -> bool {
+        self.action.act().args.iter().any(|arg| robots.contains(arg))
     }
 }
 
@@ -134,11 +143,14 @@ impl Undo {
         }
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.facts.is_empty() && self.shifts.is_empty()
+    }
+
     /// Leaves alone a fact or number that has been set by something else since.
-    pub fn forget(&mut self, atom: &impl ToString) {
-        let text = atom.to_string();
-        self.facts.retain(|fact, _| !fact.eq_ignore_ascii_case(&text));
-        self.shifts.retain(|term, _| !term.eq_ignore_ascii_case(&text));
+    pub fn forget(&mut self, text: &str) {
+        self.facts.retain(|fact, _| !fact.eq_ignore_ascii_case(text));
+        self.shifts.retain(|term, _| !term.eq_ignore_ascii_case(text));
     }
 
     /// The values that undo the start effects in `state`.

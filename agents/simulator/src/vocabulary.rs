@@ -13,7 +13,7 @@ const MAX_STALE_BYTES: usize = MAX_MESSAGE_BYTES / 8;
 /// Facts by bit, bits by fact, and the bits of the state. It grows when a fact becomes true for the first time, and a bit
 /// keeps its meaning within a numbering. It follows the changes, so that an action costs what it changes and not what
 /// the world holds.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq)]
 pub(crate) struct FactTable {
     bits: BTreeMap<GroundAtom, u32>,
     facts: Vec<String>,
@@ -63,14 +63,33 @@ impl FactTable {
         if self.total_bytes - self.live_bytes <= allowed {
             return false;
         }
-        let mut table = FactTable { numbering: self.numbering + 1, ..FactTable::default() };
-        for (fact, bit) in &self.bits {
-            if self.holds(*bit) {
-                table.set(fact);
-            }
-        }
-        *self = table;
+        self.compact();
+        self.numbering += 1;
         true
+    }
+
+    /// Leaves the table as [`FactTable::of`] would make it.
+    pub fn begin_generation(&mut self) {
+        self.compact();
+        self.numbering = 0;
+    }
+
+    /// Keeps the facts that hold, in their sorted order.
+    fn compact(&mut self) {
+        let mut texts = std::mem::take(&mut self.facts);
+        let words = std::mem::take(&mut self.words);
+        self.bits.retain(|_, bit| {
+            let holds = words[(*bit / 64) as usize] >> (*bit % 64) & 1 == 1;
+            if holds {
+                self.facts.push(std::mem::take(&mut texts[*bit as usize]));
+                *bit = self.facts.len() as u32 - 1;
+            }
+            holds
+        });
+        self.words = vec![u64::MAX; self.facts.len() / 64];
+        let rest = self.facts.len() % 64;
+        self.words.extend((rest > 0).then(|| (1 << rest) - 1));
+        self.total_bytes = self.live_bytes;
     }
 
     fn holds(&self, bit: u32) -> bool {
@@ -139,6 +158,10 @@ mod tests {
         assert_eq!(table.facts()[..70], before);
         assert!(!table.change(&Change { added: vec![fact(7)], deleted: vec![], values: vec![] }), "known");
         assert!(holds(&table, 7));
+        table.change(&Change { deleted: vec![fact(3), fact(99)], ..Change::default() });
+        table.begin_generation();
+        let facts = (0..70).filter(|n| *n != 3).map(fact).collect();
+        assert_eq!(table, FactTable::of(&WorldState { facts, ..WorldState::default() }));
     }
 
     #[test]

@@ -231,7 +231,11 @@ impl Standing {
         let (now, meter) = (self.core.now(), &self.meter);
         let present = (version, self.store.events.last_cursor());
         let has_news = present != meter.recorded && present.1 > 0;
-        let pause = if has_news { RECORD_MS } else { RECORD_IDLE_MS };
+        let pause = match has_news {
+            true if self.stopping.is_some() => 0,
+            true => RECORD_MS,
+            false => RECORD_IDLE_MS,
+        };
         if !(has_news || meter.is_ageing) || now < meter.recorded_at.after_ms(pause) {
             return;
         }

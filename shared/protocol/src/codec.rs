@@ -7,9 +7,11 @@
 use thiserror::Error;
 
 use crate::frame::Frame;
+use crate::id::AgentId;
+use crate::look_ahead::Readiness;
 use crate::message::Envelope;
 use crate::payload::{Packet, Payload};
-use crate::status::Status;
+use crate::status::{Attempt, Session, Status};
 
 const MAGIC: [u8; 4] = *b"LAMM";
 const HEAD: usize = 10;
@@ -94,10 +96,50 @@ fn write(packet: &Packet) -> Result<Vec<u8>, CodecError> {
     Ok(bytes)
 }
 
+/// What a frame's status says of one robot. Each part is encoded by itself, so that a robot reads only its own.
+#[derive(serde::Serialize, serde::Deserialize)]
+enum Part {
+    Attempt(Attempt),
+    Observed(Session, u64),
+    Readiness(Readiness),
+}
+
+/// In the table of parts, the owner of the status without them.
+const TEAM: u64 = u32::MAX as u64;
+
 impl Status {
     /// Appends the status to the words of a frame.
     pub fn append_to(&self, frame: &mut Vec<u64>) {
-        frame.extend(to_words(self));
+        self.clone().move_to(frame);
+    }
+
+    /// The same without a copy. The words are the number of parts, a table with the owner (high half) and the length
+    /// (low half) of each, and the parts.
+    #[doc(hidden)]
+    pub fn move_to(mut self, frame: &mut Vec<u64>) {
+        let attempts = std::mem::take(&mut self.attempts).into_iter().map(|it| (it.agent, Part::Attempt(it)));
+        let observed = std::mem::take(&mut self.observed).into_iter();
+        let observed = observed.map(|(agent, session, number)| (agent, Part::Observed(session, number)));
+        let readiness = std::mem::take(&mut self.readiness).into_iter();
+        let readiness = readiness.map(|(agent, readiness)| (agent, Part::Readiness(readiness)));
+        let count = 1 + attempts.len() + observed.len() + readiness.len();
+        frame.push(count as u64);
+        let table = frame.len();
+        frame.resize(table + count, 0);
+        let mut buffer = Vec::new();
+        frame[table] = TEAM << 32 | append_words(&self, &mut buffer, frame);
+        for (row, (agent, part)) in (table + 1..).zip(attempts.chain(observed).chain(readiness)) {
+            frame[row] = u64::from(agent.0) << 32 | append_words(&part, &mut buffer, frame);
+        }
+    }
+
+    fn add_part(&mut self, agent: AgentId, words: &[u64]) -> Option<()> {
+        match from_words(words)? {
+            Part::Attempt(attempt) => self.attempts.push(attempt),
+            Part::Observed(session, number) => self.observed.push((agent, session, number)),
+            Part::Readiness(readiness) => drop(self.readiness.insert(agent, readiness)),
+        }
+        Some(())
     }
 }
 
@@ -105,20 +147,48 @@ impl Frame<'_> {
     /// Decodes the status. A frame without one has whole-numbered time and nothing else.
     pub fn status(&self) -> Status {
         let whole = self.makespan() as f64;
-        from_words(self.trailer()).unwrap_or(Status { time: whole, makespan: whole, ..Status::default() })
+        self.decode_status(|_| true).unwrap_or(Status { time: whole, makespan: whole, ..Status::default() })
+    }
+
+    /// A status with nothing but one robot's attempts, observations and readiness.
+    #[doc(hidden)]
+    pub fn status_of(&self, agent: AgentId) -> Status {
+        self.decode_status(|owner| owner == u64::from(agent.0)).unwrap_or_default()
+    }
+
+    fn decode_status(&self, is_wanted: impl Fn(u64) -> bool) -> Option<Status> {
+        let (count, rest) = self.trailer().split_first()?;
+        let (table, mut rest) =
+            rest.split_at_checked(usize::try_from(*count).ok().filter(|count| *count > 0)?)?;
+        let mut status = Status::default();
+        for row in table {
+            let (words, later) = rest.split_at_checked(*row as u32 as usize)?;
+            rest = later;
+            match row >> 32 {
+                owner if !is_wanted(owner) => {}
+                TEAM => status = from_words(words)?,
+                agent => status.add_part(AgentId(u16::try_from(agent).ok()?), words)?,
+            }
+        }
+        Some(status)
     }
 }
 
-/// A value as the words of a frame, padded with zeros.
-fn to_words(value: &impl serde::Serialize) -> Vec<u64> {
+/// Appends a value to the words of a frame, padded with zeros, and gives their number.
+fn append_words(value: &impl serde::Serialize, buffer: &mut Vec<u8>, frame: &mut Vec<u64>) -> u64 {
+    buffer.clear();
     // Names and numbers do encode.
-    let bytes = bincode::serde::encode_to_vec(value, config()).unwrap_or_default();
-    bytes.chunks(8).map(|chunk| chunk.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte))).collect()
+    let _ = bincode::serde::encode_into_std_write(value, buffer, config());
+    buffer.resize(buffer.len().next_multiple_of(8), 0);
+    let (words, _) = buffer.as_chunks();
+    frame.extend(words.iter().copied().map(u64::from_le_bytes));
+    words.len() as u64
 }
 
-/// The inverse of [`to_words`].
+/// The inverse of [`append_words`].
 fn from_words<T: serde::de::DeserializeOwned>(words: &[u64]) -> Option<T> {
-    let bytes: Vec<u8> = words.iter().flat_map(|word| word.to_le_bytes()).collect();
+    let mut bytes = Vec::with_capacity(8 * words.len());
+    words.iter().for_each(|word| bytes.extend_from_slice(&word.to_le_bytes()));
     bincode::serde::decode_from_slice(&bytes, config()).ok().map(|(value, _)| value)
 }
 

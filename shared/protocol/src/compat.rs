@@ -92,6 +92,7 @@ impl Payload {
                 Message::Request(report.attach(step.filter(|_| after.is_none())))
             }
             Payload::Ack(_, ack) => Message::Ack(ack),
+            Payload::Wake(..) => return None,
             Payload::FactTable { mut facts, numbering, objects } => {
                 let trailer = Trailer { objects, numbering };
                 if trailer != Trailer::default() {

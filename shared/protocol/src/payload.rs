@@ -78,6 +78,8 @@ pub enum Payload {
         /// The objects that the facts are about.
         objects: ObjectChanges,
     },
+    /// From the arbiter to a robot with an executor: the frame of this version has news of its attempts.
+    Wake(AgentId, u64),
 }
 
 impl Payload {
@@ -91,7 +93,7 @@ impl Payload {
             Payload::Directive(agent, _) => Topic::Directive(*agent),
             Payload::Report(agent, _) => Topic::Report(*agent),
             Payload::Request(agent, _) | Payload::ExecutorReport { agent, .. } => Topic::Request(*agent),
-            Payload::Ack(agent, _) => Topic::Ack(*agent),
+            Payload::Ack(agent, _) | Payload::Wake(agent, _) => Topic::Ack(*agent),
             Payload::FactTable { .. } => Topic::Vocabulary,
         }
     }

@@ -108,6 +108,37 @@ mod tests {
     use crate::frame::{Frame, FrameHeader, write_frame};
 
     #[test]
+    fn a_robot_reads_its_own_part_of_the_status() {
+        let attempt = |agent, step| Attempt {
+            id: format!("r{agent}-{step}"),
+            agent: AgentId(agent),
+            session: Session(7),
+            epoch: Epoch(1),
+            step: StepIndex(step),
+            act: Act::new("go", ["a"]),
+            duration: 1.0,
+            doubt: None,
+            stop: false,
+        };
+        let own = Status {
+            attempts: vec![attempt(1, 0), attempt(1, 1)],
+            observed: vec![(AgentId(1), Session(7), 3)],
+            readiness: [(AgentId(1), Readiness { ahead: 2, unavailable: None })].into(),
+            ..Status::default()
+        };
+        let mut all = Status { handled: 5, ..own.clone() };
+        all.attempts.insert(1, attempt(0, 0));
+        let mut words = write_frame(&FrameHeader::default(), &[]);
+        let header = words.len();
+        all.append_to(&mut words);
+        let frame = Frame::new(&words).unwrap();
+        assert_eq!((frame.status(), frame.status_of(AgentId(1))), (all, own));
+        for cut in header..words.len() {
+            assert_eq!(Frame::new(&words[..cut]).unwrap().status(), Status::default());
+        }
+    }
+
+    #[test]
     fn the_status_survives_dropping_the_facts() {
         let status = Status { time: 0.1 + 0.2, numbers: vec![("(wh r1)".into(), -1.5)], ..Status::default() };
         let mut words = write_frame(&FrameHeader { facts: 70, ..FrameHeader::default() }, &[1, 1]);

@@ -73,6 +73,8 @@ pub(super) struct Link {
     connection: Option<Connection>,
     /// The version of the newest frame: an older one could show an attempt again that is over.
     version: u64,
+    /// The robot sleeps through other robots' frames, but not before it has seen one of this version.
+    wanted: u64,
     /// In their order. The arbiter hears only of the first, so it gets their ends in that order.
     open: Vec<Open>,
     /// What the newest frame says that the executor takes.
@@ -94,6 +96,7 @@ impl Link {
             session,
             connection: None,
             version: 0,
+            wanted: 1,
             open: Vec::new(),
             shown: Readiness::default(),
             ended: VecDeque::new(),
@@ -140,19 +143,38 @@ impl Link {
         Some(&self.connection.as_ref()?.readiness).filter(|readiness| **readiness != self.shown).cloned()
     }
 
+    /// Whether the newest frame shows the first open attempt as running, which is all that there is to say of it.
+    pub fn is_shown_running(&self) -> bool {
+        self.open
+            .first()
+            .is_some_and(|open| open.state == AttemptState::Running && open.attempt.doubt.is_none())
+    }
+
+    pub fn has_open_attempts(&self) -> bool {
+        !self.open.is_empty()
+    }
+
+    /// Asks for the frame of this version, or else for the next one.
+    pub fn want_frame(&mut self, version: Option<u64>) {
+        self.wanted = self.wanted.max(version.unwrap_or(self.version + 1));
+    }
+
+    pub fn wants_frame(&self) -> bool {
+        self.version < self.wanted
+    }
+
     pub fn see(&mut self, now: Tick, frame: &Frame<'_>) {
         if frame.version() <= self.version {
             return;
         }
         self.version = frame.version();
-        let mut status = frame.status();
+        let mut status = frame.status_of(self.agent);
         if let Some((.., last)) =
             status.observed.iter().find(|(a, s, _)| (*a, *s) == (self.agent, self.session))
         {
             self.observations.retain(|(number, _)| number > last);
         }
         self.shown = status.readiness.remove(&self.agent).unwrap_or_default();
-        status.attempts.retain(|attempt| attempt.agent == self.agent);
         let mut known = std::mem::take(&mut self.open);
         // Heartbeats were not read while the last step's end was on its way.
         if let Some(connection) = &mut self.connection

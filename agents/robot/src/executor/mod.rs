@@ -5,7 +5,8 @@ pub mod wire;
 
 use std::collections::VecDeque;
 
-use lamma_protocol::internal::{Input, Output, Payload, released_methods};
+use lamma_protocol::internal::{Input, Output, Packet, Payload, released_methods};
+use lamma_protocol::message::Verdict;
 use lamma_protocol::status::Session;
 use lamma_protocol::{Awaits, Machine, Repeat, Tick};
 
@@ -13,6 +14,9 @@ use crate::machine::Robot;
 use crate::planning::{RobotDone, RobotJob};
 use link::Link;
 use wire::{LinkEvent, ToExecutor};
+
+/// While a step runs, the report only shows that the robot lives. The arbiter waits five times as long.
+const SIGN_OF_LIFE_MS: u64 = 2_000;
 
 /// What reaches a [`LinkedRobot`] from outside the bus.
 #[derive(Debug)]
@@ -32,6 +36,10 @@ pub struct LinkedRobot {
     published: Option<Payload>,
     /// `None` while the arbiter has nothing to acknowledge.
     repeat: Option<Repeat>,
+    /// When the report is next due, while it has no news.
+    sign_of_life: Option<Tick>,
+    /// The arbiter's wakes arrive, so the robot need not watch the frames for its answers.
+    is_woken: bool,
     outputs: VecDeque<Output<RobotJob>>,
 }
 
@@ -39,7 +47,15 @@ impl LinkedRobot {
     /// With a session, which must differ for every start of the process, the robot has an executor.
     pub fn new(robot: Robot, session: Option<Session>) -> Self {
         let link = session.map(|session| Link::new(robot.id(), session));
-        LinkedRobot { robot, link, published: None, repeat: None, outputs: VecDeque::new() }
+        LinkedRobot {
+            robot: robot.linked(link.is_some()),
+            link,
+            published: None,
+            repeat: None,
+            sign_of_life: None,
+            is_woken: false,
+            outputs: VecDeque::new(),
+        }
     }
 
     /// The next message for the executor. One that cannot be sent on the current connection must be dropped.
@@ -75,20 +91,37 @@ impl LinkedRobot {
         let after = last.filter(|_| step.is_some()).map(|last| last.id.clone());
         let report = link.report();
         let readiness = link.new_readiness();
-        if step.is_none() && report.attempt.is_none() && report.observations.is_empty() && readiness.is_none()
-        {
-            (self.published, self.repeat) = (None, None);
-            return;
-        }
+        let asks_nothing = step.is_none() && report.observations.is_empty() && readiness.is_none();
+        let is_idle = asks_nothing && report.attempt.is_none();
+        let is_quiet = asks_nothing && link.is_shown_running();
         let request = Payload::ExecutorReport { agent: self.robot.id(), report, step, after, readiness };
-        let repeat = self.repeat.get_or_insert_default();
-        if self.published.as_ref() != Some(&request) {
-            repeat.news(now);
-        } else if !repeat.take(now) {
-            return;
+        if is_idle || is_quiet {
+            self.published = None;
+            self.repeat = None;
         }
+        if !is_quiet {
+            self.sign_of_life = None;
+        }
+        if is_quiet && self.is_sign_of_life_due(now) || !is_idle && !is_quiet && self.is_due(&request, now) {
+            self.outputs.push_back(request.publish());
+        }
+    }
+
+    fn is_sign_of_life_due(&mut self, now: Tick) -> bool {
+        let is_due = self.sign_of_life.take_if(|due| *due <= now).is_some();
+        self.sign_of_life.get_or_insert(now.after_ms(SIGN_OF_LIFE_MS));
+        is_due
+    }
+
+    /// News is said at once, and repeated until a frame shows it.
+    fn is_due(&mut self, request: &Payload, now: Tick) -> bool {
+        let repeat = self.repeat.get_or_insert_default();
+        if self.published.as_ref() == Some(request) {
+            return repeat.take(now);
+        }
+        repeat.news(now);
         self.published = Some(request.clone());
-        self.outputs.push_back(request.publish());
+        true
     }
 }
 
@@ -113,14 +146,29 @@ impl Machine for LinkedRobot {
             Input::Done(job, LinkedDone::Planned(done)) => {
                 self.robot.handle_typed(now, Input::Done(job, done))
             }
-            Input::Message(topic, packet) => self.robot.handle_typed(now, Input::Message(topic, packet)),
+            Input::Message(_, Packet { payload: Payload::Wake(_, version), .. }) => {
+                self.is_woken = true;
+                link.for_each(|link| link.want_frame(Some(version)));
+            }
+            Input::Message(topic, packet) => {
+                // A refusal may have overwritten a wake.
+                if matches!(&packet.payload, Payload::Ack(_, ack) if matches!(ack.verdict, Verdict::Refused(_)))
+                {
+                    link.for_each(|link| link.want_frame(None));
+                }
+                self.robot.handle_typed(now, Input::Message(topic, packet));
+            }
             Input::PeerHint(agent) => self.robot.handle_typed(now, Input::PeerHint(agent)),
             Input::Frame(frame) => {
                 link.for_each(|link| link.see(now, &frame));
                 self.robot.handle_typed(now, Input::Frame(frame));
             }
             Input::Timeout => {
-                link.for_each(|link| link.timeout(now));
+                for link in link {
+                    link.timeout(now);
+                    // A wake may be lost.
+                    link.want_frame(None);
+                }
                 self.robot.handle_typed(now, Input::Timeout);
             }
         }
@@ -132,11 +180,20 @@ impl Machine for LinkedRobot {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        let own = [self.repeat.map(|repeat| repeat.due()), self.link.as_ref().and_then(Link::deadline)];
+        let own = [
+            self.repeat.map(|repeat| repeat.due()),
+            self.sign_of_life,
+            self.link.as_ref().and_then(Link::deadline),
+        ];
         Some(own.into_iter().flatten().fold(self.robot.poll_timeout()?, Tick::min))
     }
 
     fn awaits(&self) -> Awaits {
-        if self.link.is_some() { Awaits::AnyFrame } else { self.robot.awaits() }
+        match &self.link {
+            Some(link) if link.wants_frame() || !self.is_woken && self.repeat.is_some() => Awaits::AnyFrame,
+            // The end of its step comes with a wake.
+            Some(link) if link.has_open_attempts() => Awaits::NoFrame,
+            _ => self.robot.awaits(),
+        }
     }
 }

@@ -101,11 +101,8 @@ impl Arbiter {
         self.steps_of(agent).for_each(|open| trial.finish(&self.timed, open));
         let action = self.timed.action(&ground_act(&request.act)).ok()?;
         let reserved = footprint(&self.timed, trial.state(), &action);
-        let robots = self.robots_in(&request.act);
-        let clashes = |open: &OpenStep| {
-            open.conflicts_with(&reserved)
-                || self.robots_in(&open.begun.request.act).iter().any(|robot| robots.contains(robot))
-        };
+        let robots = self.robot_names_in(&request.act);
+        let clashes = |open: &OpenStep| open.involves(&robots) || open.conflicts_with(&reserved);
         if self.open.iter().filter(|open| open.begun.agent != agent).any(clashes) {
             return None;
         }

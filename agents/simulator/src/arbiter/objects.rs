@@ -18,7 +18,6 @@ use crate::config::{AgentSpec, Site, WorldConfig};
 use crate::observation::{Observation, ObservationError};
 use crate::open_step::ground_act;
 use crate::record;
-use crate::vocabulary::FactTable;
 
 const MAX_NAME_BYTES: usize = 128;
 /// The fact table is one message, and needs room for the facts that steps add.
@@ -289,7 +288,8 @@ impl Arbiter {
     /// Numbers the facts afresh, so that the table holds nothing of objects that are gone.
     fn objects_changed(&mut self, change: &Change) {
         self.objects.generation += 1;
-        self.facts = FactTable::of(&self.state);
+        self.facts.change(change);
+        self.facts.begin_generation();
         self.steps.disturbances += 1;
         self.vocabulary_owed = true;
         self.write_step(&StepEntry::Observed { source: "operator".into(), change: record::change(change) });

@@ -190,7 +190,7 @@ impl Arbiter {
     /// Sets facts and numbers. Aborting a step does not take that back.
     pub(super) fn impose(&mut self, observation: &Observation) -> Change {
         for atom in observation.facts.keys().chain(observation.values.keys()) {
-            self.open.iter_mut().for_each(|open| open.begun.undo.forget(atom));
+            self.keep_on_abort(atom);
         }
         let change = observation.apply(&mut self.state);
         self.follow(self.time(), self.time(), &change);

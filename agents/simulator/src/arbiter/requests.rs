@@ -1,5 +1,6 @@
 //! From a robot's request to the begin of its step: fencing, ordering, reservations and permissions.
 
+use lamma_pddl::Name;
 use lamma_protocol::attempt::ExecutorReport;
 use lamma_protocol::internal::{Cause, Payload, Readiness, Stage};
 use lamma_protocol::message::{Ack, Act, Gate, Refusal, Request, Verdict};
@@ -125,11 +126,8 @@ impl Arbiter {
         if others.is_empty() {
             return false;
         }
-        let robots = self.robots_in(&request.act);
-        if others
-            .iter()
-            .any(|open| self.robots_in(&open.begun.request.act).iter().any(|r| robots.contains(r)))
-        {
+        let robots = self.robot_names_in(&request.act);
+        if others.iter().any(|open| open.involves(&robots)) {
             return true;
         }
         self.timed.action(&ground_act(&request.act)).is_ok_and(|action| {
@@ -141,6 +139,10 @@ impl Arbiter {
     /// The robots among the arguments: the actor and those that take part.
     pub(super) fn robots_in(&self, act: &Act) -> Vec<AgentId> {
         ground_act(act).args.iter().filter_map(|arg| self.ids.get(arg).copied()).collect()
+    }
+
+    pub(super) fn robot_names_in(&self, act: &Act) -> Vec<Name> {
+        ground_act(act).args.into_iter().filter(|arg| self.ids.contains_key(arg)).collect()
     }
 
     /// Judges a request: the step begins, or is refused.

@@ -6,6 +6,11 @@ use clap::{Arg, Args, Subcommand, ValueEnum};
 use super::choice::{Format, seconds};
 use super::run::RunArgs;
 
+/// A script that computes a delay may arrive at none.
+fn delay(text: &str) -> Result<f64, String> {
+    if text.parse() == Ok(0.0) { Ok(0.0) } else { seconds(text) }
+}
+
 // What `run` takes, without a task.
 #[derive(Debug, Args)]
 #[command(mut_args = for_up)]
@@ -86,7 +91,7 @@ pub struct SubmitArgs {
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub deadline: Option<f64>,
     /// Start the mission this many seconds from now; its deadline and time limit count from then.
-    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    #[arg(long, value_name = "SECONDS", value_parser = delay)]
     pub after: Option<f64>,
     /// Repeat the mission with this period until it is cancelled, as the missions ID/1, ID/2 and so on.
     #[arg(long, value_name = "SECONDS", value_parser = seconds, conflicts_with = "wait")]

@@ -141,7 +141,7 @@ pub fn arbiter_parts(
         Some(kept) => arbiter.replay(kept.lines()),
         None => Ok(arbiter),
     });
-    let machine = Sequencer::new(machine.map_err(Failure::fault)?, timed, folder)?;
+    let machine = Sequencer::new(machine.map_err(Failure::fault)?.with_batched_frames(), timed, folder)?;
     Ok(Parts { machine, workers: Vec::new() })
 }
 

@@ -14,7 +14,7 @@ use lamma_planner::WorldState;
 use lamma_protocol::internal::{Input, Output, Packet, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
+use lamma_protocol::{AgentId, Awaits, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_simulator::internal::{Site, with_site};
@@ -148,6 +148,8 @@ struct Host {
     revision: Revision,
     journal: Vec<String>,
     timer: Option<Tick>,
+    /// The last frame that has arrived for a robot, if it has not been shown it.
+    unseen: Option<Rc<[u64]>>,
     /// It dies while it handles its next input.
     doomed: Option<Back>,
 }
@@ -279,7 +281,11 @@ impl Run<'_> {
                 };
                 let options = with_site(options.with_timing(self.timing.clone()), site);
                 let arbiter = Arbiter::with_options(self.scenario.world(None), options);
-                self.arbiter = Some(arbiter.and_then(|new| new.replay(records)).map_err(|e| e.to_string())?);
+                self.arbiter = Some(
+                    arbiter
+                        .and_then(|new| new.with_batched_frames().replay(records))
+                        .map_err(|e| e.to_string())?,
+                );
             }
             Node::Coordinator | Node::Supervisor => {
                 let core = self.scenario.new_coordinator().with_timing(self.timing.clone());
@@ -330,7 +336,17 @@ impl Run<'_> {
         let Some(mut robot) = self.robots.remove(&agent) else { return Ok(()) };
         match stimulus {
             Stimulus::Robot(job, done) => robot.handle_typed(self.now, Input::Done(job, done)),
+            Stimulus::Bus(Content::Frame(words)) => self.host(Node::Robot(agent)).unseen = Some(words),
             other => feed(&mut robot, self.now, other),
+        }
+        // As in a process that hosts many robots, it sees only the frames that it waits for.
+        let is_awaited = |words: &mut Rc<[u64]>| match robot.awaits() {
+            Awaits::AnyFrame => true,
+            Awaits::Opening(gate) => Frame::new(words).is_ok_and(|frame| frame.open(gate)),
+            Awaits::NoFrame => false,
+        };
+        if let Some(words) = self.host(Node::Robot(agent)).unseen.take_if(is_awaited) {
+            feed(&mut robot, self.now, Stimulus::Bus(Content::Frame(words)));
         }
         let Some(jobs) = self.drain(Node::Robot(agent), &mut robot) else { return Ok(()) };
         // Robots with as many skills have the same ones.
