@@ -161,6 +161,27 @@ fn a_step_is_granted_only_behind_a_move_and_if_it_needs_nothing_of_others() {
 }
 
 #[test]
+fn a_step_that_is_asked_for_ahead_waits_for_its_gates_without_a_refusal() {
+    for mut run in Run::both() {
+        assert!(run.ask(S, "go z y") && run.ask(R, "go a b"));
+        let gates = vec![Gate { agent: S, done: StepIndex(1) }];
+        let step = Some(Request {
+            epoch: Epoch(1),
+            step: StepIndex(1),
+            act: Act::new("go", ["r", "b", "z"]),
+            gates,
+        });
+        let id = run.ids(R).remove(0);
+        let attempt = Some((id.clone(), AttemptState::Ended(Ending::default())));
+        let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
+        run.send(Payload::ExecutorReport { agent: R, report, step, after: Some(id), readiness: None });
+        assert_eq!(run.ids(R).len(), 0);
+        run.end(S, true);
+        assert_eq!(run.ids(R).len(), 1);
+    }
+}
+
+#[test]
 fn void_steps_keep_their_places_until_the_vehicle_stands_also_after_a_snapshot() {
     for mut run in Run::both() {
         assert!(run.ask(R, "go a b") && run.ask(R, "go b c"));

@@ -20,6 +20,8 @@ const MAX_OBSERVATIONS: usize = 16;
 const MISSED_HEARTBEATS: f64 = 3.0;
 /// The shortest time between two progress entries in the record, in milliseconds.
 const PROGRESS_MS: u64 = 200;
+/// How long a frame is taken to be the newest, in milliseconds.
+const FRESH_MS: u64 = 20;
 /// Every frame carries the reason why a robot is not available.
 const MAX_REASON_CHARS: usize = 200;
 
@@ -75,6 +77,7 @@ pub(super) struct Link {
     version: u64,
     /// The robot sleeps through other robots' frames, but not before it has seen one of this version.
     wanted: u64,
+    seen_at: Tick,
     /// In their order. The arbiter hears only of the first, so it gets their ends in that order.
     open: Vec<Open>,
     /// What the newest frame says that the executor takes.
@@ -97,6 +100,7 @@ impl Link {
             connection: None,
             version: 0,
             wanted: 1,
+            seen_at: Tick(0),
             open: Vec::new(),
             shown: Readiness::default(),
             ended: VecDeque::new(),
@@ -121,9 +125,10 @@ impl Link {
         self.open.is_empty() && self.has_room() && self.broken.is_none()
     }
 
-    /// The last open attempt, if a step may be asked for behind it.
-    pub fn attempt_to_follow(&self) -> Option<&Attempt> {
-        let looks_ahead = self.connection.as_ref()?.readiness.ahead > 1;
+    /// The last open attempt, if a step may be asked for behind it. Without look-ahead that is one that has ended, and
+    /// only `with_end`.
+    pub fn attempt_to_follow(&self, with_end: bool) -> Option<&Attempt> {
+        let looks_ahead = with_end || self.connection.as_ref()?.readiness.ahead > 1;
         let last = self.open.last().filter(|_| looks_ahead && self.has_room() && self.broken.is_none())?;
         Some(&last.attempt)
     }
@@ -168,6 +173,7 @@ impl Link {
             return;
         }
         self.version = frame.version();
+        self.seen_at = now;
         let mut status = frame.status_of(self.agent);
         if let Some((.., last)) =
             status.observed.iter().find(|(a, s, _)| (*a, *s) == (self.agent, self.session))
@@ -333,6 +339,10 @@ impl Link {
     }
 
     pub fn timeout(&mut self, now: Tick) {
+        // A wake may be lost. Most buses bring the newest frame with the timeout.
+        if now >= self.seen_at.after_ms(FRESH_MS) {
+            self.want_frame(None);
+        }
         if self.deadline().is_none_or(|deadline| now < deadline) {
             return;
         }

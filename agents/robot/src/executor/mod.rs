@@ -40,6 +40,7 @@ pub struct LinkedRobot {
     sign_of_life: Option<Tick>,
     /// The arbiter's wakes arrive, so the robot need not watch the frames for its answers.
     is_woken: bool,
+    asks_with_end: bool,
     outputs: VecDeque<Output<RobotJob>>,
 }
 
@@ -54,8 +55,17 @@ impl LinkedRobot {
             repeat: None,
             sign_of_life: None,
             is_woken: false,
+            asks_with_end: false,
             outputs: VecDeque::new(),
         }
+    }
+
+    /// Lets it ask for its next step together with the end of the last, which saves a round trip. Fault experiments
+    /// need the two apart, to kill a robot between its steps.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn asking_with_end(self, asks_with_end: bool) -> Self {
+        LinkedRobot { asks_with_end, ..self }
     }
 
     /// The next message for the executor. One that cannot be sent on the current connection must be dropped.
@@ -83,7 +93,7 @@ impl LinkedRobot {
             }
             self.outputs.push_back(output);
         }
-        let last = link.attempt_to_follow();
+        let last = link.attempt_to_follow(self.asks_with_end);
         let step = match last {
             Some(last) => self.robot.request_after(last),
             None => self.robot.pending().filter(|_| link.is_free()),
@@ -164,11 +174,7 @@ impl Machine for LinkedRobot {
                 self.robot.handle_typed(now, Input::Frame(frame));
             }
             Input::Timeout => {
-                for link in link {
-                    link.timeout(now);
-                    // A wake may be lost.
-                    link.want_frame(None);
-                }
+                link.for_each(|link| link.timeout(now));
                 self.robot.handle_typed(now, Input::Timeout);
             }
         }

@@ -90,9 +90,10 @@ impl Arbiter {
         }
     }
 
-    /// Whether this is the robot's next step, and it has no open one.
+    /// Whether this is the robot's next step with open gates, and it has no open one.
     fn is_turn(&self, agent: AgentId, request: &Request) -> bool {
         (request.epoch, request.step) == (self.epoch, self.progress[agent.index()])
+            && request.gates.iter().all(|gate| self.is_open(*gate))
             && self.steps_of(agent).next().is_none()
     }
 

@@ -32,6 +32,18 @@ fn wrong_input_is_told_with_place_and_cure() {
     let apple = "Put the apple in the fridge";
     let cases = [
         case(
+            "a missing world",
+            &["run", "--world", "nowhere"],
+            20,
+            &["nowhere", "no such folder", "lamma new"],
+        ),
+        case(
+            "a missing map",
+            &["new", "--world", "w", "--map", "no.map"],
+            20,
+            &["no.map", "no such file", "Nav2"],
+        ),
+        case(
             "unknown scene",
             &["run", README, "--scene", "FlorPlan6", "--team", "robot1"],
             20,

@@ -18,6 +18,7 @@ use tokio::task::JoinSet;
 
 use super::connection::{Connection, Notice, QUEUE};
 use super::endpoint::Endpoint;
+use crate::manifest::is_standing;
 
 /// The robot's end of a [`Connection`].
 struct Channel {
@@ -64,6 +65,7 @@ pub fn drive_robots(
     mut planner: Worker<RobotJob, RobotDone>,
 ) -> Result<End, DriverError> {
     let (mut machines, mut channels, mut connections) = (Vec::new(), Channels(BTreeMap::new()), Vec::new());
+    let is_standing = is_standing(folder);
     for (node, name, robot) in robots {
         let session = executors.get(&name).map(|endpoint| {
             let (sender, notices) = mpsc::channel(QUEUE);
@@ -74,7 +76,7 @@ pub fn drive_robots(
             // The standard library seeds its hashers from the operating system's randomness.
             Session(RandomState::new().hash_one(node))
         });
-        machines.push((node, LinkedRobot::new(robot, session)));
+        machines.push((node, LinkedRobot::new(robot, session).asking_with_end(is_standing)));
     }
     let plan = move |job, cancel: &AtomicBool| LinkedDone::Planned(planner(job, cancel));
     if connections.is_empty() {

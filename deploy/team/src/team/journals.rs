@@ -8,18 +8,12 @@ use lamma_bus::journal::internal::with_count;
 use lamma_protocol::Tick;
 
 use crate::error::Failure;
+pub(crate) use crate::manifest::{STANDING, is_standing};
 use crate::run::spec::RunSpec;
 use crate::team::integrity::{Integrity, JournalFile};
 
 /// How long a run may last beyond its time limit.
 const OVERTIME: Duration = Duration::from_secs(60);
-
-/// The file that marks the folder of a standing team.
-pub(crate) const STANDING: &str = "standing.json";
-
-pub(crate) fn is_standing(folder: &Path) -> bool {
-    folder.join(STANDING).is_file()
-}
 
 /// A process's journal, and what it has kept before this start of it.
 pub struct Kept {

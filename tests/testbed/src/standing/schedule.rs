@@ -265,7 +265,8 @@ impl Run<'_> {
                     LinkedRobot::new(
                         Scenario::robot_of(agent.index(), member),
                         Some(Session(session.into())),
-                    ),
+                    )
+                    .asking_with_end(true),
                 );
                 self.reported_dead.iter_mut().for_each(|dead| dead.retain(|other| *other != agent));
                 self.connect(agent);

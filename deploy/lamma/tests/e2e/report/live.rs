@@ -73,6 +73,8 @@ fn the_live_page_shows_missions_changes_of_the_team_and_a_kill() {
     eventually(PATIENCE, "the mission is shown", || {
         (browser.text("h1") == "1 of 1 mission done.").then_some(())
     });
+    let has_metrics = "/Done.*1Failed/.test(document.querySelector('#service')?.textContent)";
+    eventually(PATIENCE, "the metrics are shown", || (browser.ask(has_metrics) == true).then_some(()));
     succeed(&team.folder, &["add", "r4", "robot", "(robot-at r4 bay5)", "(empty r4)", "--run", "run"]);
     let drawn = "document.querySelectorAll('.robot:not(.unplaced)').length";
     eventually(PATIENCE, "the new robot is drawn", || (browser.ask(drawn) == 4).then_some(()));
