@@ -73,8 +73,7 @@ pub mod internal {
     pub use crate::world::dialogue::reader::{is_prohibition, rank};
     pub use crate::world::dialogue::turn::{Delay, FollowUp, Turn};
     pub use crate::world::dialogue::{MOST_READINGS, Ranked, forbidden, step};
-    pub use crate::world::interim::{read, read_answer, read_back};
-    pub use crate::world::utterance::{Cancel, Earlier, Heard, Mention, Question, Role, Sample, Utterance};
+    pub use crate::world::grammar::{Heard, Question, read, read_back, samples};
 }
 
 use std::sync::atomic::AtomicBool;

@@ -71,16 +71,14 @@ impl Meaning {
     /// The mission that a PDDL goal stands for: a step for each conjunct.
     #[doc(hidden)]
     pub fn of_goal(goal: &Condition) -> Self {
-        let step = |part: &Condition| Step {
-            text: part.to_string(),
-            goal: part.clone(),
-            after: Vec::new(),
-            lasting: true,
-            robots: Vec::new(),
-            deadline: None,
-            allocated: Vec::new(),
-        };
+        let step =
+            |part: &Condition| Wanted { text: &part.to_string(), ..Wanted::default() }.step(part.clone());
         Self { steps: goal.conjuncts().into_iter().map(step).collect(), ..Self::default() }
+    }
+
+    pub(super) fn drop_repeated_prohibitions(&mut self) {
+        let mut seen = BTreeSet::new();
+        self.forbidden.retain(|ban| seen.insert((ban.action.clone(), ban.args.clone())));
     }
 }
 
@@ -112,6 +110,20 @@ pub struct Wanted<'a> {
     pub deadline: Option<f64>,
 }
 
+impl Wanted<'_> {
+    pub fn step(&self, goal: Condition) -> Step {
+        Step {
+            text: self.text.to_owned(),
+            goal,
+            after: self.after.to_vec(),
+            lasting: true,
+            robots: self.robots.to_vec(),
+            deadline: self.deadline,
+            allocated: self.allocated.to_vec(),
+        }
+    }
+}
+
 impl Draft {
     /// Adds a step for each conjunct, and returns their indices.
     pub fn want(&mut self, goal: Condition, wanted: &Wanted<'_>, vocabulary: &Vocabulary) -> Range<usize> {
@@ -120,17 +132,19 @@ impl Draft {
         let is_range = goal.leaves().iter().all(|leaf| matches!(leaf, Condition::Compare(..)));
         let parts = if is_range { vec![&goal] } else { goal.conjuncts() };
         for part in parts.into_iter().take((MOST_GOALS + 1).saturating_sub(start)) {
-            self.add(part.clone(), wanted, vocabulary);
+            self.add(part.clone(), wanted, self.meaning.steps.len(), vocabulary);
         }
         start..self.meaning.steps.len()
     }
 
-    /// Adds a step, and marks the earlier ones that it undoes as intermediate.
-    fn add(&mut self, goal: Condition, wanted: &Wanted<'_>, vocabulary: &Vocabulary) {
-        let Wanted { text, robots, allocated, deadline, .. } = *wanted;
+    /// Adds a step, and marks those among the first `earlier` that it undoes as intermediate.
+    pub fn add(&mut self, goal: Condition, wanted: &Wanted<'_>, earlier: usize, vocabulary: &Vocabulary) {
+        let Wanted { text, robots, .. } = *wanted;
         let (mut after, new) = (BTreeSet::from_iter(wanted.after.iter().copied()), literals(&goal));
         let ordered = after.last().map_or(0, |last| last + 1);
-        for (at, step) in self.meaning.steps.iter_mut().enumerate().filter(|(_, step)| step.lasting) {
+        for (at, step) in
+            self.meaning.steps.iter_mut().enumerate().take(earlier).filter(|(_, step)| step.lasting)
+        {
             // Without a stated order, two totes wanted in one slot are a conflict for the planner to report.
             let shared = if at < ordered { usize::MAX } else { 1 };
             let same_object = |old| new.iter().any(|new| undoes(&vocabulary.domain, *new, old, shared));
@@ -165,15 +179,7 @@ impl Draft {
                 after.insert(at);
             }
         }
-        self.meaning.steps.push(Step {
-            text: text.to_owned(),
-            goal,
-            after: after.into_iter().collect(),
-            lasting: true,
-            robots: robots.to_vec(),
-            deadline,
-            allocated: allocated.to_vec(),
-        });
+        self.meaning.steps.push(Step { after: after.into_iter().collect(), ..wanted.step(goal) });
     }
 
     /// The meaning, or a question that ends with `advice`.
@@ -184,8 +190,7 @@ impl Draft {
             format!("That makes more than {MOST_GOALS} sub-goals: split the instruction.")
         } else if says_something && (request.assume || self.gaps.is_empty()) {
             self.meaning.assumptions.extend(self.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
-            let mut seen = BTreeSet::new();
-            self.meaning.forbidden.retain(|ban| seen.insert((ban.action.clone(), ban.args.clone())));
+            self.meaning.drop_repeated_prohibitions();
             return Interpretation::Understood(self.meaning);
         } else if self.gaps.is_empty() {
             "The instruction names nothing to do.".to_owned()

@@ -1,4 +1,4 @@
-//! Instructions in any PDDL world: a matcher over the world's own names, or a chat model prompted with them.
+//! Instructions in any PDDL world: a grammar over the world's own names, or a chat model prompted with them.
 //!
 //! Both produce a [`Meaning`] through [`LanguageModel::interpret`](crate::LanguageModel::interpret).
 
@@ -6,10 +6,8 @@ pub(crate) mod chat;
 pub(crate) mod dialogue;
 mod effects;
 mod forbidden;
-pub(crate) mod interim;
-pub(crate) mod matcher;
+pub(crate) mod grammar;
 mod meaning;
-pub(crate) mod utterance;
 mod vocabulary;
 mod words;
 

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock, OnceLock};
+
+use super::grammar::Senses;
 
 const NUMBERS: &str = "zero one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen \
                        sixteen seventeen eighteen nineteen";
@@ -31,8 +33,7 @@ const SIGNS: [(&str, &str); 19] = [
 ];
 const CONTRACTIONS: [(&str, &str); 6] =
     [("t", "not"), ("ve", "have"), ("re", "are"), ("ll", "will"), ("d", "would"), ("m", "am")];
-const IRREGULAR: &str =
-    "shelves:shelf knives:knife loaves:loaf calves:calf people:person geese:goose mice:mouse icing:ice";
+const IRREGULAR: &str = "shelves:shelf knives:knife loaves:loaf calves:calf people:person geese:goose mice:mouse icing:ice going:go goes:go";
 const IRREGULAR_PAST: &str = "iced:ice beaten:beat bent:bend blown:blow brought:bring built:build burnt:burn caught:catch drawn:draw driven:drive \
     dug:dig fed:feed flown:fly frozen:freeze given:give grown:grow held:hold hidden:hide hung:hang laid:lay led:lead \
     lit:light made:make mown:mow rung:ring sawn:saw sent:send sewn:sew shaken:shake shod:shoe shorn:shear sown:sow \
@@ -40,17 +41,28 @@ const IRREGULAR_PAST: &str = "iced:ice beaten:beat bent:bend blown:blow brought:
     woven:weave written:write wrung:wring";
 
 /// A word, a number or a punctuation mark.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug)]
 pub struct Word {
     /// In lower case; numbers in digits.
     pub text: String,
     pub stem: String,
     pub span: Range<usize>,
+    senses: Arc<OnceLock<Senses>>,
+}
+
+impl PartialEq for Word {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text && self.span == other.span
+    }
 }
 
 impl Word {
     pub fn new(text: &str, span: Range<usize>) -> Self {
-        Word { text: text.to_owned(), stem: stem(text), span }
+        Word { text: text.to_owned(), stem: stem(text), span, senses: Arc::default() }
+    }
+
+    pub fn senses(&self) -> &Senses {
+        self.senses.get_or_init(|| Senses::of(&self.text, &self.stem))
     }
 
     pub fn is(&self, list: &str) -> bool {
@@ -72,6 +84,11 @@ impl Word {
         self.number().is_some() && self.span.len() > self.text.len()
     }
 
+    /// Whether it is "one" in letters, which may be a pronoun.
+    pub fn is_one(&self) -> bool {
+        self.text == "1" && self.span.len() == "one".len()
+    }
+
     /// A number that may have a sign and a fraction.
     pub fn value(&self) -> Option<f64> {
         let value = self.text.ends_with(|c: char| c.is_ascii_digit()).then(|| self.text.parse().ok());
@@ -91,7 +108,12 @@ impl Word {
     }
 
     pub fn is_irregular_past(&self) -> bool {
-        pairs(IRREGULAR_PAST).any(|(form, _)| form == self.text)
+        static FORMS: LazyLock<BTreeMap<&str, &str>> = LazyLock::new(|| pairs(IRREGULAR_PAST).collect());
+        FORMS.contains_key(self.text.as_str())
+    }
+
+    pub fn is_past_participle(&self) -> bool {
+        self.is_past() && self.stem != self.text || self.is_irregular_past()
     }
 
     pub fn is_plural(&self) -> bool {
@@ -240,7 +262,8 @@ pub fn stem(word: &str) -> String {
     }
     let mut stem = word;
     for ending in ["s", "ing", "ed", "e"] {
-        let is_stem = |rest: &&str| rest.len() > 2 && rest.contains(['a', 'e', 'i', 'o', 'u', 'y']);
+        let is_stem =
+            |rest: &&str| rest.len() > 2 && (ending == "s" || rest.contains(['a', 'e', 'i', 'o', 'u', 'y']));
         if ending != "s" || !stem.ends_with("ss") {
             stem = stem.strip_suffix(ending).filter(is_stem).unwrap_or(stem);
         }

@@ -1,10 +1,11 @@
-//! Instructions in worlds other than the household, read by the matcher and by a scripted chat model.
+//! Instructions in worlds other than the household, read by the grammar and by a scripted chat model.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_domains::seed::Seed;
+use lamma_lm::internal::{Heard, read};
 use lamma_lm::world::{Forbidden, Interpretation, Meaning, Step, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Offline};
 use lamma_pddl::ast::{Condition, GroundAtom, Init, TypedName};
@@ -29,8 +30,12 @@ impl World {
 
     fn with_domain(name: &str, pddl: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
         let text = |file: &str| text(&format!("tests/data/worlds/{name}/{file}"));
+        Self { commands: text("commands.txt"), ..Self::of(name, pddl, &text("problem.pddl"), more) }
+    }
+
+    fn of(name: &str, pddl: &str, problem: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
         let domain = parse_domain(&Source::new(name, pddl)).expect("a domain").value;
-        let mut problem = parse_problem(&Source::new(name, text("problem.pddl"))).expect("a problem").value;
+        let mut problem = parse_problem(&Source::new(name, problem)).expect("a problem").value;
         problem.objects.extend(more);
         let is_robot = |of: &TypedName| of.types.iter().any(|kind| kind == "robot");
         let acts = |o: &&TypedName| {
@@ -47,7 +52,7 @@ impl World {
                 .with_values(problem.init.iter().filter_map(value).collect())
                 .at_start(None),
             facts: problem.init.into_iter().filter_map(fact).collect(),
-            commands: text("commands.txt"),
+            commands: String::new(),
         }
     }
 
@@ -196,8 +201,12 @@ fn a_singular_that_ends_in_s_means_one_object() {
 
 /// In the notation of `brewery/commands.txt`.
 fn shown(meaning: &Meaning) -> String {
-    let step = |step: &Step| {
-        let after = if step.after.is_empty() { String::new() } else { format!(">{:?}", step.after) };
+    let mut before: Vec<BTreeSet<usize>> = Vec::new();
+    for step in &meaning.steps {
+        before.push(step.after.iter().flat_map(|at| before[*at].iter().chain([at])).copied().collect());
+    }
+    let step = |(step, before): (&Step, &BTreeSet<usize>)| {
+        let after = if before.is_empty() { String::new() } else { format!(">{:?}", Vec::from_iter(before)) };
         let robots: String = step.robots.iter().map(|robot| format!("/{robot}")).collect();
         let deadline = step.deadline.map(|time| format!("@{time}")).unwrap_or_default();
         format!("{}{}{after}{robots}{deadline}", if step.lasting { "" } else { "~" }, step.goal)
@@ -206,9 +215,9 @@ fn shown(meaning: &Meaning) -> String {
         let args = Vec::from_iter(ban.args.iter().map(|arg| arg.as_ref().map_or("*", |arg| arg.as_str())));
         format!("!{}[{}]", ban.action, args.join(","))
     };
+    let bans = BTreeSet::from_iter(meaning.forbidden.iter().map(ban));
     let invariants = meaning.invariants.iter().map(|condition| format!("always{condition}"));
-    let all =
-        meaning.steps.iter().map(step).chain(meaning.forbidden.iter().take(3).map(ban)).chain(invariants);
+    let all = meaning.steps.iter().zip(&before).map(step).chain(bans.into_iter().take(3)).chain(invariants);
     all.collect::<Vec<_>>().join(" ")
 }
 
@@ -226,14 +235,38 @@ fn constraints_are_read_as_they_are_meant() {
 }
 
 #[test]
+fn tempting_sentences_are_read_rightly_or_asked_about() {
+    let world = |name: &str, domain: &str, problem: &str| {
+        World::of(name, &text(domain), &text(&format!("tests/data/worlds/{name}/{problem}")), [])
+    };
+    let shipped = |name| (name, world(name, &format!("../../domains/{name}/domain.pddl"), "default.pddl"));
+    let flat = ("flat", world("flat", "tests/data/worlds/flat/domain.pddl", "problem.pddl"));
+    let worlds = BTreeMap::from([shipped("warehouse"), shipped("hospital"), flat]);
+    for line in text("tests/data/misread.txt").lines().filter(|it| !it.is_empty() && !it.starts_with('#')) {
+        let [name, instruction, meant] = Vec::from_iter(line.split(" | "))[..] else { panic!("{line}") };
+        let World { vocabulary, facts, .. } = &worlds[name];
+        let request =
+            WorldRequest { vocabulary, facts, instruction, assume: false, deadline: Duration::ZERO };
+        match (read(&request), meant.strip_prefix('?').map(str::trim)) {
+            (Heard::Sure(meaning), _) => assert_eq!(shown(&meaning), meant, "{instruction}"),
+            (Heard::Unsure(question), Some(offer)) => {
+                let offers = Vec::from_iter(question.readings.iter().map(shown));
+                assert!(offer.is_empty() || offers.iter().any(|it| it == offer), "{line}: {offers:?}");
+            }
+            (Heard::Unsure(question), None) => panic!("{line}: {}", question.clarification.question),
+        }
+    }
+}
+
+#[test]
 fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_asked_about() {
     let brewery = World::load("brewery", []);
     for (said, reason) in [
         ("Night watchman: seal keg 2", "\"Night watchman\""),
         ("Night watchman, seal keg 2", "\"Night watchman\""),
         ("Seal keg 2. Don't enter cellar 1 or cellar 2, but not both", "only together"),
-        ("Seal keg 2. Ada and Bo must not both enter the taproom", "only together"),
-        ("Seal keg 2 and label keg 3 if keg 1 is fragile", "how much the condition covers"),
+        ("Seal keg 2. Ada and Bo must not both enter the taproom", "must not both"),
+        ("Seal keg 2 and label keg 3 if keg 1 is fragile", "several ways"),
     ] {
         let question = brewery.read(said).expect_err(said);
         assert!(question.contains(reason), "{said}: {question}");
@@ -393,7 +426,7 @@ fn a_chat_model_gets_a_short_prompt_for_a_large_world_and_diagnostics_for_repair
     }
 }
 
-/// Model-written and model-labelled without knowledge of the matcher. They have since served as a regression set.
+/// Model-written and model-labelled without knowledge of the reader. They have since served as a regression set.
 const HELD_OUT: [&str; 2] = ["mine", "theatre"];
 
 fn held_out(model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::relevance::{self, Entry};
 use crate::world::effects::{is_static, literals};
-use crate::world::matcher::{self, Named};
+use crate::world::grammar::{self, Named};
 use crate::world::meaning::{Interpretation, WorldRequest};
 use crate::world::vocabulary::Vocabulary;
 
@@ -107,7 +107,7 @@ pub fn describe(vocabulary: &Vocabulary) -> Vec<String> {
 
 impl<'a> Prompt<'a> {
     pub fn new(request: &'a WorldRequest<'a>, allocates: bool) -> Self {
-        Self { request, named: matcher::named(request), allocates }
+        Self { request, named: grammar::named(request), allocates }
     }
 
     /// What changes least comes first, so that servers can cache it: the task, the world, the state, the instruction.
@@ -122,7 +122,7 @@ impl<'a> Prompt<'a> {
         let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
         for text in vocabulary.examples(self.request.facts).iter().take(3).filter(|_| !self.allocates) {
             let request = WorldRequest { instruction: text, ..*self.request };
-            let Interpretation::Understood(meaning) = matcher::interpret(&request) else { continue };
+            let Interpretation::Understood(meaning) = grammar::interpret(&request) else { continue };
             let fact = |(atom, value): (&Atom, bool)| {
                 let args: BTreeMap<String, String> =
                     (1..).map(|n: u32| n.to_string()).zip(atom.args.iter().map(Term::to_string)).collect();

@@ -30,18 +30,16 @@ pub fn rank(request: &WorldRequest<'_>) -> Ranked {
 }
 
 fn rank_alone(request: &WorldRequest<'_>) -> Ranked {
-    match read(request, None) {
-        Heard::Sure(utterance) => Ranked::Understood(utterance.mission),
-        Heard::Unsure(question) => {
-            Ranked::offering(question.clarification, question.readings.into_iter().map(|it| it.mission))
-        }
+    match read(request) {
+        Heard::Sure(mission) => Ranked::Understood(mission),
+        Heard::Unsure(question) => Ranked::offering(question.clarification, question.readings),
     }
 }
 
 /// The meaning of another text, if the grammar is sure of it.
 pub fn understood(request: &WorldRequest<'_>, text: &str) -> Option<Meaning> {
-    match read(&WorldRequest { instruction: text, assume: false, ..*request }, None) {
-        Heard::Sure(utterance) => Some(utterance.mission),
+    match read(&WorldRequest { instruction: text, assume: false, ..*request }) {
+        Heard::Sure(mission) => Some(mission),
         Heard::Unsure(_) => None,
     }
 }

@@ -1,0 +1,123 @@
+//! What a question adds: readings with an unknown word replaced, how to teach that word, and sentences that work.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, TypedName};
+use lamma_pddl::suggest::nearest;
+
+use super::Parsed;
+use super::frames::{Frame, Source};
+use super::world::World;
+use crate::world::effects::{is_feasible, literals};
+use crate::world::meaning::{Meaning, Step};
+use crate::world::words::Word;
+
+/// Terms are tried in the place of an unknown word only in an instruction of up to so many bytes.
+const LONGEST: usize = 400;
+const MOST_TERMS: usize = 12;
+/// Objects that are tried for an example.
+const MOST_TRIED: usize = 8;
+
+impl World<'_> {
+    /// The advice, and the readings that it rests on.
+    pub fn advice(&self, parsed: &Parsed<'_>, text: &str) -> (String, Vec<Meaning>) {
+        let mut tokens = parsed.sentences.iter().flat_map(|(sentence, _)| &sentence.tokens);
+        let unknown = tokens.find(|word| {
+            (self.is_unknown(word)
+                || word.is_a("sense") && !self.is_word(word) && !word.is_a("particle") && !self.is_verb(word))
+                && text[word.span.clone()].eq_ignore_ascii_case(&word.text)
+        });
+        let (lesson, readings) = unknown.map(|word| self.lesson(text, word)).unwrap_or_default();
+        let examples = match self.examples().as_slice() {
+            [] => " Give a PDDL goal with --goal.".to_owned(),
+            examples => format!(" Sentences that work in this world: \"{}\".", examples.join("\", \"")),
+        };
+        (format!("{lesson}{examples}"), readings)
+    }
+
+    /// The nearest term is one with which the instruction would be understood, or else one that is spelt alike.
+    fn lesson(&self, text: &str, word: &Word) -> (String, Vec<Meaning>) {
+        let said = &word.text;
+        let with = |term: &str| {
+            let changed = format!("{}{term}{}", &text[..word.span.start], &text[word.span.end..]);
+            let mut meaning = (text.len() <= LONGEST).then(|| self.sure(&changed))??;
+            meaning.assumptions.push(if term.is_empty() {
+                format!("\"{said}\" is left out")
+            } else {
+                format!("\"{said}\" is \"{term}\"")
+            });
+            (!meaning.steps.is_empty()).then_some(meaning)
+        };
+        let ending = if word.is_plural() { "s" } else { "" };
+        let singular = said.strip_suffix(ending).unwrap_or(said);
+        let name = |term: &Name| {
+            format!(
+                " If \"{said}\" means `{term}`, say so, or add to world.toml under [names]: {term} = [\"{singular}\"]."
+            )
+        };
+        let mut types =
+            Vec::from_iter(self.vocabulary.domain.types.iter().map(|kind| &kind.name).take(MOST_TERMS));
+        types.sort_by_key(|kind| {
+            self.vocabulary.values(&TypedName::new("x", (*kind).clone())).any(|it| self.is_robot(it))
+        });
+        let as_type = Vec::from_iter(
+            types.into_iter().filter_map(|kind| Some((kind, with(&format!("{kind}{ending}"))?))).take(2),
+        );
+        let near = nearest(said, self.objects());
+        let moved = with("move");
+        let lesson = match (as_type.first(), moved.as_ref().and_then(|it| literals(&it.steps[0].goal).pop())) {
+            (Some((kind, _)), _) => name(kind),
+            (None, Some((atom, true))) if atom.args.len() == 2 => format!(
+                " If \"{said}\" asks for `{0}`, add to world.toml under [phrases]: {0} = [\"{said} {{0}} to {{1}}\"].",
+                atom.predicate
+            ),
+            _ => near.map(name).unwrap_or(format!(
+                " To teach \"{said}\", add it to world.toml under [names] for an object or a type, or under [phrases] for a predicate."
+            )),
+        };
+        let guesses = moved.into_iter().chain(as_type.into_iter().map(|(_, meaning)| meaning));
+        (lesson, guesses.chain(near.and_then(|near| with(near.as_str()))).chain(with("")).collect())
+    }
+
+    /// One sentence for each of the first frames, checked by reading it.
+    pub fn examples(&self) -> Vec<String> {
+        let can_be = |step: &Step| {
+            !matches!(step.goal, Condition::Exists(..))
+                && literals(&step.goal)
+                    .into_iter()
+                    .all(|it| is_feasible(self.vocabulary, self.facts, it, None))
+        };
+        let works =
+            |text: &String| self.sure(text).is_some_and(|it| matches!(&it.steps[..], [step] if can_be(step)));
+        let example = |frame: &Frame| {
+            let values: Vec<&Name> =
+                frame.params.iter().map(|it| self.vocabulary.values(it).last()).collect::<Option<_>>()?;
+            let verb = Vec::from_iter(
+                frame.words.iter().filter(|it| frame.keys.contains(it)).map(|word| word.text.as_str()),
+            )
+            .join(" ");
+            match (frame.source, values.as_slice()) {
+                (Source::Location, [_, place])
+                    if !crate::world::effects::is_static(&self.vocabulary.domain, &frame.name) =>
+                {
+                    // The last of them may be fixed to the ground.
+                    let things =
+                        Vec::from_iter(self.vocabulary.values(&frame.params[0]).filter(|it| it != place));
+                    things
+                        .iter()
+                        .rev()
+                        .take(MOST_TRIED)
+                        .map(|what| format!("move {what} to {place}"))
+                        .find(works)
+                }
+                (Source::Action, [actor, rest @ ..]) if !frame.words.iter().any(|word| word.is_a("move")) => {
+                    rest.iter().chain([actor]).map(|object| format!("{verb} {object}")).find(works)
+                }
+                _ => None,
+            }
+        };
+        let mut seen = BTreeSet::new();
+        self.frames.iter().filter_map(example).filter(|text| seen.insert(text.clone())).take(5).collect()
+    }
+}

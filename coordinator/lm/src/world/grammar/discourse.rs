@@ -1,0 +1,482 @@
+//! Walks the parts of a sentence in their order: clauses with their joints, conditions, and what is said about the work.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::rc::Rc;
+
+use super::acts::Act;
+use super::goals::Effects;
+use super::mission::{Clause, Doubt, Mission};
+use super::phrases::{Count, Group};
+use super::sentence::{Sentence, gap_cost};
+use super::tree::{Cost, Node};
+use super::world::{Unread, World};
+
+/// A clause that costs more is read only by a chain of unlikely constructions.
+const STRAINED: Cost = 11;
+/// So many groups back a pronoun may reach.
+const MOST_REFERENTS: usize = 8;
+
+/// One reading of one sentence, on top of what has been said.
+pub struct Walk<'a> {
+    pub world: &'a World<'a>,
+    pub sentence: &'a Sentence<'a>,
+    pub mission: Mission,
+    pub cost: Cost,
+    /// The first clause of this sentence.
+    pub start: usize,
+    /// The marks since the last clause.
+    pub links: Vec<&'static str>,
+    /// The clauses that the next one waits for.
+    barrier: Range<usize>,
+    /// Each clause waits for the one before it.
+    is_chain: bool,
+    /// A deadline that leads the clauses.
+    due: Option<f64>,
+    /// The marks that the sentence has had.
+    seen: BTreeSet<&'static str>,
+}
+
+impl<'a> Walk<'a> {
+    pub fn new(world: &'a World<'a>, sentence: &'a Sentence<'a>, mut mission: Mission) -> Self {
+        let links = std::mem::take(&mut mission.links);
+        let start = mission.clauses.len();
+        mission.scope.exception = None;
+        Walk {
+            world,
+            sentence,
+            mission,
+            cost: 0,
+            start,
+            links,
+            barrier: 0..0,
+            is_chain: false,
+            due: None,
+            seen: BTreeSet::new(),
+        }
+    }
+
+    pub fn read(mut self, parts: &[Rc<Node>]) -> (Cost, Mission) {
+        // Robots stay addressed into the next sentence only if it goes on with "then".
+        if parts.first().is_none_or(|first| !["then", "finally"].contains(&first.label)) {
+            self.mission.scope.agent = None;
+        }
+        let gaps = self.mission.gaps.len();
+        self.parts(parts);
+        // Only clauses that are understood can be told apart without a joint.
+        if self.seen.contains("run_on") && self.mission.gaps.len() > gaps {
+            self.cost += gap_cost(&(0..self.sentence.tokens.len()));
+        }
+        let forbids = self.mission.clauses[self.start..].iter().any(Clause::restricts);
+        if self.seen.contains("one_only") && forbids {
+            self.gap(
+                &(0..self.sentence.tokens.len()),
+                Some("things cannot be forbidden only together".into()),
+            );
+        }
+        self.spread();
+        self.check_mood();
+        self.mission.links =
+            self.links.into_iter().filter(|link| ["then", "correct"].contains(link)).collect();
+        (self.cost, self.mission)
+    }
+
+    fn parts(&mut self, parts: &[Rc<Node>]) {
+        for part in parts {
+            if part.span.is_empty() {
+                self.links.push(part.label);
+                self.seen.insert(part.label);
+            } else if let Err(why) = self.part(part) {
+                self.gap(&part.span, Some(why));
+                // A little less than a part that was not parsed, since the reason is known.
+                self.cost += gap_cost(&part.span) - 8;
+            }
+        }
+    }
+
+    fn part(&mut self, part: &Rc<Node>) -> Result<(), Unread> {
+        match part.label {
+            "clause" => self.clause(part)?,
+            "order" => self.order(part)?,
+            "if" => self.condition(part)?,
+            "step" => self.step(part)?,
+            "due" => self.due = Some(self.world.time(part)?),
+            "leading" => self.mission.scope.exception = Some(part.clone()),
+            "gap" => self.gap(&part.span, None),
+            _ => self.aside(part)?,
+        }
+        Ok(())
+    }
+
+    pub fn gap(&mut self, span: &Range<usize>, why: Option<Unread>) {
+        let tokens = &self.sentence.tokens[span.clone()];
+        let unknown = tokens.iter().position(|word| self.world.is_unknown(word)).map(|at| span.start + at);
+        let why = match (why, unknown) {
+            (Some(Unread::Because(why)), _) => why,
+            (Some(Unread::Context | Unread::Unlikely), _) => "it is not clear what it refers to".to_owned(),
+            (None, Some(at)) => {
+                format!("nothing in this world matches \"{}\"", self.sentence.text(&(at..at + 1)))
+            }
+            (None, None) => {
+                self.sentence.failure(span).unwrap_or_else(|| "it is no command that I know".to_owned())
+            }
+        };
+        self.mission.is_no_command |= tokens.iter().any(|word| word.is_a("withheld") || word.is_a("someday"));
+        self.mission.gaps.push(format!("\"{}\": {why}", self.sentence.text(span)));
+    }
+
+    pub fn doubt(&mut self, span: &Range<usize>, why: &str, is_no_command: bool) {
+        self.mission
+            .doubts
+            .push(Doubt { text: format!("\"{}\": {why}", self.sentence.text(span)), is_no_command });
+    }
+
+    /// The cheapest reading of a clause in its context. Readings that tie and differ are the user's choice.
+    fn resolve(&mut self, clause: &Node) -> Result<(Rc<Node>, Effects), Unread> {
+        let mut best: Vec<(Cost, Rc<Node>, Effects)> = Vec::new();
+        let mut failure = None;
+        for reading in &clause.children {
+            let rated = self.sentence.ratings.borrow().get(&reading.key).copied().unwrap_or(0);
+            if best.first().is_some_and(|(cost, ..)| *cost < reading.cost) {
+                break;
+            }
+            let has = |mark: &&str| self.links.contains(mark) || reading.has(mark);
+            let scope = &mut self.mission.scope;
+            scope.is_correction = has(&"correct");
+            scope.is_sequel = ["then", "finally", "first", "correct", "branch", "ordered"].iter().any(has);
+            match self.world.clause(reading, scope) {
+                Ok(effects) => {
+                    let cost = reading.cost + effects.cost.saturating_sub(rated);
+                    best.retain(|(other, ..)| *other <= cost);
+                    if best.iter().all(|(other, _, own)| *other == cost && !own.means(&effects)) {
+                        best.push((cost, reading.clone(), effects));
+                    }
+                }
+                Err(why) => failure = failure.filter(|known| *known != Unread::Context).or(Some(why)),
+            }
+        }
+        if best.is_empty() {
+            return Err(failure.unwrap_or(Unread::Context));
+        }
+        if best.len() > 1 {
+            self.doubt(&clause.span, "it can be read in several ways", false);
+        }
+        let (cost, reading, effects) = best.swap_remove(self.mission.scope.pick.min(best.len() - 1));
+        if clause.cost + cost > STRAINED {
+            self.doubt(&clause.span, "the words hardly fit together", false);
+        }
+        self.cost += cost;
+        Ok((reading, effects))
+    }
+
+    fn clause(&mut self, node: &Node) -> Result<(), Unread> {
+        self.drop_summary(node);
+        let (reading, effects) = self.resolve(node)?;
+        let mut marks = std::mem::take(&mut self.links);
+        marks.extend(reading.children.iter().filter(|it| it.children.is_empty()).map(|it| it.label));
+        marks.extend(reading.get("to").filter(|to| to.has("different")).map(|_| "to_different"));
+        self.seen.extend(&marks);
+        let limit = reading.get("limit").map(|limit| self.world.time(limit)).transpose()?;
+        let by_then = marks
+            .contains(&"by_then")
+            .then(|| self.mission.event.take().ok_or(Unread::Context))
+            .transpose()?;
+        for why in &effects.doubts {
+            self.doubt(&node.span, why, false);
+        }
+        self.qualify(&reading, &marks, &effects)?;
+        let text = self.sentence.text(&node.span);
+        let deadline = limit.or(by_then.map(|(_, time)| time)).or(self.due);
+        let mut clause = Clause { marks, deadline, ..Clause::new(text, effects) };
+        if clause.has("correct") {
+            self.correct(&mut clause, &node.span);
+        }
+        if clause.is_work() {
+            self.place(&mut clause);
+        }
+        self.remember(&clause);
+        self.mission.clauses.push(clause);
+        if let Some(crew) = reading.get("crew") {
+            self.distribute(self.start, &self.world.crew(self.world.group(crew, &self.mission.scope)?)?)?;
+        } else if let Some(crew) = self
+            .mission
+            .scope
+            .previous
+            .as_ref()
+            .and_then(|act| act.agent.clone())
+            .filter(|it| it.has("different"))
+        {
+            self.distribute(self.mission.clauses.len() - 1, &crew)?;
+        }
+        Ok(())
+    }
+
+    /// "Send them to different places: one to the hall, …" says the same again, and more exactly.
+    fn drop_summary(&mut self, node: &Node) {
+        let takes_one = node.children[0].get("arg").is_some_and(|it| it.has("ones") && it.has("some"));
+        if let Some(last) =
+            self.mission.clauses[self.start..].last_mut().filter(|it| takes_one && it.has("to_different"))
+        {
+            last.is_void = true;
+            self.mission.scope.mentioned.clear();
+        }
+    }
+
+    /// What a clause says beside its work: a time, a purpose, a rule.
+    fn qualify(&mut self, reading: &Node, marks: &[&str], effects: &Effects) -> Result<(), Unread> {
+        let last = self.mission.clauses.last();
+        let moved = last
+            .and_then(|last| last.effects.act.as_ref())
+            .is_some_and(|act| act.only_moves() && act.arguments.len() == 1);
+        let works = self.mission.clauses.iter().filter(|clause| clause.is_work()).count();
+        if marks.contains(&"aim") && !moved
+            || marks.contains(&"same") && works > 1
+            || marks.contains(&"both_ways") && effects.forbidden.is_empty()
+        {
+            return Err("it is not clear what it refers to".into());
+        }
+        if let Some(time) = reading.get("someday") {
+            self.aside(time)?;
+        }
+        if let Some(purpose) = reading.get("purpose") {
+            let object = reading
+                .children
+                .iter()
+                .rfind(|child| child.span.end <= purpose.span.start && !child.span.is_empty());
+            if object.is_some_and(|it| it.label == "arg")
+                && effects.goals.len() > 1
+                && effects.goals[0].is_described
+            {
+                self.doubt(&purpose.span, "it may say which are meant", false);
+            }
+            self.mission.notes.push(format!("\"{}\" asks for nothing", self.sentence.text(&purpose.span)));
+        }
+        if marks.contains(&"standing") && !self.world.vocabulary.is_for_rule {
+            self.doubt(&reading.span, "it would hold for this mission only", true);
+        }
+        Ok(())
+    }
+
+    /// "…, no wait, bay 4" takes the place of the last clause.
+    fn correct(&mut self, clause: &mut Clause, span: &Range<usize>) {
+        let Some(old) = self.mission.clauses.last_mut().filter(|old| old.is_work() && clause.is_work())
+        else {
+            if clause.has("instead") || !self.mission.clauses.is_empty() && !clause.has("not") {
+                self.doubt(span, "it is not clear what it replaces", false);
+            }
+            return;
+        };
+        old.is_void = true;
+        clause.deadline = clause.deadline.or(old.deadline);
+        clause.after.clone_from(&old.after);
+        let is_alike = clause.has("fragment") || !old.objects().is_disjoint(&clause.objects());
+        if !is_alike || old.effects.goals.len() != clause.effects.goals.len() {
+            self.doubt(span, "it is not clear what it replaces", false);
+        }
+    }
+
+    /// Orders a clause after those that its joint names.
+    fn place(&mut self, clause: &mut Clause) {
+        let next = self.mission.clauses.len();
+        if clause.has("meanwhile") {
+            self.mission.sequence = next;
+            self.barrier = 0..0;
+        }
+        if clause.has("then") || clause.has("finally") {
+            // "A, B, then C" is a sequence of three.
+            let own = &mut self.mission.clauses[self.start..];
+            let is_list = own.iter().skip(1).all(|it| it.has("comma") && !it.has("ordered") || !it.is_work());
+            for (at, earlier) in own.iter_mut().enumerate().filter(|_| is_list) {
+                if earlier.after.is_empty() {
+                    earlier.after.extend(self.start..self.start + at);
+                }
+            }
+            self.barrier = self.mission.sequence..next;
+        } else if self.is_chain {
+            self.barrier = self.start..next;
+        }
+        if clause.has("listed") {
+            self.is_chain = true;
+            self.start = next;
+        }
+        if clause.has("earlier") {
+            let last = self.mission.clauses.iter_mut().rfind(|it| it.is_work());
+            last.into_iter().for_each(|last| last.after.extend([next]));
+        } else {
+            clause.after.extend(self.barrier.clone());
+        }
+        // "A, B and C, in that order"
+        if clause.has("sequence") && clause.effects.goals.len() == 1 && !self.is_chain {
+            for (at, earlier) in self.mission.clauses.iter_mut().enumerate().skip(self.start) {
+                earlier.after.extend(self.start..at);
+            }
+            clause.after.extend(self.start..next);
+        }
+    }
+
+    fn remember(&mut self, clause: &Clause) {
+        let effects = &clause.effects;
+        let scope = &mut self.mission.scope;
+        scope.recent = effects.referents.len();
+        scope.referents.splice(0..0, effects.referents.iter().cloned());
+        scope.referents.truncate(MOST_REFERENTS);
+        let negated = effects.act.as_ref().is_some_and(|act| act.is_negated);
+        scope
+            .mentioned
+            .extend(effects.referents.iter().filter(|_| !negated).flat_map(|it| it.objects.iter().cloned()));
+        scope.previous.clone_from(&effects.act);
+        scope.exception = None;
+        let agent = effects.act.as_ref().and_then(|act| act.agent.clone());
+        // "Nobody" ends with its clause, and "with r1" addresses nobody.
+        if let Some(agent) = agent.filter(|it| !clause.has("by") && (!negated || !it.is_described)) {
+            scope.agent = Some(agent);
+        }
+    }
+
+    /// Reads a part, and gives the clauses that it has added.
+    fn block(&mut self, block: &Node, link: &'static str) -> Range<usize> {
+        let start = self.mission.clauses.len();
+        self.links.push(link);
+        self.parts(&block.children);
+        start..self.mission.clauses.len()
+    }
+
+    fn order(&mut self, order: &Node) -> Result<(), Unread> {
+        let mut earlier = 0..0;
+        let mut later = 0..0;
+        for block in order.children.iter().filter(|it| !it.span.is_empty()) {
+            let agent = self.mission.scope.agent.clone();
+            *(if block.label == "earlier" { &mut earlier } else { &mut later }) =
+                self.block(block, "ordered");
+            self.mission.scope.agent =
+                agent.or(self.mission.scope.agent.take().filter(|_| block.span.start == order.span.start));
+        }
+        let clauses = &mut self.mission.clauses;
+        let moves_itself = |it: &Clause| {
+            it.effects.act.as_ref().is_some_and(|act| act.only_moves() && act.arguments.len() == 1)
+        };
+        let are_work = |range: &Range<usize>| clauses[range.clone()].iter().all(Clause::is_work);
+        // "Do not enter the hall until …" does not ask to enter it.
+        let is_wrong = order.has("postponed") && clauses[later.clone()].iter().any(moves_itself)
+            || order.has("route") && !clauses[earlier.clone()].iter().all(moves_itself)
+            || order.has("barred") && clauses[later.clone()].iter().any(Clause::is_work)
+            || !are_work(&earlier)
+            || !order.has("barred") && !are_work(&later);
+        if is_wrong {
+            return Err("only work can be put in order".into());
+        }
+        clauses[later].iter_mut().for_each(|clause| clause.after.extend(earlier.clone()));
+        Ok(())
+    }
+
+    fn condition(&mut self, node: &Rc<Node>) -> Result<(), Unread> {
+        let mut truth = None;
+        let mut branches = Vec::new();
+        let echoes = node.has("echo") && !node.has("statement");
+        if echoes && self.mission.is_test_negated
+            || node.has("echo") && node.all("statement").any(|it| it.is_negated())
+        {
+            return Err("after a negation it is not clear which case is meant".into());
+        }
+        if node.has("again") {
+            truth = Some(self.mission.test.ok_or(Unread::Context)?);
+            self.mission.question = None;
+        }
+        for part in &node.children {
+            if part.label == "statement" && truth.is_none() {
+                truth = Some(self.test(node)?);
+            } else if ["yes", "no"].contains(&part.label) {
+                let referents = self.mission.scope.referents.clone();
+                branches.push((part.label == "yes", self.block(part, "branch")));
+                self.mission
+                    .scope
+                    .referents
+                    .splice(0..0, referents.into_iter().take(1).filter(|_| truth.is_some()));
+            }
+        }
+        for (_, range) in branches.into_iter().filter(|(is_yes, _)| Some(*is_yes) != truth) {
+            self.mission.clauses[range].iter_mut().for_each(|clause| clause.is_void = true);
+            self.mission.skipped.get_or_insert_with(|| self.sentence.text(&node.span).to_owned());
+        }
+        self.mission.test = truth;
+        Ok(())
+    }
+
+    /// Decides the statements of a node. What they speak of can be referred to.
+    pub fn test(&mut self, node: &Node) -> Result<bool, Unread> {
+        self.mission.is_test_negated = node.all("statement").any(|it| it.is_negated());
+        let scope = &mut self.mission.scope;
+        let (is_so, referents) = self.world.is_true(node, scope)?;
+        // "Unless it is sealed, do it now"
+        let asks_for_it = |it: &&Rc<Node>| scope.previous.is_none() || it.is_negated();
+        if let Some(statement) =
+            node.children.first().filter(|it| it.label == "statement").filter(asks_for_it)
+        {
+            let act = self.world.act(statement, scope).ok();
+            scope.previous = act.map(|act| Rc::new(Act { is_negated: false, marks: vec!["tested"], ..act }));
+        }
+        let definite = |group: Group| Group { count: Count::All, ..group };
+        scope.recent = referents.len();
+        scope.referents.splice(0..0, referents.into_iter().map(definite));
+        Ok(is_so)
+    }
+
+    /// "Goal 2, after goal 1: …" says all there is to say of its order.
+    fn step(&mut self, node: &Node) -> Result<(), Unread> {
+        let index = self.mission.clauses.len();
+        self.clause(node.get("clause").ok_or(Unread::Context)?)?;
+        let earlier =
+            Vec::from_iter(node.all("after").flat_map(|after| after.numbers()).map(|it| it as usize));
+        if node.numbers().next() != Some((index + 1) as f64)
+            || earlier.iter().any(|it| !(1..=index).contains(it))
+        {
+            return Err("goals are numbered from 1, and wait for earlier ones".into());
+        }
+        let clause = &mut self.mission.clauses[index];
+        clause.after = earlier.into_iter().map(|number| number - 1).collect();
+        clause.marks.extend(["exact"].into_iter().chain(node.has("passing").then_some("passing")));
+        Ok(())
+    }
+
+    /// A deadline or a "with r1" at the end applies to every clause without one, but in "A, and B" only to B.
+    fn spread(&mut self) {
+        let own = Vec::from_iter(self.mission.clauses[self.start..].iter_mut().filter(|it| it.is_work()));
+        let mut own = own.into_iter();
+        let Some(last) = own.next_back() else { return };
+        let earlier = Vec::from_iter(own);
+        if last.has("apart") && earlier.len() == 1
+            || last.has("fragment") && !last.has("and")
+            || last.has("meanwhile")
+        {
+            return;
+        }
+        let robots = last.effects.goals.first().filter(|_| last.has("by")).map(|goal| goal.robots.clone());
+        for clause in earlier {
+            clause.deadline =
+                clause.deadline.or(last.deadline.filter(|_| !clause.has("anytime") && self.due.is_none()));
+            robots.iter().for_each(|robots| clause.assign(robots));
+        }
+    }
+
+    /// Asks about a sentence that may be a question or a report, and no command.
+    fn check_mood(&mut self) {
+        let own = Vec::from_iter(self.mission.clauses[self.start..].iter().filter(|it| it.is_work()));
+        let whole = 0..self.sentence.tokens.len();
+        let is_urged =
+            ["please", "polite", "then", "first", "branch"].iter().any(|mark| self.seen.contains(mark))
+                || own.iter().any(|clause| {
+                    clause.deadline.is_some()
+                        || !clause.may_report() && !clause.has("terse") && !clause.has("fragment")
+                });
+        let may_report = own.iter().any(|clause| clause.may_report());
+        if self.sentence.is_question
+            && !self.seen.contains("polite")
+            && !self.seen.contains("please")
+            && !own.is_empty()
+        {
+            self.doubt(&whole, "it is a question", true);
+        } else if may_report && !is_urged {
+            self.doubt(&whole, "it may be a statement, and no command", true);
+        }
+    }
+}

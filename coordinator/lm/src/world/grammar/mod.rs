@@ -1,0 +1,297 @@
+//! Reads instructions in any world with one grammar, `english.txt`, and reads missions back with it.
+//!
+//! | step | files |
+//! |---|---|
+//! | the grammar and the words of English | `rules`, `lexicon` |
+//! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling` |
+//! | a sentence to trees | `sentence`, `chart`, `tree` |
+//! | a phrase to objects | `phrases`, `descriptions` |
+//! | a clause to goals and prohibitions | `acts`, `links`, `numbers`, `goals`, `prohibitions` |
+//! | sentences to a mission | `discourse`, `asides`, `mission` |
+//! | a mission to English | `generate`, `read_back`, `samples` |
+//!
+//! A sentence counts only if one reading accounts for all its words. Where readings tie, or the best one is in doubt,
+//! the user is asked and offered them.
+
+mod acts;
+mod advice;
+mod asides;
+mod chart;
+mod descriptions;
+mod discourse;
+mod frames;
+mod generate;
+mod goals;
+mod lexicon;
+mod links;
+mod mission;
+mod names;
+mod numbers;
+mod phrases;
+mod prohibitions;
+mod read_back;
+mod rules;
+mod samples;
+mod sentence;
+mod sorts;
+mod spelling;
+#[cfg(test)]
+mod tests;
+mod tree;
+mod world;
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+
+use super::meaning::{Draft, Interpretation, Meaning, WorldRequest};
+use super::vocabulary::Vocabulary;
+use crate::answer::{Clarification, too_long};
+use chart::Edge;
+use discourse::Walk;
+pub use lexicon::Senses;
+use mission::{Doubt, Mission};
+pub use read_back::read_back;
+pub use samples::samples;
+use sentence::Sentence;
+use world::World;
+
+/// A question offers so many readings.
+const MOST_READINGS: usize = 3;
+
+/// The result of reading.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Heard {
+    /// Act on this.
+    Sure(Meaning),
+    /// Ask first.
+    Unsure(Question),
+}
+
+/// Why no reading is acted on.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Question {
+    /// The question in words. Its own `readings` are empty.
+    pub clarification: Clarification,
+    /// Up to three candidates, the likeliest first.
+    pub readings: Vec<Meaning>,
+    /// The instruction reports, withdraws, delays or asks something, so no further guess at work should be offered.
+    pub is_no_command: bool,
+}
+
+/// One reading of a whole instruction.
+struct Reading {
+    draft: Draft,
+    doubts: Vec<Doubt>,
+    is_no_command: bool,
+}
+
+/// The sentences of an instruction with their parses.
+struct Parsed<'a> {
+    world: &'a World<'a>,
+    sentences: Vec<(Sentence<'a>, Option<Vec<Edge>>)>,
+}
+
+impl<'a> Parsed<'a> {
+    fn new(world: &'a World<'a>, text: &'a str) -> Self {
+        let parse = |sentence: Sentence<'a>| {
+            let edges = sentence.parse();
+            (sentence, edges)
+        };
+        Parsed { world, sentences: Sentence::split(world, text).into_iter().map(parse).collect() }
+    }
+
+    /// `pick` says which candidate to take wherever there is a choice.
+    fn reading(&self, pick: usize) -> Reading {
+        let mut mission = self.mission(pick, BTreeSet::new());
+        // A count must not choose what a later clause spares.
+        let untouched = mission.untouched();
+        if !untouched.is_empty()
+            && mission.clauses.iter().any(|it| it.is_work() && !it.effects.notes.is_empty())
+        {
+            mission = self.mission(pick, untouched);
+        }
+        let is_no_command = mission.is_no_command || mission.question.is_some();
+        let (mut draft, doubts) = mission.draft(self.world);
+        if self.world.vocabulary.domain.types.is_empty() {
+            draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
+        }
+        Reading { draft, is_no_command: is_no_command || doubts.iter().any(|it| it.is_no_command), doubts }
+    }
+
+    fn mission(&self, pick: usize, untouched: BTreeSet<Name>) -> Mission {
+        let mut mission = Mission::default();
+        mission.scope.pick = pick;
+        mission.scope.untouched = untouched;
+        for (sentence, edges) in &self.sentences {
+            mission = self.continued(mission, sentence, edges.as_deref());
+        }
+        mission
+    }
+
+    /// The mission with the cheapest reading of one more sentence.
+    fn continued(&self, mission: Mission, sentence: &Sentence<'_>, edges: Option<&[Edge]>) -> Mission {
+        let whole = 0..sentence.tokens.len();
+        let mut best: Vec<(tree::Cost, Mission)> = Vec::new();
+        for edge in edges.unwrap_or_default() {
+            if best.first().is_some_and(|(cost, _)| *cost < edge.cost) {
+                break;
+            }
+            let (cost, read) = Walk::new(self.world, sentence, mission.clone()).read(&edge.nodes);
+            let cost = cost + edge.cost;
+            best.retain(|(other, _)| *other <= cost);
+            let is_rival = |(other, own): &(_, Mission)| {
+                *other == cost && read.gaps.is_empty() && !own.means(&read, self.world)
+            };
+            if best.len() < MOST_READINGS && best.iter().all(is_rival) {
+                best.push((cost, read));
+            }
+        }
+        let count = best.len();
+        let read = if count == 0 { mission } else { best.swap_remove(mission.scope.pick.min(count - 1)).1 };
+        let mut walk = Walk::new(self.world, sentence, read);
+        match count {
+            0 => walk.gap(&whole, edges.is_none().then(|| "the sentence is too long: split it".into())),
+            1 => {}
+            _ => walk.doubt(&whole, "it can be read in several ways", false),
+        }
+        let slips = sentence
+            .slips
+            .iter()
+            .map(|(at, typed)| format!("\"{typed}\" is \"{}\"", sentence.tokens[*at].text));
+        walk.mission.notes.extend(slips);
+        Mission { links: walk.links, ..walk.mission }
+    }
+}
+
+impl World<'_> {
+    /// The meaning of a text, if nothing in it is in doubt.
+    fn sure(&self, text: &str) -> Option<Meaning> {
+        let Reading { draft, doubts, .. } = Parsed::new(self, text).reading(0);
+        (doubts.is_empty() && draft.gaps.is_empty()).then_some(draft.meaning)
+    }
+}
+
+/// Reads an instruction.
+pub fn read(request: &WorldRequest<'_>) -> Heard {
+    if let Some(clarification) = too_long(request.instruction) {
+        return Heard::Unsure(Question { clarification, ..Question::default() });
+    }
+    let vocabulary = sorts::typed(request.vocabulary, request.facts);
+    let world = World::new(&vocabulary, request.facts);
+    let parsed = Parsed::new(&world, request.instruction);
+    let Reading { mut draft, doubts, is_no_command } = parsed.reading(0);
+    let has_gaps = !draft.gaps.is_empty();
+    let doubts = doubts.into_iter().map(|doubt| doubt.text);
+    // What may be no command at all is not assumed to be one.
+    let assume = request.assume && (!is_no_command || doubts.len() == 0);
+    if assume { &mut draft.meaning.assumptions } else { &mut draft.gaps }.extend(doubts);
+    let mut readings = Vec::new();
+    let finished = draft.finish(&WorldRequest { assume, ..*request }, || {
+        if has_gaps {
+            let (advice, guesses) = world.advice(&parsed, request.instruction);
+            readings = if is_no_command { Vec::new() } else { guesses };
+            return advice;
+        }
+        readings.extend(
+            (0..MOST_READINGS)
+                .map(|pick| parsed.reading(pick).draft)
+                .filter(|it| it.gaps.is_empty())
+                .map(|it| it.meaning),
+        );
+        if readings[0].steps.is_empty() {
+            world.advice(&parsed, request.instruction).0
+        } else {
+            String::new()
+        }
+    });
+    match finished {
+        Interpretation::Understood(meaning) => Heard::Sure(meaning),
+        Interpretation::Clarify(clarification) => {
+            let mut distinct: Vec<Meaning> = Vec::new();
+            for mut reading in
+                readings.into_iter().filter(|it| (1..=super::meaning::MOST_GOALS).contains(&it.steps.len()))
+            {
+                reading.drop_repeated_prohibitions();
+                distinct.extend((!distinct.iter().any(|it| is_same(it, &reading))).then_some(reading));
+            }
+            distinct.truncate(MOST_READINGS);
+            Heard::Unsure(Question { clarification, readings: distinct, is_no_command })
+        }
+    }
+}
+
+pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
+    match read(request) {
+        Heard::Sure(meaning) => Interpretation::Understood(meaning),
+        Heard::Unsure(question) => Interpretation::Clarify(question.clarification),
+    }
+}
+
+/// Whether two missions ask for the same, whatever their words.
+pub fn is_same(one: &Meaning, other: &Meaning) -> bool {
+    let steps = |mission: &Meaning| {
+        let mut all: Vec<(_, BTreeSet<usize>)> = Vec::new();
+        for step in &mission.steps {
+            let earlier = step
+                .after
+                .iter()
+                .flat_map(|at| all.get(*at).into_iter().flat_map(|it| it.1.iter()).chain([at]));
+            let robots = BTreeSet::from_iter(step.robots.iter().cloned());
+            all.push(((step.goal.clone(), step.lasting, step.deadline, robots), earlier.copied().collect()));
+        }
+        all
+    };
+    let bans = |mission: &Meaning| {
+        BTreeSet::from_iter(mission.forbidden.iter().map(|it| (it.action.clone(), it.args.clone())))
+    };
+    one.invariants == other.invariants && bans(one) == bans(other) && steps(one) == steps(other)
+}
+
+/// What an instruction speaks of, as far as names tell.
+pub struct Named {
+    /// The objects that it names one by one.
+    pub objects: BTreeSet<Name>,
+    /// It speaks of robots by their type.
+    pub describes_robots: bool,
+}
+
+/// The objects that a text calls by their own names, and the kinds that it speaks of.
+fn names_in(
+    vocabulary: &Vocabulary,
+    facts: &BTreeSet<GroundAtom>,
+    text: &str,
+) -> (BTreeSet<Name>, Vec<Vec<Name>>) {
+    let vocabulary = sorts::typed(vocabulary, facts);
+    let world = World::new(&vocabulary, facts);
+    let mut objects = BTreeSet::new();
+    let mut kinds = Vec::new();
+    for group in Sentence::split(&world, text).iter().flat_map(Sentence::heads) {
+        if group.is_described { kinds.push(group.objects) } else { objects.extend(group.objects) }
+    }
+    (objects, kinds)
+}
+
+pub fn named(request: &WorldRequest<'_>) -> Named {
+    let (mut objects, kinds) = names_in(request.vocabulary, request.facts, request.instruction);
+    let (single, several): (Vec<_>, Vec<_>) = kinds.into_iter().partition(|kind| kind.len() == 1);
+    objects.extend(single.into_iter().flatten());
+    Named {
+        objects,
+        describes_robots: several.iter().flatten().any(|it| request.vocabulary.robots.contains(it)),
+    }
+}
+
+impl Vocabulary {
+    /// The objects that an instruction calls by their own names, and not by their type.
+    #[doc(hidden)]
+    pub fn objects_named(&self, facts: &BTreeSet<GroundAtom>, instruction: &str) -> BTreeSet<Name> {
+        names_in(self, facts, instruction).0
+    }
+
+    /// A few commands that are understood in this world without a chat model.
+    pub fn examples(&self, facts: &BTreeSet<GroundAtom>) -> Vec<String> {
+        World::new(&sorts::typed(self, facts), facts).examples()
+    }
+}

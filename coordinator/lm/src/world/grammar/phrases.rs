@@ -1,0 +1,397 @@
+//! The objects that a noun phrase stands for, in the present state.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use lamma_pddl::Name;
+
+use super::acts::Scope;
+use super::tree::{Cost, Node};
+use super::world::{Unread, World};
+use crate::world::words::Word;
+
+/// A description that is false of a named object may be meant otherwise: as the place for the work, say.
+const FALSE_DESCRIPTION: Cost = 7;
+
+/// How many of a group's objects are meant.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub enum Count {
+    #[default]
+    All,
+    /// Any so many.
+    Some(usize),
+    /// A particular one, so there must be no other.
+    One,
+    /// The first that fits: a pronoun's candidates are in the order of their likelihood.
+    First,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Group {
+    pub objects: Vec<Name>,
+    pub count: Count,
+    /// The objects were not named one by one, so those that do not fit the clause are not meant.
+    pub is_described: bool,
+    /// The marks of its phrase: `none`, `different`, `exactly`, `only`, `bare`, `own`.
+    pub marks: Vec<&'static str>,
+    /// The kind from which they are taken.
+    pub kind: Rc<[Name]>,
+    pub excepted: Vec<Name>,
+    /// For `own`: the relation that leads from each object to its own.
+    pub relation: Vec<Word>,
+    pub cost: Cost,
+    pub doubt: Option<String>,
+}
+
+impl Group {
+    pub fn of(objects: Vec<Name>) -> Self {
+        Group { objects, ..Group::default() }
+    }
+
+    pub fn has(&self, mark: &str) -> bool {
+        self.marks.contains(&mark)
+    }
+
+    fn described(objects: Vec<Name>, count: Count) -> Self {
+        Group { kind: objects.clone().into(), objects, count, is_described: true, ..Group::default() }
+    }
+
+    pub fn without(&mut self, objects: &[Name]) {
+        let gone = BTreeSet::from_iter(objects);
+        self.objects.retain(|object| !gone.contains(object));
+    }
+}
+
+pub fn listed(objects: &[Name]) -> String {
+    const MOST: usize = 8;
+    let shown = Vec::from_iter(objects.iter().take(MOST).map(Name::as_str)).join(", ");
+    if objects.len() > MOST { format!("{shown}, …") } else { shown }
+}
+
+impl World<'_> {
+    pub fn group(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
+        let key = phrase.children.iter().fold(0, |key, child| super::tree::extended(key, child));
+        let known = self.groups.borrow().get(&key).cloned();
+        let found = known.unwrap_or_else(|| {
+            let found = self.denoted(phrase, &Scope { is_trial: true, ..Scope::default() });
+            self.groups.borrow_mut().insert(key, found.clone());
+            found
+        });
+        match found {
+            Err(Unread::Context) if !scope.is_trial || scope.within.is_some() => self.denoted(phrase, scope),
+            found => found,
+        }
+    }
+
+    fn denoted(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
+        let mut group = self.head(phrase, scope)?;
+        let marks = ["none", "different", "exactly", "only", "bare", "own", "other", "thing", "every"];
+        group.marks.extend(marks.into_iter().filter(|mark| phrase.has(mark)));
+        self.quantify(&mut group, phrase)?;
+        if phrase.has("other") {
+            if scope.is_trial {
+                return Err(Unread::Context);
+            }
+            group.objects.retain(|object| !scope.mentioned.contains(object));
+        }
+        for test in phrase.all("test") {
+            self.restrict(&mut group, test, scope)?;
+        }
+        for exception in phrase.all("except") {
+            self.except(&mut group, exception, scope)?;
+        }
+        if let Some(best) = phrase.get("best") {
+            let count = if let Count::Some(count) = group.count { count } else { 1 };
+            group.objects = self.best(best, &group.objects, count)?;
+            group.count = if count == 1 && group.count != Count::All { Count::One } else { Count::All };
+        }
+        if let Some(ordinal) = phrase.get("place").and_then(|place| place.children.first()?.word.as_ref()) {
+            let object =
+                ordinal.rank().and_then(|at| group.objects.get(at)).filter(|_| group.count == Count::One);
+            group.objects = vec![object.ok_or("it is not clear which are meant")?.clone()];
+        }
+        Ok(group)
+    }
+
+    fn head(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
+        let kind = phrase.get("kind");
+        if phrase.has("member") {
+            return self.members(phrase, scope);
+        }
+        if let Some(whole) = phrase.get("among") {
+            let whole = self.group(whole, scope)?;
+            let spared = phrase.get("spared").and_then(|spared| spared.numbers().next());
+            let count = spared.map(|spared| Count::Some(whole.objects.len().saturating_sub(spared as usize)));
+            let count = count.unwrap_or(if phrase.has("best") || phrase.has("test") {
+                Count::One
+            } else {
+                Count::All
+            });
+            return Ok(Group { count, is_described: true, ..whole });
+        }
+        if let Some(located) = phrase.get("where") {
+            return self.whereabouts(&self.group(located, scope)?);
+        }
+        if phrase.has("own") {
+            return Ok(Group { relation: phrase.words().cloned().collect(), ..Group::default() });
+        }
+        if let Some(name) = phrase.get("name") {
+            let mut objects = name.objects.to_vec();
+            objects.retain(|object| kind.is_none_or(|kind| kind.objects.contains(object)));
+            let count = if objects.len() > 1 { Count::One } else { Count::All };
+            let first = objects.first().ok_or(Unread::Unlikely)?;
+            return Ok(Group {
+                kind: self.kind_of(first),
+                count,
+                is_described: objects.len() > 1,
+                ..Group::of(objects)
+            });
+        }
+        if phrase.has("label") || phrase.has("range") {
+            return self.labelled(phrase);
+        }
+        if let Some(kind) = kind {
+            let is_plural = kind.word.as_ref().is_some_and(|word| {
+                self.names.is_plural(word) || word.is_a("invariant") && phrase.has("test")
+            });
+            return Ok(Group::described(
+                kind.objects.to_vec(),
+                if is_plural { Count::All } else { Count::One },
+            ));
+        }
+        self.pronoun(phrase, scope)
+    }
+
+    fn kind_of(&self, object: &Name) -> Rc<[Name]> {
+        let sort = self.names.sort(object);
+        self.objects().filter(|other| self.names.sort(other) == sort).cloned().collect()
+    }
+
+    fn members(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
+        let mut all = Group::default();
+        let mut seen = BTreeSet::new();
+        for member in phrase.all("member") {
+            let group = self.group(member, scope)?;
+            let is_definite = group.count == Count::All || group.objects.len() == 1;
+            let is_nested = phrase.has("some") && !group.is_described && group.objects.len() > 1;
+            if is_nested
+                || group.has("bare")
+                || group.has("none")
+                || !is_definite && !phrase.has("some") && !phrase.has("none")
+            {
+                return Err(Unread::Unlikely);
+            }
+            let is_mixed = all
+                .objects
+                .first()
+                .zip(group.objects.first())
+                .is_some_and(|(a, b)| self.is_place(a) != self.is_place(b));
+            all.cost += 4 * Cost::from(is_mixed);
+            all.objects.extend(group.objects.into_iter().filter(|object| seen.insert(object.clone())));
+            all.cost += group.cost;
+            all.doubt = all.doubt.or(group.doubt);
+            all.kind = group.kind;
+        }
+        Ok(all)
+    }
+
+    /// "Shelves 1, 2 and 5 to 7", "the north and south fields"; without a kind, "4 and 8".
+    fn labelled(&self, phrase: &Node) -> Result<Group, Unread> {
+        let kind = phrase.get("kind");
+        let noun = kind.and_then(|kind| kind.word.as_ref());
+        let mut labels = Vec::new();
+        for child in &phrase.children {
+            let ends = Vec::from_iter(child.all("label").filter_map(|end| end.word.as_ref()?.number()));
+            match (child.label, &ends[..]) {
+                ("label", _) => labels.extend(child.word.clone()),
+                ("range", &[from, to])
+                    if from < to && (child.has("dash") || noun.is_some_and(Word::is_plural)) =>
+                {
+                    let most = from.saturating_add(self.vocabulary.objects.declared.len());
+                    labels.extend((from..=to.min(most)).map(|number| Word::new(&number.to_string(), 0..0)));
+                }
+                ("range", _) => return Err(Unread::Unlikely),
+                _ => {}
+            }
+        }
+        let of_kind = kind.map(|kind| BTreeSet::from_iter(kind.objects.iter()));
+        let mut group = Group { is_described: kind.is_none(), ..Group::default() };
+        for label in &labels {
+            let all = self.names.labels.get(std::slice::from_ref(label)).map_or(&[][..], |(_, all)| all);
+            let found = Vec::from_iter(
+                all.iter().filter(|it| of_kind.as_ref().is_none_or(|kind| kind.contains(it))).cloned(),
+            );
+            let is_idle = noun.is_some_and(|noun| {
+                noun.stem == label.stem
+                    || label.is_one()
+                        && self.is_sort(noun)
+                        && !found.iter().all(|it| it.as_str().to_lowercase().starts_with(&noun.text))
+            }) || phrase.has("bare") && label.number().is_none();
+            let is_idle = is_idle
+                || self.names.kinds.get(std::slice::from_ref(label)).is_some_and(|(cost, _)| *cost == 0);
+            match found.len() {
+                0 if label.number().is_none() || kind.is_none() => return Err(Unread::Unlikely),
+                0 => {
+                    return Err(format!(
+                        "there is no {} {}",
+                        noun.map_or("object", |it| &it.text),
+                        label.text
+                    )
+                    .into());
+                }
+                _ if is_idle => return Err(Unread::Unlikely),
+                1 => {}
+                _ if labels.len() == 1 && !noun.is_some_and(Word::is_plural) => group.count = Count::One,
+                _ if kind.is_some() && labels.len() > 1 => {
+                    return Err(format!("say which of {}", listed(&found)).into());
+                }
+                _ => {}
+            }
+            group.is_described |= found.len() > 1;
+            group.objects.extend(found);
+        }
+        if kind.is_none() && labels.len() > 1 {
+            // "2 and 5" are of one kind, which has both numbers.
+            let sorts = Vec::from_iter(group.objects.iter().map(|it| self.names.sort(it)));
+            group.objects.retain(|it| {
+                sorts.iter().filter(|sort| **sort == self.names.sort(it)).count() >= labels.len()
+            });
+        }
+        group.cost += Cost::from(labels.len() > 1 && noun.is_some_and(|noun| !noun.is_plural()));
+        group.kind = kind.map(|kind| kind.objects.clone()).unwrap_or_default();
+        Ok(group)
+    }
+
+    fn pronoun(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
+        let among =
+            |test: &dyn Fn(&Name) -> bool| Vec::from_iter(self.objects().filter(|it| test(it)).cloned());
+        if phrase.has("robot") {
+            return Ok(Group::described(self.robots(), Count::All));
+        } else if phrase.has("anywhere") {
+            return Ok(Group::described(among(&|it| self.names.places.contains(it)), Count::All));
+        } else if phrase.has("thing") {
+            return Ok(Group::described(among(&|it| !self.is_robot(it)), Count::All));
+        } else if scope.is_trial && scope.within.is_none() {
+            return Err(Unread::Context);
+        }
+        let last = scope.referents.iter().find(|group| !group.kind.is_empty());
+        if phrase.has("ones") {
+            let kind = scope.within.clone().or(last.map(|group| group.kind.to_vec()));
+            let is_plural = phrase.has("all") || phrase.has("many");
+            let kind = kind.unwrap_or_else(|| among(&|it| !self.is_robot(it)));
+            return Ok(Group::described(kind, if is_plural { Count::All } else { Count::One }));
+        }
+        if phrase.has("them") {
+            let recent = scope.referents.iter().take(scope.recent.max(1));
+            if let Some(plural) = recent.into_iter().find(|group| group.objects.len() > 1) {
+                return Ok(Group { kind: plural.kind.clone(), ..Group::of(plural.objects.clone()) });
+            }
+        }
+        let single =
+            scope.referents.iter().filter_map(|group| <&[Name; 1]>::try_from(&group.objects[..]).ok());
+        let mut objects = Vec::from_iter(single.map(|[object]| object.clone()));
+        objects.retain(|it| !phrase.has("there") || !self.is_robot(it));
+        if phrase.has("there") {
+            objects.sort_by_key(|object| !self.names.places.contains(object));
+        }
+        // "The chips" are one object, and so are "the lights" of a room.
+        if phrase.has("them")
+            && scope.mentioned.iter().any(|it| {
+                objects.first().is_some_and(|first| {
+                    it != first && self.kind_of(first).contains(it) && !first.as_str().ends_with('s')
+                })
+            })
+        {
+            return Err(Unread::Unlikely);
+        }
+        if objects.is_empty() {
+            return Err(Unread::Context);
+        }
+        Ok(Group { count: Count::First, is_described: true, ..Group::of(objects) })
+    }
+
+    fn whereabouts(&self, located: &Group) -> Result<Group, Unread> {
+        let object = match &located.objects[..] {
+            [first, rest @ ..] if rest.is_empty() || located.count == Count::First => first,
+            _ => return Err("it is not clear which place is meant".into()),
+        };
+        let is_place = |it: &&Name| self.names.places.contains(*it);
+        let containers = self.containers(object);
+        let fixed = self.related(object).into_iter().filter(|_| !self.names.places.contains(object));
+        let place = containers.into_iter().find(is_place).or_else(|| {
+            let places = Vec::from_iter(fixed.filter(is_place));
+            places.first().copied().filter(|_| places.len() == 1)
+        });
+        let place = place.ok_or_else(|| format!("it is not known where {object} is"))?;
+        Ok(Group { kind: self.kind_of(place), ..Group::of(vec![place.clone()]) })
+    }
+
+    fn quantify(&self, group: &mut Group, phrase: &Node) -> Result<(), Unread> {
+        let is_named = phrase.has("name") || phrase.has("label") && !phrase.has("some");
+        let number = phrase.all("count").filter_map(|count| count.numbers().next()).next();
+        if let Some(number) = number {
+            let count = number as usize;
+            let is_whole = phrase.has("all") || phrase.has("definite") && !phrase.has("best");
+            if is_named || number.fract() != 0.0 || number < 1.0 || phrase.all("count").nth(1).is_some() {
+                return Err(Unread::Unlikely);
+            }
+            group.count = if is_whole { Count::All } else { Count::Some(count) };
+            if is_whole && !phrase.has("test") && count != group.objects.len() {
+                return Err(format!("there are {} of them", group.objects.len()).into());
+            }
+        } else if is_named {
+            group.cost +=
+                4 * Cost::from(["all", "every", "some", "none"].iter().any(|mark| phrase.has(mark)));
+        } else if phrase.has("several") {
+            return Err("say how many".into());
+        } else if phrase.has("some")
+            || phrase.has("every") && group.count == Count::One && !phrase.has("test")
+        {
+            group.count = Count::Some(1);
+        } else if ["all", "every", "none"].iter().any(|mark| phrase.has(mark)) && group.count != Count::First
+        {
+            group.count = Count::All;
+        }
+        Ok(())
+    }
+
+    /// Keeps the objects of which a description is true.
+    pub fn restrict(&self, group: &mut Group, test: &Rc<Node>, scope: &Scope) -> Result<(), Unread> {
+        if group.count == Count::First || group.has("own") {
+            return Err(Unread::Unlikely);
+        }
+        let (kept, cost) = self.satisfying(test, &group.objects, scope)?;
+        group.cost += cost + 2 * Cost::from(!group.is_described);
+        if group.is_described {
+            group.objects = kept;
+        } else if let Some(other) = group.objects.iter().find(|object| !kept.contains(object)) {
+            group.cost += FALSE_DESCRIPTION;
+            group.doubt = Some(format!("what is said of {other} is not so"));
+        }
+        Ok(())
+    }
+
+    pub fn except(&self, group: &mut Group, exception: &Node, scope: &Scope) -> Result<(), Unread> {
+        let within = Scope { within: Some(group.objects.clone()), ..scope.clone() };
+        let mut excepted = self.group(exception, &within)?;
+        let is_robots = group.objects.iter().chain(&excepted.objects).all(|it| self.is_robot(it));
+        let own = BTreeSet::from_iter(group.objects.iter().chain(group.kind.iter()));
+        let count = excepted.objects.len();
+        excepted.objects.retain(|object| own.contains(object) || is_robots);
+        if excepted.count == Count::One && excepted.objects.len() > 1 {
+            excepted.objects.retain(|object| group.objects.contains(object));
+        }
+        let is_definite =
+            excepted.count == Count::All || exception.has("member") || excepted.objects.len() == 1;
+        let is_apart =
+            excepted.objects.len() < count && (!excepted.is_described || excepted.objects.is_empty());
+        if !is_definite || is_apart || group.objects.len() < 2 && !is_robots {
+            return Err("it is not clear what the exception is from".into());
+        }
+        group.without(&excepted.objects);
+        group.excepted.extend(excepted.objects);
+        group.cost += excepted.cost;
+        group.doubt = group.doubt.take().or(excepted.doubt);
+        Ok(())
+    }
+}

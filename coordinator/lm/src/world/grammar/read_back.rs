@@ -1,0 +1,341 @@
+//! A mission in English, generated from the mission itself.
+//!
+//! Each goal and prohibition has several wordings, the plainest first. The first that is read as the same thing is taken,
+//! and PDDL in backquotes always is.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Atom, Condition, GroundAtom, NumericExpr, Term};
+
+use super::generate::{branch, generate, leaf};
+use super::numbers::comparison_mark;
+use super::tree::Node;
+use super::world::World;
+use super::{is_same, sorts};
+use crate::world::effects::literals;
+use crate::world::forbidden::{Forbidden, against_robots};
+use crate::world::meaning::{Meaning, Step};
+use crate::world::vocabulary::Vocabulary;
+use crate::world::words::{Word, words};
+
+/// A mission of more goals is not tried without numbers, unless it has no order.
+const MOST_UNNUMBERED: usize = 40;
+/// So many prohibitions are tried in words.
+const MOST_WORDED: usize = 60;
+
+type Tree = Vec<Rc<Node>>;
+
+/// The mission in words that are read as this mission.
+pub fn read_back(mission: &Meaning, vocabulary: &Vocabulary, facts: &BTreeSet<GroundAtom>) -> String {
+    let vocabulary = sorts::typed(vocabulary, facts);
+    let world = World::new(&vocabulary, facts);
+    let mut sentences = world.steps_in_words(&mission.steps);
+    sentences.extend(world.prohibitions_in_words(&mission.forbidden));
+    sentences.extend(mission.invariants.iter().map(|invariant| world.invariant_in_words(invariant)));
+    let finished = |sentence: String| {
+        // A name keeps its own case.
+        let is_name = world.names.own.beginning(&words(&sentence)).any(|(_, cost, _)| cost == 0);
+        let mut letters = sentence.chars();
+        let first =
+            String::from_iter(letters.next().filter(|_| !is_name).into_iter().flat_map(char::to_uppercase));
+        format!("{first}{}.", if is_name { &sentence } else { letters.as_str() })
+    };
+    Vec::from_iter(sentences.into_iter().map(finished)).join(" ")
+}
+
+pub fn name(role: &'static str, object: &Name) -> Rc<Node> {
+    branch(role, [leaf("name", object.as_str())])
+}
+
+fn formula(text: impl std::fmt::Display) -> Rc<Node> {
+    leaf("formula", &format!("`{text}`"))
+}
+
+fn said(terminal: &'static str, words: &[Word]) -> Tree {
+    let word = |(at, word): (usize, &Word)| {
+        let label = if word.is_a("particle") {
+            "particle"
+        } else if at == 0 {
+            terminal
+        } else {
+            "word"
+        };
+        leaf(label, &word.text)
+    };
+    words.iter().enumerate().map(word).collect()
+}
+
+fn constants(args: &[Term]) -> Vec<&Name> {
+    args.iter()
+        .filter_map(|term| if let Term::Constant(object) = term { Some(object) } else { None })
+        .collect()
+}
+
+fn clause(tree: &[Rc<Node>]) -> Option<String> {
+    generate("Clause", tree, None)
+}
+
+impl World<'_> {
+    /// The trees that may ask for a goal, the plainest first.
+    pub fn goal_trees(&self, goal: &Condition) -> Vec<Tree> {
+        let mut trees = Vec::new();
+        if let [(atom, set)] = literals(goal)[..] {
+            trees = self.literal_trees(atom, set);
+        } else if let Some((objects, attribute, amount)) = amount_tree(goal) {
+            let subject = objects.iter().take(1).map(|it| name("arg", it)).chain(attribute);
+            trees.push(subject.chain([amount, Node::mark("state")]).collect());
+        }
+        trees.push(vec![formula(goal)]);
+        trees
+    }
+
+    fn literal_trees(&self, atom: &Atom, set: bool) -> Vec<Tree> {
+        let objects = constants(&atom.args);
+        let mut trees = Vec::new();
+        let frames = || {
+            self.frames
+                .iter()
+                .filter(|frame| frame.literals.iter().any(|(own, _)| own.predicate == atom.predicate))
+        };
+        if set && frames().any(|frame| frame.is_place()) {
+            match objects[..] {
+                [place] => trees.push(vec![leaf("verb", "go"), name("to", place)]),
+                [one, other] => {
+                    for (theme, place) in [(one, other), (other, one)]
+                        .into_iter()
+                        .filter(|(it, to)| !self.is_robot(it) && !self.is_robot(to) || self.is_place(to))
+                    {
+                        let verb = if self.is_robot(theme) { "send" } else { "bring" };
+                        trees.push(vec![leaf("verb", verb), name("arg", theme), name("to", place)]);
+                    }
+                }
+                _ => {}
+            }
+        }
+        let mut orders = vec![objects.clone()];
+        orders.extend(
+            objects
+                .split_first()
+                .filter(|(first, rest)| self.is_robot(first) && !rest.is_empty())
+                .map(|(_, rest)| rest.to_vec()),
+        );
+        for objects in orders.iter().rev() {
+            let args = || {
+                objects
+                    .iter()
+                    .zip(["arg", if set { "to" } else { "from" }, "with"])
+                    .map(|(it, role)| name(role, it))
+            };
+            for frame in frames().filter(|it| {
+                it.is_action
+                    && it.literals.iter().any(|(own, value)| own.predicate == atom.predicate && *value == set)
+            }) {
+                let own = Vec::from_iter(frame.words.iter().filter(|it| frame.keys.contains(it)).cloned());
+                let noun =
+                    own.iter().skip(1).position(|word| !word.is_a("particle")).map_or(own.len(), |at| at + 1);
+                trees.push([said("verb", &own[..noun]), args().collect()].concat());
+                trees.push([said("verb", &own), args().collect()].concat());
+            }
+        }
+        let negation = (!set).then(|| Node::mark("not"));
+        let keys = frames()
+            .find(|frame| frame.source == super::frames::Source::Predicate)
+            .map_or(&[][..], |frame| &frame.keys);
+        let subject = objects.first().map(|it| name("arg", it));
+        let place = objects.get(1).map(|it| name("in", it));
+        trees.push(
+            subject
+                .into_iter()
+                .chain(negation)
+                .chain(said("word", keys))
+                .chain(place)
+                .chain([Node::mark("state")])
+                .collect(),
+        );
+        trees
+    }
+
+    /// What follows a goal: its robots and its deadline.
+    fn with_terms(&self, tree: &[Rc<Node>], step: &Step) -> Tree {
+        let moves_itself = matches!(&step.robots[..], [robot] if tree.iter().any(|it| it.key == name("arg", robot).key) && tree[0].key == leaf("verb", "send").key);
+        let members = step.robots.iter().map(|robot| name("member", robot));
+        let robots = match &step.robots[..] {
+            [robot] => (!moves_itself).then(|| name("by", robot)),
+            [] => None,
+            _ => Some(branch("by", members.chain([Node::mark("some")]))),
+        };
+        let deadline = step.deadline.map(|time| branch("limit", [leaf("number", &time.to_string())]));
+        tree.iter().cloned().chain(robots).chain(deadline).collect()
+    }
+
+    fn step_in_words(&self, step: &Step, chosen: &mut BTreeMap<String, usize>) -> String {
+        let trees = self.goal_trees(&step.goal);
+        let wording = |tree: &Tree| clause(&self.with_terms(tree, step));
+        let alone = Meaning {
+            steps: vec![Step { after: Vec::new(), lasting: true, ..step.clone() }],
+            ..Meaning::default()
+        };
+        let is_exact = |tree: &Tree| {
+            wording(tree).and_then(|text| self.sure(&text)).is_some_and(|it| is_same(&it, &alone))
+        };
+        // Goals that differ only in objects of the same types have the same wording.
+        let shape = Vec::from_iter(literals(&step.goal).iter().map(|(atom, set)| {
+            (
+                &atom.predicate,
+                *set,
+                Vec::from_iter(constants(&atom.args).into_iter().map(|it| self.names.sort(it))),
+            )
+        }));
+        let key = format!("{shape:?} {:?} {}", step.robots, step.deadline.is_some());
+        let known = chosen.get(&key).copied().filter(|at| *at < trees.len());
+        let at = known.or_else(|| trees.iter().position(is_exact)).unwrap_or(trees.len() - 1);
+        chosen.insert(key, at);
+        wording(&trees[at]).unwrap_or_else(|| step.goal.to_string())
+    }
+
+    fn steps_in_words(&self, steps: &[Step]) -> Vec<String> {
+        let mut chosen = BTreeMap::new();
+        let texts = Vec::from_iter(steps.iter().map(|step| {
+            // In a short mission each goal is checked.
+            chosen.retain(|_, _| steps.len() > MOST_UNNUMBERED);
+            self.step_in_words(step, &mut chosen)
+        }));
+        let has_order = steps.iter().any(|step| !step.after.is_empty() || !step.lasting);
+        if steps.len() > MOST_UNNUMBERED && !has_order {
+            return texts;
+        }
+        // "Then" begins a sentence whose goals wait for all before it.
+        let mut sentences: Vec<String> = Vec::new();
+        for (at, (step, text)) in steps.iter().zip(&texts).enumerate() {
+            match sentences.last_mut() {
+                Some(last) if !step.after.is_empty() && step.after == steps[at - 1].after => {
+                    *last += &format!(", and {text}")
+                }
+                _ if !step.after.is_empty() => sentences.push(format!("then {text}")),
+                _ => sentences.push(text.clone()),
+            }
+        }
+        let whole = Meaning { steps: steps.to_vec(), ..Meaning::default() };
+        if steps.len() <= MOST_UNNUMBERED
+            && self.sure(&sentences.join(". ")).is_some_and(|it| is_same(&it, &whole))
+        {
+            return sentences;
+        }
+        let numbered = |(at, (step, text)): (usize, (&Step, &String))| {
+            let after = step
+                .after
+                .iter()
+                .map(|earlier| branch("after", [leaf("number", &(earlier + 1).to_string())]));
+            let tree = Vec::from_iter([leaf("number", &(at + 1).to_string())].into_iter().chain(after));
+            let passing = generate("Passing", &[Node::mark("passing")], None).filter(|_| !step.lasting);
+            format!(
+                "{} {text}{}",
+                generate("Numbering", &tree, None).unwrap_or_default(),
+                passing.unwrap_or_default()
+            )
+        };
+        steps.iter().zip(&texts).enumerate().map(numbered).collect()
+    }
+
+    fn prohibitions_in_words(&self, forbidden: &[Forbidden]) -> Vec<String> {
+        let key = |ban: &Forbidden| (ban.action.clone(), ban.args.clone());
+        let all = BTreeSet::from_iter(forbidden.iter().map(key));
+        let mut open = all.clone();
+        let mut sentences = Vec::new();
+        for robot in self.robots() {
+            let bans = against_robots(std::slice::from_ref(&robot), self.vocabulary);
+            if !bans.is_empty() && bans.iter().all(|ban| all.contains(&key(ban))) {
+                for ban in &bans {
+                    open.remove(&key(ban));
+                }
+                sentences.extend(generate("Idle", &[name("agent", &robot)], None));
+            }
+        }
+        for ban in forbidden {
+            if !open.remove(&key(ban)) {
+                continue;
+            }
+            let is_within = |text: String| {
+                let read =
+                    self.sure(&text).filter(|it| it.steps.is_empty() && it.invariants.is_empty())?.forbidden;
+                (read.contains(ban) && read.iter().all(|it| all.contains(&key(it)))).then_some((text, read))
+            };
+            let trees = if sentences.len() < MOST_WORDED { self.prohibition_trees(ban) } else { Vec::new() };
+            let (text, covered) =
+                trees.iter().filter_map(|tree| clause(tree)).find_map(is_within).unwrap_or_else(|| {
+                    let args = ban.args.iter().map(|arg| arg.as_ref().map_or("*", Name::as_str));
+                    let pattern = Vec::from_iter([ban.action.as_str()].into_iter().chain(args)).join(" ");
+                    let tree = [Node::mark("not"), Node::mark("pattern"), formula(format!("({pattern})"))];
+                    (clause(&tree).unwrap_or(pattern), Vec::new())
+                });
+            for ban in &covered {
+                open.remove(&key(ban));
+            }
+            sentences.push(text);
+        }
+        sentences
+    }
+
+    /// The widest first.
+    fn prohibition_trees(&self, ban: &Forbidden) -> Vec<Tree> {
+        let agent = ban.args.first().and_then(Option::as_ref).map(|robot| name("agent", robot));
+        let objects = Vec::from_iter(ban.args.iter().skip(1).flatten());
+        let verb = said("verb", &words(ban.action.as_str()));
+        let mut bodies = Vec::new();
+        match objects[..] {
+            [] => bodies.push(verb),
+            [object] => bodies.extend([
+                vec![leaf("verb", "enter"), name("arg", object)],
+                vec![Node::mark("use"), name("arg", object)],
+                vec![leaf("verb", "move"), name("arg", object)],
+                [verb.clone(), vec![name("arg", object)]].concat(),
+                vec![Node::mark("leave"), name("from", object)],
+                [verb, vec![name("in", object)]].concat(),
+            ]),
+            [one, other] => bodies.extend([
+                vec![leaf("verb", "go"), name("from", one), name("to", other)],
+                vec![leaf("verb", "bring"), name("arg", one), name("to", other)],
+                [verb, vec![name("arg", one), name("in", other)]].concat(),
+            ]),
+            _ => {}
+        }
+        bodies
+            .into_iter()
+            .map(|body| agent.iter().cloned().chain([Node::mark("not")]).chain(body).collect())
+            .collect()
+    }
+
+    fn invariant_in_words(&self, invariant: &Condition) -> String {
+        let worded = amount_tree(invariant).and_then(|(objects, attribute, amount)| {
+            let subject = objects.iter().take(1).map(|it| name("arg", it)).chain(attribute);
+            clause(&Vec::from_iter([Node::mark("keep")].into_iter().chain(subject).chain([amount])))
+        });
+        let is_exact = |text: &String| {
+            self.sure(text).is_some_and(|it| it.steps.is_empty() && it.invariants == [invariant.clone()])
+        };
+        let exact = || clause(&[Node::mark("keep"), formula(invariant)]);
+        worded.filter(is_exact).or_else(exact).unwrap_or_else(|| invariant.to_string())
+    }
+}
+
+/// The objects, the words and the bounds of a comparison with numbers.
+fn amount_tree(goal: &Condition) -> Option<(Vec<&Name>, Tree, Rc<Node>)> {
+    let mut bounds = Vec::new();
+    let mut function = None;
+    for part in goal.conjuncts() {
+        let Condition::Compare(by, NumericExpr::Function(term), NumericExpr::Number(value)) = part else {
+            return None;
+        };
+        bounds.extend([Node::mark(comparison_mark(*by)), leaf("number", &value.0)]);
+        function = Some(term);
+    }
+    let function = function?;
+    let attribute = words(function.function.as_str()).into_iter().filter(|word| !word.is_a("function"));
+    Some((
+        constants(&function.args),
+        attribute.map(|word| leaf("noun", &word.text)).collect(),
+        branch("amount", bounds),
+    ))
+}

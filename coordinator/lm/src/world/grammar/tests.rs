@@ -1,0 +1,190 @@
+//! The grammar's own examples, and the round trips between missions and English.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use lamma_domains::seed::Seed;
+use lamma_pddl::ast::{Comparison, Condition, Decimal, FunctionTerm, GroundAtom, Init, NumericExpr, Term};
+use lamma_pddl::internal::Objects;
+use lamma_pddl::{Name, Source, parse_domain, parse_problem};
+
+use super::chart::{Chart, Edge, Input};
+use super::rules::ENGLISH;
+use super::samples::any_of;
+use super::sentence::Sentence;
+use super::tree::{Cost, Node};
+use super::world::World;
+use super::{Heard, is_same, read, read_back, samples, sorts};
+use crate::world::forbidden::Forbidden;
+use crate::world::meaning::{Meaning, Step, Wanted, WorldRequest};
+use crate::world::vocabulary::Vocabulary;
+use crate::world::words::Word;
+
+fn load(name: &str) -> (Vocabulary, BTreeSet<GroundAtom>) {
+    let text = |file| {
+        std::fs::read_to_string(format!("{}/tests/data/worlds/{name}/{file}", env!("CARGO_MANIFEST_DIR")))
+            .unwrap()
+    };
+    let domain = parse_domain(&Source::new(name, text("domain.pddl"))).unwrap().value;
+    let problem = parse_problem(&Source::new(name, text("problem.pddl"))).unwrap().value;
+    let mut facts = BTreeSet::new();
+    let mut values = Vec::new();
+    for init in problem.init {
+        match init {
+            Init::Fact(fact) => facts.extend([fact]),
+            Init::Value(term, value) => values.push((term, value.value())),
+        }
+    }
+    let objects = Objects::new(&domain.types, &problem.objects);
+    let is_robot = |it: &&Name| {
+        objects.types[*it].contains(&Name::new("robot"))
+            || facts.contains(&GroundAtom::new("robot", [(*it).clone()]))
+    };
+    let robots = Vec::from_iter(objects.types.keys().filter(is_robot).cloned());
+    let vocabulary = Vocabulary::new(&domain, &problem.objects, &robots).with_comments(&text("domain.pddl"));
+    (vocabulary.with_values(values.into_iter().collect()), facts)
+}
+
+/// A sentence whose phrases need not mean anything.
+struct Unrated<'a>(&'a Sentence<'a>);
+
+impl Input for Unrated<'_> {
+    fn tokens(&self) -> &[Word] {
+        self.0.tokens()
+    }
+
+    fn terminal(&self, name: &'static str, at: usize) -> Vec<Edge> {
+        self.0.terminal(name, at)
+    }
+
+    fn rated_as(&self, _: &str) -> Option<&'static str> {
+        None
+    }
+
+    fn rate(&self, _: &std::rc::Rc<Node>) -> Option<Cost> {
+        Some(0)
+    }
+}
+
+#[test]
+fn each_line_of_the_grammar_parses_its_example() {
+    let (vocabulary, facts) = load("brewery");
+    let world = World::new(&vocabulary, &facts);
+    let mut failed = Vec::new();
+    for category in &ENGLISH.categories {
+        assert!(!category.lines.is_empty(), "{} has no line", category.name);
+        for line in &category.lines {
+            let text = line.example.replace(" | ", " ");
+            let own = line.example.split(" | ").next().unwrap();
+            let sentence = Sentence::whole(&world, &text);
+            let end = Sentence::whole(&world, own).tokens.len();
+            if !Chart::new(&ENGLISH, &Unrated(&sentence))
+                .edges_from(&line.pattern, 0)
+                .iter()
+                .any(|it| it.end == end)
+            {
+                failed.push(format!("{}: {}", category.name, line.example));
+            }
+        }
+    }
+    assert!(failed.is_empty(), "{failed:#?}");
+}
+
+fn random_comparison(world: &World<'_>, random: &mut Seed) -> Option<Condition> {
+    let function = any_of(&world.vocabulary.domain.functions, random)?;
+    let term = FunctionTerm { args: world.random_terms(&function.params, random)?, function: function.name };
+    let by = any_of(
+        &[Comparison::Less, Comparison::LessEqual, Comparison::Equal, Comparison::GreaterEqual],
+        random,
+    )?;
+    let value = Decimal((random.below(400) as f64 / 4.0 - 5.0).to_string());
+    Some(Condition::Compare(by, NumericExpr::Function(term), NumericExpr::Number(value)))
+}
+
+fn random_condition(world: &World<'_>, random: &mut Seed) -> Condition {
+    let found = match random.below(10) {
+        0 => Some(Condition::Or(vec![random_condition(world, random), random_condition(world, random)])),
+        1 | 2 => random_comparison(world, random),
+        _ => world.random_goal(random),
+    };
+    found.unwrap_or_else(|| random_condition(world, random))
+}
+
+fn random_mission(world: &World<'_>, random: &mut Seed) -> Meaning {
+    let mut mission = Meaning::default();
+    for at in 0..1 + random.below(4) {
+        let robots = Vec::from_iter(world.robots().into_iter().filter(|_| random.below(8) == 0));
+        let after = Vec::from_iter((0..at).filter(|_| random.below(3) == 0));
+        let deadline = (random.below(5) == 0).then(|| random.below(90) as f64 / 2.0);
+        let wanted = Wanted { robots: &robots, after: &after, deadline, ..Wanted::default() };
+        mission
+            .steps
+            .push(Step { lasting: random.below(8) > 0, ..wanted.step(random_condition(world, random)) });
+    }
+    for _ in 0..random.below(3) {
+        let action = any_of(&world.vocabulary.domain.actions, random).unwrap();
+        let terms = world.random_terms(&action.params, random).unwrap_or_default();
+        let arg = |term| {
+            if let (Term::Constant(object), 0) = (term, random.below(3)) { Some(object) } else { None }
+        };
+        let args = Vec::from_iter(terms.into_iter().map(arg));
+        mission
+            .forbidden
+            .extend((args.len() == action.params.len()).then_some(Forbidden { action: action.name, args }));
+    }
+    mission.invariants.extend((random.below(4) == 0).then(|| random_condition(world, random)));
+    mission
+}
+
+#[test]
+fn the_read_back_of_a_mission_is_read_as_that_mission() {
+    let cases = std::env::var("PROPTEST_CASES").map_or(25, |cases| cases.parse().unwrap());
+    for name in ["brewery", "farm", "observatory", "recycling"] {
+        let (vocabulary, facts) = load(name);
+        let typed = sorts::typed(&vocabulary, &facts);
+        let world = World::new(&typed, &facts);
+        for seed in 0..cases {
+            let mission = random_mission(&world, &mut Seed::from(seed));
+            let instruction = &read_back(&mission, &vocabulary, &facts);
+            let request = WorldRequest {
+                vocabulary: &vocabulary,
+                facts: &facts,
+                instruction,
+                assume: false,
+                deadline: Duration::ZERO,
+            };
+            let heard = read(&request);
+            assert!(
+                matches!(&heard, Heard::Sure(read) if is_same(read, &mission)),
+                "{name} {seed}: {instruction}\n{mission:?}\n{heard:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn read_backs_are_plain_english() {
+    let (vocabulary, facts) = load("brewery");
+    let world = World::new(&vocabulary, &facts);
+    for (said, back) in [
+        ("keg 1 -> hall, then label it", "Bring keg1 to hall. Then label keg1."),
+        (
+            "bo should seal keg 3 within 4 steps, and nobody enters the yard",
+            "Seal keg3 with bo by time 4. Do not enter yard.",
+        ),
+        ("fill vat 1 to 40 without ada", "vat1's level must be at least 40. Do not use ada."),
+    ] {
+        assert_eq!(read_back(&world.sure(said).expect(said), &vocabulary, &facts), back);
+    }
+}
+
+#[test]
+fn generated_sentences_are_many_and_depend_on_the_seed_alone() {
+    let (vocabulary, facts) = load("farm");
+    let texts =
+        |seed| Vec::from_iter(samples(&vocabulary, &facts, seed, 20).into_iter().map(|(text, _)| text));
+    let first = texts(1);
+    assert!(BTreeSet::from_iter(&first).len() >= 18, "{first:?}");
+    assert_eq!(first, texts(1));
+    assert_ne!(first, texts(2));
+}

@@ -1,0 +1,13 @@
+; Model-written. One of its objects has the name of a small word.
+(define (domain flat)
+  (:requirements :typing)
+  (:types robot item place - object appliance - place)
+  (:predicates (robot-at ?r - robot ?p - place) (at ?i - item ?p - place) (holding ?r - robot ?i - item)
+               (switched-on ?a - appliance))
+  (:action move :parameters (?r - robot ?from ?to - place)
+    :precondition (robot-at ?r ?from) :effect (and (not (robot-at ?r ?from)) (robot-at ?r ?to)))
+  (:action pick-up :parameters (?r - robot ?i - item ?p - place)
+    :precondition (and (robot-at ?r ?p) (at ?i ?p)) :effect (and (not (at ?i ?p)) (holding ?r ?i)))
+  (:action put-down :parameters (?r - robot ?i - item ?p - place)
+    :precondition (and (robot-at ?r ?p) (holding ?r ?i)) :effect (and (not (holding ?r ?i)) (at ?i ?p)))
+  (:action switch-on :parameters (?r - robot ?a - appliance) :precondition (robot-at ?r ?a) :effect (switched-on ?a)))

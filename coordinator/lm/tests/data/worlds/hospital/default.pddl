@@ -1,0 +1,53 @@
+; The objects, robots among them, and the initial state.
+(define (problem day) (:domain hospital)
+  (:objects
+    r1 r2 r3 r4 - robot
+    supply1 supply2 supply3 supply4 - supply
+    lobby1 lobby2 - room
+    ward1 ward2 ward3 ward4 ward5 ward6 ward7 ward8 - room
+    cell1 cell2 cell3 cell4 cell5 cell6 cell7 cell8 cell9 cell10 - cell)
+  (:init
+    (lift-at lobby1)
+    (door lobby1 cell1) (free cell1) (open lobby1) (charger lobby1)
+    (door ward1 cell2) (free cell2)
+    (next cell1 cell2) (= (travel-time cell1 cell2) 3)
+    (next cell2 cell1) (= (travel-time cell2 cell1) 3)
+    (door ward2 cell3) (free cell3)
+    (next cell2 cell3) (= (travel-time cell2 cell3) 2)
+    (next cell3 cell2) (= (travel-time cell3 cell2) 2)
+    (door ward3 cell4) (free cell4)
+    (next cell3 cell4) (= (travel-time cell3 cell4) 3)
+    (next cell4 cell3) (= (travel-time cell4 cell3) 3)
+    (door ward4 cell5) (free cell5)
+    (next cell4 cell5) (= (travel-time cell4 cell5) 3)
+    (next cell5 cell4) (= (travel-time cell5 cell4) 3)
+    (shaft lobby1 lobby2) (= (travel-time lobby1 lobby2) 4)
+    (door lobby2 cell6) (free cell6) (open lobby2) (charger lobby2)
+    (door ward5 cell7) (free cell7)
+    (next cell6 cell7) (= (travel-time cell6 cell7) 3)
+    (next cell7 cell6) (= (travel-time cell7 cell6) 3)
+    (door ward6 cell8) (free cell8)
+    (next cell7 cell8) (= (travel-time cell7 cell8) 2)
+    (next cell8 cell7) (= (travel-time cell8 cell7) 2)
+    (door ward7 cell9) (free cell9)
+    (next cell8 cell9) (= (travel-time cell8 cell9) 4)
+    (next cell9 cell8) (= (travel-time cell9 cell8) 4)
+    (door ward8 cell10) (free cell10)
+    (next cell9 cell10) (= (travel-time cell9 cell10) 4)
+    (next cell10 cell9) (= (travel-time cell10 cell9) 4)
+    (shaft lobby2 lobby1) (= (travel-time lobby2 lobby1) 4)
+    (robot-at r1 lobby1) (empty r1) (= (charge r1) 70)
+    (robot-at r2 lobby2) (empty r2) (= (charge r2) 40)
+    (robot-at r3 lobby1) (empty r3) (= (charge r3) 30)
+    (robot-at r4 lobby2) (empty r4) (= (charge r4) 60)
+    (supply-at supply1 ward6) (usable supply1)
+    (supply-at supply2 ward5) (usable supply2)
+    (supply-at supply3 ward7) (usable supply3)
+    (supply-at supply4 ward5) (usable supply4)
+   )
+  ; Optional: an instruction or --goal takes its place.
+  (:goal (and
+    (supply-at supply1 ward8)
+    (supply-at supply2 ward7)
+    (supply-at supply3 ward5)
+    (supply-at supply4 ward3))))

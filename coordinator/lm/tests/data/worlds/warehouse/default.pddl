@@ -1,0 +1,46 @@
+; The objects, robots among them, and the initial state.
+(define (problem day) (:domain warehouse)
+  (:objects
+    r1 r2 r3 r4 - robot
+    tote1 tote2 tote3 tote4 - tote
+    bay1 bay2 bay3 bay4 bay5 bay6 bay7 bay8 bay9 bay10 - bay
+    bay11 bay12 bay13 bay14 bay15 bay16 - bay)
+  (:init
+    (next bay1 bay2) (next bay2 bay1)
+    (next bay1 bay5) (next bay5 bay1)
+    (next bay2 bay3) (next bay3 bay2)
+    (next bay2 bay6) (next bay6 bay2)
+    (next bay3 bay4) (next bay4 bay3)
+    (next bay3 bay7) (next bay7 bay3)
+    (next bay4 bay8) (next bay8 bay4)
+    (next bay5 bay6) (next bay6 bay5)
+    (next bay5 bay9) (next bay9 bay5)
+    (next bay6 bay7) (next bay7 bay6)
+    (next bay6 bay10) (next bay10 bay6)
+    (next bay7 bay8) (next bay8 bay7)
+    (next bay7 bay11) (next bay11 bay7)
+    (next bay8 bay12) (next bay12 bay8)
+    (next bay9 bay10) (next bay10 bay9)
+    (next bay9 bay13) (next bay13 bay9)
+    (next bay10 bay11) (next bay11 bay10)
+    (next bay10 bay14) (next bay14 bay10)
+    (next bay11 bay12) (next bay12 bay11)
+    (next bay11 bay15) (next bay15 bay11)
+    (next bay12 bay16) (next bay16 bay12)
+    (next bay13 bay14) (next bay14 bay13)
+    (next bay14 bay15) (next bay15 bay14)
+    (next bay15 bay16) (next bay16 bay15)
+    (robot-at r1 bay16) (empty r1) (strong r1)
+    (robot-at r2 bay5) (empty r2)
+    (robot-at r3 bay16) (empty r3) (strong r3)
+    (robot-at r4 bay13) (empty r4)
+    (tote-at tote1 bay12)
+    (tote-at tote2 bay2)
+    (tote-at tote3 bay4)
+    (tote-at tote4 bay10) (heavy tote4))
+  ; Optional: an instruction or --goal takes its place.
+  (:goal (and
+    (tote-at tote1 bay13)
+    (tote-at tote2 bay8)
+    (tote-at tote3 bay10)
+    (tote-at tote4 bay12))))
