@@ -9,6 +9,7 @@ use crate::topic::Topic;
 /// What a driver feeds to a machine. The variants are those of [`crate::Input`].
 #[derive(Debug)]
 #[allow(missing_docs)]
+#[expect(clippy::large_enum_variant, reason = "most values are messages, which a box would only slow down")]
 pub enum Input<'a, Done> {
     Message(Topic, Packet),
     Frame(Frame<'a>),
@@ -20,6 +21,7 @@ pub enum Input<'a, Done> {
 /// What a machine asks of its driver. The variants are those of [`crate::Output`].
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs)]
+#[expect(clippy::large_enum_variant, reason = "most values are messages, which a box would only slow down")]
 pub enum Output<Job> {
     Publish(Topic, Payload),
     PublishFrame(Vec<u64>),
