@@ -11,7 +11,9 @@ use super::encoding::{Clock, Encoder, Encoding, Observation, Symbols, number};
 use super::exclusion::{Exclusion, Use};
 use super::regress::{Instances, Regression};
 use super::{Constraint, Phase, Tracked};
-use crate::ast::{Action, AssignOp, Atom, Condition, Domain, Effect, GroundAtom, Init, Term, TypedName};
+use crate::ast::{
+    Action, AssignOp, Atom, Condition, Domain, Effect, GroundAtom, Init, Signature, Term, TypedName,
+};
 use crate::durative::{Around, DurativeAction, Moment, TimedEffect};
 use crate::formula::{FALSE, Objects, all, any, equal, normalised, not, reads, rename_apart};
 use crate::name::Name;
@@ -58,15 +60,23 @@ pub struct Compiled {
     pub reserves: bool,
     /// Each new predicate, with its constraint.
     origins: Vec<(Name, Constraint)>,
+    /// Each new function, with what it counts.
+    counters: Vec<(Name, String)>,
 }
 
 impl Compiled {
     /// A text about the compiled task, with constraints in the place of their facts.
     pub fn in_users_terms(&self, text: &str) -> String {
-        let named = self.origins.iter().filter(|(name, _)| text.contains(name.as_str()));
-        named.fold(text.to_owned(), |text, (name, constraint)| {
-            text.replace(&format!("({name})"), &constraint.to_string())
-        })
+        let mut text = text.to_owned();
+        for (name, constraint) in &self.origins {
+            if text.contains(name.as_str()) {
+                text = text.replace(&format!("({name})"), &constraint.to_string());
+            }
+        }
+        for (name, meaning) in &self.counters {
+            text = text.replace(name.as_str(), meaning);
+        }
+        text
     }
 }
 
@@ -246,6 +256,13 @@ impl<'a> Compiler<'a> {
         let Some(encoding) = encoder.encode(&constraint, tracked.phase) else { return };
         let new = &self.symbols.predicates[self.compiled.origins.len()..];
         self.compiled.origins.extend(new.iter().map(|it| (it.name.clone(), tracked.constraint.clone())));
+        for Signature { name, .. } in &self.symbols.functions[self.compiled.counters.len()..] {
+            let meaning = match &self.symbols.steps {
+                Some(steps) if steps.function == *name => "the number of steps".to_owned(),
+                _ => format!("the steps waited under {}", tracked.constraint),
+            };
+            self.compiled.counters.push((name.clone(), meaning));
+        }
         let is_invariant = matches!(constraint, Constraint::Always(_));
         if observation == Observation::After || is_invariant && is_regressible {
             let instances =
