@@ -20,7 +20,7 @@ use super::market::{BYTES_PER_ROBOT, Market};
 use crate::mission::result::Origin;
 use crate::operations::Unfit;
 use crate::plan::Plan;
-use crate::plan::allocation::{AllocationRule, Cut};
+use crate::plan::allocation::Cut;
 use crate::plan::request::{Request, Scope};
 use crate::plan::task::Task;
 
@@ -60,9 +60,7 @@ impl Allocator for Insertion {
 impl Insertion {
     /// Whether it is tried before the sequential auction.
     pub fn comes_first(attempts: &Attempts<'_>) -> bool {
-        let effects = attempts.model.team.domain.actions.iter().flat_map(|action| effects(&action.effect));
-        attempts.lots.len() > FEW_LOTS
-            && effects.filter(|effect| matches!(effect, Effect::When(..))).count() <= MANY_CONDITIONAL_EFFECTS
+        suits(attempts.request, attempts.lots.len())
             && objection(attempts.request, attempts.model, attempts.cut).is_none()
     }
 
@@ -81,19 +79,21 @@ impl Insertion {
     }
 }
 
+/// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
+fn suits(request: &Request, lots: usize) -> bool {
+    let effects = request.written().team.domain.actions.iter().flat_map(|action| effects(&action.effect));
+    lots > FEW_LOTS
+        && effects.filter(|effect| matches!(effect, Effect::When(..))).count() <= MANY_CONDITIONAL_EFFECTS
+}
+
 /// Why the task is none for this search.
 fn objection(request: &Request, model: &crate::plan::model::Model, cut: Cut) -> Option<String> {
-    let is_free = request.subgoals.iter().all(|subgoal| {
-        (subgoal.lasting || request.is_online) && subgoal.after.is_empty() && subgoal.meant_for.is_empty()
-    });
     if !request.knowledge.is_empty() {
         Some(Unfit::Factored.to_string())
     } else if request.scope == Scope::KeptOnly {
         Some(Unfit::KeptOnly.to_string())
     } else if cut != Cut::Parts {
         Some(Unfit::Undivided.to_string())
-    } else if !is_free || request.rule != AllocationRule::Shortest || !request.excluded.is_empty() {
-        Some("the mission orders its parts or names their robots".into())
     } else if model.timing.is_empty() && !model.has_unit_steps() {
         Some("steps take times that the domain does not state".into())
     } else {
@@ -109,6 +109,9 @@ pub(super) async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Coun
     let has_choice = !market.task.optional_goals().is_empty();
     let is_wanted = is_open && (has_choice || !is_optimal) && market.allocator != Insertion.name();
     if !is_wanted || objection(request, model, request.cut).is_some() {
+        return plan;
+    }
+    if !suits(request, market.task.lots.len()) && market.task.has_demands() {
         return plan;
     }
     let Some(limit) = probe_effort(market, &plan, has_choice) else { return plan };
@@ -214,7 +217,7 @@ fn check<'a>(
         }
     };
     let mut task = market.task.clone();
-    let plan = task.plan_of(&steps, &rebid.task.goals[0].condition, origin);
+    let plan = task.plan_of(&steps, &rebid.task.goals, origin);
     let plan = plan.map_err(|why| format!("its plan is not valid: {why}"))?;
     Ok(Checked { value: value(&task, &plan), task, plan })
 }

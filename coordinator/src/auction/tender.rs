@@ -357,7 +357,9 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn plan_centrally(&mut self, jobs: &[JobId], is_wide: bool) {
         // Goals tend to be listed in the order of work, and a later one may include the earlier.
         for &job in jobs.iter().rev() {
-            if self.catalogue.has_recipe(job) || self.unfit.contains_key(&job) {
+            if self.check_fit().is_err() {
+                return;
+            } else if self.catalogue.has_recipe(job) || self.unfit.contains_key(&job) {
                 continue;
             }
             let (each, all) = self.catalogue.coalitions(job);

@@ -60,7 +60,7 @@ impl Rebid {
             facts: Default::default(),
             values: Default::default(),
             now: 0.0,
-            goals: vec![Goal { condition: problem.goal, penalty: None }],
+            goals: Vec::new(),
             prices: Prices::default(),
             partners_are_busy: false,
         };
@@ -93,9 +93,11 @@ impl Rebid {
             "partners-are-busy" => task.partners_are_busy = true,
             "time-price" => task.prices.time = number()?,
             "function-price" => task.prices.functions.extend([(parse_ground_atom(others).ok()?, number()?)]),
-            "optional" => {
-                task.goals.push(Goal { condition: parse_condition(others).ok()?, penalty: Some(number()?) })
-            }
+            "goal" => task.goals.push(Goal::required(parse_condition(rest).ok()?)),
+            "penalty" => task.goals.last_mut()?.penalty = Some(number()?),
+            "after" => task.goals.last_mut()?.after.push(first.parse().ok()?),
+            "passing" => task.goals.last_mut()?.is_lasting = false,
+            "by" => task.goals.last_mut()?.robots = Some(names(rest)),
             "robot" => task.robots.push(Robot { name: Name::new(first), skills: names(others) }),
             "kept" => *start = Start::Kept(Vec::new()),
             "rival" => *start = Start::Rival(Vec::new()),
@@ -129,11 +131,7 @@ impl Rebid {
         for (function, price) in &task.prices.functions {
             writeln!(f, "; function-price {price} {function}")?;
         }
-        for Goal { condition, penalty } in &task.goals {
-            if let Some(penalty) = penalty {
-                writeln!(f, "; optional {penalty} {}", condition.to_string().replace('\n', " "))?;
-            }
-        }
+        task.goals.iter().try_for_each(|goal| write_goal(goal, f))?;
         for Robot { name, skills } in &task.robots {
             writeln!(f, "; robot {name} {}", words(skills))?;
         }
@@ -156,13 +154,12 @@ impl fmt::Display for Rebid {
             .values
             .iter()
             .map(|(function, value)| Init::Value(function.clone(), Decimal(value.to_string())));
-        let required = task.goals.iter().filter(|goal| goal.penalty.is_none());
         let mut problem = Problem {
             name: Name::new("rebid"),
             domain: task.domain.name.clone(),
             objects: task.objects.clone(),
             init: task.facts.iter().cloned().map(Init::Fact).chain(values).collect(),
-            goal: Condition::And(required.map(|goal| goal.condition.clone()).collect()),
+            goal: Condition::TRUE,
             metric: None,
         };
         let mut domain = task.domain.clone();
@@ -171,6 +168,15 @@ impl fmt::Display for Rebid {
         self.write_terms(f)?;
         write!(f, "{}{DOMAIN}{domain}", Call::new(Terms::default(), problem))
     }
+}
+
+/// The lines after the first are about the same goal.
+fn write_goal(goal: &Goal, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    writeln!(f, "; goal {}", goal.condition.to_string().replace('\n', " "))?;
+    goal.penalty.iter().try_for_each(|penalty| writeln!(f, "; penalty {penalty}"))?;
+    goal.after.iter().try_for_each(|earlier| writeln!(f, "; after {earlier}"))?;
+    goal.robots.iter().try_for_each(|robots| writeln!(f, "; by {}", words(robots)))?;
+    if goal.is_lasting { Ok(()) } else { writeln!(f, "; passing") }
 }
 
 fn names(text: &str) -> Vec<Name> {
@@ -224,7 +230,13 @@ mod tests {
         let timed = parse_timed_domain(&Source::new("d", domain)).unwrap().value;
         let parsed = parse_timed_problem(&Source::new("p", problem)).unwrap().value;
         let used = GroundAtom::new("used", [""; 0]);
-        let optional = Goal { condition: parse_condition("(lit b)").unwrap(), penalty: Some(0.5) };
+        let optional = Goal::optional(parse_condition("(lit b)").unwrap(), 0.5);
+        let again = Goal {
+            after: vec![0],
+            is_lasting: false,
+            robots: Some(names("ada")),
+            ..Goal::required(parsed.problem.goal.clone())
+        };
         let task = Task {
             domain: timed.domain,
             timing: Timing::new(timed.durative, parsed.literals),
@@ -233,7 +245,7 @@ mod tests {
             facts: Default::default(),
             values: [(used.clone(), 0.0)].into(),
             now: 1.5,
-            goals: vec![Goal { condition: parsed.problem.goal, penalty: None }, optional],
+            goals: vec![Goal::required(parsed.problem.goal), optional, again],
             prices: Prices { time: 0.25, functions: [(used, 3.0)].into() },
             partners_are_busy: true,
             invariants: Vec::new(),
@@ -250,6 +262,7 @@ mod tests {
         let read = Rebid::parse(&written.to_string()).unwrap();
         assert_eq!((&read.start, read.options, read.time), (&written.start, written.options, written.time));
         assert_eq!((&read.task.robots, &read.task.prices), (&written.task.robots, &written.task.prices));
+        assert_eq!(read.task.goals, written.task.goals);
         assert_eq!(read.task.timing.literals, written.task.timing.literals);
         let PlanResult::Found(acts) = read.answer(&false.into()) else { panic!("no plan") };
         let [step] = &planned_steps(&acts).unwrap()[..] else { panic!("{acts:?}") };

@@ -2,8 +2,9 @@
 
 use crate::ground::Grounder;
 use crate::ground::condition::Condition;
+use crate::ground::operator::Operator;
 use crate::ground::variables::Shape;
-use crate::ids::{Fluent, JobId, Map, RobotId, Set, Table, VariableId};
+use crate::ids::{Fluent, Id, JobId, Map, RobotId, Set, Table, VariableId};
 use crate::task::Task;
 use crate::value::{Change, Range, Ticks};
 
@@ -26,44 +27,126 @@ pub(crate) struct Job {
     pub parks: Option<RobotId>,
     /// Jobs that are planned before this one. The search finds more.
     pub predecessors: Vec<JobId>,
+    /// Those of them whose goals are reached first in time too, and the jobs that follow this one so.
+    pub follows: Vec<JobId>,
+    pub followers: Vec<JobId>,
+    /// Whether the goal must still hold at the end.
+    pub is_lasting: bool,
+    /// Whether it only prepares the job that follows it.
+    pub is_part: bool,
+    /// The robots that may reach the goal. `None` for all.
+    pub robots: Option<Vec<RobotId>>,
+    /// What the goal reads.
+    pub fluents: Set<Fluent>,
+    /// What the goals read that it follows, and that it may undo.
+    fluents_before: Set<Fluent>,
+}
+
+impl Job {
+    /// A required job for any robot at any time.
+    pub fn new(ground: &Grounder, goal: Condition) -> Self {
+        let (own, claims): (Vec<_>, Vec<_>) = prescribed(ground, &goal)
+            .into_iter()
+            .partition(|&variable| ground.variables.all[variable].robot.is_some());
+        let mut fluents = Set::default();
+        goal.visit_fluents(&mut |fluent| fluents.extend([fluent]));
+        Job {
+            goal,
+            penalty: None,
+            increment: None,
+            claims,
+            parks: own.first().and_then(|&variable| ground.variables.all[variable].robot),
+            predecessors: Vec::new(),
+            follows: Vec::new(),
+            followers: Vec::new(),
+            is_lasting: true,
+            is_part: false,
+            robots: None,
+            fluents,
+            fluents_before: Set::default(),
+        }
+    }
+
+    /// The same job with a goal that may be undone later. A robot that it sends somewhere goes on working.
+    pub fn passing(self) -> Self {
+        let robots = self.parks.map(|robot| vec![robot]).or(self.robots);
+        Job { is_lasting: false, parks: None, claims: Vec::new(), robots, ..self }
+    }
+
+    pub fn allows(&self, robot: RobotId) -> bool {
+        self.robots.as_ref().is_none_or(|robots| robots.contains(&robot))
+    }
+
+    pub fn is_changed_by(&self, operator: &Operator) -> bool {
+        operator.writes.iter().any(|write| self.fluents.contains(&write.fluent))
+    }
+
+    /// Whether a step of this job has to wait for the goals that it follows.
+    pub fn holds_back(&self, operator: &Operator) -> bool {
+        self.is_changed_by(operator)
+            || operator.writes.iter().any(|write| self.fluents_before.contains(&write.fluent))
+    }
+}
+
+/// Has one job reach its goal after another.
+pub(crate) fn order(jobs: &mut Table<JobId, Job>, earlier: JobId, later: JobId) {
+    jobs[earlier].followers.push(later);
+    let passing = if jobs[earlier].is_lasting { Set::default() } else { jobs[earlier].fluents.clone() };
+    let job = &mut jobs[later];
+    job.fluents_before.extend(passing);
+    job.follows.push(earlier);
+    job.predecessors.push(earlier);
 }
 
 pub(crate) fn cut(task: &Task, ground: &mut Grounder) -> Table<JobId, Job> {
     let mut jobs = Table::default();
-    let mut required = Vec::new();
-    for (goal, condition) in task.goals.iter().zip(ground.goals.clone()) {
-        match goal.penalty {
-            Some(penalty) => {
-                let parts = ordered(ground, condition.conjuncts().to_vec());
-                jobs.push(Job { penalty: Some(ground.cost(penalty)), ..job(ground, parts) });
-            }
-            None => required.extend_from_slice(condition.conjuncts()),
-        }
-    }
     let mut landmarks = Map::default();
-    for parts in grouped(ground, required) {
-        let job = job(ground, parts);
-        if let Some((count, amount)) = increments(ground, &job.goal) {
-            for _ in 0..count {
-                jobs.push(Job { increment: Some(amount), ..job.clone() });
+    // For each goal, the jobs after which it is reached.
+    let mut last_jobs: Vec<Vec<JobId>> = Vec::new();
+    for (goal, condition) in task.goals.iter().zip(ground.goals.clone()) {
+        let earlier = goal.after.iter().filter_map(|&index| last_jobs.get(index));
+        let earlier = Vec::from_iter(earlier.flatten().copied());
+        let robots = goal.robots.as_ref().map(|names| {
+            let is_named = |&robot: &RobotId| names.contains(&task.robots[robot.index()].name);
+            Vec::from_iter(ground.robots.ids().filter(is_named))
+        });
+        let is_free = goal.penalty.is_none() && earlier.is_empty() && robots.is_none();
+        let mut own = Vec::new();
+        for job in jobs_of(ground, &condition, goal.penalty) {
+            let fact = fact_of(&job.goal).filter(|_| is_free);
+            let job = Job { robots: robots.clone(), ..job };
+            let id = jobs.push(if goal.is_lasting { job } else { job.passing() });
+            landmarks.extend(fact.map(|fact| (fact, id)));
+            for &other in &earlier {
+                order(&mut jobs, other, id);
             }
-            continue;
+            own.push(id);
         }
-        let fact = fact_of(&job.goal);
-        let id = jobs.push(job);
-        landmarks.extend(fact.map(|fact| (fact, id)));
+        last_jobs.push(if own.is_empty() { earlier } else { own });
     }
     add_landmarks(ground, &mut jobs, landmarks);
     jobs
 }
 
+fn jobs_of(ground: &mut Grounder, goal: &Condition, penalty: Option<f64>) -> Vec<Job> {
+    let parts = goal.conjuncts().to_vec();
+    if let Some(penalty) = penalty {
+        let parts = ordered(ground, parts);
+        return vec![Job { penalty: Some(ground.cost(penalty)), ..job(ground, parts) }];
+    }
+    let mut jobs = Vec::new();
+    for parts in grouped(ground, parts) {
+        let job = job(ground, parts);
+        match increments(ground, &job.goal) {
+            Some((count, amount)) => jobs.extend(vec![Job { increment: Some(amount), ..job }; count]),
+            None => jobs.push(job),
+        }
+    }
+    jobs
+}
+
 fn job(ground: &Grounder, mut parts: Vec<Condition>) -> Job {
-    let goal = if parts.len() == 1 { parts.remove(0) } else { Condition::All(parts) };
-    let (own, claims): (Vec<_>, Vec<_>) = prescribed(ground, &goal)
-        .into_iter()
-        .partition(|&variable| ground.variables.all[variable].robot.is_some());
-    let parks = own.first().and_then(|&variable| ground.variables.all[variable].robot);
-    Job { goal, penalty: None, increment: None, claims, parks, predecessors: Vec::new() }
+    Job::new(ground, if parts.len() == 1 { parts.remove(0) } else { Condition::All(parts) })
 }
 
 fn fact_of(condition: &Condition) -> Option<Fluent> {
@@ -95,13 +178,14 @@ fn things_of(ground: &Grounder, fact: Fluent) -> impl Iterator<Item = VariableId
     ground.fluents[fact].variables.iter().copied().take(count).find(is_thing).into_iter()
 }
 
-/// The variables of things that must have some value for a fact without a variable to become true: an item is baked where
-/// it is in an oven.
+/// The variables of things that must have some value for a fact or number without a variable to change: an item is baked
+/// where it is in an oven.
 fn premises(ground: &mut Grounder, part: &Condition) -> Vec<VariableId> {
-    let Some(fact) = fact_of(part).filter(|&fact| ground.graph_variable(fact).is_none()) else {
+    let &Condition::Within(fluent, range) = part else { return Vec::new() };
+    if ground.graph_variable(fluent).is_some() {
         return Vec::new();
-    };
-    let changers = ground.sample_changers(fact, true);
+    }
+    let changers = ground.sample_changers(fluent, range.is_above(ground.fluents[fluent].initial));
     common(changers.iter().map(|operator| {
         let facts = operator.needs.iter().filter(|need| need.range == Range::TRUE);
         facts.flat_map(|need| things_of(ground, need.fluent)).collect()

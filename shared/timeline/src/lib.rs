@@ -23,10 +23,10 @@ pub use task::{Failure, Goal, Invariant, Options, PlannedStep, Prices, Robot, St
 
 use improve::Editor;
 
-/// The normal effort is the least of: so much for each pair of jobs, for each job, for each pair of steps, and in all. Ten
-/// million take about a second.
+/// The normal effort is the least of: so much for each pair of jobs, for the square root of their number, for each pair of
+/// steps, and in all. Ten million take about a second.
 const PER_JOB_PAIR: f64 = 55_000.0;
-const PER_JOB: f64 = 1_300_000.0;
+const PER_ROOT_OF_JOBS: f64 = 6_000_000.0;
 const PER_STEP_PAIR: f64 = 3_000.0;
 const MOST_EFFORT: f64 = 120_000_000.0;
 /// What a first plan may take for each job, and at least.
@@ -41,9 +41,9 @@ pub fn search(
     stop: &dyn Fn() -> bool,
 ) -> Result<Vec<PlannedStep>, Failure> {
     let mut editor = Editor::new(task, options, stop)?;
-    let jobs = editor.job_count();
     let limit = options.limit.unwrap_or(u64::MAX);
-    editor.allow(limit.min(FIRST_PLAN + FIRST_PLAN_PER_JOB * jobs as u64));
+    let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
+    editor.allow(first_plan.min(limit));
     match start {
         Start::Empty => editor.construct(),
         Start::Kept(steps) => {
@@ -55,11 +55,14 @@ pub fn search(
             editor.consider(steps);
         }
     }
-    let jobs = jobs as f64;
+    editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
+    editor.subdivide();
+    let jobs = editor.job_count() as f64;
     let steps = (editor.step_count() as f64).max(jobs);
-    let normal = [PER_JOB_PAIR * jobs * jobs.max(4.0), PER_JOB * jobs, PER_STEP_PAIR * steps * steps]
-        .into_iter()
-        .fold(MOST_EFFORT, f64::min);
+    let normal =
+        [PER_JOB_PAIR * jobs * jobs.max(4.0), PER_ROOT_OF_JOBS * jobs.sqrt(), PER_STEP_PAIR * steps * steps]
+            .into_iter()
+            .fold(MOST_EFFORT, f64::min);
     editor.allow(((normal * options.share) as u64).min(limit.saturating_sub(editor.effort())));
     editor.improve();
     editor.solution()

@@ -26,7 +26,7 @@ pub struct Task {
     pub values: BTreeMap<GroundAtom, f64>,
     /// The time of the start, on the clock of the timed literals.
     pub now: f64,
-    /// What shall hold at the end.
+    /// What is to be reached.
     pub goals: Vec<Goal>,
     /// What is minimised.
     pub prices: Prices,
@@ -45,13 +45,31 @@ pub struct Robot {
     pub skills: Vec<Name>,
 }
 
-/// A condition on the final state.
+/// A condition that the plan is to reach.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Goal {
     /// It is cut into jobs, unless it is optional.
     pub condition: Condition,
     /// What missing it adds to the objective. `None` if it is required.
     pub penalty: Option<f64>,
+    /// Earlier goals of the task, by their positions, that are reached before this one.
+    pub after: Vec<usize>,
+    /// Whether it must still hold at the end.
+    pub is_lasting: bool,
+    /// The robots that may reach it. `None` for all.
+    pub robots: Option<Vec<Name>>,
+}
+
+impl Goal {
+    /// It must hold at the end.
+    pub fn required(condition: Condition) -> Self {
+        Goal { condition, penalty: None, after: Vec::new(), is_lasting: true, robots: None }
+    }
+
+    /// It holds at the end, or the penalty is paid.
+    pub fn optional(condition: Condition, penalty: f64) -> Self {
+        Goal { penalty: Some(penalty), ..Goal::required(condition) }
+    }
 }
 
 /// A linear objective. The makespan breaks ties.

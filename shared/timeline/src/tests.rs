@@ -192,7 +192,7 @@ impl Site {
             facts: Default::default(),
             values: Default::default(),
             now: 0.0,
-            goals: vec![Goal { condition: problem.goal.clone(), penalty: None }],
+            goals: vec![Goal::required(problem.goal.clone())],
             prices: Prices::default(),
             partners_are_busy: true,
         };
@@ -308,7 +308,7 @@ fn existential_goals_get_distinct_witnesses() {
 fn an_optional_goal_is_reached_if_it_is_worth_its_time() {
     let site = Site::new(&[], 6, &[0], &(links("road", 0..5) + "(lies i0 p0) (lies i1 p1)"), "(lies i0 p1)");
     let with_penalty = |penalty: f64| {
-        let optional = Goal { condition: parse_condition("(lies i1 p5)").unwrap(), penalty: Some(penalty) };
+        let optional = Goal::optional(parse_condition("(lies i1 p5)").unwrap(), penalty);
         makespan(&site.plan_with(&Start::Empty, |task| task.goals.push(optional.clone())).unwrap())
     };
     assert_eq!([with_penalty(8.0), with_penalty(12.0)], [4.0, 14.0]);
@@ -391,6 +391,70 @@ fn kept_steps_stay_with_their_robot() {
     assert!(kept.iter().all(|step| steps.contains(step)), "{steps:?}");
     alone.goal = "(lies i0 p2)".into();
     assert_eq!(makespan(&alone.plan_with(&Start::Rival(kept), |_| {}).unwrap()), 4.0);
+}
+
+fn ends(steps: &[PlannedStep], action: &str, item: &str) -> Vec<f64> {
+    let own = steps.iter().filter(|step| step.action == action && step.args[1] == item);
+    own.map(|step| (step.start + step.duration.unwrap_or(0.0)).floor()).collect()
+}
+
+#[test]
+fn of_a_later_goal_only_the_last_step_waits() {
+    let facts = links("road", 0..6) + "(lies i0 p0) (lies i1 p5)";
+    let later = Goal { after: vec![0], ..Goal::required(parse_condition("(lies i1 p6)").unwrap()) };
+    let site = Site::new(&[], 7, &[0, 5], &facts, "(lies i0 p4)");
+    let steps = site.plan_with(&Start::Empty, |task| task.goals.push(later.clone())).unwrap();
+    assert_eq!([ends(&steps, "drop", "i0"), ends(&steps, "drop", "i1")], [[10.0], [11.0]]);
+}
+
+#[test]
+fn a_passing_goal_is_reached_before_it_is_undone() {
+    let site = Site::new(&[], 3, &[0, 2], &(links("road", 0..2) + "(lies i0 p0)"), "(lies i0 p0)");
+    let steps = site.plan_with(&Start::Empty, |task| {
+        let back = Goal { after: vec![0], ..task.goals[0].clone() };
+        let away = Goal { is_lasting: false, ..Goal::required(parse_condition("(lies i0 p2)").unwrap()) };
+        task.goals = vec![away, back];
+    });
+    assert_eq!(ends(&steps.unwrap(), "drop", "i0"), [6.0, 12.0]);
+}
+
+#[test]
+fn a_named_robot_does_its_job_although_another_is_nearer() {
+    let site = Site::new(&[], 5, &[0, 4], &(links("road", 0..4) + "(lies i0 p0)"), "(lies i0 p1)");
+    let steps = site.plan_with(&Start::Empty, |task| task.goals[0].robots = Some(vec!["r1".into()])).unwrap();
+    assert!(steps.iter().any(|step| step.action == "drop" && step.args == ["r1", "i0", "p1"]), "{steps:?}");
+}
+
+#[test]
+fn what_is_done_to_a_load_joins_its_delivery_in_either_polarity() {
+    let paint =
+        Action { head: "paint r i a", time: "1", needs: "socket ?a", holds: "at ?r ?a, has ?r ?i", ..NONE };
+    let facts = links("road", 0..4) + "(socket p2) (lies i0 p0)";
+    for (ends, facts, goal) in [("red ?i", "", "(red i0)"), ("-red ?i", "(red i0)", "(not (red i0))")]
+        .map(|(ends, more, goal)| (ends, facts.clone() + more, format!("(lies i0 p4) {goal}")))
+    {
+        assert_eq!(makespan(&Site::new(&[Action { ends, ..paint }], 5, &[0], &facts, &goal).plan()), 11.0);
+    }
+}
+
+#[test]
+fn several_robots_bring_what_one_step_needs() {
+    let feed = Action {
+        head: "feed r i a",
+        needs: "has ?r ?i, socket ?a",
+        ends: "empty ?r, increase (stock ?a) 1",
+        ..DROP
+    };
+    let start = Action {
+        head: "start r a",
+        time: "1",
+        needs: ">= (stock ?a) 3",
+        holds: "at ?r ?a",
+        ends: "key ?a",
+        ..NONE
+    };
+    let facts = links("road", 0..4) + "(socket p4) (= (stock p4) 0) (lies i0 p0) (lies i1 p0) (lies i2 p0)";
+    assert_eq!(makespan(&Site::new(&[feed, start], 5, &[0, 0, 0], &facts, "(key p4)").plan()), 11.0);
 }
 
 /// Three rooms in a row. Between them is a road, a door or the lift.

@@ -3,15 +3,26 @@
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
-use super::Grounder;
 use super::join::{Join, unbound};
 use super::lifted::{Atom, Binding, Formula, Outcome, Term};
 use super::operator::Operator;
+use super::{FluentInfo, Grounder};
 use crate::ids::{Fluent, Object, RobotId, SchemaId, Symbol, VariableId};
 use crate::value::{Change, Range};
 
 /// The most operators that one effect gives for one question.
 const MOST_BINDINGS: usize = 30_000;
+const MANY_BINDINGS: usize = 256;
+
+/// Which transitions are listed.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum Scope {
+    All,
+    /// Of many, those that need no thing at an unusual place.
+    Usual,
+    /// The same, without stopovers between two values.
+    Between([Fluent; 2]),
+}
 
 /// An operator as it takes a variable from one value to another.
 #[derive(Clone)]
@@ -30,6 +41,8 @@ struct Query<'a> {
     actor: Option<RobotId>,
     /// Whether quantified and conditional effects count.
     is_conditional: bool,
+    /// Actions that change these predicates do not count.
+    avoided: &'a [Symbol],
 }
 
 /// A binding under which an effect does what a query asks.
@@ -76,24 +89,55 @@ impl Grounder {
         self.operators(matches)
     }
 
-    /// What one robot can do to a variable. `None` if that is too much to list.
-    pub fn transitions(&mut self, variable: VariableId, actor: RobotId) -> Option<Vec<Transition>> {
+    /// Whether a thing can be put down in ways that are of no use to a robot that moves it alone.
+    pub fn has_stopovers(&self, variable: VariableId) -> bool {
         let own = &self.variables.all[variable];
+        own.is_thing() && !self.variables.groups[own.group].stopovers.is_empty()
+    }
+
+    /// What one robot can do to a variable. `None` if that is too much to list.
+    pub fn transitions(
+        &mut self,
+        variable: VariableId,
+        actor: RobotId,
+        scope: Scope,
+    ) -> Option<Vec<Transition>> {
+        let ends = if let Scope::Between(ends) = scope { Some(ends) } else { None };
+        let own = &self.variables.all[variable];
+        let group = &self.variables.groups[own.group];
+        let stopovers = if ends.is_some() { &group.stopovers[..] } else { &[] };
         let mut matches = Vec::new();
-        for (symbol, positions) in &self.variables.groups[own.group].parts {
+        let actor = Some(actor);
+        for (symbol, positions) in &group.parts {
             let known = Vec::from_iter(positions.iter().copied().zip(own.key.iter().copied()));
             let query = Query {
                 symbol: *symbol,
                 known: &known,
                 is_up: true,
-                actor: Some(actor),
+                actor,
                 is_conditional: false,
+                avoided: stopovers,
             };
             matches.extend(self.matches(&query, MOST_BINDINGS));
+        }
+        for (end, is_up) in ends.into_iter().flatten().zip([false, true]) {
+            let FluentInfo { symbol, args, .. } = &self.fluents[end];
+            if stopovers.contains(symbol) {
+                let known = &Vec::from_iter(args.iter().copied().enumerate());
+                let query =
+                    Query { symbol: *symbol, known, is_up, actor, is_conditional: false, avoided: &[] };
+                matches.extend(self.matches(&query, MOST_BINDINGS));
+            }
         }
         self.effort += matches.len() as u64;
         if matches.len() >= MOST_BINDINGS {
             return None;
+        }
+        if scope != Scope::All
+            && matches.len() > MANY_BINDINGS
+            && matches.iter().any(|it| self.is_in_place(it))
+        {
+            matches.retain(|it| self.is_in_place(it));
         }
         let transitions = self.operators(matches).into_iter().filter_map(|operator| {
             let value = |change: Change| {
@@ -107,6 +151,20 @@ impl Grounder {
             Some(Transition { from, to, operator })
         });
         Some(transitions.collect())
+    }
+
+    /// Whether the things that a step needs, but does not move, are where they start or shall end.
+    fn is_in_place(&self, Match { schema, binding, .. }: &Match) -> bool {
+        let schema = &self.schemas[*schema];
+        schema.conditions.iter().all(|(_, formula)| {
+            let Formula::Literal(atom, true) = formula else { return true };
+            let is_resting = self.variables.groups.iter().any(|group| group.stopovers.contains(&atom.symbol))
+                && schema.outcomes().all(|(_, changed, _)| changed != atom);
+            !is_resting
+                || self.fluent_ids.get(&(atom.symbol, atom.arguments(binding))).is_some_and(|&fluent| {
+                    self.fluents[fluent].initial == 1.0 || self.fluents[fluent].is_in_goal
+                })
+        })
     }
 
     /// The first operators of an action.
@@ -149,7 +207,14 @@ impl Grounder {
     fn matches_on(&mut self, fluent: Fluent, is_up: bool, most: usize) -> Vec<Match> {
         let info = &self.fluents[fluent];
         let known = Vec::from_iter(info.args.iter().copied().enumerate());
-        let query = Query { symbol: info.symbol, known: &known, is_up, actor: None, is_conditional: true };
+        let query = Query {
+            symbol: info.symbol,
+            known: &known,
+            is_up,
+            actor: None,
+            is_conditional: true,
+            avoided: &[],
+        };
         let matches = self.matches(&query, most);
         self.effort += 8 + matches.len() as u64;
         matches
@@ -159,6 +224,9 @@ impl Grounder {
     fn matches(&self, query: &Query<'_>, most: usize) -> Vec<Match> {
         let mut matches = Vec::new();
         for (id, schema) in self.schemas.iter() {
+            if schema.outcomes().any(|(_, atom, _)| query.avoided.contains(&atom.symbol)) {
+                continue;
+            }
             for (index, effect) in schema.effects.iter().enumerate() {
                 let is_plain = effect.variables.is_empty() && effect.conditions.is_empty();
                 let suits = |(_, atom, outcome): &&(_, Atom, Outcome)| {

@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 use crate::ids::{Fluent, Id, Map, Object, RobotId, SchemaId, Symbol, Table, VariableId};
 use crate::task::{Failure, Task};
 use crate::value::Ticks;
-pub(crate) use changers::Transition;
+pub(crate) use changers::{Scope, Transition};
 use condition::Condition;
 use join::Relations;
 use lifted::{Arguments, Binding, Outcome, Schema};
@@ -51,6 +51,7 @@ pub(crate) struct FluentInfo {
     pub variables: SmallVec<[VariableId; 3]>,
     /// Whether a timed literal changes it.
     pub is_timed: bool,
+    is_in_goal: bool,
     /// Whether some action lowers it and whether one raises it, once that has been asked.
     can_change: [Option<bool>; 2],
 }
@@ -129,6 +130,7 @@ impl Grounder {
         grounder.scale = grounder.choose_scale(task);
         for (goal, slots) in &goals {
             let goal = grounder.condition(goal, &mut Binding::from_elem(Object::default(), *slots));
+            goal.visit_fluents(&mut |fluent| grounder.fluents[fluent].is_in_goal = true);
             grounder.goals.push(goal);
         }
         Ok(grounder)
@@ -163,7 +165,15 @@ impl Grounder {
         let args = key.1.clone();
         let initial = self.initial.value(symbol, &args).unwrap_or(0.0);
         let variables = self.variables.of(symbol, &args, &self.robot_of);
-        let info = FluentInfo { symbol, args, initial, variables, is_timed: false, can_change: [None; 2] };
+        let info = FluentInfo {
+            symbol,
+            args,
+            initial,
+            variables,
+            is_timed: false,
+            is_in_goal: false,
+            can_change: [None; 2],
+        };
         let fluent = self.fluents.push(info);
         self.fluent_ids.insert(key, fluent);
         fluent

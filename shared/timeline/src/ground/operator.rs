@@ -167,7 +167,7 @@ impl Grounder {
         }
         operator.cost = self.cost(operator.price);
         operator.binding = binding;
-        self.effort += 8;
+        self.effort += 20;
         operator.price.is_finite().then_some(operator)
     }
 

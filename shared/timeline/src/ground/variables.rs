@@ -3,7 +3,7 @@
 use lamma_pddl::durative::Moment;
 use smallvec::SmallVec;
 
-use super::lifted::{Arguments, Outcome, Schema};
+use super::lifted::{Arguments, Atom, Outcome, Schema, Term};
 use super::translate::Translator;
 use crate::ids::{Id, Map, Object, RobotId, SchemaId, Set, Symbol, Table, VariableId};
 use crate::task::{Invariant, Task};
@@ -22,6 +22,8 @@ pub(super) struct Group {
     /// Each with the positions of the arguments that name the variable.
     pub parts: Vec<(Symbol, Vec<usize>)>,
     shape: Shape,
+    /// The predicates whose facts a robot only puts a thing into and takes it out of, as it does with a place.
+    pub stopovers: Vec<Symbol>,
     /// How many values one variable has at most.
     size: usize,
 }
@@ -116,7 +118,7 @@ fn group(
     translator: &mut Translator<'_>,
     schemas: &Table<SchemaId, Schema>,
 ) -> Option<Group> {
-    let mut group = Group { parts: Vec::new(), shape: Shape::Graph, size: 0 };
+    let mut group = Group { parts: Vec::new(), shape: Shape::Graph, stopovers: Vec::new(), size: 0 };
     let mut single_facts = Vec::new();
     for (predicate, key) in invariant {
         let signature = task.domain.predicates.iter().find(|signature| signature.name == *predicate)?;
@@ -148,5 +150,31 @@ fn group(
     if let Some(hub) = single_facts.into_iter().find(is_hub) {
         group.shape = Shape::Star(hub);
     }
+    let symbols = group.parts.iter().map(|(symbol, _)| *symbol);
+    group.stopovers = symbols.filter(|&symbol| is_stopover(&group, symbol, schemas)).collect();
     Some(group)
+}
+
+/// Whether all ways into and out of a predicate's facts are by one other fact, which only says that the actor has the thing.
+fn is_stopover(group: &Group, symbol: Symbol, schemas: &Table<SchemaId, Schema>) -> bool {
+    let mut carried = Set::default();
+    for schema in schemas.values() {
+        let atoms = schema.outcomes().map(|(_, atom, _)| atom);
+        let (own, others): (Vec<&Atom>, Vec<&Atom>) = atoms
+            .filter(|atom| group.parts.iter().any(|(part, _)| *part == atom.symbol))
+            .partition(|atom| atom.symbol == symbol);
+        if own.windows(2).any(|pair| pair[0] != pair[1]) {
+            return false;
+        }
+        for atom in others.into_iter().filter(|_| !own.is_empty()) {
+            let key = group.parts.iter().filter(|(part, _)| *part == atom.symbol).flat_map(|(_, key)| key);
+            let key = Vec::from_iter(key);
+            let mut values = atom.args.iter().enumerate().filter(|(position, _)| !key.contains(&position));
+            if !matches!((values.next(), values.next()), (Some((_, Term::Slot(0))), None)) {
+                return false;
+            }
+            carried.insert(atom.symbol);
+        }
+    }
+    carried.len() == 1
 }

@@ -10,7 +10,6 @@ use crate::ground::lifted::Arguments;
 use crate::ground::operator::Operator;
 use crate::ids::{Id, JobId, RobotId};
 use crate::plan::Work;
-use crate::search::Search;
 use crate::search::bid::Refusal;
 use crate::value::{NEVER, Ticks};
 
@@ -28,6 +27,8 @@ pub(crate) struct Experience {
     openings: SmallVec<[Rc<Operator>; MOST_OPENINGS]>,
     /// From the end of that step to the end of the job.
     pub length: Ticks,
+    /// Whether a bid has needed more robots than those at hand.
+    pub needs_others: bool,
 }
 
 impl Editor<'_> {
@@ -36,8 +37,8 @@ impl Editor<'_> {
         if let Some(robot) = self.jobs[offer.job].parks {
             return vec![robot];
         }
-        let mut robots =
-            Vec::from_iter(self.model.ground.robots.ids().filter(|&robot| !self.is_parked(robot)));
+        let may_bid = |&robot: &RobotId| !self.is_parked(robot) && self.jobs[offer.job].allows(robot);
+        let mut robots = Vec::from_iter(self.model.ground.robots.ids().filter(may_bid));
         self.model.random.shuffle(&mut robots);
         robots.truncate(MOST_ESTIMATES);
         if self.experience[offer.job].openings.is_empty() {
@@ -56,6 +57,9 @@ impl Editor<'_> {
         let able = ranked.iter().filter(|(price, _)| *price < NEVER as f64 / 2.0).count();
         let mut robots = Vec::from_iter(ranked.into_iter().map(|(_, robot)| robot));
         let unable = robots.len() - able;
+        if able == 0 {
+            robots.sort_by_key(|&robot| std::cmp::Reverse(self.plan.timelines.free_from(robot)));
+        }
         // A robot of another kind may do the job in another way, of which the estimates know nothing.
         if round.style.noise > 0.0 && robots.len() > 1 && self.model.random.one_in(8) {
             let outsider = robots.remove(self.model.random.below(robots.len() - 1));
@@ -67,12 +71,11 @@ impl Editor<'_> {
 
     /// When a robot could have done the first step of a job's work, with noise. At least `NEVER` if that is not known.
     pub(super) fn beginning(&mut self, job: JobId, robot: RobotId, round: &Round) -> Ticks {
-        let terms = self.terms(job, robot, round);
-        let blur = (self.model.random.unit() * terms.noise as f64) as Ticks;
+        let blur = (self.model.random.unit() * self.noise(round) as f64) as Ticks;
         let openings = self.experience[job].openings.clone();
         let steps: SmallVec<[_; MOST_OPENINGS]> =
             openings.iter().filter_map(|opening| self.with_actor(opening, robot)).collect();
-        let mut search = Search::new(&mut self.model, &mut self.plan.timelines, terms);
+        let mut search = self.search(job, robot, None, round);
         steps.iter().map(|step| search.estimate_step(step)).fold(NEVER, Ticks::min) + blur
     }
 
@@ -113,6 +116,7 @@ impl Editor<'_> {
     }
 
     pub(super) fn learn(&mut self, job: JobId, work: &Work) {
+        self.experience[job].needs_others |= work.has_called_all;
         let Some(first) = work.steps.iter().find(|step| step.is_work) else { return };
         let experience = &mut self.experience[job];
         let length = work.end() - first.end();

@@ -75,15 +75,8 @@ impl Editor<'_> {
 
     /// Whether some robot usually takes half as long again as another to get somewhere.
     fn speeds_differ(&self) -> bool {
-        let times = || {
-            self.model
-                .ground
-                .robots
-                .ids()
-                .map(|robot| self.model.usual_travel(robot))
-                .filter(|&time| time > 0)
-        };
-        times().min().zip(times().max()).is_some_and(|(least, most)| 2 * most > 3 * least)
+        let paces = || self.model.paces();
+        paces().min().zip(paces().max()).is_some_and(|(least, most)| 2 * most > 3 * least)
     }
 }
 

@@ -8,6 +8,7 @@ use crate::ground::condition::Condition;
 use crate::ground::lifted::Arguments;
 use crate::ground::operator::Operator;
 use crate::ids::{Fluent, Id, JobId, Map, StepId};
+use crate::jobs::Job;
 use crate::plan::Work;
 use crate::plan::retime::{Network, Spacing};
 use crate::plan::timeline::Owner;
@@ -28,6 +29,7 @@ impl Editor<'_> {
         }
         for (job, work) in reached {
             self.is_fixed[job] = is_fixed;
+            let work = self.in_order(job, work);
             self.plan.set(&self.model.ground, job, Some(work));
         }
         self.plan.commit();
@@ -49,12 +51,13 @@ impl Editor<'_> {
 
     fn place_all(&mut self, steps: &[PlannedStep], placed: &mut Vec<Step>) -> Result<(), Failure> {
         let claims = Map::default();
+        let anything = Job::new(&self.model.ground, Condition::TRUE);
         // Durations are rounded up here, so steps fall behind their given times. Later ones do so too, to stay in order.
         let mut lag = 0;
         for (index, step) in steps.iter().enumerate() {
             let operator = Rc::new(self.operator_of(step).ok_or(Failure::Unplaced(index))?);
             let given = self.model.ground.scale.ticks(step.start);
-            let terms = Terms::plain(JobId::default(), operator.actor(), &claims);
+            let terms = Terms::plain(&anything, operator.actor(), &claims);
             let search = Search::new(&mut self.model, &mut self.plan.timelines, terms);
             let step = search.step_at(&operator, given + lag).ok_or(Failure::Unplaced(index))?;
             lag = step.start - given;
@@ -116,7 +119,7 @@ impl Editor<'_> {
             }
             own.sort_by_key(|step| step.start);
             let lead = own.iter().find(|step| step.is_work).map(|step| step.operator.actor());
-            works.push((job, Work { steps: own, protected, lead }));
+            works.push((job, Work { steps: own, protected, lead, ..Work::default() }));
         }
         works
     }

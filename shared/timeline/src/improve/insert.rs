@@ -61,7 +61,8 @@ impl Editor<'_> {
         for offer in offers {
             let job = &self.jobs[offer.job];
             round.pending.insert(offer.job, *offer);
-            if job.penalty.is_none() {
+            // What a job follows may have to change the same thing first.
+            if job.penalty.is_none() && job.follows.iter().all(|&other| self.jobs[other].is_part) {
                 round.claims.extend(job.claims.iter().map(|&variable| (variable, offer.job)));
             }
         }
@@ -93,10 +94,11 @@ impl Editor<'_> {
                 let own = &self.jobs[*job];
                 own.parks.is_none()
                     && own.penalty.is_none()
+                    && own.allows(robot)
                     && !own.predecessors.iter().any(|job| round.pending.contains_key(job))
             };
             let ready = Vec::from_iter(round.pending.keys().copied().filter(is_ready).take(MOST_OFFERED));
-            if ready.is_empty() || round.has_failed || self.is_over() {
+            if round.pending.is_empty() || round.has_failed || self.is_over() {
                 return;
             }
             let rated = ready.into_iter().filter_map(|job| {
@@ -124,6 +126,11 @@ impl Editor<'_> {
             let mut predecessors = self.jobs[offer.job].predecessors.iter();
             if let Some(earlier) = predecessors.find_map(|&other| self.begin(other, round)) {
                 begun.push(earlier);
+                continue;
+            }
+            if self.release(offer.job).is_none() {
+                round.has_failed = true;
+                begun.pop();
                 continue;
             }
             if let Some(gap) = round.style.gap {
@@ -161,6 +168,7 @@ impl Editor<'_> {
             (work.end() - makespan).max(0) + work.steps.iter().map(|step| step.operator.cost).sum::<Ticks>()
         };
         let Some(work) = work.filter(|work| cost(work) as f64 <= worth) else { return penalty.is_some() };
+        let work = self.in_order(job, work);
         self.plan.set(&self.model.ground, job, Some(work));
         true
     }
@@ -172,7 +180,8 @@ impl Editor<'_> {
         let mut best: Option<(f64, Work)> = None;
         let mut refusal = Refusal::NoWay;
         let mut asked: SmallVec<[RobotId; 8]> = SmallVec::new();
-        let mut candidates = Vec::from_iter(offer.lead.filter(|_| offer.is_displaced));
+        let keeper = offer.lead.filter(|&lead| offer.is_displaced && self.jobs[offer.job].allows(lead));
+        let mut candidates = Vec::from_iter(keeper);
         let mut wanted = 1;
         let mut is_ranked = false;
         while asked.len() < wanted
@@ -189,8 +198,7 @@ impl Editor<'_> {
             asked.push(lead);
             let helper = round.style.has_helper.then(|| self.helper_for(lead)).flatten();
             for helper in std::iter::once(None).chain(helper.map(Some)) {
-                let terms = Terms { helper, ..self.terms(offer.job, lead, round) };
-                match Search::new(&mut self.model, &mut self.plan.timelines, terms).bid(&goal) {
+                match self.search(offer.job, lead, helper, round).bid(&goal) {
                     Ok(work) if work.steps.is_empty() => return Ok(work),
                     Ok(work) => {
                         self.learn(offer.job, &work);
@@ -207,21 +215,35 @@ impl Editor<'_> {
         best.map(|(_, work)| work).ok_or(refusal)
     }
 
-    pub(super) fn terms<'a>(&self, job: JobId, lead: RobotId, round: &'a Round) -> Terms<'a> {
-        let Style { horizon, uses_own_gaps, keeps_reserve, budget, noise, .. } = round.style;
-        let noise = (noise * self.scorer.reference) as Ticks;
-        Terms {
+    /// The search for a robot's bid.
+    pub(super) fn search<'a>(
+        &'a mut self,
+        job: JobId,
+        lead: RobotId,
+        helper: Option<RobotId>,
+        round: &'a Round,
+    ) -> Search<'a> {
+        let Style { horizon, uses_own_gaps, keeps_reserve, is_persistent, budget, .. } = round.style;
+        let terms = Terms {
             job,
+            demands: &self.jobs[job],
+            release: self.release(job).unwrap_or(0),
             lead,
-            helper: None,
+            helper,
+            may_call_all: helper.is_none() && (is_persistent || self.experience[job].needs_others),
             horizon,
             claims: &round.claims,
             uses_own_gaps,
             keeps_reserve,
             spacing: self.spacing,
-            noise,
+            noise: self.noise(round),
             budget,
-        }
+        };
+        Search::new(&mut self.model, &mut self.plan.timelines, terms)
+    }
+
+    pub(super) fn noise(&self, round: &Round) -> Ticks {
+        (round.style.noise * self.scorer.reference) as Ticks
     }
 
     /// A job's goal, or the next increment of it. The last job of a number goes all the way.

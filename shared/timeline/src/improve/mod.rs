@@ -6,8 +6,10 @@ mod construct;
 mod exchange;
 mod insert;
 mod neighbourhood;
+mod order;
 mod remove;
 mod score;
+mod subdivide;
 
 use crate::ground::Grounder;
 use crate::ids::{JobId, RobotId, Table};

@@ -48,6 +48,9 @@ impl Editor<'_> {
         }
         self.model.ground.effort += 6 * work.steps.len() as u64;
         removal.steps.extend(work.steps);
+        for follower in self.jobs[job].followers.clone() {
+            self.take_out(follower, true, removal);
+        }
     }
 
     fn mend(&mut self, fluent: Fluent, violation: Violation, removal: &mut Removal) {

@@ -5,7 +5,7 @@ pub(crate) mod timeline;
 pub(crate) mod timelines;
 
 use crate::ground::Grounder;
-use crate::ids::{Fluent, JobId, Map, RobotId, Table};
+use crate::ids::{Fluent, JobId, Map, RobotId, StepId, Table};
 use crate::value::{Range, Ticks};
 use timelines::{Step, Timelines};
 
@@ -17,6 +17,10 @@ pub(crate) struct Work {
     pub protected: Vec<(Fluent, Range)>,
     /// The robot that begins it; none if it needs no step.
     pub lead: Option<RobotId>,
+    /// Whether the robots at hand did not suffice.
+    pub has_called_all: bool,
+    /// Steps of other jobs, each with a step of this one that starts after its end.
+    pub orderings: Vec<(StepId, StepId)>,
 }
 
 /// The work of each job; `None` while it is open.
@@ -46,6 +50,11 @@ impl Plan {
     pub fn new(ground: &Grounder, jobs: usize) -> Self {
         let jobs = (0..jobs).map(|_| None).collect();
         Plan { timelines: Timelines::new(ground), jobs, cost: 0, journal: Map::default() }
+    }
+
+    /// Adds a job that is done without steps.
+    pub fn add_job(&mut self) {
+        self.jobs.push(Some(Work::default()));
     }
 
     pub fn jobs(&self) -> &Assignment {

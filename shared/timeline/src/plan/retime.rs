@@ -97,6 +97,15 @@ impl<'a> Network<'a> {
             let earlier = (Owner::Step(pair[0].step, pair[0].job), pair[0].end);
             network.add(earlier, (Owner::Step(pair[1].step, pair[1].job), pair[1].start), 1);
         }
+        for (earlier, later) in plan.jobs.values().flatten().flat_map(|work| &work.orderings) {
+            if let (Some(&earlier), Some(&later)) = (network.index.get(earlier), network.index.get(later)) {
+                network.precedences.push(Precedence {
+                    earlier,
+                    later,
+                    delay: network.durations[earlier] + 1,
+                });
+            }
+        }
         network.precedences.sort_unstable_by_key(|precedence| precedence.later);
         network
     }

@@ -10,7 +10,7 @@ use crate::ground::condition::Condition;
 use crate::ground::operator::Operator;
 use crate::ground::variables::Shape;
 use crate::ids::{Fluent, RobotId};
-use crate::value::{Change, NEVER, Ticks};
+use crate::value::{Change, NEVER, Range, Ticks};
 
 /// How deep conditions may nest.
 const MOST_AIMS: usize = 64;
@@ -26,6 +26,7 @@ impl Search<'_> {
         if self.is_exhausted() || self.aims.len() >= MOST_AIMS {
             return false;
         }
+        self.note_window(want.fluent, want.range);
         let is_up = want.range.is_above(self.timelines.of(want.fluent).value_at(want.from));
         if let Some(variable) = self.model.ground.graph_variable(want.fluent).filter(|_| is_up)
             && let Some(outcome) = self.route(variable, want)
@@ -55,6 +56,12 @@ impl Search<'_> {
             self.take_back(mark);
         }
         is_met
+    }
+
+    /// Notes if a value is missing because its time is over.
+    pub(super) fn note_window(&mut self, fluent: Fluent, range: Range) {
+        self.obstacles.has_missed_window |=
+            self.model.ground.fluents[fluent].is_timed && !range.contains(self.timelines.final_value(fluent));
     }
 
     /// Makes a condition hold at some time from `from` on, if it does not. Without success, nothing has changed.
@@ -144,21 +151,26 @@ impl Search<'_> {
         };
         let at_hand = [Some(want.agent), Some(self.terms.lead), self.terms.helper];
         let usable = changers.iter().filter(|operator| !is_for_others(operator));
-        let (own, others): (Vec<_>, Vec<_>) =
-            usable.partition(|operator| at_hand.contains(&Some(operator.actor())));
+        // A step that asks nothing of its robot, such as running a machine, is for whoever has time.
+        let is_for_anybody = |operator: &Operator| {
+            !is_final && operator.needs.iter().all(|need| self.model.ground.robot_in(need.fluent).is_none())
+        };
+        let (own, others): (Vec<_>, Vec<_>) = usable
+            .partition(|operator| at_hand.contains(&Some(operator.actor())) || is_for_anybody(operator));
         // Work on a goal is left to another robot's bid. Otherwise others are called when those at hand fail.
         let calls_others = own.is_empty() || !is_final || self.liberties.uses_all_robots;
         let was_late = std::mem::take(&mut self.obstacles.has_hit_horizon);
-        let is_changed = self.serve_by_best(&own, want, is_up)
-            || calls_others && !self.obstacles.has_hit_horizon && self.serve_by_best(&others, want, is_up);
+        let is_changed = self.serve_by_best(own, want, is_up)
+            || calls_others && !self.obstacles.has_hit_horizon && self.serve_by_best(others, want, is_up);
         self.obstacles.has_hit_horizon |= was_late;
         is_changed
     }
 
-    fn serve_by_best(&mut self, operators: &[&Rc<Operator>], want: Want, is_up: bool) -> bool {
+    fn serve_by_best(&mut self, mut operators: Vec<&Rc<Operator>>, want: Want, is_up: bool) -> bool {
+        self.retain_plausible(&mut operators, |operator| (0, operator));
         let mut alternatives = Vec::new();
         self.model.ground.effort += operators.len() as u64;
-        for &operator in operators {
+        for operator in operators {
             if self.is_circular(operator) {
                 continue;
             }
@@ -176,9 +188,15 @@ impl Search<'_> {
             .variables
             .iter()
             .filter(|&&variable| ground.variables.all[variable].shape == Shape::Star(info.symbol));
-        let present = stars.find_map(|&variable| self.timelines.value_of(variable, time));
-        match present.filter(|&(_, value)| is_up && value != fluent) {
-            Some((_, value)) => {
+        let star = stars.next().map(|&variable| self.timelines.history(variable)).filter(|_| is_up);
+        // If it is empty now, what counts is the next value that it takes.
+        let present = star.and_then(|history| {
+            let begun = history.partition_point(|(since, _)| *since <= time);
+            history[begun.saturating_sub(1)..].iter().find(|(_, value)| *value != fluent)
+        });
+        match present {
+            None if star.is_some_and(|history| !history.is_empty()) => Rc::default(),
+            Some(&(_, value)) => {
                 let adds = |operator: &&Rc<Operator>| {
                     operator.writes.iter().any(|write| write.fluent == fluent && write.change == Change::ADD)
                 };

@@ -40,7 +40,8 @@ impl Search<'_> {
                 return Ok(self.work(goal));
             }
             self.take_back(0);
-            let Obstacles { shortage, claimant, overdue, has_hit_goal, has_hit_horizon } = self.obstacles;
+            let Obstacles { shortage, claimant, overdue, has_hit_goal, has_hit_horizon, has_missed_window } =
+                self.obstacles;
             let liberties = &mut self.liberties;
             if let Some(job) = claimant {
                 return Err(Refusal::After(job));
@@ -55,7 +56,7 @@ impl Search<'_> {
                 self.terms.keeps_reserve = true;
             } else if shortage.is_some() && preparation.is_none() {
                 preparation = shortage;
-            } else if !liberties.uses_all_robots {
+            } else if !liberties.uses_all_robots && !has_missed_window && self.terms.may_call_all {
                 liberties.uses_all_robots = true;
                 preparation = None;
             } else {
@@ -123,6 +124,12 @@ impl Search<'_> {
         goal.evaluate(&|fluent| self.timelines.final_value(fluent), &mut protected);
         let steps = Vec::from_iter(self.take_back(0).into_iter().map(|placed| placed.step));
         let first = steps.iter().find(|step| step.is_work).or(steps.last());
-        Work { lead: first.map(|step| step.operator.actor()), steps, protected }
+        Work {
+            has_called_all: self.liberties.uses_all_robots,
+            lead: first.map(|step| step.operator.actor()),
+            steps,
+            protected,
+            orderings: Vec::new(),
+        }
     }
 }

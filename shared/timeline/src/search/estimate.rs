@@ -5,8 +5,8 @@ use smallvec::SmallVec;
 use super::graph::{Edge, Graph};
 use super::{Aim, Search};
 use crate::ground::condition::Condition;
-use crate::ground::operator::Operator;
-use crate::ids::{Fluent, RobotId, VariableId};
+use crate::ground::operator::{Need, Operator};
+use crate::ids::{Fluent, Map, RobotId, VariableId};
 use crate::value::{NEVER, Range, Ticks};
 
 /// The estimate for a condition that goes round in a circle. It is tried last, to learn what is missing.
@@ -15,6 +15,8 @@ pub(super) const CIRCULAR: Ticks = NEVER / 1024;
 const DEPTH: usize = 2;
 /// A condition with more ways to meet it than this is not looked into.
 const FEW_CHANGERS: usize = 8;
+/// Of more ways than these, not all are estimated.
+pub(super) const MANY_WAYS: usize = 32;
 /// A path with more steps than this is taken at its length in the graph.
 const SHORT_PATH: usize = 6;
 
@@ -63,6 +65,7 @@ impl Search<'_> {
 
     /// When a value that does not hold in the end could be brought about.
     fn reach(&mut self, fluent: Fluent, range: Range, from: Ticks, agent: RobotId, depth: usize) -> Ticks {
+        self.note_window(fluent, range);
         let is_up = range.is_above(self.timelines.final_value(fluent));
         let shortest = self.model.shortest_change(fluent, is_up);
         if shortest == NEVER {
@@ -97,6 +100,38 @@ impl Search<'_> {
             .map_or(NEVER, |time| time.min(CIRCULAR))
     }
 
+    /// How many things would have to be moved or changed for a step, apart from those that robots take along.
+    pub(super) fn displacements(&self, operator: &Operator) -> usize {
+        let ground = &self.model.ground;
+        let is_displaced = |need: &&Need| {
+            need.range == Range::TRUE
+                && self.timelines.final_value(need.fluent) == 0.0
+                && ground.graph_variable(need.fluent).is_some()
+                && ground.robot_in(need.fluent).is_none()
+        };
+        operator.needs.iter().filter(is_displaced).count()
+    }
+
+    /// Of many ways to the same end, those that leave most things where they are.
+    pub(super) fn retain_plausible<T>(
+        &mut self,
+        ways: &mut Vec<T>,
+        describe: impl Fn(&T) -> (usize, &Operator),
+    ) {
+        if ways.len() <= MANY_WAYS || self.liberties.uses_all_robots {
+            return;
+        }
+        self.model.ground.effort += ways.len() as u64 / 2;
+        let rated = ways.iter().map(&describe).map(|(end, operator)| (end, self.displacements(operator)));
+        let rated = Vec::from_iter(rated);
+        let mut fewest: Map<usize, usize> = Map::default();
+        for &(end, count) in &rated {
+            fewest.entry(end).and_modify(|least| *least = count.min(*least)).or_insert(count);
+        }
+        let mut rated = rated.into_iter();
+        ways.retain(|_| rated.next().is_some_and(|(end, count)| fewest[&end] == count));
+    }
+
     /// Whether a step needs what is being achieved.
     pub(super) fn is_circular(&self, operator: &Operator) -> bool {
         let since = self.trail.last().map_or(0, |placed| placed.step.start);
@@ -118,14 +153,15 @@ impl Search<'_> {
             return Some(CIRCULAR);
         }
         let (_, source) = self.timelines.value_of(variable, NEVER)?;
+        if self.timelines.final_value(source) == 0.0 {
+            // The thing has been used up.
+            return Some(NEVER);
+        }
         let graph = self.graph_for(variable, source, target, agent)?;
         let timeline = self.timelines.of(source);
         // What a goal holds is the last thing to take.
-        let since = if timeline.reads().last().is_some_and(|read| read.until == NEVER) {
-            CIRCULAR
-        } else {
-            timeline.last_use()
-        };
+        let is_held = timeline.reads().last().is_some_and(|read| read.until == NEVER);
+        let since = if is_held && !self.liberties.borrows_goals { CIRCULAR } else { timeline.last_use() };
         let effort = &mut self.model.ground.effort;
         let distance = graph.distance(source, target, effort);
         let mut path: SmallVec<[_; SHORT_PATH + 1]> =

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lamma_pddl::durative::Moment;
 use smallvec::SmallVec;
 
-use super::estimate::CIRCULAR;
+use super::estimate::{CIRCULAR, MANY_WAYS};
 use super::frontier::{Frontier, Label, Move};
 use super::graph::{Edge, Graph};
 use super::model::Actors;
@@ -68,7 +68,12 @@ impl Search<'_> {
         let index = frontier.labels.len();
         let graph = frontier.graph;
         let cost = self.cost();
-        let edges = self.useful_edges(frontier, label.node);
+        let mut edges = self.useful_edges(frontier, label.node);
+        if edges.len() > MANY_WAYS && !frontier.is_own {
+            let mut ways = Vec::from_iter(edges.iter().map(|&edge| (edge, &graph.edges[edge])));
+            self.retain_plausible(&mut ways, |(_, edge)| (edge.to, &edge.operator));
+            edges = ways.into_iter().map(|(edge, _)| edge).collect();
+        }
         let mut rated: SmallVec<[(usize, Ticks, usize); 8]> = SmallVec::new();
         for edge in edges {
             let own = &graph.edges[edge];
@@ -132,7 +137,7 @@ impl Search<'_> {
 
     /// The graph of the robots that may take a thing over from the lead, if there are any.
     pub(super) fn takeover(&mut self, variable: VariableId, graph: &Rc<Graph>) -> Option<Rc<Graph>> {
-        match self.terms.helper {
+        match self.helper_with(variable) {
             Some(helper) => self.model.graph(variable, Actors::These(SmallVec::from_elem(helper, 1))),
             None => Some(graph.clone()).filter(|graph| {
                 graph.edges.first().map(|edge| edge.operator.actor())

@@ -22,9 +22,10 @@ mod route;
 
 use std::rc::Rc;
 
-use smallvec::SmallVec;
+use smallvec::{SmallVec, smallvec};
 
 use crate::ids::{Fluent, JobId, Map, RobotId, StepId, VariableId};
+use crate::jobs::Job;
 use crate::plan::retime::Spacing;
 use crate::plan::timeline::Violation;
 use crate::plan::timelines::{Step, Timelines};
@@ -36,10 +37,15 @@ use model::{Actors, Model};
 #[derive(Clone)]
 pub(crate) struct Terms<'a> {
     pub job: JobId,
+    pub demands: &'a Job,
+    /// From when on its goal may be reached.
+    pub release: Ticks,
     /// The robot that bids. The time of others is spent only where that pays.
     pub lead: RobotId,
     /// Another robot that may move what the job moves.
     pub helper: Option<RobotId>,
+    /// Whether all robots may be called where these fail. That takes long.
+    pub may_call_all: bool,
     /// No step ends later.
     pub horizon: Ticks,
     /// The variables that the goals of open jobs are about. This job leaves them to those.
@@ -57,11 +63,14 @@ pub(crate) struct Terms<'a> {
 
 impl<'a> Terms<'a> {
     /// Without limits or liberties.
-    pub fn plain(job: JobId, lead: RobotId, claims: &'a Map<VariableId, JobId>) -> Self {
+    pub fn plain(demands: &'a Job, lead: RobotId, claims: &'a Map<VariableId, JobId>) -> Self {
         Terms {
-            job,
+            job: JobId::default(),
+            demands,
+            release: 0,
             lead,
             helper: None,
+            may_call_all: false,
             horizon: NEVER,
             claims,
             uses_own_gaps: false,
@@ -124,6 +133,8 @@ struct Obstacles {
     overdue: Option<Debt>,
     has_hit_goal: bool,
     has_hit_horizon: bool,
+    /// A timed literal has ended a condition for good.
+    has_missed_window: bool,
 }
 
 /// What is being achieved. Asking for it again would go round in a circle.
@@ -220,6 +231,12 @@ impl<'a> Search<'a> {
         if self.terms.noise == 0 { 0 } else { (self.model.random.unit() * self.terms.noise as f64) as Ticks }
     }
 
+    /// The robot that may take a thing over: only one that the job is about, where that is known.
+    fn helper_with(&self, variable: VariableId) -> Option<RobotId> {
+        let claims = &self.terms.demands.claims;
+        self.terms.helper.filter(|_| claims.is_empty() || claims.contains(&variable))
+    }
+
     /// The graph in which a variable gets from one value to another: that of the robots at hand, if they suffice.
     fn graph_for(
         &mut self,
@@ -228,24 +245,51 @@ impl<'a> Search<'a> {
         to: Fluent,
         agent: RobotId,
     ) -> Option<Rc<Graph>> {
-        let owner = self.model.ground.variables.all[variable].robot;
-        let mut robots = SmallVec::from_iter(owner);
-        if owner.is_none() {
-            let named = [from, to].map(|value| self.model.ground.robot_in(value));
-            robots.extend(
-                [Some(self.terms.lead), Some(agent), self.terms.helper].into_iter().chain(named).flatten(),
-            );
+        let ground = &self.model.ground;
+        let owner = ground.variables.all[variable].robot;
+        let named = [from, to].map(|value| ground.robot_in(value));
+        if self.liberties.uses_all_robots {
+            return self.model.graph(variable, Actors::All);
+        }
+        let helper = self.helper_with(variable);
+        let nearest = named.into_iter().flatten().chain([self.terms.lead]);
+        if helper.is_none()
+            && let Some(graph) = self.graph_of_one(variable, [from, to], nearest)
+        {
+            return Some(graph);
+        }
+        let at_hand = [Some(self.terms.lead), helper].into_iter().chain(named).flatten();
+        let mut robots: SmallVec<[_; 4]> = owner.map_or_else(|| at_hand.collect(), |owner| smallvec![owner]);
+        loop {
             robots.sort_unstable();
             robots.dedup();
-        }
-        if !self.liberties.uses_all_robots {
-            let graph = self.model.graph(variable, Actors::These(robots))?;
+            let graph = self.model.graph(variable, Actors::These(robots.clone()))?;
             // What a robot cannot reach by itself, it is not asked to.
             let is_own = owner.is_some() && !graph.edges.is_empty();
             if is_own || graph.distance(from, to, &mut self.model.ground.effort) < NEVER {
                 return Some(graph);
+            } else if owner.is_some() || robots.contains(&agent) {
+                break;
             }
+            robots.push(agent);
         }
-        self.model.graph(variable, Actors::All)
+        let mut others = Vec::from_iter(self.model.ground.robots.ids());
+        others.sort_by_key(|&robot| self.timelines.free_from(robot));
+        self.graph_of_one(variable, [from, to], others).or_else(|| self.model.graph(variable, Actors::All))
+    }
+
+    /// The graph of the first of these robots that can move a thing alone from one value to the other.
+    fn graph_of_one(
+        &mut self,
+        variable: VariableId,
+        ends: [Fluent; 2],
+        robots: impl IntoIterator<Item = RobotId>,
+    ) -> Option<Rc<Graph>> {
+        self.model.ground.has_stopovers(variable).then_some(())?;
+        robots.into_iter().find_map(|robot| {
+            self.model.ground.effort += 1;
+            let graph = self.model.graph(variable, Actors::Alone(robot, ends))?;
+            (graph.distance(ends[0], ends[1], &mut self.model.ground.effort) < NEVER).then_some(graph)
+        })
     }
 }

@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 
 use super::graph::Graph;
 use crate::ground::operator::Need;
-use crate::ground::{Grounder, Transition};
+use crate::ground::{Grounder, Scope, Transition};
 use crate::ids::{Fluent, Map, RobotId, Set, Symbol, VariableId};
 use crate::value::{NEVER, Ticks};
 
@@ -25,6 +25,8 @@ const MOST_NESTED: usize = 16;
 pub(crate) enum Actors {
     /// In ascending order.
     These(SmallVec<[RobotId; 4]>),
+    /// One robot, on the way from one value to another.
+    Alone(RobotId, [Fluent; 2]),
     All,
 }
 
@@ -33,7 +35,7 @@ pub(crate) struct Model {
     pub random: Random,
     /// Every search ends when the effort has come to this.
     pub effort_limit: u64,
-    transitions: Map<(VariableId, RobotId), Rc<[Transition]>>,
+    transitions: Map<(VariableId, RobotId, Scope), Rc<[Transition]>>,
     graphs: Map<(VariableId, Actors), Rc<Graph>>,
     /// Groups whose variables have too many transitions to list. Their values are reached in one step or not at all.
     dense: Set<usize>,
@@ -78,14 +80,15 @@ impl Model {
             return Some(known.clone());
         }
         let search_effort = self.ground.effort - self.ground.setup_effort;
-        let robots = match &key.1 {
-            Actors::These(robots) => robots.to_vec(),
-            Actors::All => self.ground.robots.ids().collect(),
+        let (robots, scope) = match &key.1 {
+            Actors::These(robots) => (robots.to_vec(), Scope::Usual),
+            &Actors::Alone(robot, ends) => (vec![robot], Scope::Between(ends)),
+            Actors::All => (self.ground.robots.ids().collect(), Scope::All),
         };
         let mut transitions = Vec::new();
         for robot in robots {
             if transitions.len() < MOST_EDGES {
-                transitions.extend_from_slice(&self.transitions(variable, robot)?);
+                transitions.extend_from_slice(&self.transitions(variable, robot, scope)?);
             }
         }
         let is_small =
@@ -101,19 +104,25 @@ impl Model {
         Some(graph)
     }
 
-    fn transitions(&mut self, variable: VariableId, robot: RobotId) -> Option<Rc<[Transition]>> {
+    fn transitions(
+        &mut self,
+        variable: VariableId,
+        robot: RobotId,
+        scope: Scope,
+    ) -> Option<Rc<[Transition]>> {
         let group = self.ground.variables.all[variable].group;
         if self.dense.contains(&group) {
             return None;
         }
-        if let Some(known) = self.transitions.get(&(variable, robot)) {
+        let key = (variable, robot, scope);
+        if let Some(known) = self.transitions.get(&key) {
             return Some(known.clone());
         }
-        let Some(transitions) = self.ground.transitions(variable, robot) else {
+        let Some(transitions) = self.ground.transitions(variable, robot, scope) else {
             self.dense.insert(group);
             return None;
         };
-        Some(self.transitions.entry((variable, robot)).or_insert(transitions.into()).clone())
+        Some(self.transitions.entry(key).or_insert(transitions.into()).clone())
     }
 
     fn weighted(&mut self, transitions: &[Transition]) -> Graph {
@@ -174,6 +183,21 @@ impl Model {
             .iter()
             .filter(|(variable, _)| self.ground.variables.all[**variable].robot == Some(robot));
         own.map(|(_, distance)| *distance).max().unwrap_or(0)
+    }
+
+    /// The mean duration of a robot's moves, for each robot whose ways have been looked at.
+    pub fn paces(&self) -> impl Iterator<Item = Ticks> {
+        let mut largest: Map<RobotId, &Graph> = Map::default();
+        for ((variable, _), graph) in self.graphs.iter().filter(|(_, graph)| !graph.edges.is_empty()) {
+            let Some(robot) = self.ground.variables.all[*variable].robot else { continue };
+            if largest.get(&robot).is_none_or(|other| other.edges.len() < graph.edges.len()) {
+                largest.insert(robot, graph);
+            }
+        }
+        largest.into_values().map(|graph| {
+            graph.edges.iter().map(|edge| edge.operator.duration + 1).sum::<Ticks>()
+                / graph.edges.len() as Ticks
+        })
     }
 
     /// About the least time that a step takes which raises a fluent, or else lowers it. `NEVER` if there is none.

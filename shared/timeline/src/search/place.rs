@@ -92,6 +92,14 @@ impl Search<'_> {
             let slot = self.slot(operator, from, None).map_err(Blocked::Need)?;
             wait = slot.wait.or(wait);
             let Some(resolved) = self.resolved(operator, slot.start, &mut from)? else { continue };
+            let demands = self.terms.demands;
+            if !demands.allows(resolved.actor()) && demands.is_changed_by(&resolved) {
+                break;
+            }
+            if slot.start < self.terms.release && demands.holds_back(&resolved) {
+                from = self.terms.release;
+                continue;
+            }
             if slot.start + resolved.duration > self.terms.horizon {
                 self.obstacles.has_hit_horizon = true;
                 // A condition that comes too late may be brought about sooner.
