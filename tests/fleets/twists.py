@@ -93,7 +93,9 @@ def numbers(text: str) -> list[int]:
 def arguments() -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("rows", nargs="*", metavar="ROW", help="[default: all]")
-    parser.add_argument("--unseen", action="store_true", help="the ten twists that are kept for evaluation")
+    sets = parser.add_mutually_exclusive_group()
+    sets.add_argument("--further", action="store_true", help="ten more twists, in drawn encodings")
+    sets.add_argument("--unseen", action="store_true", help="the ten twists that are kept for evaluation")
     parser.add_argument("--robots", type=int, choices=SIZES, default=12, help="with twice as many jobs [default: 12]")
     parser.add_argument("--seeds", type=numbers, default="1,2,3", metavar="N,N", help="[default: 1,2,3]")
     parser.add_argument("--jobs", type=int, default=1, metavar="N", help="runs at a time [default: 1]")
@@ -102,7 +104,7 @@ def arguments() -> tuple[argparse.Namespace, list[str]]:
     program.add_option(parser)
     split = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     args = parser.parse_intermixed_args(sys.argv[1:split])
-    known = list(unseen.ROWS if args.unseen else standard.ROWS)
+    known = list(unseen.ROWS if args.unseen else unseen.FURTHER if args.further else standard.ROWS)
     if unknown := [row for row in args.rows if row not in known]:
         parser.error(f"there is no row {unknown[0]}; choose from {', '.join(known)}")
     if args.write_only and not args.keep:
@@ -119,7 +121,7 @@ def main() -> int:
     args, options = arguments()
     tasks = [(row, seed) for row in args.rows for seed in args.seeds]
     with tempfile.TemporaryDirectory(prefix="lamma-twists-") as scratch, ThreadPoolExecutor(args.jobs) as pool:
-        writer = unseen.write if args.unseen else standard.write
+        writer = unseen.write if args.unseen or args.further else standard.write
         benchmark = Benchmark(writer, SIZES[args.robots], args.keep or Path(scratch))
         if args.write_only:
             for row, seed in tasks:
