@@ -41,6 +41,7 @@ const MOST_PROBE: u64 = 5_000_000;
 /// Below this share of the time at work, a team is probed four times as long. Above the other one it is not probed.
 const IDLE_TEAM: f64 = 0.35;
 const BUSY_TEAM: f64 = 0.8;
+const STEPS_OF_A_TRIP: usize = 2;
 /// A probe must gain so much for the full search to follow.
 const WORTHWHILE: f64 = 0.98;
 
@@ -132,7 +133,10 @@ pub(super) async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Coun
 
 /// `None` where a better plan is unlikely.
 fn probe_effort(market: &Market<'_>, plan: &Plan, has_choice: bool) -> Option<u64> {
-    let robots = market.request.available.len().min(market.task.lots.len()).max(1);
+    // A job with more than a pick and a drop may be shared among robots.
+    let work = plan.steps.iter().filter(|step| !market.model.moves.contains(&step.action.act.action));
+    let trips = market.task.lots.len().max(work.count() / STEPS_OF_A_TRIP);
+    let robots = market.request.available.len().min(trips).max(1);
     let utilisation = plan.score(market.model).work / (robots as f64 * plan.makespan());
     let effort = (PROBE_PER_STEP * plan.steps.len() as u64).max(LEAST_PROBE);
     if utilisation < IDLE_TEAM || has_choice {

@@ -32,6 +32,8 @@ const MOST_EFFORT: f64 = 120_000_000.0;
 /// What a first plan may take for each job, and at least.
 const FIRST_PLAN_PER_JOB: u64 = 500_000;
 const FIRST_PLAN: u64 = 2_000_000;
+/// A limit counts so many times where robots without a job can take parts of the jobs, since that is likely to pay.
+const WITH_PARTS: u64 = 8;
 
 /// The best plan that the search finds, in the order of the steps' starts. It ends early, with the best so far, once `stop` says so.
 pub fn search(
@@ -41,7 +43,7 @@ pub fn search(
     stop: &dyn Fn() -> bool,
 ) -> Result<Vec<PlannedStep>, Failure> {
     let mut editor = Editor::new(task, options, stop)?;
-    let limit = options.limit.unwrap_or(u64::MAX);
+    let mut limit = options.limit.unwrap_or(u64::MAX);
     let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
     editor.allow(first_plan.min(limit));
     match start {
@@ -55,8 +57,12 @@ pub fn search(
             editor.consider(steps);
         }
     }
-    editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
-    editor.subdivide();
+    let has_idle_robots = editor.job_count() < task.robots.len();
+    if editor.subdivide() {
+        limit = limit.saturating_mul(if has_idle_robots { WITH_PARTS } else { 1 });
+        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
+        editor.construct_anew();
+    }
     let jobs = editor.job_count() as f64;
     let steps = (editor.step_count() as f64).max(jobs);
     let normal =

@@ -106,7 +106,7 @@ pub struct Options {
     pub seed: u64,
     /// The multiple of the task's normal effort that improves the first plan.
     pub share: f64,
-    /// The most effort in all.
+    /// The most effort in all, unless jobs turn out to have parts for idle robots.
     pub limit: Option<u64>,
     /// More work follows, so robots end where they can refill what they have used up.
     pub keeps_reserve: bool,

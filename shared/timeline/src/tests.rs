@@ -269,6 +269,15 @@ fn a_key_is_fetched_before_the_door() {
 }
 
 #[test]
+fn of_several_keys_the_nearest_is_taken_where_it_lies() {
+    let take = Action { head: "take r i a", needs: "lies ?i ?a, red ?i", starts: "-lies ?i ?a", ..PICK };
+    let pass = Action { head: "pass r i a b", needs: "at ?r ?a, door ?a ?b, has ?r ?i, red ?i", ..MOVE };
+    let keys = "(red i0) (red i1) (red i2) (lies i0 p0) (lies i1 p3) (lies i2 p7)";
+    let facts = links("road", 0..5) + &links("door", 5..6) + &links("road", 6..7) + keys;
+    assert_eq!(makespan(&Site::new(&[take, pass], 8, &[4], &facts, "(at r0 p6)").plan()), 9.0);
+}
+
+#[test]
 fn a_battery_is_recharged_as_often_as_the_way_takes() {
     let drive = Action {
         needs: "at ?r ?a, road ?a ?b, >= (charge ?r) 1",

@@ -82,6 +82,17 @@ fn robots_hold_a_door_for_each_other_and_plan_that_themselves() {
 }
 
 #[test]
+fn an_order_and_a_named_robot_are_kept_at_a_held_door() {
+    let folder = held_door("order", "(:goal (and))");
+    let words = "move t1, t2 and t3 to dock, then move t4 and t5 to hall, then r3, move t1 to hall";
+    let result = run(&folder, &[words, "--world", "."], FILES);
+    assert_eq!(result["plan"]["allocator"], "insertion");
+    let plan = std::fs::read_to_string(folder.0.join("team.plan")).unwrap();
+    let last = ["t2 dock)", "t4 hall)", "(put-down r3 t1 hall)"].map(|step| plan.rfind(step).unwrap());
+    assert!(last.is_sorted() && plan.contains("t1 dock)"), "{plan}");
+}
+
+#[test]
 fn the_others_take_over_at_a_held_door_when_a_robot_is_killed() {
     let folder = held_door("kill", &format!("(:goal (and {}))", at_dock(1..=6)));
     let args = ["run", "--world", ".", "--fault", "kill r1 before 1", "--format", "json"];

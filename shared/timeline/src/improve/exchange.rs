@@ -124,11 +124,20 @@ impl Editor<'_> {
         works
     }
 
+    /// Things that are made or used up have no variable. They pass between the world and a robot's hand.
     fn moves_thing(&self, step: &Step) -> bool {
         let ground = &self.model.ground;
-        let mut variables =
-            step.operator.writes.iter().filter_map(|write| ground.graph_variable(write.fluent));
+        let written = || step.operator.writes.iter().map(|write| write.fluent);
+        let mut variables = written().filter_map(|fluent| ground.graph_variable(fluent));
+        let changes_fact = |of_robot: bool| {
+            written().any(|fluent| {
+                !ground.symbols[ground.fluents[fluent].symbol].is_number
+                    && ground.graph_variable(fluent).is_none()
+                    && ground.robot_in(fluent).is_some() == of_robot
+            })
+        };
         variables.any(|variable| ground.variables.all[variable].is_thing())
+            || changes_fact(true) && changes_fact(false)
     }
 
     /// The steps that give a fluent its value at this time, each with the time of its effect.

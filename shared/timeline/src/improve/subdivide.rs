@@ -20,8 +20,8 @@ struct Product {
 }
 
 impl Editor<'_> {
-    /// Makes a job of each such product, and inserts all jobs anew if that gives a better plan.
-    pub fn subdivide(&mut self) {
+    /// Makes a job of each such product. Says whether there is any.
+    pub fn subdivide(&mut self) -> bool {
         let whole = Vec::from_iter(self.jobs.ids().filter(|&job| !self.is_fixed[job]));
         let mut wanted = Set::default();
         for job in self.jobs.values() {
@@ -33,9 +33,11 @@ impl Editor<'_> {
             self.add_parts(job, &products);
         }
         self.plan.commit();
-        if self.jobs.len() == count {
-            return;
-        }
+        self.jobs.len() > count
+    }
+
+    /// Inserts all jobs anew, if that gives a better plan.
+    pub fn construct_anew(&mut self) {
         let undivided = self.incumbent();
         let all = Vec::from_iter(self.jobs.ids().filter(|&job| !self.is_fixed[job]));
         self.remove(&all);
@@ -76,9 +78,8 @@ impl Editor<'_> {
             let mut writes = step.operator.writes.iter().filter(|write| !wanted.contains(&write.fluent));
             products.extend(writes.find_map(|write| {
                 let range = self.lasting_range(job, step, write)?;
-                let reads = |later: &Step| {
-                    later.is_work && later.operator.needs.iter().any(|need| need.fluent == write.fluent)
-                };
+                let reads =
+                    |later: &Step| later.operator.needs.iter().any(|need| need.fluent == write.fluent);
                 let distance = work.steps[made_by + 1..].iter().position(reads)?;
                 let goal = Condition::Within(write.fluent, range);
                 // What is used at once is best made by the robot that uses it.

@@ -4,10 +4,11 @@ use std::rc::Rc;
 
 use smallvec::SmallVec;
 
-use super::graph::Graph;
+use super::graph::{Edge, Graph};
 use super::{Aim, Search, Want};
+use crate::ground::condition::Condition;
 use crate::ground::operator::Operator;
-use crate::ids::{Fluent, VariableId};
+use crate::ids::{Fluent, Set, VariableId};
 use crate::value::{Change, NEVER, Ticks};
 
 /// How often something is fetched, or refilled, before setting out again.
@@ -75,7 +76,9 @@ impl Search<'_> {
     fn detour(&mut self, way: &Way<'_>, shortage: Want, is_repeated: bool) -> bool {
         let want = Want { from: NEVER, length: 0, ..shortage };
         let is_up = want.range.is_above(self.timelines.final_value(want.fluent));
-        let stops = if self.is_aimed_at(want.fluent) {
+        // A thing is fetched from where it is.
+        let is_thing = self.model.ground.graph_variable(want.fluent).is_some();
+        let stops = if is_thing || self.is_aimed_at(want.fluent) {
             Vec::new()
         } else {
             self.stops(way, want, is_up, is_repeated)
@@ -85,7 +88,7 @@ impl Search<'_> {
                 return false;
             }
             self.nested_detours += 1;
-            let is_remedied = self.achieve(want);
+            let is_remedied = self.achieve_any(self.substitutes(way.graph, want), want);
             self.nested_detours -= 1;
             return is_remedied;
         }
@@ -94,6 +97,35 @@ impl Search<'_> {
             stops.iter().take(MOST_STOPS).any(|(_, operator)| self.serve_in_turn(operator, want, is_up));
         self.aims.pop();
         is_remedied
+    }
+
+    /// The facts that would do as well as a missing one, which comes first: other keys to the same door.
+    fn substitutes(&self, graph: &Graph, want: Want) -> Set<Fluent> {
+        let symbol = |fluent: Fluent| self.model.ground.fluents[fluent].symbol;
+        let needs = |edge: &Edge, fluent| edge.operator.needs.iter().any(|need| need.fluent == fluent);
+        let mut substitutes = Set::from_iter([want.fluent]);
+        let Some(blocked) = graph.edges.iter().find(|edge| needs(edge, want.fluent)) else {
+            return substitutes;
+        };
+        let parallel = graph.outgoing(blocked.from).iter().map(|&edge| &graph.edges[edge]);
+        for need in parallel.filter(|edge| edge.to == blocked.to).flat_map(|edge| &edge.operator.needs) {
+            if symbol(need.fluent) == symbol(want.fluent)
+                && need.range == want.range
+                && !needs(blocked, need.fluent)
+            {
+                substitutes.insert(need.fluent);
+            }
+        }
+        substitutes
+    }
+
+    fn achieve_any(&mut self, fluents: Set<Fluent>, want: Want) -> bool {
+        if fluents.len() == 1 {
+            return self.achieve(want);
+        }
+        let alternatives = fluents.into_iter().map(|fluent| Condition::Within(fluent, want.range));
+        let mark = self.trail.len();
+        self.establish(&Condition::Any(alternatives.collect()), NEVER, want.agent) && self.trail.len() > mark
     }
 
     /// What a robot has used up and can no longer refill, such as its charge.
