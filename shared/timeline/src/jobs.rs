@@ -91,7 +91,8 @@ impl Job {
 /// Has one job reach its goal after another.
 pub(crate) fn order(jobs: &mut Table<JobId, Job>, earlier: JobId, later: JobId) {
     jobs[earlier].followers.push(later);
-    let passing = if jobs[earlier].is_lasting { Set::default() } else { jobs[earlier].fluents.clone() };
+    let is_passing = !jobs[earlier].is_lasting && !jobs[earlier].is_part;
+    let passing = if is_passing { jobs[earlier].fluents.clone() } else { Set::default() };
     let job = &mut jobs[later];
     job.fluents_before.extend(passing);
     job.follows.push(earlier);
@@ -182,7 +183,7 @@ fn things_of(ground: &Grounder, fact: Fluent) -> impl Iterator<Item = VariableId
 /// where it is in an oven.
 fn premises(ground: &mut Grounder, part: &Condition) -> Vec<VariableId> {
     let &Condition::Within(fluent, range) = part else { return Vec::new() };
-    if ground.graph_variable(fluent).is_some() {
+    if range == Range::TRUE && ground.graph_variable(fluent).is_some() {
         return Vec::new();
     }
     let changers = ground.sample_changers(fluent, range.is_above(ground.fluents[fluent].initial));

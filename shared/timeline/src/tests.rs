@@ -438,11 +438,12 @@ fn a_named_robot_does_its_job_although_another_is_nearer() {
 fn what_is_done_to_a_load_joins_its_delivery_in_either_polarity() {
     let paint =
         Action { head: "paint r i a", time: "1", needs: "socket ?a", holds: "at ?r ?a, has ?r ?i", ..NONE };
-    let facts = links("road", 0..4) + "(socket p2) (lies i0 p0)";
+    let facts = links("road", 0..4) + "(socket p2) (lies i0 p0) (lies i1 p0)";
     for (ends, facts, goal) in [("red ?i", "", "(red i0)"), ("-red ?i", "(red i0)", "(not (red i0))")]
         .map(|(ends, more, goal)| (ends, facts.clone() + more, format!("(lies i0 p4) {goal}")))
     {
-        assert_eq!(makespan(&Site::new(&[Action { ends, ..paint }], 5, &[0], &facts, &goal).plan()), 11.0);
+        let steps = Site::new(&[Action { ends, ..paint }], 5, &[0, 4], &facts, &goal).plan();
+        assert_eq!(makespan(&steps), 11.0, "{goal}: {steps:?}");
     }
 }
 

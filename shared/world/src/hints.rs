@@ -26,11 +26,16 @@ impl World {
         monitors.add(PROBLEM, &self.constraints.formulas, start)?;
         let tracked = monitors.tracked(start);
         // What happens to a lost robot violates nothing.
-        let on_lost = task.domain.actions.iter().position(|action| Some(&action.name) == self.on_lost.as_ref());
+        let on_lost =
+            task.domain.actions.iter().position(|action| Some(&action.name) == self.on_lost.as_ref());
         let on_lost = on_lost.map(|index| (index, task.domain.actions.remove(index)));
         let clock = if self.timing.is_empty() { Clock::Steps(0.0) } else { Clock::Time(0.0) };
         let (domain, timing) = (&mut task.domain, &mut self.timing);
-        let compiled = compile(&tracked, Hints::All, Task { domain, timing, objects: &task.objects, facts: &state.facts, clock });
+        let compiled = compile(
+            &tracked,
+            Hints::All,
+            Task { domain, timing, objects: &task.objects, facts: &state.facts, clock },
+        );
         if let Some((index, action)) = on_lost {
             task.domain.actions.insert(index, action);
         }

@@ -55,6 +55,8 @@ impl Editor<'_> {
             let mut part = Job::new(&self.model.ground, product.goal.clone()).passing();
             part.is_part = true;
             part.robots.clone_from(&self.jobs[whole].robots);
+            // The steps of one number are planned in their order.
+            part.predecessors.extend(parts.iter().rfind(|&&other| self.jobs[other].fluents == part.fluents));
             let part = self.jobs.push(part);
             self.experience.push(Experience::default());
             self.is_fixed.push(false);
