@@ -13,8 +13,8 @@ const GENERATOR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fleets
 /// The first has readable names. The others draw names, orders and polarities.
 const RENAMINGS: [&str; 3] = ["0", "1", "2"];
 
-/// The longest makespan of a world's renamings is at most this many times the shortest, if the scheduler takes all jobs.
-/// Jobs that are awarded one after the other depend on their order in the goal.
+/// The longest makespan of a world's renamings is at most this many times the shortest of those that the scheduler made.
+/// Insertion is a random search, which may find a shorter plan for one renaming only.
 const SPREAD: f64 = 1.05;
 /// The same for a world and its copy in another unit of time.
 const SCALED_SPREAD: f64 = 1.02;
@@ -55,23 +55,26 @@ fn solve(folder: &Folder, seed: u64, renaming: &str, options: &[&str]) -> Result
     }
     let scale = std::fs::read_to_string(folder.0.join(&world).join("scale.txt")).unwrap();
     let makespan = validate(folder, &world, "team.plan")? / scale.parse::<f64>().unwrap();
-    Ok(Solved { makespan, is_scheduled: result["plan"]["declined"] == serde_json::json!([]) })
+    let plan = &result["plan"];
+    let is_scheduled = plan["allocator"] == "scheduler" && plan["declined"] == serde_json::json!([]);
+    Ok(Solved { makespan, is_scheduled })
 }
 
 fn check(folder: &Folder, seed: u64) -> Result<(), String> {
     let mut makespans = Vec::new();
-    let mut is_scheduled = false;
+    let mut shortest_schedule = f64::INFINITY;
     for renaming in RENAMINGS {
         let solved = solve(folder, seed, renaming, &[])?;
         makespans.push(solved.makespan);
-        is_scheduled |= solved.is_scheduled;
+        if solved.is_scheduled {
+            shortest_schedule = shortest_schedule.min(solved.makespan);
+        }
     }
     let scaled = solve(folder, seed, RENAMINGS[0], &["--scaled"])?.makespan;
     if scaled.max(makespans[0]) > SCALED_SPREAD * scaled.min(makespans[0]) {
         return Err(format!("in another unit of time the makespan is {scaled} instead of {}", makespans[0]));
     }
-    makespans.sort_by(f64::total_cmp);
-    if is_scheduled && makespans[makespans.len() - 1] > SPREAD * makespans[0] {
+    if makespans.iter().any(|&makespan| makespan > SPREAD * shortest_schedule) {
         return Err(format!("the makespans are {makespans:?}"));
     }
     Ok(())
