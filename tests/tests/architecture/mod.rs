@@ -28,6 +28,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-schedule", &[]),
     ("lamma-timeline", &["lamma-pddl", "lamma-schedule"]),
     ("lamma-traffic", &["lamma-schedule"]),
+    ("lamma-dispatch", &["lamma-schedule"]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),
     ("lamma-simulator", &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-structure"]),
     (
@@ -41,6 +42,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "lamma-domains",
             "lamma-structure",
             "lamma-schedule",
+            "lamma-dispatch",
             "lamma-timeline",
             "lamma-traffic",
         ],
@@ -56,6 +58,7 @@ const MACHINES: &[&str] = &[
     "shared/bidding/src",
     "shared/structure/src",
     "shared/schedule/src",
+    "shared/dispatch/src",
     "shared/timeline/src",
     "shared/traffic/src",
 ];

@@ -1,0 +1,306 @@
+//! Which robot does which job next.
+//!
+//! Every job that has not begun is assigned anew, tier by tier, by a cheapest matching. A robot gets one job in this way:
+//! later ones would be decided long before they are needed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::dispatcher::Dispatcher;
+use crate::floor::Floor;
+use crate::job::{JobId, Purpose, Stop, Tier, Visit};
+use crate::matching::cheapest_matching;
+use crate::roadmap::{Place, Time};
+use crate::robot::{Duty, Position, RobotId};
+
+/// The weight of a job's own length, beside the time until it begins. Short jobs first make the mean wait shorter.
+const LENGTH_WEIGHT: Time = 0.3;
+/// In mean moves: how soon a robot must be free to be given its next job; what another robot must gain to take
+/// a job over; and what must be gained by interrupting a job.
+const SOON: Time = 12.0;
+const INERTIA: Time = 2.0;
+const INTERRUPTION: Time = 8.0;
+/// How long a step that hangs is expected to go on, in mean moves.
+const STUCK: Time = 1e4;
+/// A job is late if it would be so in taking this multiple of its time, and at risk with that one.
+const LATE: Time = 1.25;
+const AT_RISK: Time = 2.0;
+/// Matchings for one tier, each of which may find robots unable to do their jobs.
+const MATCHINGS: usize = 4;
+
+/// When and where a robot has done the jobs that it has begun.
+#[derive(Clone, Copy)]
+struct Release {
+    robot: RobotId,
+    time: Time,
+    place: Option<Place>,
+}
+
+/// One way for a robot to do a job.
+#[derive(Clone, Copy)]
+struct Offer {
+    recipe: usize,
+    position: Position,
+    /// Until its first stop, and from there to its end.
+    approach: Time,
+    length: Time,
+}
+
+impl Offer {
+    fn end(self) -> Time {
+        self.approach + self.length
+    }
+}
+
+impl Dispatcher {
+    pub(crate) fn assign(&mut self, floor: &mut dyn Floor) {
+        let before = self.take_back();
+        self.all_robots().for_each(|id| self.robots[id.0].charge = floor.charge(id));
+        let mut releases = self.releases(floor);
+        let late = self.judge_deadlines(&releases);
+        let mut tiers: BTreeMap<Tier, Vec<JobId>> = BTreeMap::new();
+        for (&job, entry) in self.jobs.iter().filter(|(_, entry)| entry.robot.is_none()) {
+            tiers.entry(entry.tier()).or_default().push(job);
+        }
+        for (tier, mut jobs) in tiers.into_iter().rev() {
+            let is_candidate =
+                |it: &Release| self.is_soon_free(it, tier) || self.may_interrupt(it, tier, false);
+            let (mut candidates, others) = releases.into_iter().partition(is_candidate);
+            for _ in 0..MATCHINGS {
+                if self.match_tier(floor, &mut candidates, &mut jobs, &before, &late) {
+                    break;
+                }
+            }
+            releases = [candidates, others].concat();
+        }
+        self.add_to_trips(floor);
+        self.plan_recharging(floor);
+        let stops = self.jobs.values().flat_map(|entry| entry.job.recipes.iter().flatten());
+        let chargers =
+            self.roadmap.graphs.iter().flat_map(|graph| &graph.battery).flat_map(|it| &it.chargers);
+        let targets = stops.map(|stop| stop.place).chain(chargers.copied()).flatten().collect();
+        self.roadmap.keep_distances(&targets);
+    }
+
+    /// Takes what has not begun off the agendas, and says who had it. A robot that leaves keeps what it has.
+    fn take_back(&mut self) -> BTreeMap<JobId, RobotId> {
+        let mut before = BTreeMap::new();
+        for (&job, entry) in self.jobs.iter_mut().filter(|(_, entry)| !entry.has_begun) {
+            let Some(id) = entry.robot else { continue };
+            let robot = &self.robots[id.0];
+            if robot.duty != Duty::Leaving || robot.unable.iter().any(|(other, ..)| *other == job) {
+                entry.robot = None;
+                before.insert(job, id);
+            }
+        }
+        for robot in &mut self.robots {
+            let is_kept = |job| self.jobs.get(&job).is_some_and(|entry| entry.robot.is_some());
+            let keeps_all = robot.duty == Duty::Leaving;
+            robot.agenda.retain(|it| is_kept(it.job) && (keeps_all || it.purpose != Purpose::SetDown));
+        }
+        before
+    }
+
+    /// Those of the robots that can take jobs.
+    fn releases(&self, floor: &dyn Floor) -> Vec<Release> {
+        let working = self.all_robots().filter(|id| self.robots[id.0].duty.takes_jobs());
+        let release = |id: RobotId| {
+            let robot = &self.robots[id.0];
+            let pending = floor.progress(id).pending() as Time * self.roadmap.step * robot.pace as Time;
+            let (time, place) = self.travel(robot, robot.place, &robot.agenda);
+            Release { robot: id, time: pending + time, place }
+        };
+        working.map(release).collect()
+    }
+
+    /// Presses the jobs that have little time to spare. Gives those that are late unless another job is interrupted.
+    fn judge_deadlines(&mut self, releases: &[Release]) -> BTreeSet<JobId> {
+        let busy = Vec::from_iter(releases.iter().map(|it| it.time).filter(|time| time.is_finite()));
+        // If it is passed over, it may have to wait for a whole job of another robot.
+        let wait = busy.iter().copied().fold(0.0, Time::max);
+        let mut late = BTreeSet::new();
+        for job in Vec::from_iter(self.jobs.keys().copied()) {
+            let entry = &self.jobs[&job];
+            let Some(time_left) = entry.job.urgency.time_left else { continue };
+            let end = match entry.robot {
+                Some(robot) => releases.iter().find(|it| it.robot == robot).map_or(0.0, |it| it.time),
+                None => {
+                    let offers = releases.iter().filter_map(|it| self.offer(it, job, false));
+                    offers.map(Offer::end).fold(Time::INFINITY, Time::min)
+                }
+            };
+            late.extend((entry.robot.is_none() && LATE * end > time_left).then_some(job));
+            self.jobs.entry(job).and_modify(|entry| entry.is_at_risk |= AT_RISK * end + wait > time_left);
+        }
+        late
+    }
+
+    /// Matches robots and jobs, and removes those that it has paired. Says whether every pair was possible.
+    fn match_tier(
+        &mut self,
+        floor: &mut dyn Floor,
+        releases: &mut Vec<Release>,
+        jobs: &mut Vec<JobId>,
+        before: &BTreeMap<JobId, RobotId>,
+        late: &BTreeSet<JobId>,
+    ) -> bool {
+        let cost = |release: &Release, job: JobId| {
+            let Some(offer) = self.offer(release, job, late.contains(&job)) else { return Time::INFINITY };
+            let entry = &self.jobs[&job];
+            let inertia = if before.get(&job) == Some(&release.robot) { INERTIA } else { 0.0 };
+            let delay = if self.robots[release.robot.0].duty == Duty::Stuck { STUCK } else { 0.0 };
+            let cost = self.weigh(offer) + (delay - inertia) * self.roadmap.step;
+            // Of the pressed jobs, the one that is due first is served first.
+            cost + entry.job.urgency.time_left.filter(|_| entry.tier().is_pressed).unwrap_or(0.0).max(0.0)
+        };
+        let costs =
+            Vec::from_iter(jobs.iter().map(|&job| Vec::from_iter(releases.iter().map(|it| cost(it, job)))));
+        let mut is_complete = true;
+        let mut paired = BTreeSet::new();
+        for (row, column) in cheapest_matching(&costs) {
+            let job = jobs[row];
+            let release = releases[column];
+            let Some(offer) = self.offer(&release, job, late.contains(&job)) else { continue };
+            match self.agenda_with(floor, release.robot, job, offer) {
+                Some(agenda) => {
+                    self.robots[release.robot.0].agenda = agenda;
+                    self.jobs.entry(job).and_modify(|entry| entry.robot = Some(release.robot));
+                    paired.insert(release.robot);
+                }
+                None => {
+                    self.robots[release.robot.0].unable.insert((job, offer.recipe, offer.position));
+                    self.find_able(floor, release, jobs, releases, job);
+                    let is_refused = !self.all_robots().any(|id| self.could_do(floor, id, job));
+                    self.jobs.entry(job).and_modify(|entry| entry.is_refused = is_refused);
+                    is_complete = false;
+                }
+            }
+        }
+        releases.retain(|release| !paired.contains(&release.robot));
+        jobs.retain(|job| self.jobs[job].robot.is_none());
+        is_complete
+    }
+
+    /// After one pair has failed, tries out the other pairs of its robot and of its job. One by one, a team of many kinds
+    /// would need as many matchings as it has robots.
+    fn find_able(
+        &mut self,
+        floor: &mut dyn Floor,
+        own: Release,
+        jobs: &[JobId],
+        releases: &[Release],
+        job: JobId,
+    ) {
+        let pairs = jobs.iter().map(|&other| (own, other)).chain(releases.iter().map(|&other| (other, job)));
+        for (release, job) in pairs {
+            if self.jobs[&job].robot.is_some() {
+                continue;
+            }
+            while let Some(offer) = self.offer(&release, job, false) {
+                if self.agenda_with(floor, release.robot, job, offer).is_some() {
+                    break;
+                }
+                self.robots[release.robot.0].unable.insert((job, offer.recipe, offer.position));
+            }
+        }
+    }
+
+    /// Whether a robot could do a job after those that it has.
+    fn could_do(&self, floor: &mut dyn Floor, id: RobotId, job: JobId) -> bool {
+        let robot = &self.robots[id.0];
+        let entry = &self.jobs[&job];
+        let mut agendas =
+            (0..entry.job.recipes.len()).map(|it| [robot.agenda.clone(), entry.visits(job, it)].concat());
+        robot.duty.takes_jobs() && entry.allows(id) && agendas.any(|agenda| floor.can_do(id, &agenda))
+    }
+
+    fn weigh(&self, offer: Offer) -> Time {
+        let interruption = if offer.position == Position::First { INTERRUPTION } else { 0.0 };
+        offer.approach + LENGTH_WEIGHT * offer.length + interruption * self.roadmap.step
+    }
+
+    /// Whether a robot is given a job of this tier to do after its own. A pressed job does not wait for a better choice.
+    fn is_soon_free(&self, release: &Release, tier: Tier) -> bool {
+        let soon = SOON * self.roadmap.step;
+        tier.is_pressed || release.time <= soon || self.robots[release.robot.0].agenda.is_empty()
+    }
+
+    /// Whether a job of this tier may go before a robot's own. A robot whose own is out of reach has nothing to lose.
+    fn may_interrupt(&self, release: &Release, tier: Tier, is_late: bool) -> bool {
+        self.tier_of(&self.robots[release.robot.0]).is_some_and(|own| {
+            own.priority < tier.priority || is_late && own < tier || release.time.is_infinite()
+        })
+    }
+
+    /// The best way for a robot to do a job, of those that it has not turned out to be unable to.
+    fn offer(&self, release: &Release, job: JobId, is_late: bool) -> Option<Offer> {
+        let robot = &self.robots[release.robot.0];
+        let entry = self.jobs.get(&job).filter(|entry| entry.allows(release.robot))?;
+        let tier = entry.tier();
+        let may_interrupt = self.may_interrupt(release, tier, is_late);
+        let mut best: Option<Offer> = None;
+        for (recipe, stops) in entry.job.recipes.iter().enumerate() {
+            let first = stops.iter().find_map(|stop| stop.place);
+            let length = self.length(robot.graph, first, stops) * robot.pace as Time;
+            let to_first = |from| self.roadmap.distance(robot.graph, from, first) * robot.pace as Time;
+            let last = Some((Position::Last, release.time + to_first(release.place)));
+            let at_once = may_interrupt.then(|| (Position::First, to_first(robot.place)));
+            for (position, approach) in last.into_iter().chain(at_once) {
+                let offer = Offer { recipe, position, approach, length };
+                let is_possible = offer.end().is_finite()
+                    && self.is_in_range(robot, stops, approach, length)
+                    && !robot.unable.contains(&(job, recipe, position));
+                if is_possible && best.is_none_or(|best| self.weigh(offer) < self.weigh(best)) {
+                    best = Some(offer);
+                }
+            }
+        }
+        best
+    }
+
+    pub(crate) fn length(&self, graph: usize, from: Option<Place>, stops: &[Stop]) -> Time {
+        let mut time = 0.0;
+        let mut place = from;
+        for stop in stops {
+            time += stop.duration;
+            if stop.place != place {
+                time += self.roadmap.distance(graph, place, stop.place);
+            }
+            place = stop.place.or(place);
+        }
+        time
+    }
+
+    /// The robot's agenda with the job, if it can do that. To go first, the job may have a load set down: preferably where
+    /// it begins, so that nothing is set down before it is certain that this robot takes it.
+    fn agenda_with(
+        &self,
+        floor: &mut dyn Floor,
+        id: RobotId,
+        job: JobId,
+        offer: Offer,
+    ) -> Option<Vec<Visit>> {
+        let robot = &self.robots[id.0];
+        let visits = self.jobs[&job].visits(job, offer.recipe);
+        let agenda = match offer.position {
+            Position::Last => [&robot.agenda[..], &visits].concat(),
+            Position::First => [&visits[..], &robot.agenda].concat(),
+        };
+        if floor.can_do(id, &agenda) {
+            return Some(agenda);
+        }
+        let load = robot.agenda.last().filter(|_| offer.position == Position::First)?;
+        let (time_left, _) = self.travel(robot, robot.place, &robot.agenda);
+        // A load that cannot be delivered stays aboard, unless the robot is needed for more urgent work.
+        if time_left.is_infinite() && self.tier_of(robot) >= Some(self.jobs[&job].tier()) {
+            return None;
+        }
+        let others = Vec::from_iter(robot.agenda.iter().filter(|visit| visit.job != load.job).copied());
+        [visits.first()?.stop.place, robot.place].into_iter().flatten().find_map(|place| {
+            let stop = Stop { place: Some(place), ..load.stop };
+            let set_down = [Visit { job: load.job, purpose: Purpose::SetDown, stop }];
+            let is_possible = floor.can_do(id, &[&set_down[..], &visits, &others].concat());
+            // The load's own visits stay until it is set down, since the job may go to another robot before.
+            is_possible.then(|| [&set_down[..], &agenda].concat())
+        })
+    }
+}

@@ -1,0 +1,96 @@
+//! Further jobs for robots that are under way and have room, by cheapest insertion.
+
+use crate::dispatcher::{Dispatcher, Prospect};
+use crate::floor::Floor;
+use crate::job::{JobId, Purpose, Visit};
+use crate::roadmap::Time;
+use crate::robot::{Duty, Robot, RobotId};
+
+/// A job is taken along if that adds at most this share of the time that it would add at the end of the trip.
+const WORTH: Time = 0.6;
+/// After so many refusals a robot counts as full until its next work.
+const MOST_REFUSALS: usize = 3;
+/// Longer agendas get no further job.
+const MOST_VISITS: usize = 24;
+
+/// An agenda with one more job.
+struct Insertion {
+    job: JobId,
+    agenda: Vec<Visit>,
+    /// The share of its time that it adds.
+    share: Time,
+}
+
+impl Dispatcher {
+    pub(crate) fn add_to_trips(&mut self, floor: &mut dyn Floor) {
+        for id in self.all_robots() {
+            while self.has_room(floor, id) && self.take_one_along(floor, id) {}
+        }
+    }
+
+    fn has_room(&mut self, floor: &mut dyn Floor, id: RobotId) -> bool {
+        let robot = &self.robots[id.0];
+        let is_under_way = robot.agenda.first().is_some_and(|visit| self.jobs[&visit.job].has_begun);
+        let is_plain = robot.agenda.iter().all(|visit| matches!(visit.purpose, Purpose::Stop { .. }));
+        if !is_under_way || !is_plain || robot.duty != Duty::Working || robot.agenda.len() >= MOST_VISITS {
+            return false;
+        }
+        // Most robots take one load at a time, which a few trials show sooner than the search for an insertion.
+        let waiting = self.jobs.iter().filter(|(_, entry)| !entry.has_begun && entry.allows(id));
+        let firsts = waiting.filter_map(|(&job, entry)| entry.visits(job, 0).first().copied());
+        let trials = Vec::from_iter(firsts.take(MOST_REFUSALS.saturating_sub(robot.refusals)));
+        let has_room = trials.iter().any(|first| floor.can_do(id, &[*first]));
+        self.robots[id.0].refusals += if has_room { 0 } else { trials.len() };
+        has_room
+    }
+
+    fn take_one_along(&mut self, floor: &mut dyn Floor, id: RobotId) -> bool {
+        let robot = &self.robots[id.0];
+        let tier = self.tier_of(robot);
+        let jobs = self.jobs.iter().filter(|(_, entry)| !entry.has_begun && entry.allows(id));
+        let jobs = jobs.filter(|(job, entry)| Some(entry.tier()) >= tier && !self.is_taken_along(**job));
+        let mut insertions = Vec::from_iter(jobs.filter_map(|(&job, _)| self.insertion(robot, job)));
+        insertions.sort_by(|a, b| a.share.total_cmp(&b.share));
+        let mut best = insertions.into_iter().take(MOST_REFUSALS);
+        let Some(Insertion { job, agenda, .. }) = best.find(|it| floor.can_do(id, &it.agenda)) else {
+            return false;
+        };
+        if let Some(other) = self.jobs.get_mut(&job).and_then(|entry| entry.robot.replace(id)) {
+            self.robots[other.0].drop_job(job);
+        }
+        self.robots[id.0].agenda = agenda;
+        true
+    }
+
+    /// Whether a job comes before the end of one that its robot has begun.
+    fn is_taken_along(&self, job: JobId) -> bool {
+        let agenda = self.jobs[&job].robot.map_or(&[][..], |robot| &self.robots[robot.0].agenda);
+        agenda.iter().skip_while(|visit| visit.job != job).any(|visit| self.jobs[&visit.job].has_begun)
+    }
+
+    /// The job's first stop goes into the trip, and its others follow together, each where that adds least.
+    fn insertion(&self, robot: &Robot, job: JobId) -> Option<Insertion> {
+        let time = |agenda: &[Visit]| self.travel(robot, robot.place, agenda).0;
+        let visits = self.jobs[&job].visits(job, 0);
+        let (first, rest) = visits.split_at_checked(1)?;
+        let trip = Vec::from_iter(robot.agenda.iter().filter(|visit| visit.job != job).copied());
+        let trip_end = trip.iter().rposition(|visit| self.jobs[&visit.job].has_begun)?;
+        let cheapest = |agenda: &[Visit], new: &[Visit], positions: std::ops::RangeInclusive<usize>| {
+            let with = |at: usize| [&agenda[..at], new, &agenda[at..]].concat();
+            let at = positions.map(|at| (time(&with(at)), at)).min_by(|a, b| a.0.total_cmp(&b.0))?.1;
+            Some((with(at), at))
+        };
+        let (agenda, at) = cheapest(&trip, first, 0..=trip_end)?;
+        let (agenda, _) = cheapest(&agenda, rest, at + 1..=agenda.len())?;
+        let at_the_end = time(&[&trip[..=trip_end], &visits].concat()) - time(&trip[..=trip_end]);
+        let share = (time(&agenda) - time(&trip)) / at_the_end;
+        let last = agenda.iter().rposition(|visit| visit.job == job)?;
+        let is_sooner = match self.jobs[&job].robot.map(|_| self.prospect(job)) {
+            Some(Prospect::Assigned(_, end)) => time(&agenda[..=last]) < end,
+            _ => true,
+        };
+        // A job with a deadline that is at risk is not delayed for another one.
+        let delays_urgent = share > 0.0 && trip.iter().any(|visit| self.jobs[&visit.job].is_at_risk);
+        (share <= WORTH && is_sooner && !delays_urgent).then_some(Insertion { job, agenda, share })
+    }
+}

@@ -1,0 +1,172 @@
+//! The dispatcher on a simulated floor.
+
+mod simulation;
+
+use std::collections::BTreeSet;
+
+use lamma_schedule::Random;
+pub(crate) use simulation::grid;
+use simulation::{Deed, Simulation, grid_with};
+
+use crate::{Battery, Duty, JobId, Place, Prospect, RobotId, Time, Urgency, Zone};
+
+const ORDINARY: Urgency = Urgency { priority: 0, is_pressed: false, time_left: None };
+
+fn count(simulation: &Simulation, wanted: impl Fn(&Deed) -> bool) -> usize {
+    simulation.site.log.iter().filter(|(_, deed, _)| wanted(deed)).count()
+}
+
+/// Two robots, each five moves into a delivery of 39, and an order that lies three moves ahead.
+fn laden_with(urgency: Urgency) -> Simulation {
+    let mut simulation = Simulation::new(grid(&[&".".repeat(40) as &str; 3]), &[0, 80]);
+    simulation.order(0, 0, 39, ORDINARY);
+    simulation.order(1, 80, 119, ORDINARY);
+    simulation.run_until(6.0);
+    simulation.order(2, 12, 14, urgency);
+    simulation.run_until(Time::INFINITY);
+    simulation
+}
+
+#[test]
+fn a_load_is_set_down_for_a_higher_priority_or_a_deadline_that_would_be_missed() {
+    for urgency in [Urgency { priority: 1, ..ORDINARY }, Urgency { time_left: Some(20.0), ..ORDINARY }] {
+        let simulation = laden_with(urgency);
+        assert!(simulation.delivered(2).is_some_and(|time| time < 20.0), "{urgency:?}");
+        assert_eq!(count(&simulation, |deed| matches!(deed, Deed::SetDown(..))), 1);
+        assert_eq!(count(&simulation, |deed| *deed == Deed::SetDown(JobId(0), 12)), 1);
+    }
+}
+
+#[test]
+fn no_load_is_set_down_for_an_order_that_can_wait() {
+    for urgency in
+        [ORDINARY, Urgency { time_left: Some(200.0), ..ORDINARY }, Urgency { is_pressed: true, ..ORDINARY }]
+    {
+        let simulation = laden_with(urgency);
+        assert!(simulation.delivered(2).is_some());
+        assert_eq!(count(&simulation, |deed| matches!(deed, Deed::SetDown(..))), 0, "{urgency:?}");
+    }
+}
+
+#[test]
+fn a_pressed_job_goes_before_nearer_ones() {
+    let mut simulation = Simulation::new(grid(&[&".".repeat(30) as &str; 2]), &[0]);
+    simulation.order(0, 25, 26, Urgency { is_pressed: true, ..ORDINARY });
+    simulation.order(1, 1, 2, ORDINARY);
+    simulation.run_until(Time::INFINITY);
+    assert!(simulation.delivered(0) < simulation.delivered(1));
+}
+
+#[test]
+fn a_robot_with_room_takes_loads_along_but_not_in_the_other_direction() {
+    let mut simulation = Simulation::new(grid(&[&".".repeat(40) as &str; 2]), &[19]);
+    simulation.site.room = 3;
+    for (id, from, to) in [(0, 20, 39), (1, 24, 35), (2, 22, 37), (3, 0, 10)] {
+        simulation.order(id, from, to, ORDINARY);
+    }
+    simulation.run_until(Time::INFINITY);
+    assert_eq!(simulation.delivered(0), Some(26.0));
+    assert!(simulation.delivered(3) > simulation.delivered(0));
+}
+
+#[test]
+fn jobs_behind_a_closed_place_wait_and_leave_the_robots_to_the_others() {
+    let mut simulation = Simulation::new(grid(&[".....", "##.##", "##.##"]), &[0]);
+    simulation.dispatcher.close([7].into());
+    simulation.order(0, 12, 0, ORDINARY);
+    simulation.order(1, 4, 3, ORDINARY);
+    simulation.run_until(Time::INFINITY);
+    assert!(simulation.delivered(1).is_some());
+    assert_eq!(simulation.dispatcher.prospect(JobId(0)), Prospect::Closed);
+    assert_eq!(simulation.dispatcher.stalled(), []);
+    simulation.dispatcher.close(BTreeSet::new());
+    simulation.run_until(Time::INFINITY);
+    assert!(simulation.delivered(0).is_some());
+}
+
+#[test]
+fn robots_that_cannot_pass_each_other_are_reported_as_stalled() {
+    let mut simulation = Simulation::new(grid(&["......"]), &[0, 5]);
+    simulation.dispatcher.set_duty(RobotId(1), Duty::Leaving, 1.0);
+    simulation.order(0, 0, 5, ORDINARY);
+    while simulation.tick() && simulation.dispatcher.stalled().is_empty() {}
+    assert_eq!(simulation.dispatcher.stalled(), [JobId(0)]);
+}
+
+#[test]
+fn an_idle_robot_leaves_an_aisle_for_one() {
+    let rows = [".......", ".#####.", "......."];
+    let aisle = Zone { places: (1..6).collect(), capacity: 1 };
+    let mut simulation = Simulation::new(grid(&rows).with_zones(vec![aisle]), &[14, 5]);
+    simulation.order(0, 14, 1, ORDINARY);
+    simulation.run_until(Time::INFINITY);
+    let position = |wanted| simulation.site.log.iter().position(|(_, deed, _)| *deed == wanted).unwrap();
+    assert!(position(Deed::Drive(5, 6)) < position(Deed::Drive(0, 1)));
+    assert!(simulation.delivered(0).is_some());
+}
+
+/// Keeps two orders open for each robot until so many are delivered.
+fn serve(
+    simulation: &mut Simulation,
+    places: &[Place],
+    orders: usize,
+    random: &mut Random,
+) -> Result<(), String> {
+    let mut issued = 0;
+    loop {
+        let delivered = count(simulation, |deed| matches!(deed, Deed::Unload(_)));
+        if delivered == orders {
+            return Ok(());
+        }
+        while issued < orders.min(delivered + 2 * simulation.site.robots.len()) {
+            let [from, to] = [(); 2].map(|()| places[random.below(places.len())]);
+            simulation.order(issued as u64, from, to, ORDINARY);
+            issued += 1;
+        }
+        let is_moving = simulation.tick();
+        let stalled = simulation.dispatcher.stalled();
+        if !is_moving || !stalled.is_empty() {
+            return Err(format!("{stalled:?} stalled after {delivered} orders"));
+        }
+    }
+}
+
+#[test]
+fn robots_share_a_charger_and_none_is_stranded() {
+    let reserves = (0..48).map(|place| f64::from(place % 12 + place / 12)).collect();
+    let battery = Battery { chargers: vec![Some(0)], reserves, range: 80.0, duration: 3.0 };
+    for seed in 0..20 {
+        let mut simulation =
+            Simulation::new(grid_with(&["............"; 4], Some(battery.clone())), &[5, 17, 29, 41]);
+        simulation.site.full_charge = 80.0;
+        simulation.site.robots.iter_mut().for_each(|robot| robot.charge = 40.0);
+        assert_eq!(
+            serve(&mut simulation, &Vec::from_iter(0..48), 40, &mut Random::new(seed)),
+            Ok(()),
+            "seed {seed}"
+        );
+        assert!(count(&simulation, |deed| *deed == Deed::Recharge) >= 4);
+    }
+}
+
+/// Walls at random leave dead ends, corridors and rooms. The dispatcher is incomplete, so a few maps may stall.
+#[test]
+fn streams_of_orders_on_random_maps_are_delivered() {
+    let mut stalled = Vec::new();
+    for seed in 0..100 {
+        let mut random = Random::new(seed);
+        let mut row = |_| String::from_iter((0..12).map(|_| if random.unit() < 0.25 { '#' } else { '.' }));
+        let rows = Vec::from_iter((0..10).map(&mut row));
+        let roadmap = grid(&Vec::from_iter(rows.iter().map(String::as_str)));
+        let part = |target| {
+            Vec::from_iter((0..120).filter(|&place| roadmap.distances(0, target)[place].is_finite()))
+        };
+        let mut places = (0..120).map(part).max_by_key(Vec::len).unwrap();
+        random.shuffle(&mut places);
+        let mut simulation = Simulation::new(roadmap, &places[..places.len() / 8]);
+        if let Err(why) = serve(&mut simulation, &places, 60, &mut random) {
+            stalled.push(format!("seed {seed}: {why}"));
+        }
+    }
+    assert!(stalled.len() <= 3, "{stalled:#?}");
+}
