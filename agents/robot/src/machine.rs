@@ -209,7 +209,8 @@ impl Robot {
         self.next_job > first
     }
 
-    /// Begins to carry out the steps, or appends those that are new; true if it does either.
+    /// Begins to carry out the steps, or appends those that are new. True if that puts it to work: more steps for a robot
+    /// that has some left are no news for anybody.
     fn execute(&mut self, steps: Vec<Step>) -> bool {
         let is_own =
             |name: &Name, step: &Step| step.act.args.first().is_some_and(|actor| *name == actor.as_str());
@@ -219,6 +220,7 @@ impl Robot {
         self.cancel_jobs();
         // Who hands out steps has heard the plans: they need not be said again and again.
         self.plans.clear();
+        let was_working = matches!(&self.phase, Phase::Executing(execution) if !execution.finished());
         if let Phase::Executing(execution) = &mut self.phase {
             if !execution.extend(steps) {
                 return false;
@@ -230,7 +232,7 @@ impl Robot {
         if let Ok(frame) = Frame::new(&seen) {
             self.frame(&frame);
         }
-        true
+        !was_working
     }
 
     fn planned(&mut self, job: JobId, done: RobotDone) {

@@ -111,8 +111,12 @@ impl Arbiter {
         if let Some(slot) = request.act.slot() {
             return Ok(slot.duration.units());
         }
-        let action = self.interpreter.instantiate(&ground_act(&request.act))?;
-        Ok(self.interpreter.duration(state, &action)?)
+        let act = ground_act(&request.act);
+        let timed = self.timed.action(&act)?;
+        if timed.is_durative() {
+            return Ok(self.timed.duration(state, &timed)?);
+        }
+        Ok(self.interpreter.duration(state, &self.interpreter.instantiate(&act)?)?)
     }
 
     /// The running steps whose `over all` conditions hold, by index.
