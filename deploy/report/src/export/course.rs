@@ -35,12 +35,12 @@ impl Course {
     /// The course of the run with these lines.
     pub fn of(lines: &[Line]) -> Course {
         let mut course = Course::default();
-        let mut plans: BTreeMap<u64, &Plan> = BTreeMap::new();
+        let mut plans: Vec<&Plan> = Vec::new();
         let mut done = Vec::new();
         for line in lines {
             match &line.entry {
                 Entry::Task(task) => course.task = task.clone(),
-                Entry::Plan(plan) => drop(plans.insert(plan.epoch, plan)),
+                Entry::Plan(plan) => plans.push(plan),
                 Entry::Applied(applied) => done.push(applied),
                 _ => {}
             }
@@ -49,7 +49,7 @@ impl Course {
             .iter()
             .map(|a| ((a.epoch, a.robot.clone(), a.step), (a.start, a.end), &a.action, &a.args))
             .collect();
-        if let (true, Some(plan)) = (steps.is_empty(), plans.values().next_back()) {
+        if let (true, Some(plan)) = (steps.is_empty(), plans.last()) {
             let key = |s: &PlannedStep| (plan.epoch, s.robot.clone(), s.step);
             let planned = plan.steps.iter();
             steps = planned.map(|s| (key(s), (s.start, s.start + s.duration), &s.action, &s.args)).collect();
@@ -59,7 +59,7 @@ impl Course {
             .sort_by(|a, b| (a.0.0, a.1.0).partial_cmp(&(b.0.0, b.1.0)).unwrap_or(std::cmp::Ordering::Equal));
         let key = |plan: &Plan, s: &PlannedStep| (plan.epoch, s.robot.clone(), s.step);
         let waits: BTreeMap<Key, &[Gate]> = plans
-            .values()
+            .iter()
             .flat_map(|plan| plan.steps.iter().map(move |s| (key(plan, s), s.after.as_slice())))
             .collect();
         let mut places: BTreeMap<Key, usize> = BTreeMap::new();

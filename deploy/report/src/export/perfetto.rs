@@ -70,6 +70,7 @@ struct Score {
     phase: Option<String>,
     /// What the steps of the present plan wait for, by robot and number.
     gates: BTreeMap<(String, u32), Vec<Gate>>,
+    plan_epoch: Option<u64>,
     /// The arrows that leave a step, by robot and number, and when it was done.
     flows: BTreeMap<(String, u32), Vec<u64>>,
     done: BTreeMap<(String, u32), u64>,
@@ -120,11 +121,16 @@ impl Score {
             Entry::Plan(plan) => {
                 let gates =
                     |s: &lamma_protocol::record::PlannedStep| ((s.robot.clone(), s.step), s.after.clone());
-                self.gates = plan.steps.iter().map(gates).collect();
+                // A standing team may hand out the steps of one epoch in many parts.
+                if self.plan_epoch.replace(plan.epoch) != Some(plan.epoch) {
+                    self.gates.clear();
+                    self.flows.clear();
+                    self.done.clear();
+                }
+                self.gates.extend(plan.steps.iter().map(gates));
                 // An arrow needs both its ends at hand.
-                self.flows.clear();
-                self.done.clear();
-                for gate in plan.steps.iter().flat_map(|step| &step.after) {
+                let is_ahead = |gate: &&Gate| !self.done.contains_key(&(gate.robot.clone(), gate.step));
+                for gate in plan.steps.iter().flat_map(|step| &step.after).filter(is_ahead) {
                     self.arrows += 1;
                     self.flows.entry((gate.robot.clone(), gate.step)).or_default().push(self.arrows);
                 }

@@ -35,6 +35,8 @@ pub struct Team {
     pub missions: Vec<MissionStatus>,
     #[serde(skip)]
     plan: BTreeMap<(String, u32), PlannedStep>,
+    #[serde(skip)]
+    plan_epoch: Option<u64>,
 }
 
 /// What a member does.
@@ -182,10 +184,16 @@ impl Team {
             Entry::Phase { phase } => self.phase.clone_from(phase),
             Entry::Plan(plan) => {
                 let key = |step: &PlannedStep| ((step.robot.clone(), step.step), step.clone());
-                self.plan = plan.steps.iter().map(key).collect();
+                // A standing team may hand out the steps of one epoch in many parts.
+                let is_further_part = self.plan_epoch.replace(plan.epoch) == Some(plan.epoch);
+                if !is_further_part {
+                    self.plan.clear();
+                }
+                self.plan.extend(plan.steps.iter().map(key));
                 for member in &mut self.members {
                     let own = plan.steps.iter().filter(|step| step.robot == member.name);
-                    member.steps = own.count() as u32;
+                    let known = if is_further_part { member.steps } else { 0 };
+                    member.steps = own.map(|step| step.step).fold(known, u32::max);
                     member.enter(plan.epoch);
                 }
             }
