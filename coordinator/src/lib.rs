@@ -22,6 +22,7 @@ mod baselines;
     deprecated(note = "no command uses this; run a team with `lamma_team`, or drive `Responsive`")
 )]
 mod compat;
+mod dispatch;
 mod exports;
 mod fleet;
 mod household;

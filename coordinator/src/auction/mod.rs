@@ -20,6 +20,7 @@ mod factored;
 mod insertion;
 pub(crate) mod inspect;
 mod market;
+mod offers;
 mod pipeline;
 pub mod reach;
 mod sale;
@@ -28,7 +29,7 @@ mod tender;
 
 use std::pin::Pin;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, Waker};
 
 use lamma_protocol::message::PlanResult;
@@ -38,23 +39,25 @@ pub(crate) use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope
 pub(crate) use alone::plan_alone;
 pub(crate) use exchange::{Addressed, Stage};
 use exchange::{Exchange, Round};
+pub(crate) use offers::{Enquiry, Offers};
 
 /// An auction between two rounds.
-pub(crate) struct Auction<'a> {
+pub(crate) struct Auction<'a, T = Outcome> {
     exchange: Exchange,
     /// Never locked: the mutex makes the future, and so the coordinator, `Sync`.
-    course: Mutex<Course<'a>>,
+    course: Mutex<Course<'a, T>>,
 }
 
-type Course<'a> = Pin<Box<dyn Future<Output = Result<Planned, NoAllocation>> + Send + 'a>>;
+type Outcome = Result<Box<Planned>, NoAllocation>;
+type Course<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// Where an auction has stopped.
 #[derive(Debug)]
-pub(crate) enum Progress<'a> {
+pub(crate) enum Progress<'a, T = Outcome> {
     /// It needs the answers to these calls.
-    Calls(Auction<'a>, Vec<Addressed>),
-    Stage(Auction<'a>, Stage),
-    Done(Result<Box<Planned>, NoAllocation>),
+    Calls(Auction<'a, T>, Vec<Addressed>),
+    Stage(Auction<'a, T>, Stage),
+    Done(T),
 }
 
 impl<'a> Auction<'a> {
@@ -65,16 +68,28 @@ impl<'a> Auction<'a> {
     ) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();
-        let course: Course<'a> = Box::pin(async move { constrained::plan(request, &inner, &cancel).await });
-        Auction { exchange, course: Mutex::new(course) }
+        let course = async move { constrained::plan(request, &inner, &cancel).await.map(Box::new) };
+        Auction { exchange, course: Mutex::new(Box::pin(course)) }
     }
+}
 
+impl Auction<'static, Option<Offers>> {
+    /// One that only collects bids. It gives `None` if the robots have no map.
+    pub fn for_offers(enquiry: Enquiry, cancel: Arc<AtomicBool>) -> Self {
+        let exchange = Exchange::default();
+        let inner = exchange.clone();
+        let course = async move { offers::collect(enquiry, &inner, &cancel).await };
+        Auction { exchange, course: Mutex::new(Box::pin(course)) }
+    }
+}
+
+impl<'a, T> Auction<'a, T> {
     /// Goes on with the answers to its last calls. This may take long.
-    pub fn resume(mut self, bids: Vec<PlanResult>) -> Progress<'a> {
+    pub fn resume(mut self, bids: Vec<PlanResult>) -> Progress<'a, T> {
         self.exchange.replace(Some(Round::Bids(bids)));
         let course = self.course.get_mut().unwrap_or_else(PoisonError::into_inner);
         if let Poll::Ready(result) = course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
-            return Progress::Done(result.map(Box::new));
+            return Progress::Done(result);
         }
         match self.exchange.replace(None) {
             Some(Round::Calls(calls)) => Progress::Calls(self, calls),
@@ -84,7 +99,7 @@ impl<'a> Auction<'a> {
     }
 }
 
-impl std::fmt::Debug for Auction<'_> {
+impl<T> std::fmt::Debug for Auction<'_, T> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Auction").finish_non_exhaustive()
     }

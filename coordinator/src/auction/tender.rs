@@ -43,6 +43,8 @@ struct Tender<'a, 'm> {
     central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
     asked: BTreeSet<RobotId>,
+    /// Up to so many bids, everybody is asked.
+    small: usize,
 }
 
 /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
@@ -123,8 +125,19 @@ pub(super) async fn preview(market: &Market<'_>, lots: &[usize]) -> Preview {
     }
 }
 
+/// Has one robot of each kind bid for the goals. Those that get no recipe are left for the caller to find.
+pub(super) async fn recipes<'a>(
+    market: &'a Market<'_>,
+    analysis: &'a Analysis<'a>,
+    goals: &'a [Goal],
+) -> Catalogue<'a> {
+    let mut tender = Tender { small: 0, ..Tender::new(market, analysis, goals) };
+    let _unfit = tender.collect(&[]).await;
+    tender.catalogue
+}
+
 /// Those of the lots that need work, and the goal of each as a job.
-fn jobs(market: &Market<'_>, analysis: &Analysis<'_>, lots: &[usize]) -> (Vec<usize>, Vec<Goal>) {
+pub(super) fn jobs(market: &Market<'_>, analysis: &Analysis<'_>, lots: &[usize]) -> (Vec<usize>, Vec<Goal>) {
     let task = &market.task;
     let goal = |&index: &usize| {
         let lot = Some(&task.lots[index]).filter(|lot| task.absent_in(lot).is_none())?;
@@ -149,6 +162,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             unfit: BTreeMap::new(),
             central: BTreeSet::new(),
             asked: BTreeSet::new(),
+            small: SMALL,
         }
     }
 
@@ -263,7 +277,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             return Vec::new();
         }
         if robots.is_empty() {
-            if is_first && self.books.len() * goal.eligible.len() <= SMALL {
+            if is_first && self.books.len() * goal.eligible.len() <= self.small {
                 return goal.eligible.clone();
             }
             // The robots take turns, so that they plan in parallel.

@@ -41,7 +41,7 @@ impl Machine for Coordinator {
                 }
                 Task::Ask(question) => Some(job(question)),
                 // Only a standing team asks for it.
-                Task::Alone(_) | Task::ReadRule(_) | Task::ReadTurn(_) => None,
+                Task::Alone(_) | Task::Enquire(..) | Task::ReadRule(_) | Task::ReadTurn(_) => None,
             });
             if output.is_some() {
                 return output;

@@ -58,7 +58,7 @@ impl Tempo {
     /// Takes the attempts of a new frame.
     pub fn follow(&mut self, status: &Status, now: Tick) {
         for (agent, running) in std::mem::take(&mut self.running) {
-            let is_it = |attempt: &&Attempt| attempt.id == running.attempt.id;
+            let is_it = |attempt: &&Attempt| attempt.agent == agent && attempt.id == running.attempt.id;
             let has_failed = status.failed.iter().any(|(attempt, _)| is_it(&attempt));
             match status.attempts.iter().find(is_it) {
                 Some(attempt) if attempt.doubt.is_none() => drop(self.running.insert(agent, running)),

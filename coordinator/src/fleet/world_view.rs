@@ -17,6 +17,8 @@ use crate::team::Team;
 #[derive(Debug, Default)]
 pub(crate) struct WorldView {
     facts: Vec<Option<GroundAtom>>,
+    /// As the arbiter has written them.
+    texts: Vec<String>,
     /// `None` before the first fact table.
     objects: Option<ObjectChanges>,
     numbering: u64,
@@ -32,13 +34,18 @@ impl WorldView {
             return false;
         }
         let changed = objects.generation > known;
+        let mut old = Vec::new().into_iter();
         if changed || numbering > self.numbering {
-            self.facts.clear();
+            old = Vec::from_iter(self.texts.drain(..).zip(self.facts.drain(..))).into_iter();
         }
         self.numbering = numbering;
         self.objects = Some(objects);
         for text in facts.iter().skip(self.facts.len()) {
-            self.facts.push(parse_ground_atom(text).ok());
+            // The facts that stay keep their order, and need not be parsed again.
+            let known = old.find(|(other, _)| other == text);
+            let (text, fact) = known.unwrap_or_else(|| (text.clone(), parse_ground_atom(text).ok()));
+            self.texts.push(text);
+            self.facts.push(fact);
         }
         changed
     }

@@ -47,14 +47,18 @@ impl Coordinator {
         if self.timing.durative.iter().all(|action| action.name != attempt.act.action.as_str()) {
             return self.simulate(state, &attempt.act);
         }
-        let team = &self.config.team;
-        let timed =
-            self.timed.get_or_init(|| TimedInterpreter::new(&team.domain, &team.objects, &self.timing).ok());
-        let Some(timed) = timed else { return false };
+        let Some(timed) = self.timed() else { return false };
         let Ok(action) = timed.action(&ground_act(&attempt.act)) else { return false };
         (stage == Stage::Running || timed.apply(state, &action, Moment::Start, attempt.duration).is_ok())
             && timed.advance(state, &[(&action, attempt.duration)], attempt.duration).is_ok()
             && timed.force(state, &action, Moment::End, attempt.duration).is_ok()
+    }
+
+    pub(crate) fn timed(&self) -> Option<&TimedInterpreter> {
+        let team = &self.config.team;
+        self.timed
+            .get_or_init(|| TimedInterpreter::new(&team.domain, &team.objects, &self.timing).ok())
+            .as_ref()
     }
 
     /// Whether the arbiter may be holding a step back until the wall clock reaches its time.

@@ -14,7 +14,7 @@ impl Coordinator {
     /// When the mission's time is up. In a standing team only planning is limited.
     pub(crate) fn time_limit(&self) -> Option<Tick> {
         let limited = match self.phase {
-            Phase::Finished => false,
+            Phase::Finished | Phase::Dispatching(_) => false,
             Phase::Executing(_) => !self.fleet.standing,
             _ => !self.fleet.standing || self.phase.has_plan(),
         };
@@ -38,6 +38,7 @@ impl Coordinator {
             | Phase::Combining(..)
             | Phase::Writing(..)
             | Phase::Idle
+            | Phase::Dispatching(_)
             | Phase::Finished => None,
         }
     }
@@ -101,6 +102,7 @@ impl Coordinator {
             | Phase::Combining(..)
             | Phase::Writing(..)
             | Phase::Idle
+            | Phase::Dispatching(_)
             | Phase::Finished => return,
         };
         if late.is_empty() {

@@ -102,15 +102,17 @@ impl Coordinator {
             | Phase::Decomposing(_)
             | Phase::Bidding(_)
             | Phase::Combining(..) => Doing::Opening(self.mission.closing.clone()),
-            Phase::Writing(..) => Doing::Opening(None),
+            Phase::Writing(..) | Phase::Dispatching(_) => Doing::Opening(None),
 
             Phase::Executing(following) => Doing::Executing(following.plan.clone()),
             Phase::Waiting => Doing::Waiting(self.mission.closing.clone()),
             Phase::Finished => Doing::Finished,
         };
+        // Dispatched steps are not journalled, so a restarted coordinator fences them with the next epoch.
+        let is_dispatching = matches!(self.phase, Phase::Dispatching(_));
         let memory = Memory {
             at: self.now,
-            epoch: self.fleet.epoch,
+            epoch: if is_dispatching { self.fleet.epoch.next() } else { self.fleet.epoch },
             granted_lost: self.fleet.granted_lost.clone(),
             doing,
             shares: self.fleet.shares.clone(),

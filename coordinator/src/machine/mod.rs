@@ -91,7 +91,7 @@ pub struct Coordinator {
     options: Options,
     interpreter: Interpreter,
     timing: Arc<Timing>,
-    /// Built when an executor's durative step is first seen.
+    /// Built when it is first needed.
     timed: OnceLock<Option<TimedInterpreter>>,
     metric: Option<Metric>,
     constraints: Arc<TaskConstraints>,
@@ -208,6 +208,7 @@ impl Coordinator {
                 Phase::Granting => self.try_leave_granting(),
                 Phase::Bidding(_) => self.collect_bids(),
                 Phase::Executing(_) => self.follow(),
+                Phase::Dispatching(_) => self.watch_dispatched_steps(),
                 Phase::Decomposing(_)
                 | Phase::Combining(..)
                 | Phase::Writing(..)
@@ -324,7 +325,10 @@ impl Coordinator {
             Input::Done(job, WorkDone(Done::Replied(done))) => self.done(job, done),
             Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
             // Only a standing team asks for it, and takes the answer itself.
-            Input::Done(_, WorkDone(Done::Alone(_) | Done::RuleRead(_) | Done::TurnRead(_))) => {}
+            Input::Done(
+                _,
+                WorkDone(Done::Alone(_) | Done::Enquired(_) | Done::RuleRead(_) | Done::TurnRead(_)),
+            ) => {}
             Input::Timeout => self.timeout(),
             // Certainty comes from the supervisor and from progress.
             Input::PeerHint(_) => {}

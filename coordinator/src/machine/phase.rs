@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use lamma_protocol::message::Step;
 use lamma_protocol::{AgentId, JobId, PackageId, StepIndex, Tick};
 
 use crate::auction::{Auction, Stage};
@@ -27,6 +28,8 @@ pub(crate) enum Phase {
     Writing(JobId, Option<Allocation>),
     /// Robots act.
     Executing(Box<Following>),
+    /// A standing team hands out a few steps at a time. These are each member's so far.
+    Dispatching(Vec<Vec<Step>>),
     /// There is no plan without a robot that may still return.
     Waiting,
     /// A standing team has an open epoch, and its scheduler decides what to plan in it.
@@ -62,7 +65,7 @@ impl Phase {
             },
             Phase::Combining(..) => "combining",
             Phase::Writing(..) => "planning",
-            Phase::Executing(_) => "executing",
+            Phase::Executing(_) | Phase::Dispatching(_) => "executing",
             Phase::Waiting => "waiting",
             Phase::Idle => "idle",
             Phase::Finished => "finished",

@@ -1,6 +1,6 @@
 //! What the coordinator says: events for the person, grants, directives, the outcome.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use lamma_protocol::control::MAX_INTERVENTIONS;
 use lamma_protocol::internal::{OperatorInput, Output, Payload};
@@ -10,6 +10,7 @@ use lamma_protocol::{AgentId, Epoch, JobId, SaidToEach, Tick};
 
 use crate::language::question::Question;
 use crate::machine::Coordinator;
+use crate::machine::phase::Phase;
 use crate::mission::result::{FaultResult, OutcomeKind};
 use crate::plan::allocation::Allocation;
 
@@ -176,7 +177,14 @@ impl Coordinator {
         if self.fleet.epoch > Epoch(0) {
             self.say_grant();
         }
-        let due = self.outbox.directives.due(self.now);
+        // A robot that lacks its latest dispatched steps gets them when it stands.
+        let attempts =
+            self.fleet.view.status().attempts.iter().filter(|_| matches!(self.phase, Phase::Dispatching(_)));
+        let working = BTreeSet::from_iter(attempts.map(|attempt| attempt.agent));
+        let is_needed = |(agent, said): &(AgentId, Directive)| {
+            !working.contains(agent) || !matches!(said.order, Order::Execute(_))
+        };
+        let due = self.outbox.directives.due(self.now).filter(is_needed);
         self.outbox.outputs.extend(due.map(|(agent, d)| Payload::Directive(agent, d).publish()));
         self.say_outcome();
     }

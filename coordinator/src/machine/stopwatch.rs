@@ -49,7 +49,7 @@ impl Stopwatch {
             },
             Phase::Writing(..) => Slot::Plan,
             Phase::Combining(..) => Slot::Combine,
-            Phase::Executing(_) | Phase::Waiting | Phase::Finished => Slot::Execute,
+            Phase::Executing(_) | Phase::Dispatching(_) | Phase::Waiting | Phase::Finished => Slot::Execute,
         };
     }
 

@@ -4,7 +4,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_protocol::message::PlanResult;
 
-use crate::auction::{Auction, Planned, Progress, Request, plan_alone};
+use crate::auction::{Auction, Offers, Planned, Progress, Request, plan_alone};
 use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
@@ -20,6 +20,8 @@ pub struct Work(pub(crate) Task);
 pub(crate) enum Task {
     Ask(Question),
     Resume(Auction<'static>, Vec<PlanResult>),
+    /// A standing team's call for bids on new missions.
+    Enquire(Auction<'static, Option<Offers>>, Vec<PlanResult>),
     /// A whole auction, whose bids the worker computes itself, so that no robot is held up.
     Alone(Box<Request>),
     /// Only a standing team asks for it; see [`run_rule_reading`].
@@ -36,6 +38,7 @@ pub struct WorkDone(pub(crate) Done);
 pub(crate) enum Done {
     Replied(Reply),
     Resumed(Progress<'static>),
+    Enquired(Progress<'static, Option<Offers>>),
     Alone(Result<Box<Planned>, NoAllocation>),
     RuleRead(Result<RuleMeaning, NoRule>),
     TurnRead(TurnMeaning),
@@ -47,6 +50,7 @@ impl Work {
         WorkDone(match self.0 {
             Task::Ask(question) => Done::Replied(question.ask(author, cancel)),
             Task::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
+            Task::Enquire(auction, bids) => Done::Enquired(auction.resume(bids)),
             Task::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
             Task::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
             Task::ReadTurn(_) => Done::TurnRead(Understood::Failed("this team has no reader".into()).into()),
@@ -59,6 +63,7 @@ pub fn run_without_model(work: Work, cancel: &AtomicBool) -> Result<WorkDone, Bo
     match work.0 {
         Task::Ask(_) | Task::ReadRule(_) | Task::ReadTurn(_) => Err(Box::new(work)),
         Task::Resume(auction, bids) => Ok(WorkDone(Done::Resumed(auction.resume(bids)))),
+        Task::Enquire(auction, bids) => Ok(WorkDone(Done::Enquired(auction.resume(bids)))),
         Task::Alone(request) => Ok(WorkDone(Done::Alone(plan_alone(*request, cancel)))),
     }
 }

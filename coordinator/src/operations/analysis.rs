@@ -10,6 +10,7 @@ use lamma_structure::{
     Clock, Place, Robot, RobotId, Structure, Time, Windows, World, anonymous, requirements, symbols,
 };
 
+use super::survey::Survey;
 use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
@@ -69,6 +70,20 @@ pub(crate) fn robot(model: &Model, member: usize) -> Robot {
     }
 }
 
+/// The structure of a world, and the member that each of its robots is.
+fn recognise(request: &Request, model: &Model, world: &World<'_>) -> Result<(Structure, Vec<usize>), Unfit> {
+    let windows = Windows::new(&model.timing, &request.state, request.now, world.clock);
+    let mut structure = Structure::of(world, windows, &model.objective).map_err(Unfit::World)?;
+    let map = &mut structure.map;
+    let mut order = Vec::from_iter(RobotId::all(request.available.len()));
+    if map.has_traffic() {
+        // Like the places, so that their names do not decide ties.
+        order.sort_by_key(|&robot| map.starts[robot]);
+    }
+    map.reorder_robots(&order);
+    Ok((structure, order.into_iter().map(|robot| request.available[robot]).collect()))
+}
+
 impl Goal {
     /// In PDDL, for a message.
     pub fn text(&self) -> String {
@@ -82,6 +97,14 @@ impl Goal {
     pub fn is_statically_false(&self) -> bool {
         let conjuncts = self.lot.goal.conjuncts();
         conjuncts.into_iter().any(|part| matches!(part, Condition::Or(options) if options.is_empty()))
+    }
+}
+
+impl Analysis<'_> {
+    /// What is kept of it for later requests with the same robots and prohibitions.
+    pub fn survey(&self, request: &Request) -> Survey {
+        let robots = self.all_robots().map(|robot| (self.members[robot], self.name(robot).clone()));
+        Survey::new(self.structure.clone(), robots.collect(), self.model, &request.bans)
     }
 }
 
@@ -100,6 +123,17 @@ impl<'a> Analysis<'a> {
         state: &'a WorldState,
         lots: &[Lot],
     ) -> Result<Self, Unfit> {
+        Analysis::with_survey(request, model, state, lots, None)
+    }
+
+    /// The same, with the structure of a survey for this request if there is one.
+    pub fn with_survey(
+        request: &'a Request,
+        model: &'a Model,
+        state: &'a WorldState,
+        lots: &[Lot],
+        survey: Option<&Survey>,
+    ) -> Result<Self, Unfit> {
         let team = &*model.team;
         let members = &request.available[..];
         if team.travel.is_some() {
@@ -115,16 +149,12 @@ impl<'a> Analysis<'a> {
             clock: Clock::of(&team.domain, &model.timing, &request.state, &due),
             ..world(model, state)
         };
-        let windows = Windows::new(&model.timing, &request.state, request.now, world.clock);
-        let mut structure = Structure::of(&world, windows, &model.objective).map_err(Unfit::World)?;
-        let map = &mut structure.map;
-        let mut order = Vec::from_iter(RobotId::all(members.len()));
-        if map.has_traffic() {
-            // Like the places, so that their names do not decide ties.
-            order.sort_by_key(|&robot| map.starts[robot]);
-        }
-        map.reorder_robots(&order);
-        let members = Vec::from_iter(order.into_iter().map(|robot| members[robot]));
+        let (structure, members) = match survey {
+            Some(survey) => survey.in_state(state),
+            None => recognise(request, model, &world)?,
+        };
+        let map = &structure.map;
+        world.clock = map.clock;
         world.robots = members.iter().map(robot).collect();
         let mut analysis = Analysis {
             robots: RobotId::each(&world.robots).map(|(at, robot)| (robot.name.clone(), at)).collect(),

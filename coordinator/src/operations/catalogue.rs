@@ -154,17 +154,41 @@ impl<'a> Catalogue<'a> {
     pub fn unload(&mut self) {
         let analysis = self.analysis;
         let start = self.sandbox.log.len();
-        for (job, goal) in JobId::each(self.goals).filter(|(job, _)| self.carriers[*job].is_some()) {
-            let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || analysis.places.contains(arg);
-            for (robot, work) in self.recipes[job].iter().take(1).flat_map(|recipe| &recipe.chain.steps) {
-                if let Work::Act(act) = work {
-                    self.sandbox.apply_like(act, *robot, is_fixed);
-                }
+        for job in JobId::all(self.goals.len()) {
+            if self.carriers[job].is_some() {
+                self.suppose(job);
             }
         }
         if self.sandbox.log.len() > start {
             self.groups = analysis.groups(&self.sandbox.state);
             self.capacities.clear();
+        }
+    }
+
+    /// Whether the first recipes of these jobs reach all the lots, one after the other and also the other way round.
+    pub fn reach_in_any_order(&mut self, jobs: &[JobId], lots: &[&Lot]) -> bool {
+        // Loads that are carried count as delivered already.
+        let forwards = Vec::from_iter(jobs.iter().copied().filter(|&job| self.carriers[job].is_none()));
+        let backwards = Vec::from_iter(forwards.iter().rev().copied());
+        [forwards, backwards].into_iter().all(|order| {
+            let start = self.sandbox.log.len();
+            order.into_iter().for_each(|job| self.suppose(job));
+            let is_reached = lots.iter().all(|lot| lot.holds(self.analysis.model, &self.sandbox.state));
+            self.sandbox.roll_back(start);
+            is_reached
+        })
+    }
+
+    /// Does a job's first recipe in the sandbox, as far as it works.
+    fn suppose(&mut self, job: JobId) {
+        let analysis = self.analysis;
+        let is_fixed =
+            |arg: &Name| self.goals[job].lot.objects.contains(arg) || analysis.places.contains(arg);
+        for (robot, work) in self.recipes[job].iter().take(1).flat_map(|recipe| &recipe.chain.steps) {
+            match work {
+                Work::Act(act) => drop(self.sandbox.apply_like(act, *robot, is_fixed)),
+                Work::Visit(_) => drop(super::chain::replay(analysis, &mut self.sandbox, *robot, work)),
+            }
         }
     }
 

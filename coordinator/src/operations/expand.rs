@@ -301,17 +301,11 @@ impl Replay<'_> {
             let step = analysis.model.step(&analysis.by(act, robot))?;
             let required = requirements(&step.action.precondition);
             // The step says where the robot is, which may be a cabin that it has just boarded.
-            let mut positions = required.iter().filter(|literal| literal.holds);
+            let mut positions = required.into_iter().filter(|literal| literal.holds);
             let here =
                 positions.find_map(|literal| analysis.map.place_of(&literal.atom, analysis.name(robot)));
             let place = &analysis.map.places[here.or(place)?];
-            let holds =
-                |literal: &lamma_planner::Literal| self.state.facts.contains(&literal.atom) == literal.holds;
-            let missing = required.into_iter().filter(|literal| !holds(literal));
-            let enabling =
-                missing.map(|literal| analysis.map.graph(robot).enablers.steps(place, literal, holds));
-            let enabling: Vec<GroundAct> =
-                enabling.collect::<Option<Vec<_>>>()?.into_iter().flat_map(|(acts, _)| acts).collect();
+            let enabling = analysis.map.graph(robot).enablers.for_action(place, &step.action, &self.state)?;
             enabling.iter().chain([act]).try_for_each(|act| self.apply(act, robot))
         })
     }

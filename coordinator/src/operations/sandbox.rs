@@ -1,10 +1,12 @@
 //! A state for trying work steps out: robots are wherever a step needs them, batteries are full, and changes can be undone.
 
+use std::collections::BTreeMap;
+
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, GroundAction, WorldState};
-use lamma_structure::{Join, RobotId, personal, requirements};
+use lamma_structure::{Join, RobotId, World, personal, requirements};
 
 use super::analysis::Analysis;
 
@@ -139,21 +141,31 @@ pub(super) fn instances(
 ) -> Vec<GroundAct> {
     let world = &analysis.world;
     let own = analysis.by(act, robot);
-    let nothing = Default::default();
-    let Some(action) = world.action(&act.action).filter(|_| world.robots[robot].skills.contains(&act.action))
-    else {
+    if !world.robots[robot].skills.contains(&act.action) {
         return Vec::new();
-    };
-    let stays = |arg: &Name| fixed(arg) || analysis.model.member(arg).is_some();
-    if own.args.iter().all(stays) {
-        return vec![own];
     }
+    let nothing = Default::default();
     let positions = if analysis.map.is_mobile(robot) { &analysis.map.roles.positions } else { &nothing };
+    like(world, state, &own, positions, |arg| fixed(arg) || analysis.model.member(arg).is_some())
+}
+
+/// The same for an act with its actor, where facts of the `positions` are not asked for.
+pub(crate) fn like(
+    world: &World<'_>,
+    state: &WorldState,
+    own: &GroundAct,
+    positions: &BTreeMap<Name, usize>,
+    stays: impl Fn(&Name) -> bool,
+) -> Vec<GroundAct> {
+    let Some(action) = world.action(&own.action) else { return Vec::new() };
+    if own.args.iter().all(&stays) {
+        return vec![own.clone()];
+    }
     let join = Join { world, action, state: Some(state), positions, most: MOST_INSTANCES };
     let binding = own.args.iter().map(|arg| stays(arg).then(|| arg.clone())).collect();
-    let Some(bindings) = join.extend(binding) else { return vec![own] };
+    let Some(bindings) = join.extend(binding) else { return vec![own.clone()] };
     let complete = |binding: Vec<Option<Name>>| GroundAct {
-        action: act.action.clone(),
+        action: own.action.clone(),
         args: binding
             .into_iter()
             .zip(&own.args)

@@ -1,6 +1,6 @@
 //! The moves between the stops, where places, lanes or zones hold only so many robots.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use lamma_schedule::NEVER;
 use lamma_structure::{Edge, Place, RobotId, Zone};
@@ -17,8 +17,7 @@ use super::unfit::Unfit;
 pub(super) struct Traffic<'a> {
     analysis: &'a Analysis<'a>,
     problem: traffic::Problem,
-    /// For each place: the router's. Kinds of robot may have different facts for one place; what counts the room says that
-    /// it is the same.
+    /// For each place: the router's.
     cells: Vec<Place>,
     /// By graph and cell. Rides are stops instead, so that vehicles serve robots in the planned order.
     leaving: Vec<Vec<Vec<&'a Edge>>>,
@@ -32,10 +31,7 @@ impl<'a> Traffic<'a> {
         frame: &Frame,
     ) -> Self {
         let map = &analysis.map;
-        let mut first = BTreeMap::new();
-        let cell =
-            |place| map.room.get(&place).map_or(place, |(counter, _)| *first.entry(counter).or_insert(place));
-        let cells: Vec<Place> = map.all_places().map(cell).collect();
+        let cells = map.cells();
         let leaving = map.graphs.iter().map(|graph| {
             let mut leaving: Vec<Vec<&Edge>> = vec![Vec::new(); cells.len() + 1];
             let edges =

@@ -45,16 +45,7 @@ pub(super) fn trips(
 
 /// The stop with the same work at another place.
 pub(super) fn relocated(analysis: &Analysis<'_>, stop: &Stop, place: Place) -> Stop {
-    let map = &analysis.map;
-    let renamed =
-        Vec::from_iter(stop.place.into_iter().flat_map(|old| map.objects(old).zip(map.objects(place))));
-    let rename = |act: &GroundAct| {
-        let args = act
-            .args
-            .iter()
-            .map(|arg| renamed.iter().find(|(old, _)| *old == arg).map_or(arg, |(_, new)| new));
-        GroundAct { action: act.action.clone(), args: args.cloned().collect() }
-    };
+    let rename = |act: &GroundAct| analysis.map.relocated(act, stop.place.unwrap_or(place), place);
     Stop {
         place: Some(place),
         exit: Some(place),

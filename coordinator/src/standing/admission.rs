@@ -14,6 +14,9 @@ const MAX_OVERTAKEN: u32 = 16;
 /// A mission that did not fit into a plan so often holds back those behind it, so that it gets the team to itself.
 const MAX_MISFITS: u32 = 3;
 
+const UNREAD: &str = "waits for an earlier instruction to be read";
+const UNCHECKED: &str = "waits for a check that it is possible";
+
 /// The scheduler's decision.
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct Admission {
@@ -35,8 +38,12 @@ pub(super) struct Room {
     pub free_robots: usize,
 }
 
+pub(super) fn is_starved(mission: &Open) -> bool {
+    mission.overtaken >= MAX_OVERTAKEN
+}
+
 pub(super) fn rank(mission: &Open) -> i64 {
-    if mission.overtaken >= MAX_OVERTAKEN {
+    if is_starved(mission) {
         return i64::MAX;
     }
     2 * i64::from(mission.status.submission.priority) + i64::from(mission.pressed)
@@ -62,31 +69,71 @@ fn in_order(store: &Store) -> Vec<&Open> {
     order.into_iter().map(|(_, mission)| mission).collect()
 }
 
+/// For each state variable: the last mission so far whose goal concerns it.
+struct Claims<'a>(BTreeMap<&'a String, &'a Open>);
+
+impl<'a> Claims<'a> {
+    /// A mission with a step in doubt keeps its place: another one about its objects would only wait at the arbiter.
+    fn of(store: &'a Store) -> Self {
+        let unsettled =
+            store.submitted().filter(|mission| !mission.competes() && !mission.attempts.is_empty());
+        Claims(
+            unsettled
+                .flat_map(|mission| mission.subjects.iter().map(move |subject| (subject, mission)))
+                .collect(),
+        )
+    }
+
+    /// Adds a mission, and says why it has to wait if an earlier one is in its way.
+    fn enter(&mut self, mission: &'a Open) -> Option<String> {
+        let rival = mission.subjects.iter().find_map(|subject| Some((subject, *self.0.get(subject)?)));
+        self.0.extend(mission.subjects.iter().map(|subject| (subject, mission)));
+        rival.map(|(subject, rival)| format!("waits for {}: both concern {subject}", rival.id()))
+    }
+}
+
+/// For the dispatcher: the missions and idle jobs that nothing holds back, in their order, and those that wait with the reason.
+pub(super) fn independent(store: &Store) -> (Vec<Key>, Vec<(Key, String)>) {
+    let mut claims = Claims::of(store);
+    let mut eligible = Vec::new();
+    let mut held = Vec::new();
+    let mut is_behind_unread = false;
+    for mission in in_order(store) {
+        let rival = claims.enter(mission);
+        is_behind_unread |= mission.understanding.is_none();
+        match rival {
+            _ if mission.understanding.is_none() || mission.hold.is_some() => {}
+            Some(why) => held.push((mission.key, why)),
+            None if is_behind_unread && !mission.is_dispatched => held.push((mission.key, UNREAD.into())),
+            None if mission.needs_check => held.push((mission.key, UNCHECKED.into())),
+            None => eligible.push(mission.key),
+        }
+    }
+    let idle_jobs = store.open().filter(|job| job.is_idle_job() && job.competes() && !job.needs_round);
+    eligible.extend(idle_jobs.map(|job| job.key));
+    (eligible, held)
+}
+
 /// Decides for each queued mission, in their order. Those in `displaced` wait, for the reason given.
 pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, String>) -> Admission {
     let order = in_order(store);
     let least_running = order.iter().filter(|mission| mission.is(State::Running)).map(|m| rank(m)).min();
     let mut admission = Admission::default();
     let mut planned: Vec<&Open> = Vec::new();
-    // A mission with a step in doubt keeps its place: another one about its objects would only wait at the arbiter.
-    let unsettled = store.submitted().filter(|mission| !mission.competes() && !mission.attempts.is_empty());
-    let mut claims: BTreeMap<&String, &Open> = unsettled
-        .flat_map(|mission| mission.subjects.iter().map(move |subject| (subject, mission)))
-        .collect();
+    let mut claims = Claims::of(store);
     // The rank of the first mission that is admitted or waits for a robot. No other rank is admitted with it.
     let mut tier = None;
     // Why no further mission is admitted.
     let mut barrier: Option<String> = None;
     for mission in order {
-        let rival = mission.subjects.iter().find_map(|subject| Some((subject, *claims.get(subject)?)));
-        claims.extend(mission.subjects.iter().map(|subject| (subject, mission)));
+        let rival = claims.enter(mission);
         if mission.is(State::Running) {
             planned.push(mission);
             continue;
         }
         if mission.understanding.is_none() {
             // What an unread instruction contradicts is not known, so nothing passes it.
-            barrier.get_or_insert_with(|| "waits for an earlier instruction to be read".into());
+            barrier.get_or_insert_with(|| UNREAD.into());
             continue;
         }
         if mission.hold.is_some() {
@@ -98,8 +145,8 @@ pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, Str
         let needs_robot =
             !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
         let waits_for = |other: &Open, why: &str| format!("waits for {}: {why}", other.id());
-        let why = if let Some((subject, rival)) = rival {
-            waits_for(rival, &format!("both concern {subject}"))
+        let why = if let Some(why) = rival {
+            why
         } else if mission.awaits_own_step() {
             "waits for its running step, on which its order depends".into()
         } else if let Some(why) = displaced.get(&mission.key).or(barrier.as_ref()) {
@@ -117,7 +164,7 @@ pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, Str
             }
             waits_for(other, "no plan was found for both")
         } else if mission.needs_check {
-            "waits for a check that it is possible".into()
+            UNCHECKED.into()
         } else if needs_robot && room.free_robots == 0 {
             tier = Some(rank(mission));
             "waits for a free robot".into()
@@ -154,6 +201,10 @@ pub(super) fn age(store: &mut Store, finished: Key) {
     let oldest = store.submitted().find(|m| m.competes() && (rank(m) < rank(ahead) || passed_in_queue(m)));
     if let Some(key) = oldest.map(|mission| mission.key) {
         store.edit(key, |mission| mission.overtaken += 1);
+    }
+    for key in store.keys(|mission| mission.key < finished && mission.competes() && mission.is(State::Queued))
+    {
+        store.edit_in_memory(key, |mission| mission.passed += 1);
     }
 }
 

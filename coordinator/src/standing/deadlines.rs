@@ -41,7 +41,7 @@ impl Standing {
     }
 
     /// The wall time of one unit, in milliseconds: as set, or else as simulated or measured.
-    fn time_unit_ms(&self) -> Option<f64> {
+    pub(super) fn time_unit_ms(&self) -> Option<f64> {
         match self.rules.time_unit {
             Some(unit) => Some(unit.as_secs_f64() * 1e3),
             None if !self.core.view().status().has_executors => Some(self.core.durations().step_ms as f64),

@@ -117,6 +117,21 @@ impl Standing {
         self.core.set_resting(resting);
     }
 
+    /// Only a planner finds a way round an action that keeps failing.
+    pub(super) fn leave_failing_to_rounds(&mut self) {
+        let closed = Epoch(self.core.epoch().0.saturating_sub(1));
+        let refused = self
+            .core
+            .view()
+            .status()
+            .refused
+            .iter()
+            .filter(|(_, refusal)| self.core.is_avoided(&refusal.act));
+        for key in refused.flat_map(|(agent, refusal)| self.progress.owners(closed, *agent, refusal.step)) {
+            self.store.edit_in_memory(key, |mission| mission.needs_round = true);
+        }
+    }
+
     /// A refused step counts against the missions that it served, and no others.
     pub(super) fn charge_refusal(&mut self, (epoch, agent, refusal): (Epoch, AgentId, Refusal)) {
         let owners = self.progress.owners(epoch, agent, refusal.step);

@@ -79,7 +79,8 @@ pub(super) struct Journalled {
 
 impl Standing {
     pub(super) fn persist(&mut self) {
-        let core = (self.core.epoch(), self.core.activity() == Activity::Executing);
+        let core =
+            (self.core.epoch(), matches!(self.core.activity(), Activity::Executing | Activity::Dispatching));
         let moved = std::mem::replace(&mut self.journalled.core, core) != core;
         if !(std::mem::take(&mut self.journalled.duty_changed)
             || moved
@@ -135,6 +136,9 @@ impl Standing {
             self.lineup = lineup;
         }
         let planned = self.lineup.missions();
+        for &key in &planned {
+            self.store.edit_in_memory(key, |mission| mission.needs_round = mission.is_ordered());
+        }
         for key in self.store.keys(|mission| mission.is(State::Running) && !planned.contains(&mission.key)) {
             self.store.set(key, State::Queued, None, self.core.now());
         }

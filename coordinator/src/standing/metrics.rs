@@ -210,12 +210,11 @@ impl Standing {
             self.agents().into_iter().map(|agent| (agent, Doing::Unavailable)).collect();
         for member in self.core.roster().available() {
             let agent = AgentId(member as u16);
-            let plan = self.core.running_plan().filter(|_| !view.status().has_executors);
-            let simulated = plan.and_then(|plan| plan.steps.get(member)?.get(view.progress(agent).index()));
+            let simulated = self.core.next_step(agent).filter(|_| !view.status().has_executors);
             let doing = match simulated {
                 Some(step) if view.is_ready(step) => of_act(&step.act),
                 Some(_) => Doing::Waiting,
-                None if self.next_step(agent).is_some() => Doing::Waiting,
+                None if self.next_step(agent).is_some() || self.has_work(agent) => Doing::Waiting,
                 None => Doing::Idle,
             };
             doings.entry(agent).and_modify(|known| *known = doing);

@@ -1,14 +1,16 @@
 //! A team that stays up and takes missions over time.
 //!
-//! [`Standing`] is a scheduler around the [`Coordinator`] of `lamma run`. It concatenates the running missions into one
-//! task, which the coordinator plans and follows as it would any other. The set of running missions changes only
-//! between epochs, while the coordinator is idle.
+//! [`Standing`] is a scheduler around the [`Coordinator`] of `lamma run`. Where it can, it dispatches missions while the
+//! robots work. Otherwise it plans in rounds: it concatenates the running missions into one task, which the coordinator
+//! plans and follows as it would any other, and changes that set only between epochs.
 
 mod admission;
 mod api;
 mod conversation;
 mod deadlines;
 mod dialogue;
+mod dispatching;
+mod enquiries;
 mod events;
 mod failures;
 mod idle;
@@ -19,10 +21,12 @@ mod loads;
 mod lookahead;
 mod metrics;
 mod objects;
+mod openings;
 mod pause;
 mod progress;
 mod range;
 mod requests;
+mod review;
 mod robots;
 mod rounds;
 mod rules;
@@ -38,7 +42,7 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Machine, Tick};
 use lamma_structure::DomainStructure;
 
-use crate::machine::service::Service;
+use crate::machine::service::{Activity, Service};
 use crate::machine::work::{Done, WorkDone};
 use crate::machine::{Coordinator, map_job};
 pub use api::{
@@ -46,6 +50,7 @@ pub use api::{
     RobotStatus, RuleStatus, RuleText, State, Submission, Ticket,
 };
 use dialogue::{Dialogue, RECONSIDERING_JOB};
+use dispatching::Dispatching;
 use failures::Failures;
 use idle::Setbacks;
 use internal::Rules;
@@ -124,6 +129,7 @@ pub struct Standing {
     progress: Progress,
     scheduling: Scheduling,
     rounds: Rounds,
+    dispatching: Dispatching,
     jobs: Jobs,
     rules: Rules,
     /// What the domain's actions show.
@@ -171,6 +177,7 @@ impl Standing {
             lineup: Lineup::default(),
             progress: Progress::default(),
             rounds: Rounds::default(),
+            dispatching: Dispatching::default(),
             jobs: Jobs::default(),
             rules: Rules::default(),
             structure: DomainStructure::of(&domain),
@@ -231,6 +238,9 @@ impl Machine for Standing {
             Input::Done(job, StandingDone::Core(WorkDone(Done::Alone(planned)))) => {
                 self.planned_alone(job, planned)
             }
+            Input::Done(job, StandingDone::Core(WorkDone(Done::Enquired(progress)))) => {
+                self.enquired(job, progress)
+            }
             Input::Done(_, StandingDone::Core(WorkDone(Done::RuleRead(meaning)))) => self.rule_read(meaning),
             Input::Done(RECONSIDERING_JOB, StandingDone::Core(WorkDone(Done::TurnRead(meaning)))) => {
                 self.reconsidered(meaning)
@@ -251,6 +261,8 @@ impl Machine for Standing {
         self.go_down();
         self.follow_dialogue();
         self.start_jobs();
+        // The journal takes the changes, and the dispatcher may not have seen them all.
+        self.scheduling.stale |= self.core.activity() == Activity::Dispatching && self.store.has_changes();
         self.persist();
         self.measure();
         for status in std::mem::take(&mut self.store.news) {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_protocol::message::Act;
+use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use super::Standing;
@@ -11,6 +12,7 @@ use super::admission::age;
 use super::api::{Notice, State};
 use super::deadlines::lateness;
 use super::store::{Key, Open};
+use crate::dispatch::{Committed, Kind};
 use crate::mission::result::OutcomeKind;
 
 #[derive(Clone, Debug)]
@@ -20,6 +22,8 @@ struct PlannedStep {
     owners: BTreeSet<Key>,
     /// The robot only makes way for those that work on these missions.
     gives_way: bool,
+    /// It is a dispatched move. Which mission it serves is not worth a record in the journal.
+    is_transient: bool,
     /// In logical time since the plan began.
     start: f64,
     end: f64,
@@ -37,9 +41,42 @@ pub(super) struct Progress {
     version: Option<u64>,
     /// It has been compared with the deadlines.
     pub judged: bool,
+    /// Its steps are handed out a few at a time.
+    is_dispatched: bool,
 }
 
 impl Progress {
+    /// Follows an epoch whose steps are handed out a few at a time.
+    pub fn begin(&mut self, epoch: Epoch, members: usize) {
+        *self = Progress {
+            epoch,
+            steps: vec![Vec::new(); members],
+            done: vec![Some(0); members],
+            is_dispatched: true,
+            ..Progress::default()
+        };
+    }
+
+    pub fn append(&mut self, committed: &Committed) {
+        self.steps[committed.agent.index()].push(PlannedStep {
+            act: committed.step.act.clone(),
+            owners: committed.mission.into_iter().collect(),
+            gives_way: committed.kind == Kind::MakingWay,
+            is_transient: committed.kind != Kind::Work,
+            start: committed.start,
+            end: committed.start + committed.duration,
+        });
+    }
+
+    /// Whether no plan has been followed since the process started.
+    pub fn is_unknown(&self) -> bool {
+        self.steps.is_empty()
+    }
+
+    pub fn has_steps_for(&self, key: Key) -> bool {
+        (0..self.steps.len() as u16).any(|agent| self.serves(AgentId(agent), key))
+    }
+
     fn step(&self, epoch: Epoch, agent: AgentId, step: StepIndex) -> Option<&PlannedStep> {
         self.steps.get(agent.index()).filter(|_| epoch == self.epoch)?.get(step.index())
     }
@@ -93,6 +130,7 @@ impl Standing {
         self.follow_steps();
         self.follow_failures();
         self.follow_attempts();
+        self.adopt_attempts();
         let mut finished = BTreeSet::new();
         if let Some(open) = self.core.open_subgoals() {
             finished = &self.lineup.missions() - &self.lineup.owners(&open).collect();
@@ -117,7 +155,12 @@ impl Standing {
     /// The running missions that the robot has work for, with repetitions.
     pub(super) fn missions_of(&self, agent: AgentId) -> impl Iterator<Item = &Open> {
         let missions = self.progress.work(agent).filter_map(|key| self.store.get(key));
-        missions.filter(|mission| mission.is(State::Running) && !mission.is_idle_job())
+        let agenda = self.dispatching.plan.iter().flat_map(move |plan| plan.agenda(agent.index()));
+        let intended = agenda.filter_map(|key| self.store.get(key)).filter(|mission| mission.competes());
+        missions
+            .filter(|mission| mission.is(State::Running))
+            .chain(intended)
+            .filter(|mission| !mission.is_idle_job())
     }
 
     /// Whether the robot has work for a running mission. Making way is none.
@@ -155,13 +198,13 @@ impl Standing {
                 act: step.act.clone(),
                 owners,
                 gives_way: false,
+                is_transient: false,
                 start,
                 end,
             });
         }
         self.mark_giving_way(&mut steps);
-        self.progress =
-            Progress { epoch, done: vec![None; steps.len()], steps, version: None, judged: false };
+        self.progress = Progress { epoch, done: vec![None; steps.len()], steps, ..Progress::default() };
         self.planned();
     }
 
@@ -197,6 +240,7 @@ impl Standing {
             for index in before.unwrap_or(0)..done {
                 let Some(step) = self.progress.steps[agent.index()].get(index).cloned() else { break };
                 self.failures.succeeded(agent, &step.act);
+                self.core.note_success(&step.act);
                 self.credit(&step, agent);
             }
             for index in before.map_or(0, |before| before + 1)..=done {
@@ -223,21 +267,56 @@ impl Standing {
     }
 
     fn follow_attempts(&mut self) {
-        let attempts = self.core.view().status().attempts.clone();
-        for attempt in &attempts {
-            let Some(step) = self.progress.step(attempt.epoch, attempt.agent, attempt.step).cloned() else {
-                continue;
-            };
-            self.credit(&step, attempt.agent);
-            for key in step.owners {
-                if self.store.get(key).is_some_and(|mission| !mission.attempts.contains(&attempt.id)) {
-                    self.store.edit(key, |mission| mission.attempts.extend([attempt.id.clone()]));
+        let attempts = &self.core.view().status().attempts;
+        let open = BTreeSet::from_iter(attempts.iter().map(|attempt| attempt.id.as_str()));
+        let is_open = |id: &String| open.contains(id.as_str());
+        // A restarted team drops the ended attempts that its journal still has in the same way.
+        for key in self.store.keys(|mission| !mission.attempts.iter().all(is_open)) {
+            self.store.edit_in_memory(key, |mission| mission.attempts.retain(is_open));
+            self.scheduling.stale |= !self.progress.is_dispatched || !self.store.is(key, State::Running);
+        }
+        let is_new = |step: &&PlannedStep, id: &String| {
+            let mut owners = step.owners.iter().filter_map(|key| self.store.get(*key));
+            !(step.gives_way && step.is_transient) && owners.any(|mission| !mission.attempts.contains(id))
+        };
+        let begun = attempts.iter().filter_map(|Attempt { id, epoch, agent, step, .. }| {
+            let step = self.progress.step(*epoch, *agent, *step).filter(|step| is_new(step, id))?;
+            Some((id.clone(), *agent, step.clone()))
+        });
+        for (id, agent, step) in Vec::from_iter(begun) {
+            self.credit(&step, agent);
+            for &key in &step.owners {
+                let note = |mission: &mut Open| mission.attempts.extend([id.clone()]);
+                if step.is_transient {
+                    self.store.edit_in_memory(key, note)
+                } else {
+                    self.store.edit(key, note)
                 }
             }
         }
-        let is_open = |id: &String| attempts.iter().any(|attempt| attempt.id == *id);
-        for key in self.store.keys(|mission| !mission.attempts.iter().all(is_open)) {
-            self.store.edit(key, |mission| mission.attempts.retain(is_open));
+    }
+
+    /// Work that was dispatched before a restart belongs to the missions that name its objects.
+    fn adopt_attempts(&mut self) {
+        let is_unknown = |attempt: &&Attempt| {
+            !self.structure.moves.contains(&Name::new(&attempt.act.action))
+                && self.store.open().all(|mission| !mission.attempts.contains(&attempt.id))
+        };
+        let attempts = self.core.view().status().attempts.iter().filter(|_| self.progress.is_unknown());
+        let unknown = Vec::from_iter(attempts.filter(is_unknown).cloned());
+        let Some(facts) = unknown.first().and_then(|_| self.core.view().state()) else { return };
+        for Attempt { id, agent, act, .. } in unknown {
+            let robot = Name::new(self.core.name_of(agent));
+            // Its place is named by other missions too.
+            let own = facts
+                .iter()
+                .filter(|it| it.args.contains(&robot) && !self.structure.carrying.contains(&it.predicate));
+            let others = BTreeSet::from_iter(own.flat_map(|fact| &fact.args).chain([&robot]));
+            let objects =
+                Vec::from_iter(act.args.iter().map(Name::new).filter(|object| !others.contains(object)));
+            for key in self.store.keys(|mission| objects.iter().any(|object| mission.names(object))) {
+                self.store.edit(key, |mission| mission.attempts.extend([id.clone()]));
+            }
         }
     }
 
@@ -250,10 +329,10 @@ impl Standing {
         if keys.is_empty() {
             return Some(());
         }
-        let states = self.core.possible_states()?;
+        let state = self.core.world_state()?;
         for key in keys {
             let goal = self.store.get(key)?.understanding.as_ref()?.final_goal();
-            if states.iter().all(|state| self.core.reaches(state, &goal)) {
+            if self.core.holds_despite_open_steps(&state, &goal) {
                 self.complete(key);
             }
         }

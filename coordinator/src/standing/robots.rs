@@ -177,7 +177,16 @@ impl Standing {
     }
 
     pub(super) fn release_leavers(&mut self) {
-        let is_done = |agent: &AgentId| !self.has_work(*agent) && !self.has_attempt(*agent);
+        // The job for a load may be out for bids.
+        let has_wanted_load = |agent: AgentId| {
+            let Some(facts) = self.core.view().state() else { return true };
+            let mut own = self.loads(&facts).into_iter().filter(|(carrier, _)| *carrier == agent);
+            own.any(|(_, load)| {
+                self.store.submitted().any(|mission| mission.competes() && mission.names(&load))
+            })
+        };
+        let is_done =
+            |agent: &AgentId| !self.has_work(*agent) && !self.has_attempt(*agent) && !has_wanted_load(*agent);
         let done: Vec<AgentId> = self.leaving.iter().copied().filter(is_done).collect();
         for agent in done {
             self.leaving.remove(&agent);

@@ -8,6 +8,7 @@ use lamma_protocol::{AgentId, Tick};
 use super::Standing;
 use super::api::State;
 use super::lineup::Lineup;
+use super::openings::Ways;
 use super::store::{Key, Open, idle_key};
 use crate::auction::KeptStep;
 use crate::machine::service::Round;
@@ -33,6 +34,9 @@ pub(super) struct Rounds {
     generation: u64,
     /// A robot has been out since then, or a rule in force. That may be over by the time the verdict is read.
     pub is_restricted: bool,
+    pub ways: Ways,
+    /// A way has opened, so the next round keeps nothing of the last plan.
+    pub starts_afresh: bool,
 }
 
 /// To whom the newcomers are offered.
@@ -56,6 +60,11 @@ fn parts(goal: &GroundCondition) -> usize {
 impl Standing {
     pub(super) fn running(&self) -> Vec<Key> {
         self.store.keys(|mission| mission.is(State::Running))
+    }
+
+    /// How many conjuncts a mission's goals have.
+    pub(super) fn parts_of(&self, mission: &Open) -> usize {
+        self.ground_goals(mission).unwrap_or_default().iter().map(parts).sum()
     }
 
     /// Whether newcomers that the first choice of robots has failed are about to be offered to all.
@@ -106,8 +115,7 @@ impl Standing {
         if self.rounds.offer == Offer::AllRobots || !self.core.view().status().has_executors {
             return None;
         }
-        let goals = self.unbound().flat_map(|mission| self.ground_goals(mission).unwrap_or_default());
-        let needed: usize = goals.map(|goal| parts(&goal)).sum();
+        let needed: usize = self.unbound().map(|mission| self.parts_of(mission)).sum();
         let takers = self.takers();
         let is_fit = |agent: &AgentId| {
             self.store.get(idle_key(*agent)).is_none() && self.core.tempo().pace(*agent) < SLOW
@@ -129,6 +137,10 @@ impl Standing {
             }
         }
         let running = self.running();
+        for &key in &running {
+            // Its robots may begin with later parts early, which the dispatcher could not take over.
+            self.store.edit_in_memory(key, |mission| mission.needs_round |= mission.is_ordered());
+        }
         let (lineup, task, reached) = Lineup::of(running.iter().filter_map(|key| self.store.get(*key)));
         let mut excluded = BTreeSet::new();
         for &agent in &self.leaving {
@@ -169,6 +181,10 @@ impl Standing {
     /// What is left of the last plan, then the plans that were made beside it, in the sub-goals of the new lineup.
     fn kept_steps(&mut self, lineup: &Lineup) -> Vec<KeptStep> {
         let mut kept = self.core.take_kept_steps();
+        let was_interrupted = std::mem::take(&mut self.rounds.starts_afresh);
+        if self.has_new_way() || was_interrupted {
+            kept.clear();
+        }
         // A mission that was queued again before it began is auctioned anew.
         let keeps = |(key, _): &(Key, usize)| {
             !self.rounds.newcomers.contains(key) || self.store.get(*key).is_some_and(Open::has_begun)
@@ -193,6 +209,7 @@ impl Standing {
 
     /// Takes stock of the plan of the epoch that has closed.
     pub(super) fn close_plan(&mut self) {
+        self.leave_failing_to_rounds();
         let end = self.core.take_plan_end();
         for (key, index) in end.reached.iter().filter_map(|subgoal| self.lineup.owner(*subgoal)) {
             self.store.edit(key, |mission| mission.reached.extend([index]));

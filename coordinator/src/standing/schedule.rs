@@ -13,10 +13,9 @@ use super::store::{Key, Open};
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 
-/// Missions that run at once for each robot, and the bounds on their number.
+/// Missions that a round plans at once: for each robot, and at least.
 const RUNNING_PER_ROBOT: usize = 2;
 const MIN_RUNNING: usize = 4;
-const MAX_RUNNING: usize = 128;
 
 /// What may unblock a mission.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,12 +59,19 @@ impl Standing {
             }
             Activity::Planning => self.enforce_budget(),
             Activity::Executing => {
+                if self.has_new_way() {
+                    self.rounds.starts_afresh = true;
+                    self.core.interrupt();
+                }
                 self.release_waiting();
                 self.explain_running();
             }
             _ => {}
         }
         self.wind_up();
+        if self.core.activity() == Activity::Dispatching {
+            self.dispatch();
+        }
         if self.core.activity() != Activity::Executing {
             self.scheduling.interrupt_at = None;
             return;
@@ -81,7 +87,7 @@ impl Standing {
     }
 
     fn room(&self) -> Room {
-        let capacity = (RUNNING_PER_ROBOT * self.core.team().members.len()).clamp(MIN_RUNNING, MAX_RUNNING);
+        let capacity = (RUNNING_PER_ROBOT * self.core.team().members.len()).max(MIN_RUNNING);
         // Without any robot, missions are admitted so that they are blocked.
         if !self.core.view().status().has_executors || self.core.roster().available().is_empty() {
             return Room { capacity, free_robots: usize::MAX };
@@ -108,6 +114,12 @@ impl Standing {
         if !self.store.open().any(Open::competes) || self.stopping.is_some() || self.pause.is_on {
             return;
         }
+        let is_put_off = self.running().iter().any(|key| self.lineup.missions().contains(key))
+            && self.dispatching.enquiries.puts_off();
+        if !is_put_off && !self.is_offering_again() && self.wants_dispatching() {
+            return self.begin_dispatching();
+        }
+        self.stop_dispatching();
         let now = self.core.now();
         for key in self.store.keys(|mission| mission.is(State::Running) && mission.awaits_own_step()) {
             self.store.set(key, State::Queued, None, now);
@@ -173,8 +185,8 @@ impl Standing {
             return self.set_back(agent, why);
         }
         let roster = self.core.roster();
-        let out =
-            Vec::from_iter(roster.off_duty.union(&roster.resting).map(|agent| self.core.name_of(*agent)));
+        let out = roster.off_duty.iter().chain(&roster.resting).chain(roster.unavailable.keys());
+        let out = Vec::from_iter(BTreeSet::from_iter(out).into_iter().map(|agent| self.core.name_of(*agent)));
         let why =
             if out.is_empty() { why } else { format!("{why} (off duty or resting: {})", out.join(", ")) };
         let why = if self.core.roster().available().is_empty() { why } else { self.with_rules_named(why) };
@@ -185,6 +197,8 @@ impl Standing {
             (mission.misfits, mission.needs_check) = (1, outdated);
             mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
             mission.is_unproved = kind != OutcomeKind::Infeasible;
+            mission.needs_round = false;
+            mission.setbacks = 0;
         });
     }
 
@@ -229,7 +243,8 @@ impl Standing {
 
     /// Takes a mission out of the plan; [`Standing::wind_up`] ends it. With a reason it fails, without it is cancelled.
     pub(super) fn withdraw(&mut self, key: Key, reason: Option<String>) {
-        if self.store.is(key, State::Running) {
+        let has_steps = self.core.activity() == Activity::Dispatching && self.progress.has_steps_for(key);
+        if self.store.is(key, State::Running) || has_steps {
             self.core.interrupt();
         }
         self.store.set(key, State::Cancelling, reason, self.core.now());
@@ -240,8 +255,13 @@ impl Standing {
     fn wind_up(&mut self) {
         for key in self.store.keys(|mission| mission.is(State::Cancelling)) {
             let Some(mission) = self.store.get(key) else { continue };
-            let unfenced =
-                self.core.activity() == Activity::Granting && self.lineup.missions().contains(&key);
+            // After a restart it is not known which steps were dispatched.
+            let has_steps = || {
+                self.lineup.missions().contains(&key)
+                    || self.progress.has_steps_for(key)
+                    || self.progress.is_unknown()
+            };
+            let unfenced = self.core.activity() == Activity::Granting && has_steps();
             if mission.attempts.is_empty() && !unfenced {
                 self.end_withdrawn(mission.clone());
                 continue;

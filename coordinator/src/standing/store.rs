@@ -11,7 +11,7 @@ use super::api::{MissionStatus, State, Submission};
 use super::events::EventLog;
 use crate::auction::KeptStep;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::{Subgoal, Understanding};
 
 /// Missions that may be open at once.
 pub const MAX_OPEN: usize = 1_000;
@@ -83,6 +83,21 @@ pub(super) struct Open {
     /// The plan that was made for it beside the others.
     #[serde(skip)]
     pub prepared: Vec<KeptStep>,
+    /// It has had jobs with the dispatcher.
+    #[serde(skip)]
+    pub is_dispatched: bool,
+    /// The lasting sub-goals of an ordered mission that the dispatcher has reached.
+    #[serde(skip)]
+    pub past: BTreeSet<usize>,
+    /// How often its jobs have come to nothing.
+    #[serde(skip)]
+    pub setbacks: u32,
+    /// The dispatcher has turned out to be unable to do it.
+    #[serde(skip)]
+    pub needs_round: bool,
+    /// Later missions that finished while it was queued.
+    #[serde(skip)]
+    pub passed: u32,
 }
 
 fn is_zero(count: &u64) -> bool {
@@ -124,6 +139,23 @@ impl Open {
     /// mission joins the next plan only when its steps have ended.
     pub fn awaits_own_step(&self) -> bool {
         !self.attempts.is_empty() && self.is_ordered()
+    }
+
+    /// Whether it needs a plan to its end: for its prohibitions, or since the dispatcher has failed at it.
+    pub fn is_for_rounds(&self) -> bool {
+        self.needs_round || self.understanding.as_ref().is_some_and(|task| !task.bans.is_empty())
+    }
+
+    /// The sub-goals that the dispatcher works on now: those that wait for no other.
+    pub fn stage(&self) -> impl Iterator<Item = (usize, &Subgoal)> {
+        let is_past = |index: &usize| self.reached.contains(index) || self.past.contains(index);
+        let subgoals = self.understanding.iter().flat_map(|task| &task.subgoals).enumerate();
+        subgoals.filter(move |(index, subgoal)| !is_past(index) && subgoal.after.iter().all(is_past))
+    }
+
+    /// What the record calls it where it is dispatched as a whole.
+    pub fn subtask_id(&self) -> String {
+        format!("{}/s1", self.id())
     }
 
     /// Whether a robot has worked on it.
@@ -229,6 +261,11 @@ impl Store {
             releases: 0,
             hold: None,
             prepared: Vec::new(),
+            is_dispatched: false,
+            past: BTreeSet::new(),
+            setbacks: 0,
+            needs_round: false,
+            passed: 0,
         };
         if !mission.is_idle_job() {
             self.events.push_mission(&mission.status);
@@ -297,6 +334,13 @@ impl Store {
             self.news.push(mission.status.clone());
         }
         self.edited.insert(key);
+    }
+
+    /// Changes what neither clients nor a restarted team need to know at once.
+    pub fn edit_in_memory(&mut self, key: Key, change: impl FnOnce(&mut Open)) {
+        if let Some(mission) = self.open.get_mut(&key) {
+            change(mission);
+        }
     }
 
     /// Moves a mission to a state that is not final.

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::{GroundAct, Literal};
+use lamma_planner::{GroundAct, GroundAction, Literal, WorldState};
 
 use crate::clock::Time;
 use crate::join::Join;
@@ -75,6 +75,21 @@ impl Enablers {
             is_done
         });
         found
+    }
+
+    /// The steps by which a robot at `place` brings about all that an action lacks in a state.
+    pub fn for_action(
+        &self,
+        place: &GroundAtom,
+        action: &GroundAction,
+        state: &WorldState,
+    ) -> Option<Vec<GroundAct>> {
+        let holds = |literal: &Literal| state.facts.contains(&literal.atom) == literal.holds;
+        let mut acts = Vec::new();
+        for missing in requirements(&action.precondition).into_iter().filter(|literal| !holds(literal)) {
+            acts.extend(self.steps(place, missing, holds)?.0);
+        }
+        Some(acts)
     }
 
     /// The time in which a robot at `place` brings `wanted` about from each literal that can lead to it. The key `None`

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::{GroundAct, Literal};
+use lamma_planner::{GroundAct, Literal, WorldState};
 
 use crate::battery::Battery;
 use crate::clock::{Clock, Time};
@@ -141,6 +141,36 @@ impl Map {
     /// The objects that name a place.
     pub fn objects(&self, place: Place) -> impl Iterator<Item = &Name> {
         self.places[place].args.iter().filter(|arg| !arg.as_str().is_empty())
+    }
+
+    /// For each place: the first that is the same spot. Kinds of robot may have different facts for one spot; what counts the
+    /// room says that it is the same.
+    pub fn cells(&self) -> Vec<Place> {
+        let mut first = BTreeMap::new();
+        let cell = |place| {
+            self.room.get(&place).map_or(place, |(counter, _)| *first.entry(counter).or_insert(place))
+        };
+        self.all_places().map(cell).collect()
+    }
+
+    /// Where each of these robots is in a state.
+    pub fn locate(&self, robots: &[&Name], state: &WorldState) -> Vec<Option<Place>> {
+        let mut places = BTreeMap::new();
+        for (predicate, &at) in &self.roles.positions {
+            let first = GroundAtom { predicate: predicate.clone(), args: Vec::new() };
+            for fact in state.facts.range(first..).take_while(|fact| fact.predicate == *predicate) {
+                places.extend(fact.args.get(at).and_then(|robot| Some((robot, self.place_of(fact, robot)?))));
+            }
+        }
+        robots.iter().map(|robot| places.get(robot).copied()).collect()
+    }
+
+    /// The same step at another place.
+    pub fn relocated(&self, act: &GroundAct, from: Place, to: Place) -> GroundAct {
+        let renamed = |arg| {
+            self.objects(from).zip(self.objects(to)).find(|(old, _)| *old == arg).map_or(arg, |it| it.1)
+        };
+        GroundAct { action: act.action.clone(), args: act.args.iter().map(renamed).cloned().collect() }
     }
 
     /// The graph of a robot.

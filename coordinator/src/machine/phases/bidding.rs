@@ -61,18 +61,22 @@ impl Coordinator {
             asked_before.map(|agent| (agent, Vec::new())).collect();
         let mut ids = Vec::with_capacity(calls.len());
         for (member, problem) in calls {
-            // Named by its content: a restarted coordinator must not take the answer to another call for this one's.
-            let id = PackageId(crc32fast::hash(problem.as_bytes()).wrapping_add(bidding.round));
+            let package = Coordinator::package(problem, bidding.round);
             let agent = AgentId(member as u16);
-            orders.entry(agent).or_default().push(Package { id, problem });
+            ids.push((agent, package.id));
+            orders.entry(agent).or_default().push(package);
             bidding.asked.insert(agent, self.now);
-            ids.push((agent, id));
         }
         orders.into_iter().for_each(|(agent, packages)| self.direct(agent, Order::Plan(packages)));
         ids
     }
 
-    fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&PlanResult> {
+    /// A call is named by its content: a restarted coordinator must not take the answer to another call for this one's.
+    pub(crate) fn package(problem: String, round: u32) -> Package {
+        Package { id: PackageId(crc32fast::hash(problem.as_bytes()).wrapping_add(round)), problem }
+    }
+
+    pub(crate) fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&PlanResult> {
         let report = self.fleet.roster.report(agent).filter(|report| report.epoch == self.fleet.epoch)?;
         report.plans.iter().find(|plan| plan.id == id).map(|plan| &plan.result)
     }

@@ -1,13 +1,17 @@
 //! Robots act, and are watched.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::multi_agent::own_name;
-use lamma_protocol::message::EventKind;
+use lamma_planner::{GroundCondition, WorldState};
+use lamma_protocol::message::{EventKind, Refusal};
 use lamma_protocol::{AgentId, StepIndex};
+use lamma_structure::requirements;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};
 use crate::mission::result::{ActionResult, OutcomeKind};
-use crate::plan::team_plan::{TeamPlan, TimedStep};
+use crate::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 
 impl Coordinator {
     /// Tells what was applied, and notices the end and refusals.
@@ -19,13 +23,7 @@ impl Coordinator {
             self.mission.stopwatch.step(self.now);
         }
         let done = following.told.iter().zip(&following.plan.steps).all(|(t, s)| t.index() >= s.len());
-        let refusal = self
-            .fleet
-            .roster
-            .alive()
-            .filter_map(|a| self.fleet.roster.report(a).map(|r| (a, r)))
-            .filter(|(_, r)| r.epoch == self.fleet.epoch)
-            .find_map(|(a, r)| r.refused.clone().map(|refusal| (a, refusal)));
+        let refusal = self.refusal();
         if self.is_written() && !done {
             self.go_on();
             let skipped = self.skipped(&following);
@@ -39,10 +37,7 @@ impl Coordinator {
             return self.executed();
         }
         if let Some((agent, refusal)) = refusal {
-            let name = self.name_of(agent);
-            self.fault(format!("{name}: {} was refused: {}", refusal.act, refusal.reason));
-            self.outbox.refused = Some((self.fleet.epoch, agent, refusal));
-            self.replan("a step was refused");
+            self.step_refused(agent, refusal);
         } else if broken {
             self.replan("the world has changed and the plan no longer works");
         } else if let Some(why) = held_up {
@@ -52,8 +47,22 @@ impl Coordinator {
         }
     }
 
-    /// After a disturbance: whether the rest of the plan fails. A temporal plan cannot be replayed as a sequence, and is
-    /// left to the arbiter's checks.
+    /// A step of this epoch that a robot reports as refused.
+    pub(crate) fn refusal(&self) -> Option<(AgentId, Refusal)> {
+        let reports =
+            self.fleet.roster.alive().filter_map(|agent| Some((agent, self.fleet.roster.report(agent)?)));
+        let mut current = reports.filter(|(_, report)| report.epoch == self.fleet.epoch);
+        current.find_map(|(agent, report)| Some((agent, report.refused.clone()?)))
+    }
+
+    pub(crate) fn step_refused(&mut self, agent: AgentId, refusal: Refusal) {
+        let name = self.name_of(agent);
+        self.fault(format!("{name}: {} was refused: {}", refusal.act, refusal.reason));
+        self.outbox.refused = Some((self.fleet.epoch, agent, refusal));
+        self.replan("a step was refused");
+    }
+
+    /// After a disturbance: whether the rest of the plan fails.
     fn is_broken(&mut self, following: &Following) -> bool {
         let disturbances = self.fleet.view.status().disturbances;
         if disturbances == self.fleet.disturbances || self.fleet.view.epoch() != self.fleet.epoch {
@@ -62,11 +71,40 @@ impl Coordinator {
         let Some(mut state) = self.expected_state() else { return false };
         self.fleet.disturbances = disturbances;
         if following.plan.steps.iter().flatten().any(|step| step.act.slot().is_some()) {
-            return false;
+            return self.lacks_for_good(&state, following);
         }
         let mut rest =
             following.plan.timeline.iter().filter(|step| step.index >= following.told[step.member]);
         !(rest.all(|step| self.simulate(&mut state, &step.act)) && self.reaches(&state, &self.final_goal()))
+    }
+
+    /// A temporal plan cannot be replayed as a sequence. It fails for certain if a step that has not begun requires what is
+    /// not so, and what no step or timed literal brings about.
+    fn lacks_for_good(&self, state: &WorldState, following: &Following) -> bool {
+        let rest = following.plan.timeline.iter().filter(|step| step.index >= following.told[step.member]);
+        let action = |step: &TimedStep| self.interpreter.instantiate(&ground_act(&step.act)).ok();
+        let steps = Vec::from_iter(rest.filter_map(|step| Some((step, action(step)?))));
+        let effects = steps.iter().flat_map(|(_, action)| action.literal_effects());
+        let mut changed = BTreeSet::from_iter(effects.map(|(_, literal)| &literal.atom));
+        changed.extend(self.timing.literals.iter().map(|literal| &literal.atom));
+        let is_open = |step: &TimedStep| {
+            self.running_attempts().any(|it| (it.agent.index(), it.step) == (step.member, step.index))
+        };
+        let mut required = steps
+            .iter()
+            .filter(|(step, _)| !is_open(step))
+            .flat_map(|(_, it)| requirements(&it.precondition));
+        required.any(|literal| {
+            !changed.contains(&literal.atom)
+                && !self.interpreter.holds(state, &GroundCondition::Literal(literal.clone()))
+                && !self
+                    .config
+                    .team
+                    .domain
+                    .axioms
+                    .iter()
+                    .any(|axiom| axiom.head.name == literal.atom.predicate)
+        })
     }
 
     pub(crate) fn tell_steps(&mut self, following: &mut Following) -> bool {

@@ -63,6 +63,10 @@ impl Coordinator {
             if let Some(written) = &mut self.mission.written {
                 written.advance(&done);
             }
+        } else if self.fleet.standing {
+            let refused = self.fleet.view.status().refused.clone();
+            let failed = refused.into_iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed);
+            failed.for_each(|(_, refusal)| self.count_failure(refusal.act));
         }
         self.mission.plan_start = self.fleet.view.time();
         if !self.fleet.carried_over.is_empty() {

@@ -2,6 +2,7 @@
 //!
 //! This file has the commands, and `queries` what may be read.
 
+mod dispatch;
 mod queries;
 mod rules;
 

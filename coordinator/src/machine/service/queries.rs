@@ -1,12 +1,13 @@
 //! What a standing team may read of its coordinator.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::ast::Condition;
-use lamma_planner::WorldState;
-use lamma_planner::interpreter::Interpreter;
+use lamma_planner::interpreter::{Interpreter, Outcome};
+use lamma_planner::{GroundCondition, WorldState};
 use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::message::Step;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 
@@ -19,7 +20,7 @@ use crate::machine::phase::Phase;
 use crate::mission::Mission;
 use crate::mission::understand::Understanding;
 use crate::plan::allocation::Cut;
-use crate::plan::team_plan::TeamPlan;
+use crate::plan::team_plan::{TeamPlan, ground_act};
 use crate::team::Team;
 
 /// What the coordinator is doing.
@@ -32,6 +33,16 @@ pub(crate) enum Activity {
     Idle,
     Planning,
     Executing,
+    /// Steps are handed out a few at a time.
+    Dispatching,
+}
+
+fn compares(condition: &GroundCondition) -> bool {
+    match condition {
+        GroundCondition::And(parts) | GroundCondition::Or(parts) => parts.iter().any(compares),
+        GroundCondition::Literal(_) => false,
+        GroundCondition::Compare(..) => true,
+    }
 }
 
 /// The settings that a standing team shares with its coordinator, in milliseconds.
@@ -105,18 +116,36 @@ impl Service {
         self.core.expected_state()
     }
 
-    /// The state of the newest frame, and what it becomes if any one robot goes on with its open steps.
-    pub fn possible_states(&self) -> Option<Vec<WorldState>> {
-        let mut states = vec![self.world_state()?];
-        let mut latest = BTreeMap::new();
-        for attempt in &self.view().status().attempts {
-            let mut after = states[latest.get(&attempt.agent).copied().unwrap_or(0)].clone();
-            if self.core.conclude(&mut after, attempt) {
-                latest.insert(attempt.agent, states.len());
-                states.push(after);
-            }
+    /// The same after all steps that are running.
+    pub fn state_after_open_steps(&self) -> Option<WorldState> {
+        let mut state = self.expected_state()?;
+        for attempt in self.running_attempts().filter(|attempt| attempt.epoch == self.view().epoch()) {
+            self.core.conclude(&mut state, attempt);
         }
-        Some(states)
+        Some(state)
+    }
+
+    /// Whether a goal holds in the present state, and also while any one robot goes on with its open steps.
+    pub fn holds_despite_open_steps(&self, state: &WorldState, goal: &Condition) -> bool {
+        let interpreter = self.interpreter();
+        let Ok(goal) = interpreter.ground_condition(goal) else { return false };
+        let read = BTreeSet::from_iter(goal.literals().into_iter().map(|literal| &literal.atom));
+        let may_undo = |attempt: &&Attempt| {
+            let Ok(action) = interpreter.instantiate(&ground_act(&attempt.act)) else { return true };
+            interpreter.has_axioms()
+                || action.effects.iter().any(|effect| match &effect.outcome {
+                    Outcome::Literal(literal) => read.contains(&literal.atom),
+                    Outcome::Assign(..) => compares(&goal),
+                })
+        };
+        let attempts = &self.view().status().attempts;
+        let keeps = |agent: AgentId| {
+            let mut after = state.clone();
+            let mut own = attempts.iter().filter(|attempt| attempt.agent == agent);
+            own.all(|attempt| !self.core.conclude(&mut after, attempt) || interpreter.holds(&after, &goal))
+        };
+        interpreter.holds(state, &goal)
+            && attempts.iter().filter(may_undo).map(|attempt| attempt.agent).all(keeps)
     }
 
     pub fn reaches(&self, state: &WorldState, goal: &Condition) -> bool {
@@ -145,6 +174,7 @@ impl Service {
             Phase::Joining => Activity::Joining,
             Phase::Idle => Activity::Idle,
             Phase::Executing(_) => Activity::Executing,
+            Phase::Dispatching(_) => Activity::Dispatching,
             phase if phase.has_plan() => Activity::Planning,
             _ => Activity::Granting,
         }
@@ -167,6 +197,16 @@ impl Service {
         Some(&following.plan)
     }
 
+    /// The first step of a robot that has not ended.
+    pub fn next_step(&self, agent: AgentId) -> Option<&Step> {
+        let steps = match &self.core.phase {
+            Phase::Executing(following) => &following.plan.steps,
+            Phase::Dispatching(steps) => steps,
+            _ => return None,
+        };
+        steps.get(agent.index())?.get(self.view().progress(agent).index())
+    }
+
     /// The plan of the epoch that is being closed.
     pub fn closing_plan(&self) -> Option<&TeamPlan> {
         self.core.mission.closing.as_ref()
@@ -186,6 +226,17 @@ impl Service {
 
     /// The request for a task from the expected state, with all available robots.
     pub fn request_for(&self, task: &Understanding, reached: &BTreeSet<usize>) -> Option<Request> {
+        // Beside a running plan: what a durative step has taken at its start is not gone for good.
+        Some(self.request_from(self.state_after_open_steps()?, task, reached))
+    }
+
+    /// The same from another state.
+    pub fn request_from(
+        &self,
+        state: WorldState,
+        task: &Understanding,
+        reached: &BTreeSet<usize>,
+    ) -> Request {
         let (core, status) = (&self.core, self.view().status());
         let mut subgoals = task.subgoals.clone();
         for &index in reached {
@@ -195,12 +246,7 @@ impl Service {
         let since_frame =
             status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
         let left = |agent: AgentId| Some((agent.index(), self.tempo().time_left(agent, core.now)?));
-        let mut state = self.expected_state()?;
-        // Beside a running plan: what a durative step has taken at its start is not gone for good.
-        for attempt in self.running_attempts().filter(|attempt| attempt.epoch == self.view().epoch()) {
-            core.conclude(&mut state, attempt);
-        }
-        Some(Request {
+        Request {
             constraints: core.active_constraints(&state),
             busy_for: self.running_attempts().filter_map(|attempt| left(attempt.agent)).collect(),
             timing: core.timing.clone(),
@@ -214,6 +260,6 @@ impl Service {
             ma_pddl: !matches!(core.config.mission, Mission::Divide(_)),
             expansions: core.config.expansions,
             ..Request::new(self.team().clone(), state)
-        })
+        }
     }
 }

@@ -13,7 +13,7 @@ impl Service {
     }
 
     /// What the rules forbid among the objects that exist.
-    pub(super) fn rule_bans(&self) -> Vec<Ban> {
+    pub fn rule_bans(&self) -> Vec<Ban> {
         self.rules().flat_map(|rule| &rule.prohibitions).flat_map(|one| self.bans_of(one)).collect()
     }
 

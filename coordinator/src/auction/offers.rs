@@ -1,0 +1,103 @@
+//! The auction for the dispatcher: robots bid for the parts of new missions, and nothing is awarded.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use lamma_planner::WorldState;
+use lamma_structure::JobId;
+
+use super::exchange::Exchange;
+use super::market::Market;
+use super::tender;
+use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey};
+use crate::plan::lots::lots;
+use crate::plan::model::Model;
+use crate::plan::request::Request;
+use crate::plan::task::Task;
+
+/// Missions to bid for.
+#[derive(Debug)]
+pub(crate) struct Enquiry {
+    pub request: Request,
+    /// For each sub-goal of the request: the number of its mission.
+    pub missions: Vec<usize>,
+    /// The last survey, if it is still good.
+    pub survey: Option<Arc<Survey>>,
+}
+
+/// What has come of an enquiry.
+#[derive(Debug)]
+pub(crate) struct Offers {
+    pub survey: Arc<Survey>,
+    /// The state that the bids are for.
+    pub state: WorldState,
+    /// For each mission its jobs; `None` if it needs more than independent jobs for single robots.
+    pub missions: Vec<Option<Vec<Offer>>>,
+}
+
+/// `None` if the robots have no map.
+pub(super) async fn collect(enquiry: Enquiry, exchange: &Exchange, cancel: &AtomicBool) -> Option<Offers> {
+    let Enquiry { request, missions, survey } = enquiry;
+    let (survey, missions) = bid_for(&request, &missions, survey, exchange, cancel).await?;
+    Some(Offers { survey, state: request.state, missions })
+}
+
+async fn bid_for(
+    request: &Request,
+    missions: &[usize],
+    survey: Option<Arc<Survey>>,
+    exchange: &Exchange,
+    cancel: &AtomicBool,
+) -> Option<(Arc<Survey>, Vec<Option<Vec<Offer>>>)> {
+    let model = Model::new(request).ok()?;
+    let lots = lots(&model, &request.subgoals, request.cut).unwrap_or_default();
+    let market = Market::new(Task::new(request, &model, lots, cancel), exchange);
+    let lots = &market.task.lots;
+    let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref()).ok()?;
+    let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));
+    if analysis.map.roles.moves.is_empty() || survey.work_uses_battery {
+        return None;
+    }
+    let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(0..lots.len()));
+    let mut catalogue = tender::recipes(&market, &analysis, &goals).await;
+    let count = missions.last().map_or(0, |last| last + 1);
+    let offers = (0..count).map(|mission| {
+        let own = (0..lots.len()).filter(|&lot| missions[lots[lot].subgoal] == mission);
+        let job = |lot: usize| (lot, wanted.iter().position(|other| *other == lot).map(JobId));
+        jobs_of(&market, &mut catalogue, &Vec::from_iter(own.map(job)))
+    });
+    Some((survey, offers.collect()))
+}
+
+/// The jobs for a mission's lots, each of which may have been bid for as a job of the catalogue.
+fn jobs_of(
+    market: &Market<'_>,
+    catalogue: &mut Catalogue<'_>,
+    own: &[(usize, Option<JobId>)],
+) -> Option<Vec<Offer>> {
+    let analysis = catalogue.analysis;
+    let lots = Vec::from_iter(own.iter().map(|&(lot, _)| &market.task.lots[lot]));
+    if let [lot] = lots[..] {
+        let errand = analysis.own_errand(lot, &market.task.eligible(lot.subgoal));
+        // A robot that only passes a place has not reached it, so it is sent there all the same.
+        let must_stand = |offer: &Offer| matches!(offer.recipes[..], [ref only] if matches!(only[0].errand, Errand::Stand));
+        if lot.holds(market.model, analysis.world.state) {
+            return Some(errand.into_iter().filter(must_stand).collect());
+        }
+        if let Some(errand) = errand {
+            return Some(vec![errand]);
+        }
+    }
+    // A robot's final place or charge would not outlast its other work, or making way.
+    let is_of_robot = |lot| analysis.ends(lot).next().is_some() || analysis.goal(lot, &[]).is_none();
+    if lots.is_empty() || lots.iter().copied().any(is_of_robot) {
+        return None;
+    }
+    let jobs = Vec::from_iter(
+        own.iter().filter_map(|(_, job)| *job).filter(|&job| catalogue.included_in[job].is_none()),
+    );
+    if lots.len() > 1 && !catalogue.reach_in_any_order(&jobs, &lots) || jobs.is_empty() && lots.len() == 1 {
+        return None;
+    }
+    jobs.into_iter().map(|job| catalogue.offer(job)).collect()
+}

@@ -1,0 +1,318 @@
+//! The dispatcher's moves and visits as steps in the projection.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_dispatch::{self as dispatch, Floor, JobId, Link, Progress, Purpose, RobotId, Visit};
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::{GroundAct, GroundAction};
+use lamma_protocol::AgentId;
+use lamma_structure::{Edge, Place, requirements};
+
+use super::projection::{Committed, Kind, Projection, Semantics, Trial};
+use super::site::Site;
+use crate::operations::{Errand, Offer, Stage, like};
+
+/// How often a refill that adds a fixed amount is repeated at most.
+const MOST_REFILLS: usize = 100;
+/// The most parameters of an action that takes a load up again. All their combinations are tried.
+const MOST_PARAMETERS: usize = 5;
+
+/// An offer that the dispatcher has.
+#[derive(Debug)]
+pub(super) struct Job {
+    pub mission: u64,
+    pub offer: Offer,
+    /// Its member, its recipe, and how many stages of that are committed.
+    pub begun: Option<Begun>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Begun {
+    pub member: usize,
+    pub recipe: usize,
+    pub stages: usize,
+}
+
+pub(super) struct ProjectedFloor<'a> {
+    pub semantics: Semantics<'a>,
+    pub site: &'a Site,
+    pub projection: &'a mut Projection,
+    pub jobs: &'a mut BTreeMap<JobId, Job>,
+    /// The members that cannot be given steps now.
+    pub busy: &'a BTreeSet<usize>,
+    pub outcome: Outcome,
+}
+
+/// What the dispatcher has done.
+#[derive(Default)]
+pub(super) struct Outcome {
+    pub committed: Vec<Committed>,
+    /// The missions whose loads have been set down.
+    pub interrupted: Vec<u64>,
+    /// Some work has changed what moves depend on.
+    pub changes_map: bool,
+}
+
+/// How a step is applied.
+#[derive(Clone, Copy, PartialEq)]
+enum Mode {
+    /// To be committed, where the robot is.
+    Real,
+    /// To be taken back, wherever it needs the robot.
+    Supposed,
+}
+
+impl ProjectedFloor<'_> {
+    /// The step with this robot as its actor, if it has the skill.
+    fn action(&self, robot: RobotId, act: &GroundAct) -> Option<GroundAction> {
+        let args = [self.site.name(robot)].into_iter().chain(act.args.iter().skip(1));
+        let own = GroundAct { action: act.action.clone(), args: args.cloned().collect() };
+        let member = self.semantics.team.members.get(self.site.member(robot))?;
+        member.can(&act.action).then(|| self.semantics.interpreter.instantiate(&own).ok())?
+    }
+
+    fn apply(&mut self, trial: &mut Trial, robot: RobotId, act: &GroundAct, mode: Mode) -> Option<()> {
+        let action = self.action(robot, act)?;
+        if mode == Mode::Real {
+            return self.projection.attempt(self.semantics, trial, &action);
+        }
+        let roles = &self.site.map().roles;
+        for literal in requirements(&action.precondition) {
+            if literal.holds && roles.locates(&literal.atom, self.site.name(robot)) {
+                self.projection.assume(trial, literal.atom.clone());
+            }
+        }
+        self.projection.suppose(self.semantics, trial, &action)
+    }
+
+    /// Applies a step, after opening the door or calling the lift that it needs.
+    fn prepare_and_apply(&mut self, trial: &mut Trial, robot: RobotId, act: &GroundAct) -> Option<()> {
+        self.apply(trial, robot, act, Mode::Real).or_else(|| {
+            let action = self.action(robot, act)?;
+            let map = self.site.map();
+            let state = &self.projection.state;
+            let mut positions =
+                requirements(&action.precondition).into_iter().filter(|literal| literal.holds);
+            let here = positions.find_map(|literal| map.place_of(&literal.atom, self.site.name(robot)))?;
+            let enabling = self.site.graph(robot).enablers.for_action(&map.places[here], &action, state)?;
+            enabling.iter().chain([act]).try_for_each(|act| self.apply(trial, robot, act, Mode::Real))
+        })
+    }
+
+    /// Applies a work step, if need be with another slot or gripper than the bid has.
+    fn apply_work(
+        &mut self,
+        trial: &mut Trial,
+        robot: RobotId,
+        job: JobId,
+        act: &GroundAct,
+        mode: Mode,
+    ) -> Option<()> {
+        let as_bid = match mode {
+            Mode::Real => self.prepare_and_apply(trial, robot, act),
+            Mode::Supposed => self.apply(trial, robot, act, mode),
+        };
+        as_bid.or_else(|| {
+            let own = self.action(robot, act)?.act;
+            let objects = &self.jobs.get(&job)?.offer.objects;
+            let survey = &self.site.survey;
+            let stays = |arg: &Name| {
+                objects.contains(arg) || survey.places.contains(arg) || arg == self.site.name(robot)
+            };
+            let world = self.projection.world(self.semantics);
+            let others = like(&world, &self.projection.state, &own, &self.site.map().roles.positions, stays);
+            others
+                .iter()
+                .filter(|other| **other != own)
+                .find_map(|other| self.apply(trial, robot, other, mode))
+        })
+    }
+
+    /// The stage of a visit to a job's stop.
+    fn stage(&self, job: JobId, recipe: usize, index: usize) -> Option<Stage> {
+        self.jobs.get(&job)?.offer.recipes.get(recipe)?.get(index).cloned()
+    }
+
+    /// The step of a stage at another place.
+    fn relocated(&self, stage: &Stage, cell: dispatch::Place) -> Option<GroundAct> {
+        let Errand::Act(act) = &stage.errand else { return None };
+        let map = self.site.map();
+        Some(map.relocated(act, map.place(stage.place.as_ref()?)?, Place(cell)))
+    }
+
+    /// Does a job's last step here, if the robot could then take the load up again.
+    fn set_down(&mut self, trial: &mut Trial, robot: RobotId, visit: &Visit, mode: Mode) -> Option<()> {
+        let job = self.jobs.get(&visit.job)?;
+        let last = job.offer.recipes[job.begun?.recipe].last()?;
+        let put_down = self.relocated(last, visit.stop.place?)?;
+        self.apply_work(trial, robot, visit.job, &put_down, mode)?;
+        let objects = &self.jobs.get(&visit.job)?.offer.objects;
+        let is_lost = |fact: &&GroundAtom| {
+            fact.args.iter().any(|arg| objects.contains(arg)) && !self.projection.state.facts.contains(fact)
+        };
+        let held = Vec::from_iter(trial.changed().filter(is_lost).cloned());
+        let mut candidates = self.acts_with(robot, &put_down.args[1..]).into_iter();
+        candidates.any(|act| self.restores(robot, &act, &held)).then_some(())
+    }
+
+    /// The robot's work steps whose other arguments are among these objects.
+    fn acts_with(&self, robot: RobotId, objects: &[Name]) -> Vec<GroundAct> {
+        let actions = &self.semantics.team.domain.actions;
+        let work = actions.iter().filter(|action| self.site.map().roles.is_work(&action.name));
+        let mut acts = Vec::new();
+        for action in work.filter(|action| action.params.len() <= MOST_PARAMETERS.min(objects.len() + 1)) {
+            let mut lists = vec![vec![self.site.name(robot).clone()]];
+            for _ in 1..action.params.len() {
+                let longer = |list: &Vec<Name>| {
+                    Vec::from_iter(objects.iter().map(|it| [&list[..], std::slice::from_ref(it)].concat()))
+                };
+                lists = lists.iter().flat_map(longer).collect();
+            }
+            acts.extend(lists.into_iter().map(|args| GroundAct { action: action.name.clone(), args }));
+        }
+        acts
+    }
+
+    /// Whether a step would make some of these facts hold again.
+    fn restores(&mut self, robot: RobotId, act: &GroundAct, facts: &[GroundAtom]) -> bool {
+        let mut trial = Trial::default();
+        let is_applied = self.apply(&mut trial, robot, act, Mode::Supposed).is_some();
+        let restores = is_applied && facts.iter().any(|fact| self.projection.state.facts.contains(fact));
+        self.projection.take_back(trial);
+        restores
+    }
+
+    /// Applies the refills at a place for as long as they add something.
+    fn recharge(&mut self, trial: &mut Trial, robot: RobotId, cell: Option<dispatch::Place>) -> Option<()> {
+        let site = self.site;
+        let battery = site.graph(robot).battery.as_ref()?;
+        let is_here = |place: &Option<GroundAtom>| place.as_ref().and_then(|fact| site.cell(fact)) == cell;
+        for _ in 0..MOST_REFILLS {
+            let level = battery.level(site.name(robot), &self.projection.state)?;
+            let mut useful = battery.refills.iter().filter(|refill| {
+                is_here(&refill.place)
+                    && level <= refill.most
+                    && refill.level.0 + refill.level.1 * level > level
+            });
+            if useful.clone().next().is_none() {
+                break;
+            }
+            if useful.find_map(|refill| self.prepare_and_apply(trial, robot, &refill.act)).is_none() {
+                return (!trial.steps.is_empty()).then_some(());
+            }
+        }
+        Some(())
+    }
+
+    fn apply_visit(&mut self, trial: &mut Trial, robot: RobotId, visit: &Visit, mode: Mode) -> Option<()> {
+        let errand = match visit.purpose {
+            Purpose::Stop { recipe, index } => self.stage(visit.job, recipe, index)?.errand,
+            Purpose::SetDown => return self.set_down(trial, robot, visit, mode),
+            Purpose::Recharge => Errand::Recharge,
+        };
+        let Progress { done, committed } = self.progress(robot);
+        match errand {
+            Errand::Act(act) => self.apply_work(trial, robot, visit.job, &act, mode),
+            Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
+            // It must be seen there before it is given another step.
+            Errand::Stand if mode == Mode::Real => (done == committed).then_some(()),
+            Errand::Pass | Errand::Stand | Errand::Recharge => Some(()),
+        }
+    }
+
+    /// Those of the visits that finish jobs which have begun.
+    pub fn begun_visits(&self, agenda: &[Visit]) -> Vec<Visit> {
+        let has_begun = |visit: &&Visit| self.jobs.get(&visit.job).is_some_and(|job| job.begun.is_some());
+        agenda
+            .iter()
+            .filter(has_begun)
+            .filter(|it| matches!(it.purpose, Purpose::Stop { .. }))
+            .copied()
+            .collect()
+    }
+
+    pub fn suppose_begun(&mut self, trial: &mut Trial, robot: RobotId, agenda: &[Visit]) {
+        for visit in self.begun_visits(agenda) {
+            self.apply_visit(trial, robot, &visit, Mode::Supposed);
+        }
+    }
+
+    /// Commits the steps that `attempt` applies, or else takes them back.
+    fn commit(
+        &mut self,
+        robot: RobotId,
+        job: JobId,
+        kind: Kind,
+        attempt: impl FnOnce(&mut Self, &mut Trial) -> Option<()>,
+    ) -> bool {
+        let mut trial = Trial::default();
+        if attempt(self, &mut trial).is_none() {
+            self.projection.take_back(trial);
+            return false;
+        }
+        let is_of_map = |atom: &GroundAtom| {
+            self.site.survey.watched.contains(&atom.predicate) && !atom.args.contains(self.site.name(robot))
+        };
+        self.outcome.changes_map |= kind == Kind::Work && trial.changed().any(is_of_map);
+        let mission = self.jobs.get(&job).map(|job| job.mission);
+        let agent = AgentId(self.site.member(robot) as u16);
+        self.outcome.committed.extend(self.projection.commit(trial, agent, mission, kind));
+        true
+    }
+
+    fn note_work(&mut self, robot: RobotId, visit: &Visit) {
+        let Some(job) = self.jobs.get_mut(&visit.job) else { return };
+        match visit.purpose {
+            Purpose::Stop { recipe, index } if index + 1 < job.offer.recipes[recipe].len() => {
+                job.begun = Some(Begun { member: self.site.member(robot), recipe, stages: index + 1 });
+            }
+            Purpose::Stop { .. } => drop(self.jobs.remove(&visit.job)),
+            Purpose::SetDown => self.outcome.interrupted.push(job.mission),
+            Purpose::Recharge => {}
+        }
+    }
+}
+
+impl Floor for ProjectedFloor<'_> {
+    fn progress(&self, robot: RobotId) -> Progress {
+        self.projection.progress(self.site.member(robot))
+    }
+
+    fn takes_steps(&self, robot: RobotId) -> bool {
+        !self.busy.contains(&self.site.member(robot))
+    }
+
+    fn charge(&self, robot: RobotId) -> f64 {
+        let Some(battery) = &self.site.graph(robot).battery else { return f64::INFINITY };
+        battery
+            .level(self.site.name(robot), &self.projection.state)
+            .map_or(0.0, |level| level - battery.floor)
+    }
+
+    fn drive(&mut self, robot: RobotId, link: &Link, cause: dispatch::Cause) -> bool {
+        let edge: &Edge = &self.site.graph(robot).edges[link.id];
+        let kind = if cause.is_making_way { Kind::MakingWay } else { Kind::Travel };
+        self.commit(robot, cause.job, kind, |floor, trial| {
+            edge.acts().try_for_each(|act| floor.prepare_and_apply(trial, robot, act))
+        })
+    }
+
+    fn work(&mut self, robot: RobotId, visit: &Visit) -> bool {
+        let is_committed = self.commit(robot, visit.job, Kind::Work, |floor, trial| {
+            floor.apply_visit(trial, robot, visit, Mode::Real)
+        });
+        if is_committed {
+            self.note_work(robot, visit);
+        }
+        is_committed
+    }
+
+    fn can_do(&mut self, robot: RobotId, visits: &[Visit]) -> bool {
+        let mut trial = Trial::default();
+        let is_possible =
+            visits.iter().all(|visit| self.apply_visit(&mut trial, robot, visit, Mode::Supposed).is_some());
+        self.projection.take_back(trial);
+        is_possible
+    }
+}

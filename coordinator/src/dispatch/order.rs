@@ -1,0 +1,67 @@
+//! Which earlier steps a new step has to wait for: those that use a fact or number in a way that clashes with its own use.
+
+use std::collections::BTreeMap;
+
+use lamma_planner::timed::{Footprint, Target, Use};
+use lamma_protocol::message::Gate;
+use lamma_protocol::{AgentId, StepIndex};
+
+/// The last uses of each fact and number in one epoch.
+#[derive(Debug, Default)]
+pub(super) struct Order(BTreeMap<Target, Vec<(Use, Gate)>>);
+
+impl Order {
+    /// Appends a step, which opens this gate. Gives the gates that it waits behind.
+    pub fn append(&mut self, footprint: &Footprint, own: Gate) -> Vec<Gate> {
+        let mut awaited: BTreeMap<AgentId, StepIndex> = BTreeMap::new();
+        for uses in Vec::from_iter(footprint).chunk_by(|a, b| a.0 == b.0) {
+            let earlier = self.0.entry(uses[0].0.clone()).or_default();
+            let clashing =
+                earlier.iter().filter(|(other, _)| uses.iter().any(|(_, how)| how.clashes(*other)));
+            for (_, gate) in clashing.filter(|(_, gate)| gate.agent != own.agent) {
+                let done = awaited.entry(gate.agent).or_insert(gate.done);
+                *done = gate.done.max(*done);
+            }
+            // A step that reads and writes clashes with every use, so later steps need to wait for it alone.
+            let clashes_with_all =
+                uses.iter().any(|(_, how)| how.writes()) && uses.iter().any(|(_, how)| !how.writes());
+            let is_repeated =
+                |(other, gate): &(Use, Gate)| gate.agent == own.agent && uses.iter().any(|it| it.1 == *other);
+            earlier.retain(|entry| !clashes_with_all && !is_repeated(entry));
+            earlier.extend(uses.iter().map(|(_, how)| (*how, own)));
+        }
+        awaited.into_iter().map(|(agent, done)| Gate { agent, done }).collect()
+    }
+}
+
+/// Whether the order of two steps matters.
+pub(super) fn clash(a: &Footprint, b: &Footprint) -> bool {
+    a.iter().any(|(target, how)| {
+        let mut same = b.range((target.clone(), Use::Reads)..).take_while(|(other, _)| other == target);
+        same.any(|(_, other)| how.clashes(*other))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::parse_ground_atom;
+
+    use super::*;
+
+    #[test]
+    fn a_writer_waits_for_all_readers_and_readers_only_for_the_writer() {
+        let door = Target::Fact(parse_ground_atom("(open d)").unwrap());
+        let using = |uses: &[Use]| Footprint::from_iter(uses.iter().map(|how| (door.clone(), *how)));
+        let gate = |agent, done| Gate { agent: AgentId(agent), done: StepIndex(done) };
+        let mut order = Order::default();
+        assert_eq!(order.append(&using(&[Use::Adds]), gate(0, 1)), []);
+        assert_eq!(order.append(&using(&[Use::Reads]), gate(1, 1)), [gate(0, 1)]);
+        assert_eq!(order.append(&using(&[Use::Reads]), gate(2, 4)), [gate(0, 1)]);
+        let closing = using(&[Use::Reads, Use::Deletes]);
+        assert_eq!(order.append(&closing, gate(0, 2)), [gate(1, 1), gate(2, 4)]);
+        assert_eq!(order.append(&using(&[Use::Adds]), gate(3, 1)), [gate(0, 2)]);
+        assert!(
+            clash(&closing, &using(&[Use::Reads])) && !clash(&using(&[Use::Reads]), &using(&[Use::Reads]))
+        );
+    }
+}

@@ -1,0 +1,393 @@
+//! The rolling plan: the jobs of all missions, the committed steps, and what happens to both when the world changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lamma_dispatch::{self as dispatch, Dispatcher, Duty, Floor, JobId, Prospect, Purpose, RobotId, Urgency};
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+use lamma_protocol::message::Act;
+use lamma_protocol::{AgentId, StepIndex};
+
+use super::floor::{Begun, Job, Outcome, ProjectedFloor};
+use super::projection::{Committed, Kind, Projection, Semantics, Trial};
+use super::site::Site;
+use crate::mission::bans::Ban;
+use crate::operations::{Offer, Survey};
+use crate::plan::team_plan::ground_act;
+
+/// Numbers that differ by less are the same.
+const TOLERANCE: f64 = 1e-6;
+
+pub(crate) type MissionKey = u64;
+
+/// How a mission with jobs stands.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Outlook {
+    /// Each job has a robot.
+    Assigned {
+        /// The logical time until the last ends.
+        time: f64,
+        /// Unless a robot is on its way for it: one that has it later, and the mission that it serves first.
+        behind: Option<(usize, MissionKey)>,
+    },
+    /// A job waits for a robot.
+    Waiting,
+    /// The way for a job leads through a place that a stuck step holds.
+    Closed,
+    /// No robot can get to the places of a job, or none has the charge for it.
+    Impossible,
+}
+
+impl Outlook {
+    /// That of two jobs together.
+    fn and(self, other: Outlook) -> Outlook {
+        match (self, other) {
+            (
+                Outlook::Assigned { time, behind },
+                Outlook::Assigned { time: other_time, behind: other_behind },
+            ) => Outlook::Assigned { time: time.max(other_time), behind: other_behind.and(behind) },
+            (Outlook::Impossible, _) | (_, Outlook::Impossible) => Outlook::Impossible,
+            (Outlook::Closed, _) | (_, Outlook::Closed) => Outlook::Closed,
+            _ => Outlook::Waiting,
+        }
+    }
+}
+
+pub(crate) struct RollingPlan {
+    site: Site,
+    dispatcher: Dispatcher,
+    projection: Projection,
+    jobs: BTreeMap<JobId, Job>,
+    /// Of the missions that have been given jobs, even if those are all committed.
+    urgencies: BTreeMap<MissionKey, Urgency>,
+    next_job: u64,
+    /// Something has changed that the survey depends on.
+    pub is_outdated: bool,
+}
+
+/// Missions.
+impl RollingPlan {
+    /// Without jobs, in the state that was surveyed. It takes no step before [`RollingPlan::restart`].
+    pub fn new(survey: Arc<Survey>, state: WorldState) -> RollingPlan {
+        let site = Site::new(survey);
+        RollingPlan {
+            dispatcher: site.dispatcher(),
+            site,
+            projection: Projection::at(state),
+            jobs: BTreeMap::new(),
+            urgencies: BTreeMap::new(),
+            next_job: 0,
+            is_outdated: false,
+        }
+    }
+
+    pub fn survey(&self) -> &Arc<Survey> {
+        &self.site.survey
+    }
+
+    /// Goes on with another map. Missions whose places it lacks are withdrawn.
+    pub fn resurvey(&mut self, survey: Arc<Survey>) {
+        self.site = Site::new(survey);
+        self.dispatcher = self.site.dispatcher();
+        self.dispatcher.locate(&self.site.places(&self.projection.state));
+        for id in Vec::from_iter(self.jobs.keys().copied()) {
+            self.enter(id);
+        }
+    }
+
+    /// The missions that it has been given jobs for, and that have not been withdrawn since.
+    pub fn missions(&self) -> impl Iterator<Item = MissionKey> {
+        self.urgencies.keys().copied()
+    }
+
+    pub fn has(&self, mission: MissionKey) -> bool {
+        self.urgencies.contains_key(&mission)
+    }
+
+    /// Says whether the map has the places and robots of its jobs.
+    pub fn add(&mut self, mission: MissionKey, offers: Vec<Offer>, urgency: Urgency) -> bool {
+        self.urgencies.insert(mission, urgency);
+        for offer in offers {
+            let id = JobId(self.next_job);
+            self.next_job += 1;
+            let begun = offer.carrier.map(|member| Begun { member, recipe: 0, stages: 0 });
+            self.jobs.insert(id, Job { mission, offer, begun });
+            if !self.enter(id) {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Hands a job to the dispatcher. Withdraws its mission if the map lacks its places or its robot.
+    fn enter(&mut self, id: JobId) -> bool {
+        let Some(job) = self.jobs.get(&id) else { return false };
+        let site = &self.site;
+        let recipes = job.offer.recipes.iter().map(|stages| stages.iter().map(|it| site.stop(it)).collect());
+        let recipes: Option<Vec<Vec<dispatch::Stop>>> = recipes.collect();
+        let begun = |Begun { member, recipe, stages }| {
+            Some(dispatch::Begun { robot: site.robot(member)?, recipe, stops: stages })
+        };
+        let begun = job.begun.map_or(Some(None), |it| begun(it).map(Some));
+        let (Some(recipes), Some(begun)) = (recipes, begun) else {
+            self.withdraw(job.mission);
+            return false;
+        };
+        let robots =
+            job.offer.members.as_ref().map(|all| all.iter().filter_map(|&it| site.robot(it)).collect());
+        let urgency = self.urgencies.get(&job.mission).copied().unwrap_or_default();
+        self.dispatcher.insert(id, dispatch::Job { recipes, robots, urgency }, begun);
+        true
+    }
+
+    /// Forgets a mission's jobs. Its committed steps stay.
+    pub fn withdraw(&mut self, mission: MissionKey) {
+        if self.urgencies.remove(&mission).is_some() {
+            let own = self.jobs.iter().filter(|(_, job)| job.mission == mission);
+            own.for_each(|(&id, _)| self.dispatcher.remove(id));
+            self.jobs.retain(|_, job| job.mission != mission);
+        }
+    }
+
+    pub fn set_urgencies(&mut self, urgency_of: impl Fn(MissionKey) -> Option<Urgency>) {
+        for (&mission, urgency) in &mut self.urgencies {
+            *urgency = urgency_of(mission).unwrap_or(*urgency);
+        }
+        for (&id, job) in &self.jobs {
+            self.dispatcher.set_urgency(id, self.urgencies[&job.mission]);
+        }
+    }
+
+    /// The missions that have no job left, and no step but those of robots that make way.
+    pub fn spent(&self) -> Vec<MissionKey> {
+        let open = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission).chain(self.moving()));
+        self.missions().filter(|mission| !open.contains(mission)).collect()
+    }
+
+    /// The missions that the dispatcher does not get on with.
+    pub fn stalled(&self) -> BTreeSet<MissionKey> {
+        self.dispatcher.stalled().iter().filter_map(|id| Some(self.jobs.get(id)?.mission)).collect()
+    }
+
+    /// Of the missions that have jobs.
+    pub fn outlooks(&self) -> BTreeMap<MissionKey, Outlook> {
+        let mut pending: BTreeMap<usize, f64> = BTreeMap::new();
+        self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
+        let mut outlooks = BTreeMap::new();
+        for (&id, job) in &self.jobs {
+            let own = match self.dispatcher.prospect(id) {
+                Prospect::Assigned(robot, time) => {
+                    let mut stops =
+                        self.dispatcher.agenda(robot).iter().filter(|it| it.purpose != Purpose::SetDown);
+                    let first = stops.find_map(|visit| Some(self.jobs.get(&visit.job)?.mission));
+                    let behind = first
+                        .filter(|first| *first != job.mission)
+                        .map(|first| (self.site.member(robot), first));
+                    let pending = pending.get(&self.site.member(robot)).unwrap_or(&0.0);
+                    Outlook::Assigned { time: pending + f64::from(time), behind }
+                }
+                Prospect::Waiting => Outlook::Waiting,
+                Prospect::Closed => Outlook::Closed,
+                Prospect::Unreachable | Prospect::OutOfRange => Outlook::Impossible,
+            };
+            outlooks
+                .entry(job.mission)
+                .and_modify(|known: &mut Outlook| *known = known.and(own))
+                .or_insert(own);
+        }
+        outlooks
+    }
+
+    /// The missions that have steps of their own pending.
+    pub fn moving(&self) -> BTreeSet<MissionKey> {
+        self.pending().filter(|step| step.kind != Kind::MakingWay).filter_map(|step| step.mission).collect()
+    }
+
+    /// The missions with a job that has begun.
+    pub fn begun(&self) -> BTreeSet<MissionKey> {
+        self.jobs.values().filter(|job| job.begun.is_some()).map(|job| job.mission).collect()
+    }
+
+    /// Whether a robot that takes jobs has nothing to do.
+    pub fn has_idle_robot(&self, available: &[usize]) -> bool {
+        available.iter().any(|&member| {
+            let progress = self.projection.progress(member);
+            progress.done == progress.committed && self.agenda(member).next().is_none()
+        })
+    }
+
+    /// The missions on a member's agenda, in order and with repetitions.
+    pub fn agenda(&self, member: usize) -> impl Iterator<Item = MissionKey> {
+        let visits = self.site.robot(member).into_iter().flat_map(|robot| self.dispatcher.agenda(robot));
+        visits.filter_map(|visit| Some(self.jobs.get(&visit.job)?.mission))
+    }
+}
+
+/// Steps.
+impl RollingPlan {
+    /// Those that have not ended.
+    fn pending(&self) -> impl Iterator<Item = &Committed> {
+        self.projection.pending.iter()
+    }
+
+    /// The state after all committed steps.
+    pub fn state(&self) -> &WorldState {
+        &self.projection.state
+    }
+
+    /// What the rules forbid.
+    pub fn bans(&self) -> &[Ban] {
+        &self.projection.bans
+    }
+
+    pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
+        self.projection.follow(done);
+    }
+
+    fn floor<'a>(
+        &'a mut self,
+        semantics: Semantics<'a>,
+        busy: &'a BTreeSet<usize>,
+    ) -> (&'a mut Dispatcher, ProjectedFloor<'a>) {
+        let RollingPlan { site, dispatcher, projection, jobs, .. } = self;
+        (dispatcher, ProjectedFloor { semantics, site, projection, jobs, busy, outcome: Default::default() })
+    }
+
+    /// Commits further steps for the members that are not `busy`, up to `horizon` pending ones each. A mission whose load is
+    /// set down is withdrawn, to be bid for again.
+    pub fn advance(
+        &mut self,
+        semantics: Semantics<'_>,
+        busy: &BTreeSet<usize>,
+        horizon: usize,
+    ) -> Vec<Committed> {
+        let (dispatcher, mut floor) = self.floor(semantics, busy);
+        dispatcher.advance(&mut floor, horizon);
+        let Outcome { committed, interrupted, changes_map } = floor.outcome;
+        self.is_outdated |= changes_map;
+        interrupted.into_iter().for_each(|mission| self.withdraw(mission));
+        committed
+    }
+
+    /// The state once the robots have also finished the jobs that they have begun, but stand where they are. Bids for
+    /// further jobs start from it.
+    pub fn state_for_bids(&mut self, semantics: Semantics<'_>) -> WorldState {
+        let nobody = BTreeSet::new();
+        let robots = self.site.survey.robots.len();
+        let (dispatcher, mut floor) = self.floor(semantics, &nobody);
+        let mut trial = Trial::default();
+        for robot in (0..robots).map(RobotId) {
+            floor.suppose_begun(&mut trial, robot, dispatcher.agenda(robot));
+        }
+        let mut state = self.projection.state.clone();
+        for fact in &trial.assumed {
+            state.facts.remove(fact);
+        }
+        self.projection.take_back(trial);
+        state
+    }
+
+    /// Says what each member may be asked to do and at what pace, and which open steps hang or are in doubt.
+    pub fn set_duties(&mut self, semantics: Semantics<'_>, duties: &[(Duty, f64)], stuck: &[Act]) {
+        let site = &self.site;
+        let mut closed = BTreeSet::from_iter(stuck.iter().flat_map(|act| site.cells_in(act)));
+        for robot in (0..site.survey.robots.len()).map(RobotId) {
+            let (duty, pace) = duties[site.member(robot)];
+            self.dispatcher.set_duty(robot, duty, pace);
+            closed.extend(self.dispatcher.place(robot).filter(|_| !duty.moves()));
+        }
+        closed.retain(|&cell| site.is_exclusive(cell));
+        self.dispatcher.close(closed);
+        let footprints =
+            stuck.iter().filter_map(|act| self.projection.footprint(semantics, &ground_act(act)));
+        self.projection.reserved = footprints.flatten().collect();
+    }
+}
+
+/// Changes from outside.
+impl RollingPlan {
+    /// Begins a new epoch in this state. The steps that have `begun` count as done in it. Gives the objects of what has changed, and
+    /// withdraws the missions that name them or whose work may not have been done.
+    pub fn restart(
+        &mut self,
+        semantics: Semantics<'_>,
+        state: WorldState,
+        bans: Vec<Ban>,
+        begun: impl Fn(&Committed) -> bool,
+    ) -> BTreeSet<Name> {
+        let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, bans));
+        let (work, moves): (Vec<&Committed>, Vec<&Committed>) =
+            old.pending.iter().filter(|step| !begun(step)).partition(|step| step.kind == Kind::Work);
+        work.iter().filter_map(|step| step.mission).for_each(|mission| self.withdraw(mission));
+        let footprints = moves.iter().filter_map(|it| old.footprint(semantics, &ground_act(&it.step.act)));
+        let explained = BTreeSet::from_iter(footprints.flatten().map(|(target, _)| target.atom().clone()));
+        let mut changed = differences(&old.state, &self.projection.state);
+        changed.retain(|atom| !explained.contains(atom));
+        self.relocate(semantics);
+        self.take_note(semantics, changed)
+    }
+
+    /// Goes on from an observed state, in which the steps that have `begun` count as done. Gives the objects of what has
+    /// changed, and withdraws the missions that name them. `None` if a committed step no longer works.
+    pub fn observe(
+        &mut self,
+        semantics: Semantics<'_>,
+        state: WorldState,
+        bans: Vec<Ban>,
+        begun: impl Fn(&Committed) -> bool,
+    ) -> Option<BTreeSet<Name>> {
+        let state = self.projection.replay(semantics, state, begun)?;
+        let changed = differences(&self.projection.state, &state);
+        self.projection.state = state;
+        self.projection.bans = bans;
+        if changed.iter().flat_map(|atom| &atom.args).any(|object| semantics.team.member(object).is_some()) {
+            self.relocate(semantics);
+        }
+        Some(self.take_note(semantics, changed))
+    }
+
+    fn take_note(&mut self, semantics: Semantics<'_>, changed: Vec<GroundAtom>) -> BTreeSet<Name> {
+        let survey = self.site.survey.clone();
+        self.is_outdated |= changed.iter().any(|atom| survey.watched.contains(&atom.predicate));
+        let mut objects = BTreeSet::from_iter(changed.into_iter().flat_map(|atom| atom.args));
+        objects.retain(|object| !survey.places.contains(object) && semantics.team.member(object).is_none());
+        let touched = self.jobs.values().filter(|job| !job.offer.objects.is_disjoint(&objects));
+        Vec::from_iter(touched.map(|job| job.mission)).into_iter().for_each(|mission| self.withdraw(mission));
+        objects
+    }
+
+    /// Tells the dispatcher where the robots are, and withdraws the missions that their robots can no longer finish.
+    fn relocate(&mut self, semantics: Semantics<'_>) {
+        self.dispatcher.locate(&self.site.places(&self.projection.state));
+        let nobody = BTreeSet::new();
+        let robots = self.site.survey.robots.len();
+        let (dispatcher, mut floor) = self.floor(semantics, &nobody);
+        let mut broken = Vec::new();
+        for robot in (0..robots).map(RobotId) {
+            let visits = floor.begun_visits(dispatcher.agenda(robot));
+            if !floor.can_do(robot, &visits) {
+                broken.extend(visits.iter().map(|visit| floor.jobs[&visit.job].mission));
+            }
+        }
+        broken.into_iter().for_each(|mission| self.withdraw(mission));
+    }
+}
+
+/// The facts and numbers in which two states differ.
+fn differences(a: &WorldState, b: &WorldState) -> Vec<GroundAtom> {
+    let mut changed = Vec::from_iter(a.facts.symmetric_difference(&b.facts).cloned());
+    let mut before = a.values.iter().peekable();
+    for (function, value) in &b.values {
+        while let Some((gone, _)) = before.next_if(|(other, _)| *other < function) {
+            changed.push(gone.clone());
+        }
+        let earlier = before.next_if(|(other, _)| *other == function);
+        if earlier.is_none_or(|(_, earlier)| (earlier - value).abs() > TOLERANCE) {
+            changed.push(function.clone());
+        }
+    }
+    changed.extend(before.map(|(gone, _)| gone.clone()));
+    changed
+}

@@ -1,0 +1,137 @@
+//! A survey's map as the dispatcher's roadmap, and the way back from the dispatcher's numbers.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use lamma_dispatch::{self as dispatch, Dispatcher, Link, Roadmap, RobotId, Stop, Zone};
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+use lamma_protocol::message::Act;
+use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
+
+use crate::operations::{Stage, Survey};
+
+pub(super) struct Site {
+    pub survey: Arc<Survey>,
+    /// For each place of the map: the dispatcher's.
+    cells: Vec<Place>,
+    /// By member.
+    robots: BTreeMap<usize, RobotId>,
+}
+
+impl Site {
+    pub fn new(survey: Arc<Survey>) -> Site {
+        let robots = survey.robots.iter().enumerate().map(|(robot, (member, _))| (*member, RobotId(robot)));
+        Site { cells: survey.structure.map.cells(), robots: robots.collect(), survey }
+    }
+
+    pub fn map(&self) -> &Map {
+        &self.survey.structure.map
+    }
+
+    pub fn robot(&self, member: usize) -> Option<RobotId> {
+        self.robots.get(&member).copied()
+    }
+
+    pub fn member(&self, robot: RobotId) -> usize {
+        self.survey.robots[robot.0].0
+    }
+
+    pub fn name(&self, robot: RobotId) -> &Name {
+        &self.survey.robots[robot.0].1
+    }
+
+    pub fn graph(&self, robot: RobotId) -> &Graph {
+        &self.map().graphs[self.map().graph_of[robot.0]]
+    }
+
+    /// The dispatcher's place for an anonymous fact.
+    pub fn cell(&self, fact: &GroundAtom) -> Option<dispatch::Place> {
+        Some(self.cells[self.map().place(fact)?].0)
+    }
+
+    /// A dispatcher for this map, without jobs.
+    pub fn dispatcher(&self) -> Dispatcher {
+        let map = self.map();
+        let mut capacity = vec![u32::MAX; self.cells.len()];
+        map.room.iter().for_each(|(&place, (_, room))| capacity[self.cells[place]] = *room);
+        for &start in map.starts.iter().flatten() {
+            capacity[self.cells[start]] = capacity[self.cells[start]].saturating_add(1);
+        }
+        let zones = map.zones.iter().map(|zone| Zone {
+            places: zone.places.iter().map(|&place| self.cells[place].0).collect(),
+            capacity: (zone.room + map.robots_in(zone)) as usize,
+        });
+        let graphs = map.graphs.iter().map(|graph| self.links(graph)).collect();
+        Dispatcher::new(Roadmap::new(capacity, graphs).with_zones(zones.collect()), &map.graph_of)
+    }
+
+    fn links(&self, graph: &Graph) -> dispatch::Graph {
+        let link = |(id, edge): (usize, &Edge)| Link {
+            from: self.cells[edge.from].0,
+            to: self.cells[edge.to].0,
+            duration: self.units(edge.time + edge.preparation),
+            energy: edge.energy,
+            id,
+        };
+        let links =
+            Vec::from_iter(graph.edges.iter().enumerate().map(link).filter(|link| link.from != link.to));
+        dispatch::Graph::new(self.cells.len(), &links, graph.battery.as_ref().map(|it| self.battery(it)))
+    }
+
+    fn battery(&self, battery: &Battery) -> dispatch::Battery {
+        let mut reserves = vec![0.0_f64; self.cells.len()];
+        for (&cell, reserve) in self.cells.iter().zip(&battery.reserves) {
+            reserves[cell] = reserves[cell].max(*reserve);
+        }
+        let place =
+            |fact: &Option<GroundAtom>| fact.as_ref().map_or(Some(None), |fact| self.cell(fact).map(Some));
+        let refills = || battery.refills.iter().filter(|refill| place(&refill.place).is_some());
+        // A refill that adds to the level can be repeated up to the greatest level at which it starts.
+        let full = refills()
+            .map(|it| if it.level.1 == 0.0 { it.level.0 } else { it.level.0 + it.level.1 * it.most });
+        dispatch::Battery {
+            chargers: BTreeSet::from_iter(refills().filter_map(|refill| place(&refill.place)))
+                .into_iter()
+                .collect(),
+            reserves,
+            range: full.fold(f64::NEG_INFINITY, f64::max) - battery.floor,
+            duration: refills().next().map_or(1.0, |refill| self.units(refill.duration.0 as Time)),
+        }
+    }
+
+    /// An instantaneous action counts as one unit, since a real robot takes its time for it.
+    fn units(&self, ticks: Time) -> dispatch::Time {
+        if ticks > 1 { self.map().clock.units(ticks) as dispatch::Time } else { 1.0 }
+    }
+
+    /// `None` if its place is not on this map.
+    pub fn stop(&self, stage: &Stage) -> Option<Stop> {
+        let place = stage.place.as_ref().map_or(Some(None), |fact| self.cell(fact).map(Some))?;
+        Some(Stop { place, duration: stage.duration.unwrap_or(1.0) as dispatch::Time })
+    }
+
+    /// Where each robot is in a state.
+    pub fn places(&self, state: &WorldState) -> Vec<Option<dispatch::Place>> {
+        let names = Vec::from_iter(self.survey.robots.iter().map(|(_, name)| name));
+        let places = self.map().locate(&names, state);
+        places.into_iter().map(|place| Some(self.cells[place?].0)).collect()
+    }
+
+    /// Whether a place holds one robot at most.
+    pub fn is_exclusive(&self, cell: dispatch::Place) -> bool {
+        let map = self.map();
+        let occupants = map.starts.iter().flatten().filter(|&&start| self.cells[start].0 == cell).count();
+        map.room.get(&Place(cell)).is_some_and(|(_, room)| *room as usize + occupants <= 1)
+    }
+
+    /// The places that a step names.
+    pub fn cells_in(&self, act: &Act) -> impl Iterator<Item = dispatch::Place> {
+        let map = self.map();
+        let is_named = move |place: &Place| {
+            map.objects(*place).all(|name| act.args.iter().any(|arg| *name == arg.as_str()))
+        };
+        map.all_places().filter(is_named).map(|place| self.cells[place].0)
+    }
+}

@@ -1,0 +1,140 @@
+//! An epoch in which a standing team hands out a few steps at a time.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::internal::{Formula, parse_constraint};
+use lamma_pddl::multi_agent::own_name;
+use lamma_protocol::message::{Act, Order, Package, PlanResult};
+use lamma_protocol::record::{Entry, Gate, Plan, PlannedStep};
+use lamma_protocol::{AgentId, Epoch, PackageId};
+
+use super::Service;
+use crate::auction::Addressed;
+use crate::dispatch::{Committed, Semantics};
+use crate::machine::phase::Phase;
+use crate::machine::{Coordinator, Recovery};
+use crate::mission::Mission;
+use crate::plan::allocation::AllocationRule;
+
+impl Coordinator {
+    /// A refused step ends the epoch.
+    pub(crate) fn watch_dispatched_steps(&mut self) {
+        if let Some((agent, refusal)) = self.refusal() {
+            self.step_refused(agent, refusal);
+        }
+    }
+}
+
+impl Service {
+    /// Whether steps may be chosen one by one. Constraints and timed literals need a plan to its end, and the baselines and
+    /// the policy without recovery are defined on whole plans.
+    pub fn allows_dispatching(&self) -> bool {
+        let core = &self.core;
+        let is_constrained = self.view().status().monitors.iter().any(|monitor| match &monitor.constraint {
+            Some(rule) => {
+                !parse_constraint(rule).is_ok_and(|formula| Formula::lasting(&[formula]).is_empty())
+            }
+            None => !Formula::lasting(&core.constraints.formulas).is_empty(),
+        });
+        !is_constrained
+            && core.timing.literals.is_empty()
+            && !core.is_written()
+            && core.config.method.divide
+            && core.config.rule == AllocationRule::Shortest
+            && core.options.recovery != Recovery::None
+            && matches!(core.config.mission, Mission::Divide(_))
+    }
+
+    pub fn semantics(&self) -> Option<Semantics<'_>> {
+        let core = &self.core;
+        Some(Semantics {
+            team: &core.config.team,
+            timing: &core.timing,
+            interpreter: &core.interpreter,
+            timed: core.timed()?,
+        })
+    }
+
+    /// Takes up the open epoch. What is known of failing actions stays only if `avoids_failures`.
+    pub fn begin_dispatching(&mut self, avoids_failures: bool) {
+        self.used_epoch = self.core.fleet.epoch;
+        self.clear_task();
+        if !avoids_failures {
+            self.core.mission.failures.clear();
+            self.core.mission.forbidden.clear();
+        }
+        self.core.enter(Phase::Dispatching(vec![Vec::new(); self.team().members.len()]));
+    }
+
+    /// Hands out further steps. `subtask` names the part of a mission that a step serves, for the record.
+    pub fn extend(&mut self, committed: &[Committed], subtask: impl Fn(&Committed) -> Option<String>) {
+        let Phase::Dispatching(lists) = &mut self.core.phase else { return };
+        committed.iter().for_each(|it| lists[it.agent.index()].push(it.step.clone()));
+        let steps = committed.iter().map(|it| self.planned_step(it, subtask(it))).collect();
+        let makespan = committed.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
+        self.core.write(Entry::Plan(Plan { epoch: self.epoch().0, makespan, bound: 0.0, steps }));
+        self.repeat_steps(committed.iter().map(|it| it.agent).collect());
+    }
+
+    fn planned_step(&self, committed: &Committed, subtask: Option<String>) -> PlannedStep {
+        let robot = self.name_of(committed.agent);
+        let own = |text: &String| own_name(text, &robot).to_string();
+        let gates = committed.step.gates.iter();
+        PlannedStep {
+            step: committed.index.0 + 1,
+            start: committed.start,
+            duration: committed.duration,
+            action: own(&committed.step.act.action),
+            args: committed.step.act.args.iter().skip(1).map(own).collect(),
+            after: gates.map(|gate| Gate { robot: self.name_of(gate.agent), step: gate.done.0 }).collect(),
+            subtasks: subtask.into_iter().collect(),
+            robot,
+        }
+    }
+
+    /// Tells robots all their steps of this epoch. That also withdraws their calls for bids.
+    pub fn repeat_steps(&mut self, agents: BTreeSet<AgentId>) {
+        for agent in agents {
+            let Phase::Dispatching(lists) = &self.core.phase else { return };
+            let steps = lists.get(agent.index()).cloned().unwrap_or_default();
+            self.core.direct(agent, Order::Execute(steps));
+        }
+    }
+
+    /// Sends calls for bids, under numbers that `round` sets apart. The robots go on with the steps that they have, and must
+    /// be given no others before they have answered.
+    pub fn call(&mut self, calls: &[Addressed], round: u32) -> Vec<(AgentId, PackageId)> {
+        let mut orders: BTreeMap<AgentId, Vec<Package>> = BTreeMap::new();
+        let mut ids = Vec::new();
+        for (member, problem) in calls {
+            let agent = AgentId(*member as u16);
+            let package = Coordinator::package(problem.clone(), round);
+            ids.push((agent, package.id));
+            orders.entry(agent).or_default().push(package);
+        }
+        orders.into_iter().for_each(|(agent, packages)| self.core.direct(agent, Order::Plan(packages)));
+        ids
+    }
+
+    pub fn bid(&self, call: &(AgentId, PackageId)) -> Option<&PlanResult> {
+        self.core.bid(call)
+    }
+
+    /// Whether an executor has a step of this epoch, and is known to be at it.
+    pub fn is_open(&self, epoch: Epoch, step: &Committed) -> bool {
+        self.running_attempts()
+            .any(|attempt| (attempt.agent, attempt.step, attempt.epoch) == (step.agent, step.index, epoch))
+    }
+
+    /// Whether an action has failed so often that plans avoid it.
+    pub fn is_avoided(&self, act: &Act) -> bool {
+        self.core.mission.forbidden.contains(act)
+    }
+
+    /// An action has worked, so its failures are no longer in a row.
+    pub fn note_success(&mut self, act: &Act) {
+        if !self.core.mission.failures.is_empty() {
+            self.core.mission.failures.remove(&act.to_string());
+        }
+    }
+}

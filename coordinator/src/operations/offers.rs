@@ -1,0 +1,177 @@
+//! Bids as jobs for the dispatcher: work steps with their places, which one robot does from beginning to end.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::{GroundAct, GroundCondition, WorldState};
+use lamma_structure::{JobId, Place, RobotId, personal, requirements};
+
+use super::analysis::Analysis;
+use super::catalogue::Catalogue;
+use super::chain::Work;
+use super::modes::Recipe;
+use crate::plan::lots::Lot;
+
+/// The most places between which a robot may choose for one job.
+const MOST_CHOICES: usize = 16;
+
+/// What a robot does at a place.
+#[derive(Clone, Debug)]
+pub(crate) enum Errand {
+    /// This step, with the robot as its actor.
+    Act(GroundAct),
+    /// It drives there.
+    Pass,
+    /// It stands there.
+    Stand,
+    /// It fills its battery.
+    Recharge,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Stage {
+    pub errand: Errand,
+    /// As an anonymous fact, which outlasts the numbering of a map; `None` for anywhere.
+    pub place: Option<GroundAtom>,
+    /// `None` if the domain gives it none.
+    pub duration: Option<f64>,
+}
+
+/// A part of a mission that robots have bid for.
+#[derive(Clone, Debug)]
+pub(crate) struct Offer {
+    /// Its alternative sequences of stages.
+    pub recipes: Vec<Vec<Stage>>,
+    /// The members that may do it, if not all.
+    pub members: Option<BTreeSet<usize>>,
+    /// The member that holds its load already.
+    pub carrier: Option<usize>,
+    /// The objects that its goal names.
+    pub objects: BTreeSet<Name>,
+}
+
+impl Catalogue<'_> {
+    /// The job's recipes for one robot. `None` if it has none.
+    pub fn offer(&self, job: JobId) -> Option<Offer> {
+        let analysis = self.analysis;
+        let goal = &self.goals[job];
+        let carrier = self.carriers[job];
+        let is_usable = |recipe: &&Recipe| {
+            let robots = recipe.chain.robots();
+            robots.len() == 1
+                && carrier.is_none_or(|carrier| robots.contains(&carrier))
+                && recipe.tasks.iter().all(|task| !task.is_joint)
+        };
+        let usable = Vec::from_iter(self.recipes[job].iter().filter(is_usable));
+        let stages = |recipe: &&Recipe| {
+            recipe
+                .chain
+                .steps
+                .iter()
+                .map(|(robot, work)| stage(analysis, *robot, work))
+                .collect::<Option<_>>()
+        };
+        let recipes: Vec<Vec<Stage>> = usable.iter().map(stages).collect::<Option<_>>()?;
+        let is_personal = goal.lot.objects.iter().any(|object| analysis.owner(object).is_some());
+        let robots =
+            if is_personal { Vec::from_iter(usable.first()?.chain.robots()) } else { goal.eligible.clone() };
+        let is_restricted = is_personal || robots.len() < analysis.members.len();
+        (!recipes.is_empty()).then(|| Offer {
+            recipes,
+            members: is_restricted.then(|| robots.iter().map(|&robot| analysis.members[robot]).collect()),
+            carrier: carrier.map(|robot| analysis.members[robot]),
+            objects: goal.lot.objects.clone(),
+        })
+    }
+}
+
+fn stage(analysis: &Analysis<'_>, robot: RobotId, work: &Work) -> Option<Stage> {
+    let map = &analysis.map;
+    let act = match work {
+        Work::Act(act) => act,
+        Work::Visit(place) => return Some(stage_at(analysis, Errand::Pass, Some(*place))),
+    };
+    let action = analysis.action(act, robot)?;
+    // The dispatcher has to know where each step leaves its robot.
+    let moves =
+        action.literal_effects().any(|(_, made)| map.roles.positions.contains_key(&made.atom.predicate));
+    let required = requirements(&action.precondition).into_iter().filter(|literal| literal.holds);
+    let place = required.into_iter().find_map(|literal| map.place_of(&literal.atom, analysis.name(robot)));
+    let ticks = analysis.world.ticks(&action, analysis.world.state).filter(|ticks| *ticks > 1);
+    let duration = ticks.map(|ticks| map.clock.units(ticks));
+    (!moves).then(|| Stage { duration, ..stage_at(analysis, Errand::Act(act.clone()), place) })
+}
+
+fn stage_at(analysis: &Analysis<'_>, errand: Errand, place: Option<Place>) -> Stage {
+    Stage { errand, place: place.map(|place| analysis.map.places[place].clone()), duration: None }
+}
+
+impl Analysis<'_> {
+    /// The job for a lot that asks only for the place or charge of one of the `eligible` members. It needs no bid.
+    pub fn own_errand(&self, lot: &Lot, eligible: &[usize]) -> Option<Offer> {
+        let mut robots = Vec::from_iter(lot.objects.iter().filter_map(|object| self.robot(object)));
+        let recipes = match robots[..] {
+            [robot] => self.standing_places(&robots, &lot.ground).or_else(|| self.chargers(robot, lot))?,
+            _ => self.standing_places(&robots, &lot.ground)?,
+        };
+        robots.retain(|&robot| eligible.contains(&self.members[robot]));
+        let members = Some(robots.iter().map(|&robot| self.members[robot]).collect());
+        let recipes = Vec::from_iter(recipes.into_iter().take(MOST_CHOICES).map(|stage| vec![stage]));
+        (!recipes.is_empty() && !robots.is_empty()).then(|| Offer {
+            recipes,
+            members,
+            carrier: None,
+            objects: lot.objects.clone(),
+        })
+    }
+
+    /// The places at any of which any of the robots fulfils a condition. Of several, those that are taken are left out.
+    fn standing_places(&self, robots: &[RobotId], condition: &GroundCondition) -> Option<Vec<Stage>> {
+        fn options(condition: &GroundCondition) -> Vec<&GroundCondition> {
+            match condition {
+                GroundCondition::Or(parts) => parts.iter().flat_map(options).collect(),
+                GroundCondition::And(parts) if parts.len() == 1 => options(&parts[0]),
+                other => vec![other],
+            }
+        }
+        let place = |option: &GroundCondition| match option {
+            GroundCondition::Literal(literal) => {
+                let robot = self.traveller(&literal.atom)?;
+                Some((robot, self.place_in([literal], robot)?))
+            }
+            _ => None,
+        };
+        let pairs: BTreeSet<(RobotId, Place)> =
+            options(condition).into_iter().map(place).collect::<Option<_>>()?;
+        let mut places = BTreeSet::from_iter(pairs.iter().map(|(_, place)| *place));
+        if pairs.len() != robots.len() * places.len() {
+            return None;
+        }
+        if places.len() > 1 {
+            places.retain(|place| {
+                !self.map.room.contains_key(place) || !self.map.starts.contains(&Some(*place))
+            });
+        }
+        Some(places.into_iter().map(|place| stage_at(self, Errand::Stand, Some(place))).collect())
+    }
+
+    /// The chargers, if recharging is all that a lot asks for.
+    fn chargers(&self, robot: RobotId, lot: &Lot) -> Option<Vec<Stage>> {
+        let battery = self.map.graph(robot).battery.as_ref()?;
+        let function = personal(&battery.function, self.name(robot));
+        let is_enough = |(constant, factor): (f64, f64)| {
+            let mut state = WorldState::clone(self.world.state);
+            state.values.insert(function.clone(), battery.sign * constant);
+            factor == 0.0 && lot.holds(self.model, &state)
+        };
+        let refills = battery.refills.iter().filter(|refill| is_enough(refill.level));
+        let places = BTreeSet::from_iter(refills.map(|refill| refill.place.clone()));
+        Some(
+            places
+                .into_iter()
+                .map(|place| Stage { errand: Errand::Recharge, place, duration: None })
+                .collect(),
+        )
+    }
+}

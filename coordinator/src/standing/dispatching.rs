@@ -1,0 +1,257 @@
+//! Continuous dispatching: missions are bid for, assigned and driven while the robots work.
+//!
+//! It takes missions whose parts single robots do independently, in worlds with a map. While any other mission competes, the
+//! whole team is planned in rounds instead. Steps are only ever added within an epoch: taking one back needs a new epoch,
+//! which the jobs and their assignment outlast.
+
+use std::collections::BTreeSet;
+
+use lamma_protocol::message::Act;
+use lamma_protocol::{AgentId, Epoch, Tick};
+
+use super::Standing;
+use super::admission::independent;
+use super::api::State;
+use super::enquiries::Enquiries;
+use super::lineup::Lineup;
+use super::store::{Key, Open};
+use crate::dispatch::{Committed, Duty, Kind, RollingPlan};
+
+/// A robot has steps for about this long, in microseconds, so that it does not wait for the coordinator. These are the
+/// least and the most steps for that.
+const HORIZON_US: f64 = 250_000.0;
+const HORIZON: (usize, usize) = (4, 8);
+/// A robot is always told all its steps of the epoch. With this many, the next epoch is opened.
+const STEPS_PER_EPOCH: u32 = 128;
+
+#[derive(Default)]
+pub(super) struct Dispatching {
+    /// From the first survey on.
+    pub plan: Option<RollingPlan>,
+    /// That of its committed steps.
+    epoch: Epoch,
+    /// The robots have no map.
+    pub is_declined: bool,
+    pub enquiries: Enquiries,
+    /// The missions that nothing holds back, the most urgent first.
+    pub eligible: Vec<Key>,
+    /// Counted by the arbiter, when the plan last took note of them; `None` before the plan has begun an epoch.
+    pub disturbances: Option<u64>,
+    /// The open steps that hang or are in doubt.
+    pub stuck: BTreeSet<String>,
+    /// The version of the world state when steps were last committed; `None` if something else has changed since.
+    pub advanced_at: Option<u64>,
+    pub reviewed_at: Tick,
+    /// A mission may lack jobs, or the survey may be out of date.
+    pub has_news: bool,
+    /// The record lacks some missions' goals, and may get them from this time on.
+    pub has_new_goals: bool,
+    pub records_goals_at: Tick,
+}
+
+impl Standing {
+    /// Whether the missions that compete now are dispatched, and not planned in rounds.
+    pub(super) fn wants_dispatching(&self) -> bool {
+        if self.dispatching.is_declined
+            || self.core.roster().available().is_empty()
+            || !self.core.allows_dispatching()
+        {
+            return false;
+        }
+        let competing = Vec::from_iter(self.store.submitted().filter(|mission| mission.competes()));
+        let is_ready = |mission: &&Open| mission.hold.is_none() && !mission.needs_check;
+        let is_placed =
+            |mission: &Open| self.dispatching.plan.as_ref().is_some_and(|plan| plan.has(mission.key));
+        match competing[..] {
+            [] => !self.store.open().any(|job| job.is_idle_job() && job.needs_round),
+            // The scheduler gives a large mission that has the team to itself a shorter makespan.
+            [only] if !is_placed(only) && !only.is_dispatched && self.parts_of(only) > 1 => false,
+            _ => !competing.into_iter().filter(is_ready).any(Open::is_for_rounds),
+        }
+    }
+
+    pub(super) fn begin_dispatching(&mut self) {
+        self.core.begin_dispatching(self.store.open().any(|mission| mission.failures > 0));
+        self.lineup = Lineup::default();
+        self.rounds = Default::default();
+        self.progress.begin(self.core.epoch(), self.core.team().members.len());
+        self.dispatching.stuck = self.stuck_steps().map(|(id, _)| id.clone()).collect();
+        self.restart_plan();
+        self.call_again();
+        self.scheduling.stale = true;
+    }
+
+    /// Has the plan go on from the present state, without the steps that have not begun.
+    fn restart_plan(&mut self) {
+        let state = self.core.expected_state().zip(self.core.semantics());
+        let (Some(plan), Some((state, semantics))) = (&mut self.dispatching.plan, state) else { return };
+        let epoch = std::mem::replace(&mut self.dispatching.epoch, self.core.epoch());
+        let changed =
+            plan.restart(semantics, state, self.core.rule_bans(), |step| self.core.is_open(epoch, step));
+        self.dispatching.enquiries.note_changes(changed);
+        self.dispatching.disturbances = Some(self.core.view().status().disturbances);
+        self.dispatching.advanced_at = None;
+    }
+
+    /// Forgets all jobs, since the missions are planned in a round.
+    pub(super) fn stop_dispatching(&mut self) {
+        self.end_enquiry();
+        if let Some(plan) = &mut self.dispatching.plan {
+            Vec::from_iter(plan.missions()).into_iter().for_each(|key| plan.withdraw(key));
+        }
+    }
+
+    /// Does what has become possible. It may end the epoch.
+    pub(super) fn dispatch(&mut self) {
+        self.collect_bids();
+        if !self.follow_world() {
+            return self.core.interrupt();
+        }
+        if self.is_catching_up() {
+            return;
+        }
+        self.end_spent_missions();
+        if std::mem::take(&mut self.scheduling.stale) || self.store.has_changes() {
+            let is_revoked = self.choose_missions();
+            if is_revoked || !self.store.open().any(Open::competes) || !self.wants_dispatching() {
+                return self.core.interrupt();
+            }
+        }
+        self.record_goals();
+        let is_full = self.commit_steps();
+        self.end_spent_missions();
+        self.review();
+        self.enquire();
+        if is_full {
+            self.core.interrupt();
+        }
+    }
+
+    /// Whether the newest frame shows a change whose facts cannot be read yet.
+    fn is_catching_up(&self) -> bool {
+        self.dispatching.plan.is_some()
+            && self.dispatching.disturbances != Some(self.core.view().status().disturbances)
+    }
+
+    /// The open steps that hang or are in doubt, each with its attempt's id.
+    pub(super) fn stuck_steps(&self) -> impl Iterator<Item = (&String, &Act)> {
+        let in_doubt = self.core.view().status().attempts.iter().filter(|attempt| attempt.doubt.is_some());
+        in_doubt.chain(self.core.tempo().overdue(self.core.now())).map(|attempt| (&attempt.id, &attempt.act))
+    }
+
+    /// Takes note of ended steps and of observations. False if committed steps have to be taken back.
+    fn follow_world(&mut self) -> bool {
+        let stuck = BTreeSet::from_iter(self.stuck_steps().map(|(id, _)| id.clone()));
+        if stuck != self.dispatching.stuck {
+            // The steps behind one that hangs would hold up their robots.
+            if !stuck.is_subset(&self.dispatching.stuck) {
+                return false;
+            }
+            self.dispatching.stuck = stuck;
+            self.dispatching.advanced_at = None;
+        }
+        if self.dispatching.disturbances.is_none() {
+            self.restart_plan();
+            return true;
+        }
+        let view = self.core.view();
+        let Some(plan) = &mut self.dispatching.plan else { return true };
+        plan.follow(|agent| view.progress(agent));
+        if self.dispatching.disturbances == Some(view.status().disturbances) {
+            return true;
+        }
+        let Some((state, semantics)) = self.core.state_after_open_steps().zip(self.core.semantics()) else {
+            return true;
+        };
+        let has_begun = |step: &Committed| self.core.is_open(view.epoch(), step);
+        let Some(changed) = plan.observe(semantics, state, self.core.rule_bans(), has_begun) else {
+            return false;
+        };
+        self.dispatching.enquiries.note_changes(changed);
+        self.dispatching.disturbances = Some(view.status().disturbances);
+        self.dispatching.has_news = true;
+        self.dispatching.advanced_at = None;
+        true
+    }
+
+    /// Decides which missions may have jobs. Says whether steps of another one have to be taken back.
+    fn choose_missions(&mut self) -> bool {
+        let now = self.core.now();
+        let (eligible, held) = independent(&self.store);
+        let wanted = BTreeSet::from_iter(eligible.iter().copied());
+        self.dispatching.eligible = eligible;
+        self.dispatching.has_news = true;
+        for (key, why) in held {
+            self.store.set(key, State::Queued, Some(why), now);
+        }
+        let Some(plan) = &mut self.dispatching.plan else { return false };
+        let unwanted = BTreeSet::from_iter(plan.missions().filter(|key| !wanted.contains(key)));
+        unwanted.iter().for_each(|&key| plan.withdraw(key));
+        self.dispatching.advanced_at = None;
+        !plan.moving().is_disjoint(&unwanted)
+    }
+
+    /// Gives further steps to the robots that run short of them. Says whether one has all that an epoch holds.
+    fn commit_steps(&mut self) -> bool {
+        let version = self.core.view().frame().map(|frame| frame.version());
+        if version == std::mem::replace(&mut self.dispatching.advanced_at, version) {
+            return false;
+        }
+        let horizon = self.horizon();
+        let duties = self.duties();
+        let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.clone()));
+        let bidders = self.dispatching.enquiries.bidders();
+        let (Some(plan), Some(semantics)) = (&mut self.dispatching.plan, self.core.semantics()) else {
+            return false;
+        };
+        plan.set_duties(semantics, &duties, &stuck);
+        let committed = plan.advance(semantics, &bidders, horizon);
+        if committed.is_empty() {
+            return false;
+        }
+        self.dispatching.has_news |= committed.iter().any(|step| step.kind == Kind::Work);
+        for step in &committed {
+            self.progress.append(step);
+            if let Some(key) = step.mission.filter(|_| step.kind != Kind::MakingWay) {
+                self.set_running(key);
+            }
+        }
+        let subtask = |step: &Committed| Some(self.store.get(step.mission?)?.subtask_id());
+        self.core.extend(&committed, subtask);
+        committed.iter().any(|step| step.index.0 >= STEPS_PER_EPOCH)
+    }
+
+    pub(super) fn set_running(&mut self, key: Key) {
+        if self.store.is(key, State::Queued) {
+            self.store.set(key, State::Running, None, self.core.now());
+            self.store.edit(key, |mission| mission.misfits = 0);
+        }
+    }
+
+    /// How many steps a robot has pending.
+    fn horizon(&self) -> usize {
+        let step_us = match self.core.view().status().has_executors {
+            true => self.core.tempo().usual().map_or(HORIZON_US, |usual| usual.step_us),
+            false => 1e3 * self.core.durations().step_ms as f64,
+        };
+        let status = self.core.view().status();
+        // An executor that takes steps ahead has them open, and needs further ones behind those.
+        let ahead = status.readiness.keys().map(|&agent| status.ahead(agent) + 2).max().unwrap_or(0);
+        ((HORIZON_US / step_us.max(1.0)) as usize).clamp(HORIZON.0, HORIZON.1).max(ahead)
+    }
+
+    /// By member: what it may be asked to do, and its pace.
+    fn duties(&self) -> Vec<(Duty, f64)> {
+        let mut duties = vec![(Duty::Out, 1.0); self.core.team().members.len()];
+        for member in self.core.roster().available() {
+            let agent = AgentId(member as u16);
+            let duty = if self.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
+            duties[member] = (duty, self.core.tempo().pace(agent));
+        }
+        for attempt in self.core.tempo().overdue(self.core.now()) {
+            let (duty, _) = &mut duties[attempt.agent.index()];
+            *duty = if *duty == Duty::Working { Duty::Stuck } else { Duty::Out };
+        }
+        duties
+    }
+}

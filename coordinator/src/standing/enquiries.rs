@@ -1,0 +1,300 @@
+//! Calls for bids on the missions that have no jobs yet. One enquiry runs at a time, beside the robots' work.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
+use lamma_protocol::internal::Output;
+use lamma_protocol::message::PlanResult;
+use lamma_protocol::{AgentId, JobId, PackageId, Tick};
+
+use super::Standing;
+use super::admission::rank;
+use super::api::State;
+use super::jobs::StandingJob;
+use super::store::{Key, Open};
+use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress};
+use crate::dispatch::RollingPlan;
+use crate::machine::phase::CancelOnDrop;
+use crate::machine::service::Activity;
+use crate::machine::work::{Task, Work};
+use crate::mission::understand::{Subgoal, Understanding};
+use crate::operations::{Offer, Survey};
+
+/// The ids of the enquiries' jobs count up from here.
+const FIRST_JOB: u64 = 1 << 62;
+/// The most missions in one enquiry. The first robots set out while the others are bid for.
+const MOST_MISSIONS: usize = 64;
+/// The limit of one search for a bid. What takes more is planned in a round.
+const EXPANSIONS: u64 = 5_000;
+/// A deadline is tight if it leaves time for at most so many steps.
+const TIGHT_STEPS: f64 = 64.0;
+/// After enquiries that have all been in vain, the next one is put off for at most so many rounds.
+const LONGEST_PAUSE: u32 = 32;
+
+type Bidding = Auction<'static, Option<Offers>>;
+
+#[derive(Default)]
+pub(super) struct Enquiries {
+    running: Option<Running>,
+    /// How many jobs and rounds of calls there have been.
+    count: u32,
+    /// The objects of what has been observed since the running one began.
+    changed: BTreeSet<Name>,
+    /// How many in a row have been in vain, and for how many more rounds the next one is put off.
+    failures: u32,
+    pause: u32,
+}
+
+struct Running {
+    missions: Vec<Key>,
+    awaited: Awaited,
+    cancel: CancelOnDrop,
+}
+
+enum Awaited {
+    Worker(JobId),
+    Bids { auction: Bidding, calls: Vec<Addressed>, ids: Vec<(AgentId, PackageId)> },
+}
+
+impl Enquiries {
+    pub fn is_running(&self) -> bool {
+        self.running.is_some()
+    }
+
+    /// The members that have calls to answer.
+    pub fn bidders(&self) -> BTreeSet<usize> {
+        match self.running.as_ref().map(|running| &running.awaited) {
+            Some(Awaited::Bids { calls, .. }) => calls.iter().map(|(member, _)| *member).collect(),
+            _ => BTreeSet::new(),
+        }
+    }
+
+    pub fn note_changes(&mut self, objects: BTreeSet<Name>) {
+        if self.is_running() {
+            self.changed.extend(objects);
+        }
+    }
+
+    /// Whether this round of planning stays one, where dispatching would cost the running plan and has been in vain.
+    pub fn puts_off(&mut self) -> bool {
+        let is_paused = self.pause > 0;
+        self.pause = self.pause.saturating_sub(1);
+        is_paused
+    }
+}
+
+/// The present stages of missions as one task, and for each of its sub-goals the position of its mission.
+fn stages_of(missions: &[&Open]) -> (Understanding, Vec<usize>) {
+    let mut task = Understanding::of_goal(&Condition::TRUE);
+    // A mission that has no stage left gets this goal, which holds.
+    let nothing = std::mem::take(&mut task.subgoals);
+    let mut owners = Vec::new();
+    for (position, mission) in missions.iter().enumerate() {
+        let stage = Vec::from_iter(
+            mission.stage().map(|(_, subgoal)| Subgoal { after: Vec::new(), ..subgoal.clone() }),
+        );
+        task.subgoals.extend(if stage.is_empty() { nothing.clone() } else { stage });
+        owners.resize(task.subgoals.len(), position);
+    }
+    (task, owners)
+}
+
+impl Standing {
+    /// The missions that may have jobs and have none.
+    pub(super) fn without_jobs(&self) -> impl Iterator<Item = &Open> {
+        let is_placed = |key: &Key| self.dispatching.plan.as_ref().is_some_and(|plan| plan.has(*key));
+        self.dispatching
+            .eligible
+            .iter()
+            .filter(move |key| !is_placed(key))
+            .filter_map(|key| self.store.get(*key))
+    }
+
+    /// The survey, unless the map, the robots or the rules have changed.
+    fn current_survey(&self) -> Option<Arc<Survey>> {
+        let plan = self.dispatching.plan.as_ref().filter(|plan| !plan.is_outdated)?;
+        let members = &self.core.team().members;
+        let available =
+            self.core.roster().available().into_iter().map(|member| (member, &members[member].name));
+        plan.survey().is_for(available, plan.bans()).then(|| plan.survey().clone())
+    }
+
+    /// Starts an enquiry, if there is a mission to bid for or a map to survey.
+    pub(super) fn enquire(&mut self) {
+        if self.dispatching.enquiries.is_running() || !std::mem::take(&mut self.dispatching.has_news) {
+            return;
+        }
+        let survey = self.current_survey();
+        // On a new map, blocked missions may have become possible.
+        let retries = survey.is_none();
+        let is_retried = |mission: &&Open| {
+            retries && mission.is(State::Blocked) && mission.needs_check && !mission.is_for_rounds()
+        };
+        let mut missions = Vec::from_iter(self.without_jobs().take(MOST_MISSIONS));
+        missions.extend(self.store.submitted().filter(is_retried).take(MOST_MISSIONS));
+        if missions.is_empty() && survey.is_some() {
+            return;
+        }
+        let keys = Vec::from_iter(missions.iter().map(|mission| mission.key));
+        let (task, owners) = stages_of(&missions);
+        let state = match (&mut self.dispatching.plan, self.core.semantics()) {
+            (Some(plan), Some(semantics)) => Some(plan.state_for_bids(semantics)),
+            _ => self.core.expected_state(),
+        };
+        let Some(state) = state else {
+            self.dispatching.has_news = true;
+            return;
+        };
+        self.dispatching.plan.iter_mut().for_each(|plan| plan.is_outdated = false);
+        let mut request = self.core.request_from(state, &task, &BTreeSet::new());
+        request.expansions = request.expansions.min(EXPANSIONS);
+        let cancel = CancelOnDrop::default();
+        let auction = Auction::for_offers(Enquiry { request, missions: owners, survey }, cancel.0.clone());
+        let awaited = self.hand_out(auction, Vec::new());
+        let enquiries = &mut self.dispatching.enquiries;
+        enquiries.running = Some(Running { missions: keys, awaited, cancel });
+        enquiries.changed.clear();
+    }
+
+    fn hand_out(&mut self, auction: Bidding, bids: Vec<PlanResult>) -> Awaited {
+        let enquiries = &mut self.dispatching.enquiries;
+        enquiries.count = enquiries.count.wrapping_add(1);
+        let job = JobId(FIRST_JOB + u64::from(enquiries.count));
+        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Enquire(auction, bids)))));
+        Awaited::Worker(job)
+    }
+
+    /// Drops the running enquiry. It may have been making a survey, so the next one makes its own.
+    pub(super) fn end_enquiry(&mut self) {
+        let Some(running) = self.dispatching.enquiries.running.take() else { return };
+        if let Awaited::Worker(job) = running.awaited {
+            self.outputs.push_back(Output::Cancel(job));
+        }
+        self.dispatching.plan.iter_mut().for_each(|plan| plan.is_outdated = true);
+        self.dispatching.has_news = true;
+    }
+
+    /// The worker has come back with the enquiry.
+    pub(super) fn enquired(&mut self, job: JobId, progress: Progress<'static, Option<Offers>>) {
+        let is_awaited = |running: &mut Running| matches!(running.awaited, Awaited::Worker(id) if id == job);
+        let Some(mut running) = self.dispatching.enquiries.running.take_if(is_awaited) else { return };
+        running.awaited = match progress {
+            Progress::Calls(auction, calls) => Awaited::Bids { auction, calls, ids: Vec::new() },
+            Progress::Stage(auction, _) => self.hand_out(auction, Vec::new()),
+            Progress::Done(offers) => return self.take_offers(&running.missions, offers),
+        };
+        self.dispatching.enquiries.running = Some(running);
+        if self.core.activity() == Activity::Dispatching {
+            self.call_again();
+        }
+    }
+
+    /// Sends the calls that are open, which an epoch does not outlast.
+    pub(super) fn call_again(&mut self) {
+        let available = BTreeSet::from_iter(self.core.roster().available());
+        if !self.dispatching.enquiries.bidders().is_subset(&available) {
+            return self.end_enquiry();
+        }
+        let Enquiries { running, count, .. } = &mut self.dispatching.enquiries;
+        if let Some(Running { awaited: Awaited::Bids { calls, ids, .. }, .. }) = running {
+            *ids = self.core.call(calls, *count);
+        }
+    }
+
+    /// Resumes the enquiry once all its calls are answered.
+    pub(super) fn collect_bids(&mut self) {
+        let bids = match self.dispatching.enquiries.running.as_ref().map(|running| &running.awaited) {
+            Some(Awaited::Bids { ids, .. }) => ids.iter().map(|id| self.core.bid(id).cloned()).collect(),
+            _ => None,
+        };
+        let Some(bids) = bids else { return };
+        let Some(Running { missions, awaited: Awaited::Bids { auction, ids, .. }, cancel }) =
+            self.dispatching.enquiries.running.take()
+        else {
+            return;
+        };
+        self.core.repeat_steps(ids.into_iter().map(|(agent, _)| agent).collect());
+        let awaited = self.hand_out(auction, bids);
+        self.dispatching.enquiries.running = Some(Running { missions, awaited, cancel });
+        self.dispatching.advanced_at = None;
+    }
+
+    fn take_offers(&mut self, missions: &[Key], offers: Option<Offers>) {
+        self.scheduling.stale = true;
+        self.dispatching.has_news = true;
+        let Some(Offers { survey, state, missions: jobs }) = offers else {
+            self.dispatching.is_declined = true;
+            return;
+        };
+        match &mut self.dispatching.plan {
+            Some(plan) if Arc::ptr_eq(plan.survey(), &survey) => {}
+            Some(plan) => plan.resurvey(survey),
+            None => {
+                self.dispatching.plan = Some(RollingPlan::new(survey, state));
+                self.dispatching.disturbances = None;
+            }
+        }
+        let enquiries = &mut self.dispatching.enquiries;
+        if jobs.iter().any(Option::is_some) {
+            enquiries.failures = 0;
+        } else if !jobs.is_empty() {
+            enquiries.pause = (1 << enquiries.failures.min(LONGEST_PAUSE.ilog2())) - 1;
+            enquiries.failures += 1;
+        }
+        let changed = std::mem::take(&mut enquiries.changed);
+        // What has failed for want of a way or a robot may work in the world as it is now.
+        let is_current = self.current_survey().is_some();
+        for (&key, jobs) in missions.iter().zip(jobs) {
+            let is_touched =
+                self.store.get(key).is_none_or(|it| changed.iter().any(|object| it.names(object)));
+            match jobs {
+                _ if is_touched => {}
+                Some(jobs) => self.place(key, jobs),
+                None if is_current => self.leave_to_rounds(key),
+                None => {}
+            }
+        }
+    }
+
+    fn place(&mut self, key: Key, jobs: Vec<Offer>) {
+        if self.store.is(key, State::Blocked) {
+            // It may have to wait for another mission about the same objects, so it is bid for again.
+            if self.store.get(key).is_some_and(|mission| mission.needs_check) {
+                self.store.set(key, State::Queued, None, self.core.now());
+                self.store.edit(key, |mission| mission.needs_check = false);
+            }
+            return;
+        }
+        let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
+        let urgency = self.urgency(mission, self.store.submitted().count());
+        let preempts = self.preempts(mission);
+        self.dispatching.has_new_goals = true;
+        self.dispatching.reviewed_at = Tick(0);
+        let Some(mut plan) = self.dispatching.plan.take() else { return };
+        self.note_origins(key, &plan.state().facts);
+        self.store.edit_in_memory(key, |mission| mission.is_dispatched = true);
+        let is_placed = plan.add(key, jobs, urgency);
+        self.dispatching.plan = Some(plan);
+        if !is_placed {
+            self.bid_again(key);
+        } else if preempts {
+            self.core.interrupt();
+        }
+    }
+
+    /// Whether a new mission is so urgent that it should not wait for the robots' committed steps.
+    fn preempts(&self, mission: &Open) -> bool {
+        let Some(plan) = self.dispatching.plan.as_ref().filter(|_| !mission.is_dispatched) else {
+            return false;
+        };
+        let step_ms = self.core.tempo().usual().map(|usual| usual.step_us / 1e3);
+        let soon_ms = TIGHT_STEPS * step_ms.into_iter().chain(self.time_unit_ms()).fold(0.0, f64::max);
+        let is_tight = mission.due().is_some_and(|due| due.since_us(self.core.now()) as f64 <= 1e3 * soon_ms);
+        let mut moving = plan.moving().into_iter().filter_map(|key| self.store.get(key));
+        moving.any(|other| is_tight || other.is_idle_job() || rank(other) < rank(mission))
+            && !mission.is_idle_job()
+            && !plan.has_idle_robot(&self.core.roster().available())
+    }
+}
