@@ -277,12 +277,15 @@ class MidStep(Warehouse):
         self.assertIn(["bay2", "bay3"], [step.args for step in self.steps])
 
     def test_only_an_observation_that_breaks_the_plan_causes_replanning(self) -> None:
-        def plans() -> int:
-            return (self.team.run_dir / "record.jsonl").read_text().count('"kind":"plan"')
+        def epochs() -> int:
+            return (self.team.run_dir / "record.jsonl").read_text().count('"kind":"epoch"')
 
-        before = plans()
+        # A step that is overdue opens an epoch of its own.
+        eventually(lambda: "overdue" in (self.team.mission(self.first.id).reason or ""))
+        before = epochs()
         self.team.observe("(heavy tote3)")
+        self.team.observe("(not (heavy tote3))")
+        self.assertEqual(epochs(), before)
         self.team.observe(*(f"(not (next {bay} bay1))" for bay in ("bay2", "bay5")), "(next bay16 bay1)")
         self.assertEqual(self.finish(), ["bay1"])
         self.assertEqual(self.started("drive")[-1].args, ["bay16", "bay1"])
-        self.assertEqual(plans(), before + 1)

@@ -110,6 +110,16 @@ fn nothing_stops_the_whole_fleet_and_failures_pass() {
 }
 
 #[test]
+fn orders_are_chosen_well_and_urgency_is_kept() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_dispatching.Choice", "test_dispatching.Urgency"]);
+}
+
+#[test]
+fn trouble_stays_local() {
+    python(&[], "sqlite3", &["unittest", "-b", "test_dispatching.LocalTrouble"]);
+}
+
+#[test]
 fn batteries_deadlines_and_the_wall_clock() {
     python(
         &[],
