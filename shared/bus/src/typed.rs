@@ -8,6 +8,7 @@ use crate::{Bus, Received};
 /// Something new on a topic. The variants are those of [`Received`].
 #[derive(Debug)]
 #[allow(missing_docs)]
+#[expect(clippy::large_enum_variant, reason = "most values are messages, which a box would only slow down")]
 pub enum Arrival<'a> {
     Message(Topic, Packet),
     Frame(Frame<'a>),

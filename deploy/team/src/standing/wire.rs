@@ -24,6 +24,7 @@ struct Versioned<T> {
 
 #[derive(Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
+#[expect(clippy::large_enum_variant, reason = "it lives only while a line is written or read")]
 enum Response {
     Ok(Answer),
     Error(Rejection),
