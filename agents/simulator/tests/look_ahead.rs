@@ -256,6 +256,15 @@ fn a_robot_that_is_observed_during_a_step_ends_up_in_one_place() {
 }
 
 #[test]
+fn a_step_does_not_free_a_place_at_which_another_robot_was_observed() {
+    let [_, mut run] = Run::both();
+    assert!(run.ask(R, "go a b"));
+    run.observe("(on s a)");
+    run.end(R, true);
+    assert_eq!(run.world(), "b/ab");
+}
+
+#[test]
 fn the_observations_in_the_journal_of_a_release_stay_as_they_were() {
     let [mut run, _] = Run::both();
     run.observe("(on r d)");

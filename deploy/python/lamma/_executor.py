@@ -61,8 +61,7 @@ class _Link:
 class Step:
     """One attempt at an action. `stop` is set when lamma asks for it to end early.
 
-    With look-ahead, `next` becomes the robot's following step as soon as that is granted, and `after` is the id of the
-    step behind which this one was granted.
+    With look-ahead, `after` is the id of the step behind which this one was granted.
     """
 
     def __init__(self, message: Message, link: _Link) -> None:
@@ -72,10 +71,15 @@ class Step:
         self.args: list[str] = message["args"]
         self.stop = threading.Event()
         self.after: str | None = message.get("after")
-        self.next: Step | None = None
+        self._next: Step | None = None
         self._answer: Future[Message] = Future()
         self._link = link
         self._observations: list[str] = []
+
+    @property
+    def next(self) -> Step | None:
+        """With look-ahead, the robot's following step, once it is granted and unless it is asked to stop."""
+        return None if self._next is None or self._next.stop.is_set() else self._next
 
     def progress(self, text: str) -> None:
         """Write a line into the run's record."""
@@ -305,7 +309,7 @@ class Executor:
         """Carries the step out once the one before it has succeeded. That is still open, or has ended as `earlier`."""
         if before:
             # Only now that it is in the ledger may a vehicle roll on into this step.
-            before.next = step
+            before._next = step
             earlier = before._answer.result()
             if earlier["type"] == "unknown":
                 return step._unknown("the outcome of the step before it is not known")

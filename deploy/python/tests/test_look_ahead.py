@@ -87,9 +87,11 @@ class LookAhead(Corridor):
         self.assertEqual(([step for step in void if step in self.steps], self.floor.steps), ([], 7))
 
     def test_a_closed_lane_stops_the_step_that_is_granted_on_it(self) -> None:
-        self.start().observe("(not (lane c2-0 c3-0))")
-        eventually(self.granted()[2].stop.is_set)
-        self.assertEqual([step.stop.is_set() for step in self.granted()[:2]], [False, False])
+        team = self.start()
+        first, second, third = self.granted()
+        team.observe("(not (lane c2-0 c3-0))")
+        eventually(third.stop.is_set)
+        self.assertEqual((self.granted(), first.stop.is_set()), ([first, second], False))
 
     def test_a_queue_in_doubt_is_settled_in_order(self) -> None:
         team = self.start()
@@ -140,6 +142,8 @@ class Availability(InFolder):
         self.executor.available(True, robot="r1")
         eventually(lambda: team.mission(mission.id).state == "done")
         self.assertEqual(self.workers, {"r1", "r2"})
+        team.remove("r2")
+        self.assertEqual(team.submit(goal="(next bay1 bay1)").wait(HANG).outcome, "infeasible")
 
     def test_a_run_does_without_such_a_robot_and_proves_nothing_by_its_absence(self) -> None:
         self.executor.available(False, "manual mode", robot="r1")

@@ -105,14 +105,17 @@ impl LinkedRobot {
         let is_idle = asks_nothing && report.attempt.is_none();
         let is_quiet = asks_nothing && link.is_shown_running();
         let request = Payload::ExecutorReport { agent: self.robot.id(), report, step, after, readiness };
-        if is_idle || is_quiet {
+        let is_due = if is_idle || is_quiet {
             self.published = None;
             self.repeat = None;
-        }
+            is_quiet && self.is_sign_of_life_due(now)
+        } else {
+            self.is_due(&request, now)
+        };
         if !is_quiet {
             self.sign_of_life = None;
         }
-        if is_quiet && self.is_sign_of_life_due(now) || !is_idle && !is_quiet && self.is_due(&request, now) {
+        if is_due {
             self.outputs.push_back(request.publish());
         }
     }

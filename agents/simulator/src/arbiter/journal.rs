@@ -246,6 +246,8 @@ impl Arbiter {
         let mut whole = before.whole();
         whole.version += 1;
         whole.steps.disturbances += 1;
+        // Robots may be gone, and the others' executors will say it again.
+        whole.steps.readiness.clear();
         whole.facts = table.facts().to_vec();
         whole.numbering += 1;
         whole.words = table.words().to_vec();

@@ -159,6 +159,11 @@ impl Arbiter {
             delay += f64::from(!self.temporal);
             let time = self.constraint_time(open.begun.end) + delay;
             for &at in open.moments_left() {
+                if at == Moment::End {
+                    // A step whose invariant fails on the way has no continuous effects.
+                    let left = (open.begun.end - open.begun.reached).units();
+                    let _ = self.timed.advance(&mut state, &[(&open.action, open.duration())], left);
+                }
                 let change =
                     self.timed.force(&mut state, &open.action, at, open.duration()).unwrap_or_default();
                 monitors.advance(Snapshot { interpreter: &self.interpreter, state: &state, time }, &change);

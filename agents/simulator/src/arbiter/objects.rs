@@ -221,6 +221,7 @@ impl Arbiter {
         let own = declared.objects.iter().filter(|object| object.name == name);
         changes.removed.extend(own.map(|object| object.name.to_string()));
         let interpreters = declared.interpreters(&changes)?;
+        self.steps.readiness.retain(|agent, _| self.agents[agent.index()].name != name);
         self.adopt(changes, interpreters);
         let deleted: Vec<GroundAtom> =
             self.state.facts.iter().filter(|f| f.args.contains(&name)).cloned().collect();

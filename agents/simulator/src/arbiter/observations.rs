@@ -17,6 +17,11 @@ use crate::open_step::{OpenStep, ends_by_itself};
 use crate::record;
 use crate::variables::Variables;
 
+/// The facts that have become true, and the complements of those that have become false.
+fn values_of(change: &Change) -> impl Iterator<Item = GroundAtom> {
+    change.added.iter().cloned().chain(change.deleted.iter().map(negation))
+}
+
 impl Arbiter {
     /// Most runs have no observation, and need no analysis.
     fn variables(&self) -> &Variables {
@@ -159,15 +164,28 @@ impl Arbiter {
         }
     }
 
-    /// A step that was open during an observation has succeeded: its effects replace the observed values.
+    /// A step that was open during an observation has succeeded: its effects replace the observed values. But it does
+    /// not free a place at which something else has been observed.
     pub(super) fn prefer_effects(&mut self, agent: AgentId, change: &Change) {
-        self.reassert(agent, change.added.clone());
+        let robot = &self.agents[agent.index()].name;
+        let prevails = |value: &GroundAtom| {
+            let mut alone = Observation::default();
+            alone.imply(value);
+            value.args.contains(robot) || self.variables().complete(&mut alone, &self.state.facts).is_ok()
+        };
+        let (prevailing, yielding): (Vec<_>, Vec<_>) = values_of(change).partition(prevails);
+        self.reassert(agent, prevailing);
+        self.reassert_rivals(agent, yielding);
     }
 
     /// Such a step has failed: the observed values replace those that it had taken at its start.
     pub(super) fn prefer_observed(&mut self, agent: AgentId, undone: &Change) {
-        let restored = undone.added.iter().cloned().chain(undone.deleted.iter().map(negation));
-        let rivals = restored.flat_map(|value| self.variables().rivals(&value, &self.state.facts)).collect();
+        self.reassert_rivals(agent, values_of(undone).collect());
+    }
+
+    fn reassert_rivals(&mut self, agent: AgentId, values: Vec<GroundAtom>) {
+        let rivals =
+            values.iter().flat_map(|value| self.variables().rivals(value, &self.state.facts)).collect();
         self.reassert(agent, rivals);
     }
 
