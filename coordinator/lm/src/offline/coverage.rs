@@ -20,6 +20,7 @@ const IMPOSSIBLE: Thresholds =
     Thresholds { without_goal: [0.3, 0.5], with_goal: [0.4, 0.85], in_context: 0.97 };
 const UNKNOWN: Thresholds =
     Thresholds { without_goal: [0.68, 0.68], with_goal: [0.6, 0.9], in_context: 0.995 };
+const ROOMS: &str = "kitchen bedroom bathroom living dining laundry hallway corridor garage office studio";
 const ABSENT: f32 = 0.3;
 const DROPPED: f32 = 0.98;
 /// The confidence of a sure reading.
@@ -134,6 +135,18 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
     }
 
     let is_named = |name: &str| nouns.iter().any(|noun| noun.candidates(room).contains(&room.kind_of(name)));
+    // A scene is one room, so a room as a destination names no place in it.
+    if reading.wishes.iter().any(|wish| wish.place.as_ref().is_some_and(|place| !is_named(place))) {
+        for (from, to) in words(text) {
+            if listed(ROOMS, &text[from..to])
+                && follows(text, from, "to into")
+                && nouns.iter().all(|it| !it.span.contains(&from))
+            {
+                reading.gaps.push(format!("\"{}\" (say on or in what it is to be put)", clause(from)));
+                absent.push(from..to);
+            }
+        }
+    }
     let lacks_place = absent.iter().any(|span| follows(text, span.start, PREPOSITIONS));
     let mut origins = Vec::new();
     for (at, mut wish) in std::mem::take(&mut reading.wishes).into_iter().enumerate() {

@@ -28,6 +28,7 @@ impl Pipeline<'_> {
     pub fn read(&self, original: &str) -> Reading {
         let mut text = original.to_owned();
         let conditions = Conditions::extract(&mut text, self.room);
+        let landmarks = take_landmarks(&mut text);
         let mut reading =
             self.plain(&text).or_else(|| self.means(&text)).unwrap_or_else(|| self.checked(text));
         let mut skipped = " ".repeat(original.len());
@@ -36,6 +37,7 @@ impl Pipeline<'_> {
             .iter()
             .for_each(|span| skipped.replace_range(span.clone(), &original[span.clone()]));
         conditions.report(&mut reading, self.goals(&skipped), self.room);
+        reading.notes.extend(landmarks);
         reading
     }
 
@@ -184,6 +186,22 @@ impl Pipeline<'_> {
         };
         self.core(clause).is_some_and(|reading| reading.wishes.iter().any(misses))
     }
+}
+
+/// Blanks the end of "the sink nearest to the fridge", which asks for nothing of the fridge, and gives a note for each.
+fn take_landmarks(text: &mut String) -> Vec<String> {
+    let mut notes = Vec::new();
+    for pair in nouns(text).windows(2) {
+        let span = pair[0].span.end..pair[1].span.end;
+        let between = Vec::from_iter(text[span.start..pair[1].span.start].split_whitespace());
+        if between.iter().any(|word| listed("nearest closest", word))
+            && between.iter().all(|word| listed("that which is nearest closest to the", word))
+        {
+            notes.push(format!("\"{}\" is left aside: positions are not known", text[span.clone()].trim()));
+            blank(text, &span);
+        }
+    }
+    notes
 }
 
 /// Whether different clauses speak of different objects of one type. The network gives one answer for each type.

@@ -288,3 +288,16 @@ fn a_plain_command_keeps_its_meaning_among_other_words() {
         assert!(goals.contains(wanted), "{said}: {goals}");
     }
 }
+
+#[test]
+fn a_landmark_is_no_goal_and_what_is_absent_is_not_replaced() {
+    let Answer::Understood(placed) =
+        read("put the cup in the sink nearest to the fridge", room("FloorPlan1"))
+    else {
+        panic!("it is a plain command")
+    };
+    let goals = format!("{:?}", Vec::from_iter(placed.subtasks.iter().map(|subtask| &subtask.goal)));
+    assert!(goals.contains("Sink") && !goals.contains("Cold") && !goals.contains("Fridge"), "{goals}");
+    assert!(asked("carry the mug to the kitchen", "FloorPlan301").question.contains("kitchen"));
+    assert!(asked("turn the oven on", "FloorPlan1").question.contains("oven"));
+}

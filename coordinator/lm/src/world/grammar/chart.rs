@@ -12,6 +12,8 @@ use crate::world::words::Word;
 
 /// Readings that are kept for one span.
 const BEAM: usize = 32;
+/// They cost at most so much more than the cheapest.
+const MARGIN: Cost = 16;
 /// Categories within each other.
 const DEEPEST: usize = 40;
 /// Nodes that may be copied for one sentence, which takes about a second.
@@ -234,11 +236,14 @@ fn distinct(mut edges: Vec<Edge>) -> Vec<Edge> {
 fn pruned(edges: Vec<Edge>) -> Vec<Edge> {
     let mut edges = distinct(edges);
     let mut rank = 0;
-    let mut last_end = usize::MAX;
+    let mut cheapest = (usize::MAX, 0);
     edges.retain(|edge| {
-        rank = if edge.end == last_end { rank + 1 } else { 0 };
-        last_end = edge.end;
-        rank < BEAM
+        rank += 1;
+        if edge.end != cheapest.0 {
+            rank = 0;
+            cheapest = (edge.end, edge.cost);
+        }
+        rank < BEAM && edge.cost <= cheapest.1 + MARGIN
     });
     edges
 }

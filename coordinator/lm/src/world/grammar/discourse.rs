@@ -475,7 +475,7 @@ impl<'a> Walk<'a> {
             && !own.is_empty()
         {
             self.doubt(&whole, "it is a question", true);
-        } else if may_report && !is_urged {
+        } else if may_report && (!is_urged || self.seen.contains("noted")) {
             self.doubt(&whole, "it may be a statement, and no command", true);
         }
     }

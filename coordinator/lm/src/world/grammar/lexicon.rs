@@ -86,7 +86,7 @@ impl Senses {
         let opposite = without("un").or(without("dis"));
         let root = opposite.or(without("re")).unwrap_or(stem);
         let synonyms = |entry: Entry, sign: bool| {
-            (entry.class == "sense").then(|| (entry.line.to_string(), (entry.part == 0) == sign))
+            (entry.class == "sense").then(|| (format!("#{}", entry.line), (entry.part == 0) == sign))
         };
         let own = Vec::from_iter(entries(text, stem));
         let mut meanings = Vec::from_iter(own.iter().filter_map(|entry| synonyms(*entry, true)));
@@ -183,7 +183,7 @@ mod tests {
             ["mended fix", "unsealed seal", "shut open"].map(agreement),
             [Some(true), Some(false), Some(false)]
         );
-        assert_eq!(agreement("charger charge"), None);
+        assert_eq!(["charger charge", "2 clean"].map(agreement), [None, None]);
         assert_eq!(phrasal_readings(&words("power down")), [[Word::new("off", 0..5)]]);
     }
 }

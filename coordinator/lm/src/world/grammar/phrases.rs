@@ -186,6 +186,9 @@ impl World<'_> {
                 .first()
                 .zip(group.objects.first())
                 .is_some_and(|(a, b)| self.is_place(a) != self.is_place(b));
+            if is_mixed && phrase.has("loose") {
+                return Err(Unread::Unlikely);
+            }
             all.cost += 4 * Cost::from(is_mixed);
             all.objects.extend(group.objects.into_iter().filter(|object| seen.insert(object.clone())));
             all.cost += group.cost;

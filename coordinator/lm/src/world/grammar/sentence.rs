@@ -19,6 +19,9 @@ use crate::world::words::{Word, words};
 /// A name that is also a word of the grammar, as `can` is, or a plural of a name.
 const UNLIKELY_NAME: Cost = 3;
 
+/// A remark, or what is not understood, spans at most so many clauses.
+const MOST_PAUSES: usize = 3;
+
 pub struct Sentence<'a> {
     world: &'a World<'a>,
     /// The whole instruction.
@@ -233,7 +236,7 @@ impl<'a> Sentence<'a> {
         for end in at + 1..=self.tokens.len() {
             let next = self.tokens.get(end);
             ends.extend(next.is_none_or(|next| next.is_a("pause")).then_some(end));
-            if next.is_some_and(|next| next.is(", :")) {
+            if next.is_some_and(|next| next.is(", :")) || ends.len() == MOST_PAUSES {
                 break;
             }
         }
@@ -296,6 +299,18 @@ impl<'a> Sentence<'a> {
         match terminal {
             "name" => self.names(at),
             "kind" => self.kinds(at),
+            // The "tote" of `tote3` tells no tote from another.
+            "label"
+                if self
+                    .world
+                    .names
+                    .kinds
+                    .get(&self.tokens[at..=at])
+                    .is_some_and(|(_, all)| all.len() > 1)
+                    && self.tokens.get(at + 1).is_some_and(|next| next.number().is_some()) =>
+            {
+                Vec::new()
+            }
             "label" => match self.world.names.labels.get(&self.tokens[at..=at]) {
                 Some((_, objects)) => one("label", objects.clone()),
                 None if word.number().is_some() => one("label", Rc::default()),
@@ -359,7 +374,7 @@ impl Input for Sentence<'_> {
     fn rated_as(&self, category: &str) -> Option<&'static str> {
         match category {
             "Clause" | "Dependent" => Some("clause"),
-            "NP" => Some("phrase"),
+            "NP" | "Single" => Some("phrase"),
             "Agent" => Some("crew"),
             "Statement" => Some("statements"),
             _ => None,
