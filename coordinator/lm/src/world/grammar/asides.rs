@@ -183,7 +183,7 @@ impl Walk<'_> {
             || explains_ban
             || is_harmless;
         let is_withheld = has(&["withheld", "someday"]);
-        let warns = has(&["hazard", "blocked", "unusable"]) && !is_harmless || has_terms;
+        let warns = has(&["hazard", "blocked"]) || has(&["unusable"]) && !is_harmless || has_terms;
         let text = sentence.text(&part.span).to_owned();
         if is_withheld || objects.is_empty() && (!is_placed || warns && !explains_ban) {
             self.doubt(&part.span, "it may bear on the work", is_withheld);

@@ -4,10 +4,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
+use lamma_pddl::ast::{Comparison, Condition};
+
 use super::acts::Act;
-use super::goals::Effects;
+use super::goals::{Effects, Goal};
 use super::mission::{Clause, Doubt, Mission};
 use super::phrases::{Count, Group};
+use super::prohibitions::contrary;
 use super::sentence::{Sentence, gap_cost};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
@@ -188,7 +191,7 @@ impl<'a> Walk<'a> {
         let text = self.sentence.text(&node.span);
         let deadline = limit.or(by_then.map(|(_, time)| time)).or(self.due);
         let mut clause = Clause { marks, deadline, ..Clause::new(text, effects) };
-        if clause.has("correct") {
+        if clause.has("correct") && !clause.has("too") {
             self.correct(&mut clause, &node.span);
         }
         if clause.is_work() {
@@ -251,6 +254,25 @@ impl<'a> Walk<'a> {
             }
             self.mission.notes.push(format!("\"{}\" asks for nothing", self.sentence.text(&purpose.span)));
         }
+        let is_command = !effects.goals.is_empty() && !marks.contains(&"state");
+        if marks.contains(&"eventual") && is_command {
+            self.doubt(&reading.span, "the work would start now", true);
+        }
+        let forbade = self.mission.clauses[self.start..].last().is_some_and(|last| {
+            last.has("not")
+                && !last.has("avoids")
+                && !last.has("use")
+                && !last.has("beside")
+                && !last.has("state")
+        });
+        if forbade
+            && is_command
+            && marks.contains(&"and")
+            && !marks.contains(&"agent")
+            && !reading.has("agent")
+        {
+            self.doubt(&reading.span, "the negation before it may cover it too", false);
+        }
         if marks.contains(&"standing") && !self.world.vocabulary.is_for_rule {
             self.doubt(&reading.span, "it would hold for this mission only", true);
         }
@@ -269,7 +291,14 @@ impl<'a> Walk<'a> {
         old.is_void = true;
         clause.deadline = clause.deadline.or(old.deadline);
         clause.after.clone_from(&old.after);
-        let is_alike = clause.has("fragment") || !old.objects().is_disjoint(&clause.objects());
+        let moved = |it: &Clause| {
+            Vec::from_iter(
+                it.effects.goals.iter().filter_map(|goal| self.world.moved(&goal.condition)).cloned(),
+            )
+        };
+        let is_same_thing = moved(old) == moved(clause) || clause.has("instead");
+        let is_alike =
+            clause.has("fragment") || is_same_thing && !old.objects().is_disjoint(&clause.objects());
         if !is_alike || old.effects.goals.len() != clause.effects.goals.len() {
             self.doubt(span, "it is not clear what it replaces", false);
         }
@@ -365,7 +394,24 @@ impl<'a> Walk<'a> {
         if is_wrong {
             return Err("only work can be put in order".into());
         }
+        // "When it is open, close it" and "when its charge is below 20" wait for something, and do not ask for it.
+        let undone = Vec::from_iter(
+            clauses[later.clone()]
+                .iter()
+                .flat_map(|it| &it.effects.goals)
+                .map(|it| contrary(it.condition.clone())),
+        );
+        let is_trigger = |goal: &Goal| {
+            matches!(goal.condition, Condition::Compare(Comparison::Less | Comparison::LessEqual, ..))
+                || undone.contains(&goal.condition)
+        };
+        let waits = clauses[earlier.clone()]
+            .iter()
+            .any(|it| it.has("state") && it.effects.goals.iter().any(is_trigger));
         clauses[later].iter_mut().for_each(|clause| clause.after.extend(earlier.clone()));
+        if waits {
+            self.doubt(&order.span, "what it waits for would be brought about too", true);
+        }
         Ok(())
     }
 
@@ -382,16 +428,26 @@ impl<'a> Walk<'a> {
             truth = Some(self.mission.test.ok_or(Unread::Context)?);
             self.mission.question = None;
         }
+        let mut before = None;
         for part in &node.children {
             if part.label == "statement" && truth.is_none() {
                 truth = Some(self.test(node)?);
             } else if ["yes", "no"].contains(&part.label) {
                 let referents = self.mission.scope.referents.clone();
+                before = Some((part.label == "yes", self.mission.clone()));
                 branches.push((part.label == "yes", self.block(part, "branch")));
                 self.mission
                     .scope
                     .referents
                     .splice(0..0, referents.into_iter().take(1).filter(|_| truth.is_some()));
+            }
+            // A branch that is not taken changes nothing that was said before it.
+            if let Some((_, before)) =
+                before.take_if(|_| truth.is_some()).filter(|(is_yes, _)| Some(*is_yes) != truth)
+            {
+                self.mission.crew = before.crew;
+                self.mission.deadline = before.deadline;
+                self.mission.clauses.splice(..before.clauses.len(), before.clauses);
             }
         }
         for (_, range) in branches.into_iter().filter(|(is_yes, _)| Some(*is_yes) != truth) {
@@ -471,7 +527,7 @@ impl<'a> Walk<'a> {
         let may_report = own.iter().any(|clause| clause.may_report());
         if self.sentence.is_question
             && !self.seen.contains("polite")
-            && !self.seen.contains("please")
+            && !self.seen.contains("begged")
             && !own.is_empty()
         {
             self.doubt(&whole, "it is a question", true);

@@ -185,7 +185,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     let has_gaps = !draft.gaps.is_empty();
     let doubts = doubts.into_iter().map(|doubt| doubt.text);
     // What may be no command at all is not assumed to be one.
-    let assume = request.assume && (!is_no_command || doubts.len() == 0);
+    let assume = request.assume && !is_no_command;
     if assume { &mut draft.meaning.assumptions } else { &mut draft.gaps }.extend(doubts);
     let mut readings = Vec::new();
     let finished = draft.finish(&WorldRequest { assume, ..*request }, || {

@@ -67,7 +67,7 @@ impl World<'_> {
         }
         let places: Vec<&Name> = self.names.places.iter().collect();
         match random.below(8) {
-            0 => tree.insert(0, Node::mark("please")),
+            0 => tree = [vec![Node::mark("please"), Node::mark("begged")], tree].concat(),
             1 => tree.insert(0, Node::mark("polite")),
             2 => tree.insert(0, name("agent", &any_of(&self.robots(), random)?)),
             3 => tree.push(name("by", &any_of(&self.robots(), random)?)),

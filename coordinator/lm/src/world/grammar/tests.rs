@@ -172,7 +172,7 @@ fn read_backs_are_plain_english() {
             "bo should seal keg 3 within 4 steps, and nobody enters the yard",
             "Seal keg3 with bo by time 4. Do not enter yard.",
         ),
-        ("fill vat 1 to 40 without ada", "vat1's level must be at least 40. Do not use ada."),
+        ("fill vat 1 to 40 without ada", "vat1 level must be at least 40. Do not use ada."),
     ] {
         assert_eq!(read_back(&world.sure(said).expect(said), &vocabulary, &facts), back);
     }
