@@ -20,8 +20,8 @@ mod steps;
 mod waits;
 mod wall_clock;
 
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::OnceLock;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom};
@@ -114,7 +114,7 @@ pub struct Arbiter {
     domain: Domain,
     /// The actions behind which a step may be granted ahead.
     moves: BTreeSet<Name>,
-    variables: OnceCell<Variables>,
+    variables: OnceLock<Variables>,
     /// False only while the journal of a release is replayed that took observations literally.
     completes_observations: bool,
     state: WorldState,
@@ -195,7 +195,7 @@ impl Arbiter {
             watched: Watched::new(options.constraints, &config.domain, &config.objects),
             moves: moves.map(|action| action.name.clone()).collect(),
             domain: config.domain,
-            variables: OnceCell::new(),
+            variables: OnceLock::new(),
             completes_observations: true,
             numbers: Numbers::of(&state),
             open: Vec::new(),
