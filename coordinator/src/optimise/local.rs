@@ -32,7 +32,10 @@ pub(crate) fn improve_locally(task: &Task<'_>, plan: Plan, is_scheduled: bool, c
     let is_small = request.available.len() <= MOST_ROBOTS
         && STEPS.contains(&plan.steps.len())
         && !(is_scheduled && plan.steps.len() > LONG_PLAN);
+    // Single edits seldom lower a cost that the scheduler has minimised, and take as long as it did.
+    let is_settled = is_scheduled && !model.objective.is_makespan();
     if !is_open
+        || is_settled
         || !is_small
         || model.timing.is_empty()
         || !request.is_unconstrained()
