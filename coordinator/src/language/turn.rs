@@ -145,7 +145,7 @@ impl TurnReader<'_> {
     /// What an instruction has the team do.
     pub fn read(mut self, said: &TurnReading) -> TurnMeaning {
         self.assume |= said.assume;
-        TurnMeaning(match (&said.objection, FollowUp::of(last_words(&said.text))) {
+        TurnMeaning(match (&said.objection, self.follow_up_in(said, last_words(&said.text))) {
             (Some(_), Some(_)) => Verdict::asking("a follow-up has no other reading"),
             (Some(why), None) => {
                 self.model.object(why);
@@ -172,7 +172,7 @@ impl TurnReader<'_> {
             Ok(rule) => rule,
             Err(why) => return Verdict::asking(format!("I cannot keep that from now on: {why}")),
         };
-        let mut verdict = match (&rule, FollowUp::of(&turn.rest)) {
+        let mut verdict = match (&rule, self.follow_up_in(said, &turn.rest)) {
             (Some(_), _) if turn.rest.is_empty() => Verdict::Act(Box::default()),
             (_, Some(FollowUp::Cancel)) if turn.delay.is_some() => {
                 return Verdict::asking("A mission can only be cancelled at once. What shall be done?");
@@ -249,7 +249,18 @@ impl TurnReader<'_> {
         WorldRequest { vocabulary, facts, instruction: &said.text, assume: false, deadline: self.deadline }
     }
 
-    fn follow_up(&mut self, said: &TurnReading, follow_up: &FollowUp) -> Verdict {
+    /// "Take tote 1 to bay 2 and come back" has the form of a follow-up, but more than names in it.
+    fn follow_up_in(&self, said: &TurnReading, text: &str) -> Option<FollowUp> {
+        FollowUp::of(text).filter(|follow_up| match (follow_up, &self.words) {
+            (FollowUp::Back(Some(words)) | FollowUp::Same(words), Words::World(vocabulary)) => {
+                internal::only_names(&self.request(said, vocabulary), words).is_some()
+            }
+            (FollowUp::Back(Some(_)) | FollowUp::Same(_), Words::Household(_)) => false,
+            _ => true,
+        })
+    }
+
+    fn follow_up(&self, said: &TurnReading, follow_up: &FollowUp) -> Verdict {
         let Some(previous) = &said.previous else {
             return Verdict::asking("I know of no earlier mission that this refers to. What shall be done?");
         };
@@ -274,17 +285,12 @@ impl TurnReader<'_> {
         };
         let request = self.request(said, vocabulary);
         let last = meaning_of(last);
+        let named = |words: &String| internal::only_names(&request, words).unwrap_or_default();
         let ranked = match follow_up {
-            FollowUp::Back(None) => internal::back(&request, &last, &previous.origins, None),
-            FollowUp::Back(Some(words)) | FollowUp::Same(words) => {
-                let Some(named) = internal::only_names(&request, words) else {
-                    return self.plain(said, &said.text, false).into();
-                };
-                match follow_up {
-                    FollowUp::Same(_) => internal::same_for(&request, &last, &named),
-                    _ => internal::back(&request, &last, &previous.origins, Some(&named)),
-                }
+            FollowUp::Back(words) => {
+                internal::back(&request, &last, &previous.origins, words.as_ref().map(named).as_ref())
             }
+            FollowUp::Same(words) => internal::same_for(&request, &last, &named(words)),
             FollowUp::Again | FollowUp::Cancel => internal::Ranked::Understood(last),
         };
         interpreted(ranked, vocabulary, &said.state.facts).into()
