@@ -10,6 +10,7 @@
 //!
 //! The room comes first and the instruction last, so that servers keep what they have read of the room.
 
+mod coverage;
 mod facts;
 mod numbers;
 pub(crate) mod order_of_plans;
@@ -135,6 +136,6 @@ impl<T: Transport> ChatModel<T> {
                 Said::No(words) => return Ok(Said::No(words)),
             }
         }
-        Ok(Said::Answer(answer))
+        Ok(Said::Answer(if prompts.v3 { answer } else { coverage::checked(request, answer) }))
     }
 }

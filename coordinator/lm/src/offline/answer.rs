@@ -9,6 +9,9 @@ use super::text::shortened;
 use crate::answer::LEFT_OUT;
 use crate::{Answer, Clarification, Decomposition, Request};
 
+/// Begins the assumption about objects that are named and in no goal.
+pub const UNUSED: &str = "nothing is done with the ";
+
 /// The answer that a reading makes. `notes` are assumptions already made, `called` the robots that are named.
 pub fn answer(
     mut reading: Reading,
@@ -83,7 +86,7 @@ fn decomposed(
         assumptions.push(format!("the instruction is a hint: took it as {}", in_short(&subtasks)));
     }
     if !left.is_empty() && !subtasks.is_empty() {
-        assumptions.push(format!("nothing is done with the {}", left.join(" and the ")));
+        assumptions.push(format!("{UNUSED}{}", left.join(" and the ")));
     }
     let confidence = if subtasks.is_empty() { 0.0 } else { reading.confidence() };
     Decomposition { subtasks, assumptions, confidence, bans: reading.bans }
