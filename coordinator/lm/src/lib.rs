@@ -46,6 +46,7 @@ pub mod script;
 pub mod spec;
 mod transport;
 mod usage;
+mod weights;
 mod word_list;
 pub mod world;
 

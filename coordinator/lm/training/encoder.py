@@ -28,7 +28,7 @@ def normalised(x: Array, norm: Pair) -> Array:
 
 
 class Encoder:
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, layers: int = LAYERS) -> None:
         with path.open("rb") as file:
 
             def pair(count: int) -> Pair:
@@ -43,7 +43,7 @@ class Encoder:
             self.embeddings, self.positions, self.norm = matrix(len(known))[0], matrix(LONGEST)[0], pair(WIDTH)
             self.layers = [
                 [matrix(), matrix(), matrix(), matrix(), pair(WIDTH), matrix(4 * WIDTH), matrix(WIDTH, 4 * WIDTH), pair(WIDTH)]
-                for _ in range(LAYERS)
+                for _ in range(layers)
             ]
 
     def tokens(self, text: str) -> list[tuple[int, int]]:

@@ -5,5 +5,6 @@
 
 pub mod algebra;
 pub mod network;
+pub mod roles;
 pub mod tokens;
 pub mod weights;

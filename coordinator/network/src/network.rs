@@ -127,7 +127,7 @@ fn rows(x: &[f32], width: usize) -> Vec<Vec<f32>> {
 
 impl Layer {
     /// What becomes of the tokens from `since` on; they look at all.
-    fn of(&self, x: &[f32], since: usize) -> Vec<f32> {
+    pub(crate) fn of(&self, x: &[f32], since: usize) -> Vec<f32> {
         let mut rest = x[since * WIDTH..].to_vec();
         let seen = looked(&self.query.of(&rest), &self.key.of(x), &self.value.of(x));
         add(&mut rest, &self.take.of(&seen));

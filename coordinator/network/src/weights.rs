@@ -95,7 +95,7 @@ impl Parts {
         Ok(Norm { scale: self.numbers(width)?, shift: self.numbers(width)? })
     }
 
-    fn layer(&mut self, width: usize) -> Result<Layer, String> {
+    pub(crate) fn layer(&mut self, width: usize) -> Result<Layer, String> {
         Ok(Layer {
             query: self.matrix(width, width)?,
             key: self.matrix(width, width)?,

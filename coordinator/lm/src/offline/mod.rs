@@ -46,9 +46,6 @@ use room::{Room, spaced};
 use states::Label;
 pub use text::squash;
 
-/// What was learned.
-static LEARNED: &[u8] = include_bytes!("../../reader.bin");
-
 /// The embedded default.
 pub struct Offline {
     network: &'static Network,
@@ -57,7 +54,7 @@ pub struct Offline {
 
 /// The weights, and what its labels mean to this program.
 struct Network {
-    weights: Weights,
+    weights: &'static Weights,
     tagger: tagger::Tagger,
     labels: Vec<Option<Label>>,
 }
@@ -67,7 +64,7 @@ impl Network {
     fn get() -> Result<&'static Self, LmError> {
         static NETWORK: OnceLock<Result<Network, String>> = OnceLock::new();
         let read = || {
-            let weights = Weights::read(LEARNED)?;
+            let weights = crate::weights::encoder()?;
             let labels = weights.labels.iter().map(|label| Label::parse(label)).collect();
             Ok(Network { weights, tagger: tagger::Tagger::new()?, labels })
         };
@@ -132,7 +129,7 @@ impl Offline {
             room: &room,
             robots: &names,
             network: &|text| self.read_text(text, &room),
-            tagger: &|text| self.network.tagger.tags(text, &self.network.weights),
+            tagger: &|text| self.network.tagger.tags(text, self.network.weights),
         };
         let mut reading = self.situations(&plain.text, &room).unwrap_or_else(|| pipeline.read(&plain.text));
         if !constraints.rest().contains(char::is_alphanumeric) {

@@ -8,6 +8,7 @@ mod effects;
 mod forbidden;
 pub(crate) mod grammar;
 mod meaning;
+mod proposer;
 mod vocabulary;
 mod words;
 

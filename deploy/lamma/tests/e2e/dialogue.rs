@@ -159,6 +159,48 @@ fn a_chat_answer_that_passes_over_a_name_or_a_negation_is_sent_back_and_then_onl
 }
 
 #[test]
+fn an_incomplete_answer_about_the_household_is_only_offered() {
+    let folder = Folder::new("household-coverage");
+    let url = model(|asked, _| match asked {
+        "parts" => json!({"parts": [{"text": "put the tomato in the fridge"}]}).to_string(),
+        _ => json!({"1": [{"put": "Tomato", "in": "Fridge"}]}).to_string(),
+    });
+    for (said, code, omitted) in [
+        ("put the tomato in the fridge", 0, ""),
+        ("put the tomato and the apple in the fridge", 12, "apple"),
+        ("put the tomato in the fridge without opening the microwave", 12, "Microwave"),
+    ] {
+        let args = ["solve", said, "--lm-url", &url, "--lm-model", "tiny"];
+        let (exit, result) = run(&folder, &[&args[..], &KITCHEN].concat());
+        assert_eq!((exit, &result["model"]["answered"]), (code, &json!(true)), "{result}");
+        assert!(result["reason"].as_str().unwrap_or_default().contains(omitted), "{result}");
+    }
+}
+
+#[test]
+fn the_trained_model_proposes_and_only_a_choice_acts() {
+    let folder = worlds("proposals", 3);
+    let args = [
+        "solve",
+        "the stevedores yonder fancy you hoicking crate 2 over to berth 3, chop chop",
+        "--world",
+        "quay",
+    ];
+    let (code, asked) = run(&folder, &args);
+    assert_eq!((code, &asked["plan"]["length"]), (12, &json!(0)), "{asked}");
+    let readings = asked["understood"]["readings"].as_array().unwrap();
+    let at = readings.iter().position(|reading| reading["goal"] == json!(["(stands crate2 berth3)"]));
+    let number = (at.unwrap_or_else(|| panic!("{asked}")) + 1).to_string();
+    let (code, chosen) = run(&folder, &[&args[..], &["--reading", &number]].concat());
+    assert_eq!((code, goals(&chosen)), (0, vec!["(stands crate2 berth3)"]), "{chosen}");
+    for said in ["why did crate 2 go to berth 3?", "we already took crate 2 to berth 3"] {
+        let request = ["solve", said, "--world", "quay"];
+        let (code, result) = run(&folder, &request);
+        assert_eq!((code, &result["understood"]["readings"]), (12, &json!([])), "{result}");
+    }
+}
+
+#[test]
 fn a_prompt_has_the_relevant_facts_behind_what_is_constant() {
     let folder = worlds("relevance", 600);
     let (url, asked) = chat(|_| json!({"steps": [], "unclear": ["all of it"]}).to_string());
@@ -249,6 +291,8 @@ fn a_team_remembers_its_last_mission() {
     let folder = worlds("follow-ups", 3);
     let team = Team::up(&folder, &["--world", "quay"]);
     assert_eq!(submit(&folder, "early", "put it back")["state"], "needs_clarification");
+    let trip = submit(&folder, "trip", "take the gizmo to berth 2 and come back");
+    assert!(!trip["reason"].as_str().unwrap().contains("early"), "it is no follow-up: {trip}");
     assert_eq!(submit(&folder, "first", "move crate 1 to berth 2")["state"], "done");
     assert_eq!(submit(&folder, "same", "same for crate 2")["state"], "done");
     assert!(holds(&team, "(stands crate2 berth2)"));

@@ -2,7 +2,9 @@
 
 use super::Ranked;
 use super::answers::{completions, split};
+use crate::Clarification;
 use crate::internal::{Heard, read};
+use crate::world::proposer::{Proposal, propose};
 use crate::world::{Meaning, WorldRequest};
 
 /// Reads an instruction, with the answers to questions about it.
@@ -32,8 +34,30 @@ pub fn rank(request: &WorldRequest<'_>) -> Ranked {
 fn rank_alone(request: &WorldRequest<'_>) -> Ranked {
     match read(request) {
         Heard::Sure(mission) => Ranked::Understood(mission),
-        Heard::Unsure(question) => Ranked::offering(question.clarification, question.readings),
+        Heard::Unsure(question) => {
+            with_proposals(request, question.clarification, question.readings, question.is_no_command)
+        }
     }
+}
+
+/// The grammar's question, in which its own readings and those of the trained model take turns.
+fn with_proposals(
+    request: &WorldRequest<'_>,
+    question: Clarification,
+    own: Vec<Meaning>,
+    is_no_command: bool,
+) -> Ranked {
+    if is_no_command || request.vocabulary.is_for_rule {
+        return Ranked::offering(question, own);
+    }
+    let mut proposals = propose(request, &|text| understood(request, text));
+    if request.assume && proposals.first().is_some_and(Proposal::may_be_assumed) {
+        return Ranked::Understood(proposals.remove(0).meaning);
+    }
+    let ranks = own.into_iter().enumerate().chain(proposals.into_iter().map(|it| it.meaning).enumerate());
+    let mut readings = Vec::from_iter(ranks);
+    readings.sort_by_key(|(rank, _)| *rank);
+    Ranked::offering(question, readings.into_iter().map(|(_, reading)| reading))
 }
 
 /// The meaning of another text, if the grammar is sure of it.
