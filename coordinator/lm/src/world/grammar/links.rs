@@ -124,39 +124,32 @@ impl<'a> Linker<'a> {
         let (literals, open) = self.asked_for(fit, &places, actor)?;
         let is_possible = |(atom, set): &(&Atom, bool)| achievable(&vocabulary.domain, &atom.predicate, *set);
         let ends = literals.iter().all(|(_, set)| !set);
-        let takes_from = self.act.arguments.iter().any(|argument| argument.role == "from");
+        let arguments = &self.act.arguments;
         let is_swapped = !places.is_sorted();
         let is_ordered = frame.is_place() || frame.source == Source::Phrase;
         // In "bring me the mug", the mug is what moves.
-        let is_dative = frame.is_place() && self.act.arguments.iter().all(|argument| argument.role == "arg");
+        let is_dative = frame.is_place() && arguments.iter().all(|argument| argument.role == "arg");
+        let is_reversible =
+            frame.source == Source::Relation && !(takes_robots(&0) && self.act.has("moves_itself"));
         // To go to a tote is not to hold it.
         let holds = frame.source == Source::Relation
             && !is_position(&vocabulary.domain, &frame.name)
             && takes_robots(&0);
-        if !self.is_test && !literals.iter().all(is_possible)
-            || takes_from
-                && !ends
-                && !self.is_test
-                && frame.source != Source::Comment
-                && !frame.words.iter().any(|word| word.text == "from")
-            || is_swapped
-                && is_ordered
-                && !is_dative
-                && (frame.source != Source::Relation || takes_robots(&0) && self.act.has("moves_itself"))
-            || holds && !is_swapped
-            || !self.is_test && self.act.arguments.first().is_some_and(|it| it.role == "with")
-            || (0..frame.required).any(|at| !places.contains(&at) && Some(at) != actor)
-            || is_dative
-                && self.act.arguments[usize::from(!is_swapped)].group.is_described
-                && self.act.arguments[usize::from(!is_swapped)].group.count != super::phrases::Count::First
-            || self
-                .act
-                .arguments
-                .iter()
-                .any(|argument| ["via", "near", "between", "is"].contains(&argument.role))
+        let is_misordered = if is_swapped { is_ordered && !is_dative && !is_reversible } else { holds };
+        let has_described_receiver = is_dative && {
+            let receiver = &arguments[usize::from(!is_swapped)].group;
+            receiver.is_described && receiver.count != super::phrases::Count::First
+        };
+        let lacks_object = (0..frame.required).any(|at| !places.contains(&at) && Some(at) != actor)
             || places.is_empty()
                 && literals.iter().any(|(atom, _)| !atom.args.is_empty())
-                && (open > 0 || actor.is_some())
+                && (open > 0 || actor.is_some());
+        let is_impossible = !self.is_test && !literals.iter().all(is_possible);
+        if is_impossible
+            || is_misordered
+            || has_described_receiver
+            || lacks_object
+            || self.has_stray_role(frame, ends)
         {
             return None;
         }
@@ -168,6 +161,16 @@ impl<'a> Linker<'a> {
             + Cost::from(is_static)
             + 4 * Cost::from(is_dative && !is_swapped && !self.is_test);
         Some(Binding { frame, places, actor, literals, cost })
+    }
+
+    /// Whether the act has a phrase that no parameter of a frame stands for. `ends`: the frame only makes facts false.
+    fn has_stray_role(&self, frame: &Frame, ends: bool) -> bool {
+        let has = |role: &str| self.act.arguments.iter().any(|argument| argument.role == role);
+        let takes_from =
+            ends || frame.source == Source::Comment || frame.words.iter().any(|word| word.text == "from");
+        let begins_with_tool = self.act.arguments.first().is_some_and(|it| it.role == "with");
+        ["via", "near", "between", "is"].into_iter().any(has)
+            || !self.is_test && (has("from") && !takes_from || begins_with_tool)
     }
 
     /// An action is asked for because of its effects on what is named, not for its bookkeeping. Also gives the number of
