@@ -259,6 +259,14 @@ fn tempting_sentences_are_read_rightly_or_asked_about() {
 }
 
 #[test]
+fn a_prohibition_in_a_world_without_robots_is_asked_about() {
+    let problem = "(define (problem empty) (:domain warehouse) (:objects tote1 - tote bay1 bay2 - bay)
+                     (:init (tote-at tote1 bay1)) (:goal (and)))";
+    let world = World::of("warehouse", &text("../../domains/warehouse/domain.pddl"), problem, []);
+    assert!(world.read("Do not enter bay 2").is_err());
+}
+
+#[test]
 fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_asked_about() {
     let brewery = World::load("brewery", []);
     for (said, reason) in [

@@ -378,6 +378,7 @@ impl World<'_> {
         let anyone = Group { count: Count::Some(1), is_described: true, ..Group::of(self.robots()) };
         let mut robots = act.agent.clone().unwrap_or(anyone);
         let is_anyone = robots.objects.len() == self.vocabulary.robots.len()
+            && !robots.objects.is_empty()
             && (robots.objects.len() > 1 || act.is_negated)
             && (act.is_negated || matches!(robots.count, Count::Some(1) | Count::One));
         if act.agent.is_none()
