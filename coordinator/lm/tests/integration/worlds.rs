@@ -241,7 +241,8 @@ fn tempting_sentences_are_read_rightly_or_asked_about() {
     };
     let shipped = |name| (name, world(name, &format!("../../domains/{name}/domain.pddl"), "default.pddl"));
     let flat = ("flat", world("flat", "tests/data/worlds/flat/domain.pddl", "problem.pddl"));
-    let worlds = BTreeMap::from([shipped("warehouse"), shipped("hospital"), flat]);
+    let brewery = ("brewery", World::load("brewery", []));
+    let worlds = BTreeMap::from([shipped("warehouse"), shipped("hospital"), flat, brewery]);
     for line in text("tests/data/misread.txt").lines().filter(|it| !it.is_empty() && !it.starts_with('#')) {
         let [name, instruction, meant] = Vec::from_iter(line.split(" | "))[..] else { panic!("{line}") };
         let World { vocabulary, facts, .. } = &worlds[name];

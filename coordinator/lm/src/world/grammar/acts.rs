@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 
+use super::goals::Effects;
 use super::links::only;
 use super::phrases::{Count, Group};
 use super::tree::{Cost, Node};
@@ -24,6 +25,8 @@ pub struct Scope {
     /// The robots that were addressed.
     pub agent: Option<Group>,
     pub previous: Option<Rc<Act>>,
+    /// The clauses so far that are to be carried out.
+    pub earlier: Rc<[Rc<Effects>]>,
     /// The clause follows the previous one in time, or takes its place.
     pub is_sequel: bool,
     pub is_correction: bool,
@@ -73,6 +76,29 @@ impl Act {
     pub fn take(&mut self, role: &str) -> Option<Group> {
         let at = self.arguments.iter().position(|argument| argument.role == role)?;
         Some(self.arguments.remove(at).group)
+    }
+
+    /// Its one phrase, if it has nothing else: "in the yard".
+    pub fn relation(&self) -> Option<&Argument> {
+        only(self.arguments.iter()).filter(|_| self.words.is_empty() && self.amount.is_none())
+    }
+
+    /// A description as a clause, with an empty first argument for what it describes.
+    pub fn with_subject(&self) -> Act {
+        let mut whole = self.clone();
+        whole.arguments.insert(0, Argument { role: "arg", group: Group::default() });
+        whole
+    }
+
+    /// Whether its amount counts from the present value: "by 20", "add 20", "halve".
+    pub fn is_relative(&self) -> bool {
+        let Some(amount) = &self.amount else { return false };
+        let adds_or_takes =
+            |word: &Word| word.is_a("add") || word.is_a("remove") || word.is("off out up down");
+        let is_transfer = !self.has("state") && self.words.iter().any(adds_or_takes)
+            || self.arguments.iter().any(|it| ["to", "from"].contains(&it.role));
+        ["by", "more", "less", "half", "double"].iter().any(|mark| amount.has(mark))
+            || !amount.has("to") && is_transfer
     }
 
     pub fn only_moves(&self) -> bool {

@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 
 use super::acts::{Act, Argument};
 use super::discourse::Walk;
-use super::goals::Effects;
+use super::goals::{Effects, Goal};
 use super::mission::{Clause, Remark};
 use super::phrases::{Count, Group};
 use super::tree::Node;
@@ -39,10 +39,10 @@ impl Walk<'_> {
                 self.mission.scope.referents.insert(0, referent);
             }
             "question" | "check" => {
-                self.mission.test = Some(self.test(part)?);
+                self.mission.test = Some(self.test(part, self.mission.clauses.len())?);
                 self.mission.question = Some(text);
             }
-            "fact" if self.test(part)? => self.mission.facts.push(text),
+            "fact" if self.test(part, 0)? => self.mission.facts.push(text),
             "fact" => self.withhold(&text, "it is a statement, and not true now"),
             "item" if part.numbers().next() == Some((self.mission.items + 1) as f64) => {
                 self.mission.items += 1;
@@ -146,10 +146,16 @@ impl Walk<'_> {
         let mut group =
             earlier.effects.referents.iter().find(|it| it.objects.len() > 1).ok_or(Unread::Context)?.clone();
         self.world.except(&mut group, part.get("except").ok_or(Unread::Context)?, &self.mission.scope)?;
-        for clause in self.mission.clauses.iter_mut().filter(|clause| clause.effects.goals.len() > 1) {
-            Rc::make_mut(&mut clause.effects)
-                .goals
-                .retain(|goal| !group.excepted.iter().any(|it| mentions(&goal.condition, it)));
+        let is_excepted = |goal: &Goal| group.excepted.iter().any(|it| mentions(&goal.condition, it));
+        let plurals = self.mission.clauses.iter_mut().rev().filter(|clause| clause.effects.goals.len() > 1);
+        let mut is_named_before = false;
+        for (back, clause) in plurals.enumerate() {
+            let goals = &mut Rc::make_mut(&mut clause.effects).goals;
+            goals.retain(|goal| !is_excepted(goal) || back > 0 && !goal.is_described);
+            is_named_before |= goals.iter().any(is_excepted);
+        }
+        if is_named_before {
+            self.doubt(&part.span, "an earlier clause asks for it by name", false);
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use lamma_pddl::Name;
 
 use super::acts::{Act, Argument, Scope};
 use super::links::Linker;
+use super::outdated::OUTDATED;
 use super::phrases::{Count, Group};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
@@ -42,14 +43,13 @@ impl World<'_> {
             _ => argument.group.objects.clone(),
         };
         let is_denied = act.is_negated ^ act.has("lacking");
-        if let ([argument], [], None) = (&act.arguments[..], &act.words[..], &act.amount) {
+        if let Some(argument) = act.relation() {
             let others = others(argument);
             let others = BTreeSet::from_iter(&others);
             let truths = self.relation(argument.role, subjects, &others)?;
             return Ok((truths.into_iter().map(|is_so| is_so != is_denied).collect(), 0));
         }
-        let mut whole = act.clone();
-        whole.arguments.insert(0, Argument { role: "arg", group: Group::default() });
+        let whole = act.with_subject();
         let linker = Linker::new(self, &whole, true);
         let partners = match &act.arguments[..] {
             [] => vec![None],
@@ -155,7 +155,8 @@ impl World<'_> {
                 return Ok((self.holds(&condition) != act.is_negated, Vec::new()));
             }
         };
-        if let Some(doubt) = act.doubts.pop() {
+        // What is outdated can still be decided, and its group passes the doubt on.
+        if let Some(doubt) = act.doubts.iter().rfind(|it| *it != OUTDATED) {
             return Err(doubt.into());
         }
         if act.has("exists") {
@@ -170,6 +171,9 @@ impl World<'_> {
             subject = Group::of(Vec::from_iter(first.cloned()));
         }
         let (truths, _) = self.truths(&act, &subject.objects)?;
+        if self.is_outdated(&act, &subject.objects, scope) {
+            subject.doubt = Some(OUTDATED.to_owned());
+        }
         let held = truths.iter().filter(|is_so| **is_so).count();
         let is_any = matches!(subject.count, Count::Some(_)) || subject.has("every");
         let is_so = match subject.count {

@@ -7,8 +7,9 @@ use std::rc::Rc;
 use lamma_pddl::ast::{Comparison, Condition};
 
 use super::acts::Act;
-use super::goals::{Effects, Goal};
+use super::goals::Effects;
 use super::mission::{Clause, Doubt, Mission};
+use super::outdated::overlap;
 use super::phrases::{Count, Group};
 use super::prohibitions::contrary;
 use super::sentence::{Sentence, gap_cost};
@@ -34,6 +35,8 @@ pub struct Walk<'a> {
     barrier: Range<usize>,
     /// Each clause waits for the one before it.
     is_chain: bool,
+    /// The clauses of the other branch of the conditional that is being read.
+    other_branch: Range<usize>,
     /// A deadline that leads the clauses.
     due: Option<f64>,
     /// The marks that the sentence has had.
@@ -54,6 +57,7 @@ impl<'a> Walk<'a> {
             links,
             barrier: 0..0,
             is_chain: false,
+            other_branch: 0..0,
             due: None,
             seen: BTreeSet::new(),
         }
@@ -134,6 +138,13 @@ impl<'a> Walk<'a> {
             .push(Doubt { text: format!("\"{}\": {why}", self.sentence.text(span)), is_no_command });
     }
 
+    /// What the clauses before one are to bring about, if that one is carried out.
+    fn work_before(&self, end: usize) -> Rc<[Rc<Effects>]> {
+        let clauses = self.mission.clauses[..end].iter().enumerate();
+        let live = clauses.filter(|(at, it)| it.is_work() && !it.is_void && !self.other_branch.contains(at));
+        live.map(|(_, clause)| clause.effects.clone()).collect()
+    }
+
     /// The cheapest reading of a clause in its context. Readings that tie and differ are the user's choice.
     fn resolve(&mut self, clause: &Node) -> Result<(Rc<Node>, Effects), Unread> {
         let mut best: Vec<(Cost, Rc<Node>, Effects)> = Vec::new();
@@ -144,6 +155,9 @@ impl<'a> Walk<'a> {
                 break;
             }
             let has = |mark: &&str| self.links.contains(mark) || reading.has(mark);
+            // A correction takes the place of the last clause.
+            let count = self.mission.clauses.len().saturating_sub(usize::from(has(&"correct")));
+            self.mission.scope.earlier = self.work_before(count);
             let scope = &mut self.mission.scope;
             scope.is_correction = has(&"correct");
             scope.is_sequel = ["then", "finally", "first", "correct", "branch", "ordered"].iter().any(has);
@@ -281,8 +295,8 @@ impl<'a> Walk<'a> {
 
     /// "…, no wait, bay 4" takes the place of the last clause.
     fn correct(&mut self, clause: &mut Clause, span: &Range<usize>) {
-        let Some(old) = self.mission.clauses.last_mut().filter(|old| old.is_work() && clause.is_work())
-        else {
+        let last = self.mission.clauses.split_last_mut();
+        let Some((old, others)) = last.filter(|(old, _)| old.is_work() && clause.is_work()) else {
             if clause.has("instead") || !self.mission.clauses.is_empty() && !clause.has("not") {
                 self.doubt(span, "it is not clear what it replaces", false);
             }
@@ -291,15 +305,19 @@ impl<'a> Walk<'a> {
         old.is_void = true;
         clause.deadline = clause.deadline.or(old.deadline);
         clause.after.clone_from(&old.after);
-        let moved = |it: &Clause| {
-            Vec::from_iter(
-                it.effects.goals.iter().filter_map(|goal| self.world.moved(&goal.condition)).cloned(),
-            )
-        };
-        let is_same_thing = moved(old) == moved(clause) || clause.has("instead");
+        let moved =
+            |it: &Clause| Vec::from_iter(it.conditions().filter_map(|it| self.world.moved(it)).cloned());
+        let things = moved(clause);
+        // "Tote 1 to bay 2 and tote 2 to bay 3. Tote 1 to bay 3 instead"
+        let is_about_another = moved(old) != things
+            && others.iter().filter(|it| !it.is_void).flat_map(moved).any(|it| things.contains(&it));
+        // "Seal it. Actually, label it first"
+        let adds = ["first", "earlier", "last"].iter().any(|mark| clause.has(mark) && !old.has(mark))
+            && !old.conditions().eq(clause.conditions());
+        let is_same_thing = moved(old) == things || clause.has("instead");
         let is_alike =
             clause.has("fragment") || is_same_thing && !old.objects().is_disjoint(&clause.objects());
-        if !is_alike || old.effects.goals.len() != clause.effects.goals.len() {
+        if !is_alike || is_about_another || adds || old.effects.goals.len() != clause.effects.goals.len() {
             self.doubt(span, "it is not clear what it replaces", false);
         }
     }
@@ -380,7 +398,7 @@ impl<'a> Walk<'a> {
             self.mission.scope.agent =
                 agent.or(self.mission.scope.agent.take().filter(|_| block.span.start == order.span.start));
         }
-        let clauses = &mut self.mission.clauses;
+        let clauses = &self.mission.clauses;
         let moves_itself = |it: &Clause| {
             it.effects.act.as_ref().is_some_and(|act| act.only_moves() && act.arguments.len() == 1)
         };
@@ -394,25 +412,45 @@ impl<'a> Walk<'a> {
         if is_wrong {
             return Err("only work can be put in order".into());
         }
-        // "When it is open, close it" and "when its charge is below 20" wait for something, and do not ask for it.
-        let undone = Vec::from_iter(
-            clauses[later.clone()]
-                .iter()
-                .flat_map(|it| &it.effects.goals)
-                .map(|it| contrary(it.condition.clone())),
-        );
-        let is_trigger = |goal: &Goal| {
-            matches!(goal.condition, Condition::Compare(Comparison::Less | Comparison::LessEqual, ..))
-                || undone.contains(&goal.condition)
-        };
-        let waits = clauses[earlier.clone()]
-            .iter()
-            .any(|it| it.has("state") && it.effects.goals.iter().any(is_trigger));
-        clauses[later].iter_mut().for_each(|clause| clause.after.extend(earlier.clone()));
+        let waits =
+            self.has_trigger(&earlier, &later) || order.has("before") && self.has_event(&earlier, &later);
+        self.mission.clauses[later].iter_mut().for_each(|clause| clause.after.extend(earlier.clone()));
         if waits {
             self.doubt(&order.span, "what it waits for would be brought about too", true);
         }
         Ok(())
+    }
+
+    /// "When it is open, close it" and "when its charge is below 20" wait for something, and do not ask for it.
+    fn has_trigger(&self, earlier: &Range<usize>, later: &Range<usize>) -> bool {
+        let clauses = &self.mission.clauses;
+        let work = Vec::from_iter(clauses[later.clone()].iter().flat_map(Clause::conditions));
+        let asked = self.work_before(earlier.start.min(later.start));
+        let is_trigger = |state: &Condition| {
+            let is_asked = asked.iter().flat_map(|it| &it.goals).any(|goal| goal.condition == *state);
+            let moved = self.world.moved(state);
+            let changes = |goal: &&Condition| {
+                *goal != state && overlap(goal, state) || moved.is_some() && self.world.moved(goal) == moved
+            };
+            matches!(state, Condition::Compare(Comparison::Less | Comparison::LessEqual, ..))
+                || work.contains(&&contrary(state.clone()))
+                || !is_asked && work.iter().any(changes)
+        };
+        clauses[earlier.clone()]
+            .iter()
+            .filter(|it| it.has("state"))
+            .flat_map(Clause::conditions)
+            .any(is_trigger)
+    }
+
+    /// "Move the tote before the gate is closed" and "recharge before it is below 20" say by when, and ask for no more.
+    fn has_event(&self, earlier: &Range<usize>, later: &Range<usize>) -> bool {
+        let work = &self.mission.clauses[earlier.clone()];
+        let is_event = |state: &Clause| {
+            let is_apart = |it: &Clause| !it.has("state") && it.objects().is_disjoint(&state.objects());
+            work.iter().all(is_apart) || state.conditions().any(|it| matches!(it, Condition::Compare(..)))
+        };
+        self.mission.clauses[later.clone()].iter().filter(|it| it.has("state")).any(is_event)
     }
 
     fn condition(&mut self, node: &Rc<Node>) -> Result<(), Unread> {
@@ -428,14 +466,20 @@ impl<'a> Walk<'a> {
             truth = Some(self.mission.test.ok_or(Unread::Context)?);
             self.mission.question = None;
         }
+        let start = self.mission.clauses.len();
         let mut before = None;
         for part in &node.children {
             if part.label == "statement" && truth.is_none() {
-                truth = Some(self.test(node)?);
+                truth = Some(self.test(node, start)?);
             } else if ["yes", "no"].contains(&part.label) {
                 let referents = self.mission.scope.referents.clone();
                 before = Some((part.label == "yes", self.mission.clone()));
+                let outer = self.other_branch.clone();
+                if !branches.is_empty() {
+                    self.other_branch = start..self.mission.clauses.len();
+                }
                 branches.push((part.label == "yes", self.block(part, "branch")));
+                self.other_branch = outer;
                 self.mission
                     .scope
                     .referents
@@ -458,11 +502,15 @@ impl<'a> Walk<'a> {
         Ok(())
     }
 
-    /// Decides the statements of a node. What they speak of can be referred to.
-    pub fn test(&mut self, node: &Node) -> Result<bool, Unread> {
+    /// Decides the statements of a node that follows `earlier` clauses. What they speak of can be referred to.
+    pub fn test(&mut self, node: &Node, earlier: usize) -> Result<bool, Unread> {
+        self.mission.scope.earlier = self.work_before(earlier);
         self.mission.is_test_negated = node.all("statement").any(|it| it.is_negated());
+        let (is_so, mut referents) = self.world.is_true(node, &self.mission.scope)?;
+        for why in referents.iter_mut().filter_map(|group| group.doubt.take()) {
+            self.doubt(&node.span, &why, false);
+        }
         let scope = &mut self.mission.scope;
-        let (is_so, referents) = self.world.is_true(node, scope)?;
         // "Unless it is sealed, do it now"
         let asks_for_it = |it: &&Rc<Node>| scope.previous.is_none() || it.is_negated();
         if let Some(statement) =

@@ -9,6 +9,7 @@ use lamma_pddl::{Name, parse_condition};
 use super::acts::{Act, Argument, Scope};
 use super::frames::{Frame, Source};
 use super::links::{Linker, only};
+use super::outdated::OUTDATED;
 use super::phrases::{Count, Group, listed};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
@@ -240,6 +241,10 @@ impl World<'_> {
                 .into_iter()
                 .next()
                 .ok_or_else(|| format!("it is not known where {object} is"))?;
+            // "Bring it back" undoes the one move before it.
+            if self.moves_of(object, scope).len() > usize::from(is_return) {
+                found.doubts.push(OUTDATED.to_owned());
+            }
             found.absorb(leg(Group::of(vec![object.clone()]), Group::of(vec![home.clone()]))?, stage);
         }
         found.referents = referents;
@@ -256,6 +261,9 @@ impl World<'_> {
             Vec::from_iter(act.arguments.iter().flat_map(|it| &it.group.objects).filter(|_| is_definite));
         let [one, other] = objects[..] else { return Err("say which two are to be swapped".into()) };
         let mut found = Effects::default();
+        if [one, other].iter().any(|it| !self.moves_of(it, scope).is_empty()) {
+            found.doubts.push(OUTDATED.to_owned());
+        }
         for (moved, partner) in [(one, other), (other, one)] {
             let place = self
                 .containers(partner)
@@ -305,8 +313,12 @@ impl World<'_> {
                 let elsewhere =
                     theme.objects.iter().find(|object| !is_there(object)).filter(|_| !theme.is_described);
                 let doubt = elsewhere.map(|object| format!("{object} is not in {}", listed(&source.objects)));
-                theme.objects.retain(|object| !theme.is_described || is_there(object));
                 let is_moved = doubt.is_some() && theme.objects.iter().all(|it| scope.mentioned.contains(it));
+                let is_outdated = theme.is_described
+                    && scope.is_sequel
+                    && self.arrives(&theme.objects, &source.objects, scope);
+                let doubt = doubt.or(is_outdated.then(|| OUTDATED.to_owned()));
+                theme.objects.retain(|object| !theme.is_described || is_there(object));
                 self.work(&plain, scope).map(|it| Effects {
                     doubts: it.doubts.into_iter().chain(doubt.filter(|_| !is_moved)).collect(),
                     ..it
@@ -462,6 +474,9 @@ impl World<'_> {
         }));
         for (at, tuple) in tuples.iter().enumerate().take(if scope.is_trial { 2 } else { usize::MAX }) {
             let (_, condition) = linker.condition(&Vec::from_iter(tuple))?;
+            if act.is_relative() && found.doubts.is_empty() && self.is_changed(&condition, scope) {
+                found.doubts.push(OUTDATED.to_owned());
+            }
             let mover = self.mover(&condition);
             if mover.as_ref().is_some_and(|mover| !crew.is_empty() && !crew.contains(mover)) {
                 return Err("a robot can only move itself".into());

@@ -95,8 +95,12 @@ impl Clause {
         !self.effects.forbidden.is_empty() || !self.effects.idle.is_empty()
     }
 
+    pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
+        self.effects.goals.iter().map(|goal| &goal.condition)
+    }
+
     pub fn objects(&self) -> BTreeSet<&Name> {
-        let all = self.effects.goals.iter().flat_map(|goal| terms(&goal.condition));
+        let all = self.conditions().flat_map(terms);
         all.filter_map(|term| if let Term::Constant(object) = term { Some(object) } else { None }).collect()
     }
 

@@ -5,7 +5,7 @@
 //! | the grammar and the words of English | `rules`, `lexicon` |
 //! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling` |
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
-//! | a phrase to objects | `phrases`, `descriptions` |
+//! | a phrase to objects | `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `links`, `numbers`, `goals`, `prohibitions` |
 //! | sentences to a mission | `discourse`, `asides`, `mission` |
 //! | a mission to English | `generate`, `read_back`, `samples` |
@@ -27,6 +27,7 @@ mod links;
 mod mission;
 mod names;
 mod numbers;
+mod outdated;
 mod phrases;
 mod prohibitions;
 mod read_back;

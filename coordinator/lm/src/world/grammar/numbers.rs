@@ -234,13 +234,8 @@ impl World<'_> {
         if !comparisons.is_empty() {
             return Ok(all(comparisons.into_iter().zip(values).map(|(by, value)| compare(by, value))));
         }
-        let has = |class: &str| act.words.iter().any(|word| word.is_a(class));
         let is_bare = !amount.has("to");
-        let is_change = ["by", "more", "less", "half", "double"].iter().any(|mark| amount.has(mark))
-            || is_bare
-                && !act.has("state")
-                && (has("add") || has("remove") || act.words.iter().any(|it| it.is("off out up down")))
-            || is_bare && act.arguments.iter().any(|it| ["to", "from"].contains(&it.role));
+        let is_change = act.is_relative();
         let value = values.first().copied().unwrap_or_default();
         if is_test && !is_change {
             return Ok(compare(Comparison::Equal, value));

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use lamma_pddl::Name;
 
 use super::acts::Scope;
+use super::outdated::OUTDATED;
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::words::Word;
@@ -79,6 +80,13 @@ impl World<'_> {
         });
         match found {
             Err(Unread::Context) if !scope.is_trial || scope.within.is_some() => self.denoted(phrase, scope),
+            // What is known takes no account of earlier work.
+            Ok(_)
+                if !scope.earlier.is_empty()
+                    && ["test", "where", "best"].iter().any(|it| phrase.contains(it)) =>
+            {
+                self.denoted(phrase, scope)
+            }
             found => found,
         }
     }
@@ -102,6 +110,9 @@ impl World<'_> {
         }
         if let Some(best) = phrase.get("best") {
             let count = if let Count::Some(count) = group.count { count } else { 1 };
+            if (scope.is_sequel || scope.is_test) && self.changes_number(&group.objects, scope) {
+                group.doubt = Some(OUTDATED.to_owned());
+            }
             group.objects = self.best(best, &group.objects, count)?;
             group.count = if count == 1 && group.count != Count::All { Count::One } else { Count::All };
         }
@@ -130,7 +141,10 @@ impl World<'_> {
             return Ok(Group { count, is_described: true, ..whole });
         }
         if let Some(located) = phrase.get("where") {
-            return self.whereabouts(&self.group(located, scope)?);
+            let located = self.group(located, scope)?;
+            let place = self.whereabouts(&located)?;
+            let is_outdated = !phrase.has("past") && !self.moves_of(&located.objects[0], scope).is_empty();
+            return Ok(Group { doubt: is_outdated.then(|| OUTDATED.to_owned()), ..place });
         }
         if phrase.has("own") {
             return Ok(Group { relation: phrase.words().cloned().collect(), ..Group::default() });
@@ -365,6 +379,15 @@ impl World<'_> {
         }
         let (kept, cost) = self.satisfying(test, &group.objects, scope)?;
         group.cost += cost + 2 * Cost::from(!group.is_described);
+        if group.is_described && (scope.is_sequel || scope.is_test) {
+            let scope = Scope { is_test: true, within: None, ..scope.clone() };
+            let is_outdated = |part: &Rc<Node>| {
+                self.act(part, &scope).is_ok_and(|it| self.is_outdated(&it, &group.objects, &scope))
+            };
+            if !scope.earlier.is_empty() && test.conjuncts().iter().any(is_outdated) {
+                group.doubt = Some(OUTDATED.to_owned());
+            }
+        }
         if group.is_described {
             group.objects = kept;
         } else if let Some(other) = group.objects.iter().find(|object| !kept.contains(object)) {

@@ -65,6 +65,11 @@ impl Node {
         self.get(label).is_some()
     }
 
+    /// Whether it has such a node at any depth.
+    pub fn contains(&self, label: &str) -> bool {
+        self.children.iter().any(|child| child.label == label || child.contains(label))
+    }
+
     /// Whether it has an odd number of negations.
     pub fn is_negated(&self) -> bool {
         self.all("not").count() % 2 == 1
