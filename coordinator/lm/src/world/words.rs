@@ -10,10 +10,14 @@ const NUMBERS: &str = "zero one two three four five six seven eight nine ten ele
                        sixteen seventeen eighteen nineteen";
 const TENS: &str = "twenty thirty forty fifty sixty seventy eighty ninety hundred";
 /// Signs, and the words for them.
-const SIGNS: [(&str, &str); 19] = [
+const SIGNS: [(&str, &str); 23] = [
     ("->", "to"),
     ("=>", "to"),
     ("→", "to"),
+    ("⇒", "to"),
+    ("⟶", "to"),
+    ("➔", "to"),
+    ("➡", "to"),
     (">=", "atleast"),
     ("≥", "atleast"),
     ("<=", "atmost"),
@@ -136,6 +140,18 @@ fn are_thousands(before: &str, after: &str) -> bool {
         && (before.len() != 3 || after.starts_with('0'))
 }
 
+/// The first sign that is not read and may change what a text means: a tick, a cross, "≠", Markdown's strike-through.
+/// Bullets, quotation marks and faces do not.
+pub fn unread_sign(text: &str) -> Option<&str> {
+    let is_symbol = |c: char| {
+        matches!(c, '¬' | '±' | '×' | '\u{2190}'..='\u{24ff}' | '\u{2600}'..='\u{2bff}')
+            || matches!(c, '\u{1f300}'..='\u{1f5ff}' | '\u{1f680}'..='\u{1faff}')
+    };
+    let is_unread = |symbol: &&str| SIGNS.iter().all(|(sign, _)| sign != symbol);
+    let mut symbols = text.matches(|c: char| is_symbol(c) && c != '−' && !c.is_alphanumeric());
+    symbols.find(is_unread).or(text.matches("~~").next())
+}
+
 /// `Tote_03`, `tote3` and "tote three" give the same words.
 pub fn words(text: &str) -> Vec<Word> {
     let (mut spans, mut last): (Vec<Range<usize>>, char) = (Vec::new(), ' ');
@@ -155,7 +171,7 @@ pub fn words(text: &str) -> Vec<Word> {
         let digits = spans.last().filter(|_| last.is_numeric()).map(|span| &text[span.clone()]);
         let is_grouped = c == ',' && digits.is_some_and(|digits| are_thousands(digits, &text[at + 1..]));
         let is_point = c == '.' && last.is_numeric() && before_digit || is_grouped;
-        let is_sign = c == '-' && last.is_whitespace() && before_digit;
+        let is_sign = matches!(c, '-' | '−') && last.is_whitespace() && before_digit;
         let is_dash = c == '-' && last == ' ' && text[at + 1..].starts_with(' ');
         match spans.last_mut() {
             Some(span) if letters || is_point || last.is_numeric() && c.is_numeric() => {
@@ -170,7 +186,7 @@ pub fn words(text: &str) -> Vec<Word> {
     }
     let mut found: Vec<Word> = Vec::new();
     for span in spans {
-        let said = text[span.clone()].to_lowercase();
+        let said = text[span.clone()].to_lowercase().replace('−', "-");
         let said = if said.len() > 1 { said.replace(',', "") } else { said };
         let contraction = CONTRACTIONS
             .iter()
@@ -208,7 +224,6 @@ pub fn words(text: &str) -> Vec<Word> {
             _ => {
                 let plain = match (spelt.or_else(|| said.parse().ok()), said.as_str()) {
                     (Some(number), _) => number.to_string(),
-
                     (None, "—" | "–") if last_is_number(&found) && !text[..span.start].ends_with(' ') => {
                         continue;
                     }

@@ -46,8 +46,10 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
+use super::dialogue::MOST_READINGS;
 use super::meaning::{Draft, Interpretation, Meaning, WorldRequest};
 use super::vocabulary::Vocabulary;
+use super::words::unread_sign;
 use crate::answer::{Clarification, too_long};
 use chart::Edge;
 use discourse::Walk;
@@ -55,11 +57,8 @@ pub use lexicon::Senses;
 use mission::{Doubt, Mission};
 pub use read_back::read_back;
 pub use samples::samples;
-use sentence::Sentence;
+use sentence::{Sentence, Slip};
 use world::World;
-
-/// A question offers so many readings.
-const MOST_READINGS: usize = 3;
 
 /// The result of reading.
 #[derive(Clone, Debug, PartialEq)]
@@ -91,6 +90,7 @@ struct Reading {
 /// The sentences of an instruction with their parses.
 struct Parsed<'a> {
     world: &'a World<'a>,
+    text: &'a str,
     sentences: Vec<(Sentence<'a>, Option<Vec<Edge>>)>,
 }
 
@@ -100,7 +100,7 @@ impl<'a> Parsed<'a> {
             let edges = sentence.parse();
             (sentence, edges)
         };
-        Parsed { world, sentences: Sentence::split(world, text).into_iter().map(parse).collect() }
+        Parsed { world, text, sentences: Sentence::split(world, text).into_iter().map(parse).collect() }
     }
 
     /// `pick` says which candidate to take wherever there is a choice.
@@ -112,6 +112,10 @@ impl<'a> Parsed<'a> {
             && mission.clauses.iter().any(|it| it.is_work() && !it.effects.notes.is_empty())
         {
             mission = self.mission(pick, untouched);
+        }
+        if let Some(sign) = unread_sign(self.text) {
+            let text = format!("\"{sign}\": the sign may bear on the work");
+            mission.doubts.push(Doubt { text, is_no_command: true });
         }
         let is_no_command = mission.is_no_command || mission.question.is_some();
         let (mut draft, doubts) = mission.draft(self.world);
@@ -157,11 +161,14 @@ impl<'a> Parsed<'a> {
             1 => {}
             _ => walk.doubt(&whole, "it can be read in several ways", false),
         }
-        let slips = sentence
-            .slips
-            .iter()
-            .map(|(at, typed)| format!("\"{typed}\" is \"{}\"", sentence.tokens[*at].text));
-        walk.mission.notes.extend(slips);
+        for Slip { at, typed, is_doubtful } in &sentence.slips {
+            let meant = &sentence.tokens[*at].text;
+            if *is_doubtful {
+                walk.doubt(&(*at..at + 1), &format!("it may be a typo for \"{meant}\""), false);
+            } else {
+                walk.mission.notes.push(format!("\"{typed}\" is \"{meant}\""));
+            }
+        }
         Mission { links: walk.links, ..walk.mission }
     }
 }

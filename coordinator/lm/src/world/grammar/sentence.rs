@@ -22,14 +22,22 @@ const UNLIKELY_NAME: Cost = 3;
 /// A remark, or what is not understood, spans at most so many clauses.
 const MOST_PAUSES: usize = 3;
 
+/// A corrected typo.
+pub struct Slip {
+    /// The token.
+    pub at: usize,
+    pub typed: String,
+    /// It may as well be another word: "deck 2" beside dock 2.
+    pub is_doubtful: bool,
+}
+
 pub struct Sentence<'a> {
     world: &'a World<'a>,
     /// The whole instruction.
     source: &'a str,
     pub tokens: Vec<Word>,
     pub is_question: bool,
-    /// Corrected typos: the token, and what was typed.
-    pub slips: Vec<(usize, String)>,
+    pub slips: Vec<Slip>,
     terminals: RefCell<HashMap<(&'static str, usize), Vec<Edge>>>,
     /// What each phrase cost without its context, by its key.
     pub ratings: RefCell<HashMap<u64, Cost>>,
@@ -104,7 +112,10 @@ impl<'a> Sentence<'a> {
             if let Some(meant) = world.correction(&tokens[at], is_before_number)
                 && !(at.saturating_sub(1)..=at).any(is_in_name)
             {
-                slips.push((at, tokens[at].text.clone()));
+                let typed = tokens[at].text.clone();
+                let is_doubtful =
+                    typed.len() == meant.len() && world.correction(&tokens[at], false).is_none();
+                slips.push(Slip { at, typed, is_doubtful });
                 tokens[at] = Word::new(&meant, tokens[at].span.clone());
             }
         }
@@ -143,7 +154,7 @@ impl<'a> Sentence<'a> {
     }
 
     fn is_slip(&self, at: usize) -> bool {
-        self.slips.iter().any(|(slip, _)| *slip == at)
+        self.slips.iter().any(|slip| slip.at == at)
     }
 
     /// The longest name or kind that begins at a token, and its objects.
