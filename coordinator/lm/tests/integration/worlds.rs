@@ -260,6 +260,13 @@ fn tempting_sentences_are_read_rightly_or_asked_about() {
 }
 
 #[test]
+fn the_work_of_parsing_is_limited_for_the_whole_instruction() {
+    let said = format!("{}. ", "the keg in ".repeat(60)).repeat(20);
+    let question = World::load("brewery", []).read(&said).expect_err("it is no command");
+    assert!(question.contains("too complex"), "{question}");
+}
+
+#[test]
 fn a_prohibition_in_a_world_without_robots_is_asked_about() {
     let problem = "(define (problem empty) (:domain warehouse) (:objects tote1 - tote bay1 bay2 - bay)
                      (:init (tote-at tote1 bay1)) (:goal (and)))";

@@ -15,20 +15,23 @@ use crate::world::words::Word;
 
 /// Terms are tried in the place of an unknown word only in an instruction of up to so many bytes.
 const LONGEST: usize = 400;
+/// Each try parses it again, so its parse must have taken little work too.
+const MOST_WORK: usize = super::chart::MOST_WORK / 4;
 const MOST_TERMS: usize = 12;
 /// Objects that are tried for an example.
 const MOST_TRIED: usize = 8;
 
 impl World<'_> {
     /// The advice, and the readings that it rests on.
-    pub fn advice(&self, parsed: &Parsed<'_>, text: &str) -> (String, Vec<Meaning>) {
+    pub fn advice(&self, parsed: &Parsed<'_>) -> (String, Vec<Meaning>) {
+        let text = parsed.text;
         let mut tokens = parsed.sentences.iter().flat_map(|(sentence, _)| &sentence.tokens);
         let unknown = tokens.find(|word| {
             (self.is_unknown(word)
                 || word.is_a("sense") && !self.is_word(word) && !word.is_a("particle") && !self.is_verb(word))
                 && text[word.span.clone()].eq_ignore_ascii_case(&word.text)
         });
-        let (lesson, readings) = unknown.map(|word| self.lesson(text, word)).unwrap_or_default();
+        let (lesson, readings) = unknown.map(|word| self.lesson(parsed, word)).unwrap_or_default();
         let examples = match self.examples().as_slice() {
             [] => " Give a PDDL goal with --goal.".to_owned(),
             examples => format!(" Sentences that work in this world: \"{}\".", examples.join("\", \"")),
@@ -37,11 +40,13 @@ impl World<'_> {
     }
 
     /// The nearest term is one with which the instruction would be understood, or else one that is spelt alike.
-    fn lesson(&self, text: &str, word: &Word) -> (String, Vec<Meaning>) {
+    fn lesson(&self, parsed: &Parsed<'_>, word: &Word) -> (String, Vec<Meaning>) {
+        let text = parsed.text;
+        let is_quick = text.len() <= LONGEST && parsed.work <= MOST_WORK;
         let said = &word.text;
         let with = |term: &str| {
             let changed = format!("{}{term}{}", &text[..word.span.start], &text[word.span.end..]);
-            let mut meaning = (text.len() <= LONGEST).then(|| self.sure(&changed))??;
+            let mut meaning = is_quick.then(|| self.sure(&changed))??;
             meaning.assumptions.push(if term.is_empty() {
                 format!("\"{said}\" is left out")
             } else {

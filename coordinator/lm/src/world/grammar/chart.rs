@@ -17,7 +17,7 @@ const MARGIN: Cost = 16;
 /// Categories within each other.
 const DEEPEST: usize = 40;
 /// Nodes that may be copied for one sentence, which takes about a second.
-const MOST_WORK: usize = 20_000_000;
+pub const MOST_WORK: usize = 20_000_000;
 
 /// A way to read the tokens up to `end`.
 #[derive(Clone, Debug, Default)]
@@ -75,6 +75,10 @@ impl<'a> Chart<'a> {
 
     pub fn edges_from(&mut self, pattern: &Pattern, at: usize) -> Vec<Edge> {
         pruned(self.matches(pattern, at))
+    }
+
+    pub fn work(&self) -> usize {
+        self.work
     }
 
     pub fn is_exhausted(&self) -> bool {

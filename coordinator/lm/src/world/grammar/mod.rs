@@ -60,6 +60,9 @@ pub use samples::samples;
 use sentence::{Sentence, Slip};
 use world::World;
 
+/// No further sentence of an instruction is parsed after so much work.
+const MOST_WORK: usize = 4 * chart::MOST_WORK;
+
 /// The result of reading.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Heard {
@@ -92,15 +95,19 @@ struct Parsed<'a> {
     world: &'a World<'a>,
     text: &'a str,
     sentences: Vec<(Sentence<'a>, Option<Vec<Edge>>)>,
+    /// What parsing them took.
+    work: usize,
 }
 
 impl<'a> Parsed<'a> {
     fn new(world: &'a World<'a>, text: &'a str) -> Self {
+        let mut work = 0;
         let parse = |sentence: Sentence<'a>| {
-            let edges = sentence.parse();
+            let edges = if work > MOST_WORK { None } else { sentence.parse(&mut work) };
             (sentence, edges)
         };
-        Parsed { world, text, sentences: Sentence::split(world, text).into_iter().map(parse).collect() }
+        let sentences = Sentence::split(world, text).into_iter().map(parse).collect();
+        Parsed { world, text, sentences, work }
     }
 
     /// `pick` says which candidate to take wherever there is a choice.
@@ -189,6 +196,12 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     let vocabulary = sorts::typed(request.vocabulary, request.facts);
     let world = World::new(&vocabulary, request.facts);
     let parsed = Parsed::new(&world, request.instruction);
+    if parsed.work > MOST_WORK {
+        let question =
+            "The instruction is too complex to be read at once. What shall be done first?".to_owned();
+        let clarification = Clarification { question, ..Clarification::default() };
+        return Heard::Unsure(Question { clarification, ..Question::default() });
+    }
     let Reading { mut draft, doubts, is_no_command } = parsed.reading(0);
     let has_gaps = !draft.gaps.is_empty();
     let doubts = doubts.into_iter().map(|doubt| doubt.text);
@@ -198,7 +211,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     let mut readings = Vec::new();
     let finished = draft.finish(&WorldRequest { assume, ..*request }, || {
         if has_gaps {
-            let (advice, guesses) = world.advice(&parsed, request.instruction);
+            let (advice, guesses) = world.advice(&parsed);
             readings = if is_no_command { Vec::new() } else { guesses };
             return advice;
         }
@@ -208,11 +221,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
                 .filter(|it| it.gaps.is_empty())
                 .map(|it| it.meaning),
         );
-        if readings[0].steps.is_empty() {
-            world.advice(&parsed, request.instruction).0
-        } else {
-            String::new()
-        }
+        if readings[0].steps.is_empty() { world.advice(&parsed).0 } else { String::new() }
     });
     match finished {
         Interpretation::Understood(meaning) => Heard::Sure(meaning),

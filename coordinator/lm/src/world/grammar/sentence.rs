@@ -123,10 +123,11 @@ impl<'a> Sentence<'a> {
         Sentence { world, source, tokens, is_question: false, slips, terminals, ratings, failures }
     }
 
-    /// The readings, the cheapest first; `None` if the sentence takes too much work.
-    pub fn parse(&self) -> Option<Vec<Edge>> {
+    /// The readings, the cheapest first; `None` if the sentence takes too much work. That is added to `work`.
+    pub fn parse(&self, work: &mut usize) -> Option<Vec<Edge>> {
         let mut chart = Chart::new(&ENGLISH, self);
         let found = chart.parse(&ENGLISH.category("Sentence"));
+        *work += chart.work();
         (!chart.is_exhausted()).then_some(found)
     }
 
