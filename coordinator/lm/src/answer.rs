@@ -22,6 +22,13 @@ not_understood: vec![said.chars().take(200).chain(" …".chars()).collect()],
 })
 }
 
+/// The question about a chat model's answer that passes over parts of the instruction.
+pub(crate) fn incomplete(omissions: Vec<String>) -> Clarification {
+    let listed = omissions.join("; ");
+    let question = format!("The language model's answer is incomplete: {listed}. What shall be done?");
+    Clarification { question, not_understood: omissions, ..Clarification::default() }
+}
+
 /// One sub-task.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

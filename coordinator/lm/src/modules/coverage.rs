@@ -1,6 +1,6 @@
 //! Whether a chat model's answer about the household accounts for the objects and prohibitions of the instruction.
 
-use crate::answer::LEFT_OUT;
+use crate::answer::{LEFT_OUT, incomplete};
 use crate::internal::{Constraints, Prohibition};
 use crate::offline::answer::UNUSED;
 use crate::offline::room::Room;
@@ -31,12 +31,8 @@ pub(super) fn checked(request: &Request, answer: Answer) -> Answer {
         return Answer::Understood(reading);
     }
     Answer::Clarify(Clarification {
-        question: format!(
-            "The language model's answer is incomplete: {}. What shall be done?",
-            omissions.join("; ")
-        ),
         understood: reading.subtasks.iter().map(|subtask| subtask.text.clone()).collect(),
-        not_understood: omissions,
         readings: vec![reading],
+        ..incomplete(omissions)
     })
 }

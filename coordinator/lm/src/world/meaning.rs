@@ -7,6 +7,7 @@ use std::time::Duration;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term};
 
+use super::dialogue::step;
 use super::effects::{Literal, is_position, is_used_up, literals, undoes};
 use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
@@ -71,9 +72,7 @@ impl Meaning {
     /// The mission that a PDDL goal stands for: a step for each conjunct.
     #[doc(hidden)]
     pub fn of_goal(goal: &Condition) -> Self {
-        let step =
-            |part: &Condition| Wanted { text: &part.to_string(), ..Wanted::default() }.step(part.clone());
-        Self { steps: goal.conjuncts().into_iter().map(step).collect(), ..Self::default() }
+        Self { steps: goal.conjuncts().into_iter().cloned().map(step).collect(), ..Self::default() }
     }
 
     pub(super) fn drop_repeated_prohibitions(&mut self) {

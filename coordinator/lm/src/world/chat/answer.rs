@@ -9,8 +9,7 @@ use serde::Deserialize;
 
 use super::coverage::{Used, names_in, omissions};
 use super::prompt::Prompt;
-use crate::Clarification;
-use crate::answer::{LEFT_OUT, json_part};
+use crate::answer::{LEFT_OUT, incomplete, json_part};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
@@ -212,14 +211,7 @@ impl Prompt<'_> {
         if self.request.assume {
             return Checked::Incomplete { omissions, meanwhile: Ranked::Understood(meaning) };
         }
-        let question = Clarification {
-            question: format!(
-                "The language model's answer is incomplete: {}. What shall be done?",
-                omissions.join("; ")
-            ),
-            not_understood: omissions.clone(),
-            ..Clarification::default()
-        };
+        let question = incomplete(omissions.clone());
         Checked::Incomplete { omissions, meanwhile: Ranked::Clarify(question, vec![meaning]) }
     }
 

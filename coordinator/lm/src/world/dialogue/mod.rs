@@ -10,6 +10,7 @@ pub mod turn;
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 
+use super::meaning::Wanted;
 use super::{Forbidden, Interpretation, Meaning, Step};
 use crate::Clarification;
 
@@ -93,15 +94,7 @@ impl Meaning {
 
 /// A lasting sub-goal that anybody may reach at any time.
 pub fn step(goal: Condition) -> Step {
-    Step {
-        text: goal.to_string(),
-        goal,
-        after: Vec::new(),
-        lasting: true,
-        robots: Vec::new(),
-        deadline: None,
-        allocated: Vec::new(),
-    }
+    Wanted { text: &goal.to_string(), ..Wanted::default() }.step(goal)
 }
 
 /// A pattern of forbidden actions.
