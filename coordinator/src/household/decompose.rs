@@ -47,11 +47,15 @@ pub fn interpret_in_household(
     cancel: &AtomicBool,
 ) -> Interpreted {
     let mut request = request(world, facts, instruction);
-    match split(&instruction.text) {
-        (said, answers) if !answers.is_empty() && model.name() == "offline" => {
-            request.instruction = completed(model, &request, cancel).unwrap_or_else(|| said.to_owned());
+    let (said, answers) = split(&instruction.text);
+    if let Some(last) = answers.last().filter(|_| model.name() == "offline") {
+        let completed = completed(model, &request, cancel);
+        let rivals = distinct_missions(world, &completed);
+        if rivals.len() > 1 && !instruction.assume {
+            let question = format!("Where does \"{last}\" belong?");
+            return Interpreted::asking(Clarification { question, ..Clarification::default() }, rivals);
         }
-        _ => {}
+        request.instruction = completed.first().map_or(said, |(best, _)| &best.instruction).to_owned();
     }
     // No model's answer has a place for a deadline, or for a prohibition on one robot.
     let constraints = Constraints::of(&request);
@@ -86,9 +90,13 @@ pub fn interpret_in_household(
     }
 }
 
-/// The instruction that the built-in model understands best, of those that the user's answers make. A chat model gets the
-/// whole exchange instead.
-fn completed(model: &mut dyn LanguageModel, request: &Request, cancel: &AtomicBool) -> Option<String> {
+/// The instructions that the user's answers make and the built-in model understands, the likeliest first. A chat model gets
+/// the whole exchange instead.
+fn completed(
+    model: &mut dyn LanguageModel,
+    request: &Request,
+    cancel: &AtomicBool,
+) -> Vec<(Request, Decomposition)> {
     let is_named = |text: &str| {
         let text = text.to_lowercase().replace(' ', "");
         request.objects.iter().any(|object| text.contains(&object.kind.to_lowercase()))
@@ -96,17 +104,32 @@ fn completed(model: &mut dyn LanguageModel, request: &Request, cancel: &AtomicBo
     let (_, answers) = split(&request.instruction);
     // A name alone would be taken for a hint.
     let is_name = answers.last().is_some_and(|answer| answer.split_whitespace().count() <= 2);
-    let groups = completions(&request.instruction, &is_named);
-    let mut confidence = |text: &String| match model
-        .decompose(&Request { instruction: text.clone(), assume: false, ..request.clone() }, cancel)
-    {
-        Ok(Answer::Understood(reading)) => Some(reading.confidence),
-        _ => None,
-    };
-    groups.into_iter().skip(usize::from(is_name)).find_map(|group| {
-        let understood = group.into_iter().filter_map(|text| Some((confidence(&text)?, text)));
-        understood.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, text)| text)
-    })
+    let mut understood = Vec::new();
+    for group in completions(&request.instruction, &is_named).into_iter().skip(usize::from(is_name)) {
+        for instruction in group {
+            let request = Request { instruction, assume: false, ..request.clone() };
+            if let Ok(Answer::Understood(reading)) = model.decompose(&request, cancel) {
+                understood.push((request, reading));
+            }
+        }
+        if !understood.is_empty() {
+            break;
+        }
+    }
+    understood.sort_by(|(_, a), (_, b)| b.confidence.total_cmp(&a.confidence));
+    understood
+}
+
+fn distinct_missions(world: &WorldSetup, readings: &[(Request, Decomposition)]) -> Vec<Candidate> {
+    let mut distinct: Vec<Candidate> = Vec::new();
+    for (request, reading) in readings {
+        let Ok(next) = candidate(world, request, &Constraints::of(request), reading) else { continue };
+        let is_known = distinct.iter().any(|known| known.mission.asks_the_same(&next.mission));
+        if !is_known && !next.mission.subgoals.is_empty() {
+            distinct.push(next);
+        }
+    }
+    distinct
 }
 
 fn candidate(

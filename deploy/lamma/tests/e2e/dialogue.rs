@@ -158,6 +158,38 @@ fn a_chat_answer_that_passes_over_a_name_or_a_negation_is_sent_back_and_then_onl
     assert_eq!((code, &mended["plan"]["actions"][0]["robot"]), (0, &json!("k1")), "{mended}");
 }
 
+/// An instruction with the answer that was given on a terminal.
+fn answered(instruction: &str, answer: &str) -> String {
+    format!("{instruction}\nAnswer to your question: {answer}")
+}
+
+#[test]
+fn an_answer_to_a_question_leaves_the_rest_of_the_instruction_checked() {
+    let folder = worlds("answered-coverage", 3);
+    let (url, _) = chat(|_| answer("(stands crate2 berth2)", &json!([])));
+    for (instruction, words, code) in [
+        ("move it to berth 2 without tilting it", "crate 2", 12),
+        ("move it to berth 3", "crate 2", 12),
+        ("crate 1 to berth 2", "now", 12),
+        ("crate 1 to berth 2", "crate 2", 0),
+        ("move it to berth 3 without tilting it", "move crate 2 to berth 2", 0),
+    ] {
+        let said = answered(instruction, words);
+        let (exit, result) =
+            run(&folder, &["solve", &said, "--world", "quay", "--lm-url", &url, "--lm-model", "tiny"]);
+        assert_eq!(exit, code, "{said}: {result}");
+    }
+}
+
+#[test]
+fn words_that_fit_in_two_places_of_a_household_instruction_are_a_question() {
+    let folder = Folder::new("household-answer");
+    let said = answered("slice the tomato and wash the lettuce", "the apple");
+    let (code, result) = run(&folder, &[&["solve", said.as_str()][..], &KITCHEN].concat());
+    assert_eq!((code, &result["reason"]), (12, &json!("Where does \"the apple\" belong?")), "{result}");
+    assert!(result["understood"]["readings"][1].is_object(), "{result}");
+}
+
 #[test]
 fn an_incomplete_answer_about_the_household_is_only_offered() {
     let folder = Folder::new("household-coverage");

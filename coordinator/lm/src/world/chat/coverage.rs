@@ -6,7 +6,9 @@ use std::ops::Range;
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 
-use crate::world::dialogue::answers::split;
+use crate::world::dialogue::answers::{is_at_once, split};
+use crate::world::dialogue::follow_up::only_names;
+use crate::world::dialogue::reader::understood;
 use crate::world::effects::is_static;
 use crate::world::words::{Word, words};
 use crate::world::{Meaning, WorldRequest};
@@ -47,23 +49,46 @@ struct Check<'a> {
     meaning: &'a Meaning,
     used: &'a Used,
     /// The objects of the goals, and the robots that are named for them.
-    wanted: BTreeSet<Name>,
+    wanted: &'a BTreeSet<Name>,
 }
 
 /// What the answer leaves out, each as a sentence.
 pub fn omissions(request: &WorldRequest<'_>, meaning: &Meaning, used: &Used) -> Vec<String> {
-    // An answer to a question may replace any part of the instruction.
-    let (instruction, answers) = split(request.instruction);
-    let text = answers.last().copied().unwrap_or(instruction);
     let mut wanted = BTreeSet::new();
     for step in &meaning.steps {
         wanted.extend(names_in(&step.goal.to_string()).chain(step.robots.iter().cloned()));
     }
-    let check = Check { request, text, words: words(text), meaning, used, wanted };
-    let objects = check.missing_objects().into_iter();
-    let objects = objects.map(|name| format!("the instruction names {name}, and the answer does not use it"));
-    let negations = check.missing_negations().into_iter();
-    objects.chain(negations.map(|clause| format!("nothing in the answer stands for \"{clause}\""))).collect()
+    let texts = texts_in_force(request);
+    let mut found = Vec::new();
+    for (at, &text) in texts.iter().enumerate() {
+        let check = Check { request, text, words: words(text), meaning, used, wanted: &wanted };
+        for name in check.missing_objects() {
+            if !texts[at + 1..].iter().any(|later| may_replace(request, later, &name)) {
+                found.push(format!("the instruction names {name}, and the answer does not use it"));
+            }
+        }
+        let negations = check.missing_negations().into_iter();
+        found.extend(negations.map(|clause| format!("nothing in the answer stands for \"{clause}\"")));
+    }
+    found
+}
+
+/// The instruction and the user's answers about it, from the last of these that is a new instruction.
+fn texts_in_force<'a>(request: &WorldRequest<'a>) -> Vec<&'a str> {
+    let (instruction, answers) = split(request.instruction);
+    match answers.iter().rposition(|answer| understood(request, answer).is_some()) {
+        Some(at) => answers[at..].to_vec(),
+        None => [vec![instruction], answers].concat(),
+    }
+}
+
+/// Whether the user's answer may take back an object. Names alone replace only their like, and "now" nothing.
+fn may_replace(request: &WorldRequest<'_>, answer: &str, object: &Name) -> bool {
+    let types = &request.vocabulary.objects.types;
+    match only_names(request, answer) {
+        Some(names) => names.iter().any(|name| types.get(name) == types.get(object)),
+        None => !is_at_once(answer),
+    }
 }
 
 impl Check<'_> {
@@ -98,7 +123,7 @@ impl Check<'_> {
     fn missing_objects(&self) -> BTreeSet<Name> {
         let mut missing = self.named(self.text);
         let unclear = self.named(&self.used.unclear.join(". "));
-        let parts = [&self.wanted, &self.used.written, &self.used.negated, &unclear];
+        let parts = [self.wanted, &self.used.written, &self.used.negated, &unclear];
         missing.retain(|name| parts.iter().all(|part| !part.contains(name)));
         if missing.is_empty() {
             return missing;

@@ -53,6 +53,11 @@ pub fn split(text: &str) -> (&str, Vec<&str>) {
     (parts.next().unwrap_or_default(), parts.collect())
 }
 
+/// Whether an answer says only that the work starts now.
+pub fn is_at_once(answer: &str) -> bool {
+    phrases::whole("at-once", &words(answer)).is_some()
+}
+
 /// The instructions that the answers may make of a text, in groups. A group counts only if none before it has one that
 /// is understood. `is_named` tells whether some words name an object of the world: those are replaced last.
 pub fn completions(text: &str, is_named: &dyn Fn(&str) -> bool) -> Vec<Vec<String>> {
@@ -81,7 +86,7 @@ pub fn completions(text: &str, is_named: &dyn Fn(&str) -> bool) -> Vec<Vec<Strin
 /// The answer in the place of what is vague, behind or before the text, and in the place of a name.
 fn fitted(text: &str, answer: &str, is_named: &dyn Fn(&str) -> bool) -> [Vec<String>; 3] {
     let said = words(text);
-    if phrases::whole("at-once", &words(answer)).is_some() {
+    if is_at_once(answer) {
         return [vec![phrases::without(text, &said, &phrases::all("later", &said))], Vec::new(), Vec::new()];
     }
     let answer = answer.trim_end_matches('.');
