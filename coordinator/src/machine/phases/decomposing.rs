@@ -30,7 +30,10 @@ impl Coordinator {
             return self.reconsidered(verdict, interpreted);
         }
         let details = &mut self.mission.details.understood;
-        details.readings = interpreted.candidates.iter().map(Candidate::reading).collect();
+        // A choice applies to the model's first answer, so the readings of a later one could not be chosen.
+        if self.mission.refined == 0 {
+            details.readings = interpreted.candidates.iter().map(Candidate::reading).collect();
+        }
         details.reading = interpreted.chosen;
         details.read_back = None;
         match interpreted.understood {
@@ -53,7 +56,7 @@ impl Coordinator {
     }
 
     /// Makes it the mission, and tells the user what it is.
-    pub(crate) fn take_up(&mut self, understanding: Understanding, read_back: Option<String>) {
+    fn take_up(&mut self, understanding: Understanding, read_back: Option<String>) {
         if let Some(text) = &read_back {
             self.event(EventKind::Note, format!("understood: {}", shortened(text)));
         }

@@ -36,38 +36,13 @@ impl Coordinator {
         true
     }
 
-    /// The verdict stands, unless the user has accepted another reading beforehand.
+    /// The verdict stands. Another reading is only offered, since nobody has seen it yet.
     pub(crate) fn reconsidered(&mut self, verdict: String, interpreted: Interpreted) {
         let mut others = interpreted.into_candidates();
         others.retain(|other| {
             !self.mission.understanding.as_ref().is_some_and(|it| it.asks_the_same(&other.mission))
         });
-        let details = &mut self.mission.details.understood;
-        let choice =
-            self.options.choice.as_ref().filter(|choice| details.reading.is_none() && choice.text.is_none());
-        match choice.and_then(|choice| Some((choice.number, others.get(choice.number.checked_sub(1)?)?))) {
-            Some((number, other)) => {
-                details.reading = Some(number);
-                self.change_mission(other.clone(), &verdict);
-            }
-            None => {
-                details.readings = others.iter().map(Candidate::reading).collect();
-                self.finish(OutcomeKind::Infeasible, Some(verdict));
-            }
-        }
-    }
-
-    fn change_mission(&mut self, mut other: Candidate, verdict: &str) {
-        self.recovery(format!("another reading is carried out: {}", other.read_back));
-        other.mission.assumptions.push(format!("the first reading has become impossible: {verdict}"));
-        let mission = &mut self.mission;
-        mission.who.clear();
-        mission.kept.clear();
-        mission.left_out.clear();
-        mission.reached_on_the_way.clear();
-        mission.lower_bound = None;
-        mission.first_plan = None;
-        self.take_up(other.mission, Some(other.read_back));
-        self.begin_epoch();
+        self.mission.details.understood.readings = others.iter().map(Candidate::reading).collect();
+        self.finish(OutcomeKind::Infeasible, Some(verdict));
     }
 }

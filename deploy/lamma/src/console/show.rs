@@ -89,7 +89,7 @@ fn readings(out: &mut String, result: &FullResult) -> std::fmt::Result {
         (OutcomeKind::NeedsClarification, false) => {
             writeln!(out, "  (pass --reading N to carry one out, or rephrase it)")
         }
-        (_, false) => writeln!(out, "  (with --reading N a run goes on with that reading at this point)"),
+        (_, false) => writeln!(out, "  (to carry a reading out, give it as an instruction)"),
         (_, true) => Ok(()),
     }
 }

@@ -256,7 +256,7 @@ fn far_end(said: &str) -> String {
 }
 
 #[test]
-fn in_mid_run_a_chat_model_is_told_why_and_its_other_reading_needs_confirmation() {
+fn in_mid_run_a_chat_model_is_told_why_and_its_other_reading_is_only_offered() {
     let folder = worlds("mid-run", 2);
     let (url, asked) = chat(far_end);
     let args = ["run", "crate 1 to the far end", "--world", "quay", "--lm-url", &url, "--lm-model", "tiny"];
@@ -266,7 +266,22 @@ fn in_mid_run_a_chat_model_is_told_why_and_its_other_reading_needs_confirmation(
     assert_eq!(result["understood"]["readings"][0]["goal"], json!(["(stands crate1 berth2)"]), "{result}");
     assert!(last_said(&asked.lock().unwrap()[1]).contains("k1"), "the reason names the lost robot");
     let (code, result) = run(&folder, &[&args[..], &["--reading", "1"]].concat());
-    assert_eq!((code, goals(&result)), (0, vec!["(stands crate1 berth2)"]), "{result}");
+    assert_eq!((code, &result["plan"]["length"]), (10, &json!(0)), "a choice is for a question: {result}");
+}
+
+#[test]
+fn a_question_after_a_refinement_offers_nothing_that_cannot_be_chosen() {
+    let folder = worlds("refined", 2);
+    let (url, _) = chat(|said| {
+        // Without k1 the first answer is impossible. The later ones pass over crate 1.
+        let never = json!([{"robots": ["k1"], "actions": [{"action": "*", "args": []}]}]);
+        let is_first = said.ends_with("far end");
+        answer(if is_first { "(stands crate1 berth3)" } else { "(stands crate2 berth2)" }, &never)
+    });
+    let args = ["solve", "crate 1 to the far end", "--world", "quay", "--lm-url", &url, "--lm-model", "tiny"];
+    let (code, result) = run(&folder, &args);
+    assert_eq!((code, &result["understood"]["readings"]), (12, &json!([])), "{result}");
+    assert!(result["reason"].as_str().unwrap().contains("names crate1"), "{result}");
 }
 
 #[test]
