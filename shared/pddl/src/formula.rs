@@ -109,6 +109,17 @@ pub fn substitute(condition: &Condition, variable: &Name, object: &Name) -> Cond
     bind(condition, &[(variable.clone(), Term::Constant(object.clone()))])
 }
 
+/// The condition with one object in the place of another.
+pub fn with_object(condition: &Condition, old: &Name, new: &Name) -> Condition {
+    struct Replacement(Term, Term);
+    impl Rewrite for Replacement {
+        fn term(&self, term: &Term) -> Term {
+            if *term == self.0 { self.1.clone() } else { term.clone() }
+        }
+    }
+    Replacement(Term::Constant(old.clone()), Term::Constant(new.clone())).condition(condition)
+}
+
 /// Terms for variables. Of two for one variable, the later counts.
 pub(crate) struct Binding<'a>(pub &'a [(Name, Term)]);
 

@@ -41,7 +41,9 @@ pub mod internal {
         ActionPreference, Clock, Compiled, ConstrainedDomain, ConstrainedProblem, Constraint, Formula, Hints,
         Phase, Preference, Task, TaskConstraints, Tracked, compile, preserves, released,
     };
-    pub use crate::formula::{Objects, State, all, any, ground, normalised, not, reads, substitute, terms};
+    pub use crate::formula::{
+        Objects, State, all, any, ground, normalised, not, reads, substitute, terms, with_object,
+    };
     pub use crate::parse::{
         parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
     };

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
-use lamma_pddl::internal::{ground, not};
-use lamma_pddl::{Name, parse_condition};
+use lamma_pddl::internal::{ground, not, terms, with_object};
 
 use super::{Ranked, step};
 use crate::world::effects::{achievable, has_place_first, literals};
@@ -24,11 +24,16 @@ pub fn only_names(request: &WorldRequest<'_>, text: &str) -> Option<BTreeSet<Nam
     (is_explained && !named.is_empty()).then_some(named)
 }
 
-/// A condition about another object. Predicates and functions follow a parenthesis, and so keep their names.
-fn renamed(condition: &Condition, old: &Name, new: &Name) -> Condition {
-    let text = condition.to_string().replace(')', " )");
-    let tokens = text.split_whitespace().map(|token| if *old == token { new.as_str() } else { token });
-    parse_condition(&Vec::from_iter(tokens).join(" ")).unwrap_or_else(|_| condition.clone())
+fn objects_in(condition: &Condition) -> impl Iterator<Item = &Name> {
+    terms(condition).filter_map(|term| match term {
+        Term::Constant(name) => Some(name),
+        Term::Variable(_) => None,
+    })
+}
+
+/// The objects of a step's goal, and its robots.
+fn objects_of(step: &Step) -> impl Iterator<Item = &Name> {
+    objects_in(&step.goal).chain(&step.robots)
 }
 
 /// The steps that concern `old`, once for each of the `new` objects. The prohibitions stay as they are.
@@ -37,10 +42,10 @@ fn substituted(last: &Meaning, old: &Name, new: &BTreeSet<Name>) -> Meaning {
     for object in new {
         let mut moved_to = BTreeMap::new();
         for (at, step) in last.steps.iter().enumerate() {
-            let goal = renamed(&step.goal, old, object);
-            if goal == step.goal && !step.robots.contains(old) {
+            if !objects_of(step).any(|name| name == old) {
                 continue;
             }
+            let goal = with_object(&step.goal, old, object);
             moved_to.insert(at, steps.len());
             let robot = |robot: &Name| if robot == old { object.clone() } else { robot.clone() };
             steps.push(Step {
@@ -56,17 +61,13 @@ fn substituted(last: &Meaning, old: &Name, new: &BTreeSet<Name>) -> Meaning {
     Meaning { steps, assumptions: Vec::new(), ..last.clone() }
 }
 
-/// The last mission for other objects. They take the place of an object of their type; if that leaves a choice, or leaves
-/// out steps, the result is a question.
+/// The last mission for other objects. They take the place of an object of their type; if that leaves a choice, leaves out
+/// steps, or a prohibition is about that object, the result is a question.
 pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>) -> Ranked {
     let vocabulary = request.vocabulary;
     let types =
         |name: &Name| vocabulary.objects.types.get(name).into_iter().flatten().collect::<BTreeSet<_>>();
-    let goals = Vec::from_iter(last.steps.iter().map(|step| step.goal.to_string())).join(" ");
-    let words = goals.split(['(', ')', ' ']).map(Name::new);
-    let robots = last.steps.iter().flat_map(|step| step.robots.iter().cloned());
-    let mut old = BTreeSet::from_iter(words.chain(robots));
-    old.retain(|name| vocabulary.objects.types.contains_key(name));
+    let mut old = BTreeSet::from_iter(last.steps.iter().flat_map(objects_of).cloned());
     let kinship = |name: &Name| {
         let is_alike = |it: &&Name| vocabulary.robots.contains(*it) == vocabulary.robots.contains(name);
         let shared =
@@ -77,13 +78,13 @@ pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>
     let closest = old.iter().filter_map(kinship).max().filter(|shared| *shared >= least);
     old.retain(|name| closest.is_some() && kinship(name) == closest);
     let readings = Vec::from_iter(old.iter().map(|name| substituted(last, name, new)));
-    let is_covered = |step: &Step| {
-        let other = Name::new("another");
-        old.iter().any(|name| step.robots.contains(name) || renamed(&step.goal, name, &other) != step.goal)
-    };
+    let is_covered = last.steps.iter().all(|step| objects_of(step).any(|name| old.contains(name)));
+    let banned = last.forbidden.iter().flat_map(|ban| ban.args.iter().flatten());
+    let is_restricted =
+        banned.chain(last.invariants.iter().flat_map(objects_in)).any(|name| old.contains(name));
     let names = Vec::from_iter(new.iter().map(Name::as_str)).join(" and ");
     match Ranked::asking(format!("What of the last mission shall be done for {names}?"), readings) {
-        Ranked::Clarify(_, mut readings) if readings.len() == 1 && last.steps.iter().all(is_covered) => {
+        Ranked::Clarify(_, mut readings) if readings.len() == 1 && is_covered && !is_restricted => {
             Ranked::Understood(readings.remove(0))
         }
         question => question,
@@ -91,7 +92,8 @@ pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>
 }
 
 /// The mission that brings objects back to their `origins`: all of the last mission's, or those that are `named`. What a
-/// fact without a place was before is not known, so its opposite is only offered.
+/// fact without a place was before is not known, so its opposite is only offered. Nor is it known whether
+/// the prohibitions hold for the way back.
 pub fn back(
     request: &WorldRequest<'_>,
     last: &Meaning,
@@ -131,11 +133,17 @@ pub fn back(
         }
     }
     let meaning = Meaning { steps: goals.into_iter().map(step).collect(), ..Meaning::default() };
+    let restricted = Meaning { steps: meaning.steps.clone(), ..last.clone() };
     if meaning.steps.is_empty() {
         Ranked::asking("I know of nothing that the last mission has moved. What shall be done?", Vec::new())
-    } else if is_sure {
-        Ranked::Understood(meaning)
+    } else if !is_sure {
+        Ranked::asking(
+            "Not all that the last mission has changed is known. Is this meant?",
+            vec![restricted, meaning],
+        )
+    } else if restricted != meaning {
+        Ranked::asking("Do the last mission's prohibitions still hold?", vec![restricted, meaning])
     } else {
-        Ranked::asking("Not all that the last mission has changed is known. Is this meant?", vec![meaning])
+        Ranked::Understood(meaning)
     }
 }
