@@ -22,6 +22,15 @@ pub struct Frame {
 }
 
 impl Frame {
+    /// Whether it has a part for which its kind of command has no place.
+    pub fn has_spare_part(&self) -> bool {
+        match (&self.goto, &self.destination) {
+            (Some(_), _) => self.except.is_some(),
+            (None, Some(_)) => !self.verb.is_empty(),
+            (None, None) => !self.via.is_empty(),
+        }
+    }
+
     fn has_work(&self) -> bool {
         self.destination.is_some() || !self.verb.is_empty()
     }
@@ -51,7 +60,12 @@ pub struct Commands {
     pub unused: Vec<Span>,
 }
 
-/// `None` if a command lacks a part that none beside it has either.
+/// `None` if the part is there already.
+fn fill(part: &mut Option<Span>, span: Span) -> Option<()> {
+    part.replace(span).is_none().then_some(())
+}
+
+/// `None` if a command has a part twice, or lacks one that none beside it has either.
 pub fn commands(tagging: &Tagging) -> Option<Commands> {
     let mut commands = Commands::default();
     let mut frame = Frame::default();
@@ -63,13 +77,13 @@ pub fn commands(tagging: &Tagging) -> Option<Commands> {
         match role {
             Role::Agent | Role::By => frame.agent = Some(span),
             Role::Theme => frame.themes.push(span),
-            Role::Except => frame.except = Some(span),
+            Role::Except => fill(&mut frame.except, span)?,
             Role::Destination => frame.destination = Some(span),
             Role::Goto => frame.goto = Some(span),
             Role::Via => frame.via.push(span),
             Role::Verb | Role::Particle => frame.verb.push(span),
-            Role::Amount => frame.amount = Some(span),
-            Role::Deadline => frame.deadline = Some(span),
+            Role::Amount => fill(&mut frame.amount, span)?,
+            Role::Deadline => fill(&mut frame.deadline, span)?,
             Role::Avoid => commands.avoided.push(span),
             Role::Unused => commands.unused.push(span),
             Role::Other => {}
@@ -126,6 +140,13 @@ mod tests {
         assert_eq!(frames[1].destination, Some(1..2));
         assert_eq!(of(&[Role::Theme], Order::Unordered), None);
         assert_eq!(of(&[Role::Avoid], Order::LastFirst), None);
+    }
+
+    #[test]
+    fn no_part_is_dropped_unnoticed() {
+        assert_eq!(of(&[Role::Theme, Role::Except, Role::Destination, Role::Except], Order::Unordered), None);
+        let frames = of(&[Role::Verb, Role::Theme, Role::Destination], Order::Unordered).unwrap().frames;
+        assert!(frames[0].has_spare_part());
     }
 
     #[test]

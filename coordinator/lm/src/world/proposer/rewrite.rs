@@ -14,7 +14,7 @@ const QUANTIFIERS: &str = "all every each everything anything whatever what any 
 const VERBATIM: f32 = 2.5;
 /// What a second way to say the same costs. The grammar may know only one of them in a world.
 const REPHRASED: f32 = 0.7;
-/// What it costs to pass over words that were tagged as an object. That is never assumed.
+/// What it costs to pass over words that have a role. That is never assumed.
 const PASSED_OVER: f32 = 2.5;
 
 /// A text, and how unlikely it is to be meant.
@@ -111,7 +111,7 @@ impl<'a> Rewriter<'a> {
         for span in frame.amount.iter().chain(&frame.deadline) {
             command = command.and(" ", &self.verbatim(span));
         }
-        command
+        Choice::default().or(command, if frame.has_spare_part() { PASSED_OVER } else { 0.0 })
     }
 
     fn agent(&self, frame: &Frame) -> Choice {
