@@ -3,6 +3,7 @@
 use std::io::{BufRead, IsTerminal, Read};
 
 use lamma_coordinator::result::Reading;
+use lamma_team::team::supervise::Interrupts;
 use lamma_team::text::plain;
 
 use crate::cli::Format;
@@ -29,6 +30,7 @@ pub fn show(question: &str, readings: &[Reading]) {
 
 /// The user's answer; `None` for an empty line or the end of the input.
 pub fn answer(readings: &[Reading]) -> Option<String> {
+    let _interrupts = Interrupts::fatal();
     let number = if readings.is_empty() { "" } else { "a reading's number, or " };
     eprint!("Answer ({number}words; Enter to leave it): ");
     let mut line = Vec::new();

@@ -379,7 +379,7 @@ fn from_now_on_binds_later_missions() {
 
 /// Runs a command on a pseudo-terminal, types a line at each prompt, and then answers a mission from Python.
 const TERMINAL: &str = r#"
-import os, pty, sys
+import os, pty, signal, sys
 import lamma
 
 def converse(answers, *args):
@@ -394,7 +394,11 @@ def converse(answers, *args):
             break
         seen += text
         if seen.endswith(b"leave it): "):
-            os.write(terminal, answers.pop(0).encode() + b"\n")
+            answer = answers.pop(0)
+            if isinstance(answer, str):
+                os.write(terminal, answer.encode() + b"\n")
+            else:
+                os.kill(pid, answer)
     assert not answers, seen
     return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), seen.decode()
 
@@ -402,6 +406,7 @@ code, seen = converse(["7", "crate 2"], "solve", "move it to berth 2", "--world=
 assert code == 0 and "names no reading" in seen and "shift(crate2" in seen, seen
 assert os.path.exists("one/result.json") and os.path.exists("one/question-1/result.json")
 assert converse([""], "solve", "move it to berth 2", "--world=quay", "--bus=inproc")[0] == 12
+assert converse([signal.SIGTERM], "run", "move it to berth 2", "--world=quay")[0] == -signal.SIGTERM
 kitchen = ["--scene=FloorPlan6", "--team=robot1", "--bus=inproc"]
 code, seen = converse(["yes"], "solve", "slice the tomato and mop the floor", *kitchen)
 assert code == 0 and "SliceObject(Tomato" in seen, seen

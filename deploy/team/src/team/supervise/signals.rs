@@ -4,7 +4,7 @@ use std::io::{self, Read};
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use signal_hook::SigId;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
@@ -25,9 +25,13 @@ pub(super) struct Signals {
 /// Handlers of signals that are taken back when this is dropped.
 struct Handlers(Vec<SigId>);
 
+/// Taking a handler back does not restore the default action: from then on the signal does nothing.
+static IS_DEFAULT_LOST: AtomicBool = AtomicBool::new(false);
+
 impl Drop for Handlers {
     fn drop(&mut self) {
         for handler in self.0.drain(..) {
+            IS_DEFAULT_LOST.store(true, Ordering::Relaxed);
             unregister(handler);
         }
     }
@@ -68,6 +72,15 @@ impl Interrupts {
         // It fails only for signals that cannot be handled, which these are not.
         let handler = |signal| flag::register(signal, Arc::clone(flag)).ok();
         Interrupts { _handlers: Handlers(ending().filter_map(handler).collect()) }
+    }
+
+    /// Has one end the process, as it did before the first run.
+    #[doc(hidden)]
+    pub fn fatal() -> Interrupts {
+        let lost = ending().filter(|_| IS_DEFAULT_LOST.load(Ordering::Relaxed));
+        let handler =
+            |signal| flag::register_conditional_default(signal, Arc::new(AtomicBool::new(true))).ok();
+        Interrupts { _handlers: Handlers(lost.filter_map(handler).collect()) }
     }
 }
 
