@@ -13,11 +13,14 @@ const RECENT: usize = 64;
 /// The readings of so many questions are kept. Older questions can be answered in words.
 pub(super) const MOST_QUESTIONS: usize = 100;
 
-/// One submission of a client.
+/// One submission.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Exchange {
     pub id: String,
+    /// No follow-up refers to it: it is a series' occurrence, or too old. It is kept while something of it waits.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_aside: bool,
     /// What its instruction was taken to mean.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mission: Option<Understanding>,
@@ -45,13 +48,20 @@ impl Conversation {
     pub fn begin(&mut self, key: Key, id: &str) {
         self.exchanges.insert(key, Exchange { id: id.to_owned(), ..Exchange::default() });
         self.changed.insert(key);
+        self.prune();
+    }
+
+    fn prune(&mut self) {
+        let mut submissions = 0;
         let mut questions = 0;
         let mut stale = Vec::new();
-        for (age, (key, exchange)) in self.exchanges.iter().rev().enumerate() {
+        for (key, exchange) in self.all().rev() {
+            submissions += usize::from(!exchange.is_aside);
             questions += usize::from(!exchange.offered.is_empty());
+            let is_recent = !exchange.is_aside && submissions <= RECENT;
             let is_asked = !exchange.offered.is_empty() && questions <= MOST_QUESTIONS;
-            if age >= RECENT && !is_asked && exchange.pending.is_none() {
-                stale.push(*key);
+            if !is_recent && !is_asked && exchange.pending.is_none() {
+                stale.push(key);
             }
         }
         stale.into_iter().for_each(|key| self.forget(key));
@@ -73,14 +83,19 @@ impl Conversation {
 
     /// The exchange before one that is still among the recent ones.
     pub fn before(&self, key: Key) -> Option<(Key, &Exchange)> {
-        self.all().rev().take(RECENT).skip_while(|(other, _)| *other != key).nth(1)
+        let submissions = self.all().rev().filter(|(_, exchange)| !exchange.is_aside);
+        submissions.take(RECENT).skip_while(|(other, _)| *other != key).nth(1)
     }
 
-    /// Changes an exchange, or begins it again if it is forgotten.
+    /// Changes an exchange, or sets one aside for a mission that has none.
     pub fn edit(&mut self, key: Key, id: &str, change: impl FnOnce(&mut Exchange)) {
-        let fresh = || Exchange { id: id.to_owned(), ..Exchange::default() };
-        change(self.exchanges.entry(key).or_insert_with(fresh));
+        let fresh = || Exchange { id: id.to_owned(), is_aside: true, ..Exchange::default() };
+        let exchange = self.exchanges.entry(key).or_insert_with(fresh);
+        change(exchange);
         self.changed.insert(key);
+        if exchange.is_aside {
+            self.prune();
+        }
     }
 
     pub fn has_changes(&self) -> bool {
@@ -124,5 +139,17 @@ mod tests {
         assert_eq!(live.get(0).unwrap().offered.len(), 1);
         assert_eq!(live.before(999).map(|(key, _)| key), Some(998));
         assert!(live.before(1_000 - RECENT as Key).is_none(), "the question is not the mission before it");
+    }
+
+    #[test]
+    fn the_offers_of_a_series_are_bounded_and_hide_no_submission() {
+        let mut conversation = Conversation::default();
+        conversation.begin(0, "last");
+        for key in 1..1_000 {
+            conversation.edit(key, "series", |exchange| exchange.offered = vec![Directive::default()]);
+        }
+        assert_eq!(conversation.exchanges.len(), MOST_QUESTIONS + 1);
+        conversation.begin(1_000, "follow-up");
+        assert_eq!(conversation.before(1_000).map(|(key, _)| key), Some(0));
     }
 }
