@@ -66,7 +66,7 @@ pub enum NoRule {
 }
 
 impl RuleReading {
-    /// Reads it with a chat model or the built-in matcher.
+    /// Reads it with a chat model or the built-in grammar.
     pub fn read(
         &self,
         model: &mut dyn LanguageModel,

@@ -17,7 +17,7 @@ use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
 use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
 
-/// Reads an instruction with a chat model or, if the model is the built-in one, with the name matcher.
+/// Reads an instruction with a chat model or, if the model is the built-in one, with the grammar.
 pub fn in_world(
     model: &mut dyn LanguageModel,
     vocabulary: &Vocabulary,
