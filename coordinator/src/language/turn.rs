@@ -39,11 +39,28 @@ pub struct TurnReading {
 pub(crate) struct Previous {
     pub id: String,
     pub is_open: bool,
+    /// A standing rule has its id.
+    pub has_rule: bool,
     /// Its text, if a question about it is open.
     pub asked: Option<String>,
     pub mission: Option<Understanding>,
     /// Where its objects were when it began.
     pub origins: BTreeSet<GroundAtom>,
+}
+
+impl Previous {
+    fn cancellation(&self) -> Verdict {
+        let id = &self.id;
+        let rule = self.has_rule.then(|| format!(" Its rule holds until `lamma rule remove {id}`."));
+        let rule = rule.unwrap_or_default();
+        if !self.is_open {
+            return Verdict::asking(format!(
+                "The last mission, {id}, has ended already.{rule} What shall be done?"
+            ));
+        }
+        let read_back = format!("Cancel the mission {id}.{rule}");
+        Verdict::Act(Box::new(Directive { read_back, cancels: Some(id.clone()), ..Directive::default() }))
+    }
 }
 
 /// What an instruction has a standing team do.
@@ -57,6 +74,8 @@ pub(crate) struct Directive {
     pub after_ms: Option<u64>,
     /// The mission that is withdrawn.
     pub cancels: Option<String>,
+    /// The mission whose question this answers, and whose place it takes.
+    pub settles: Option<String>,
 }
 
 impl Directive {
@@ -172,7 +191,7 @@ impl TurnReader<'_> {
             Ok(rule) => rule,
             Err(why) => return Verdict::asking(format!("I cannot keep that from now on: {why}")),
         };
-        let mut verdict = match (&rule, self.follow_up_in(said, &turn.rest)) {
+        let mut verdict = match (&rule, self.follow_up_in(said, last_words(&turn.rest))) {
             (Some(_), _) if turn.rest.is_empty() => Verdict::Act(Box::default()),
             (_, Some(FollowUp::Cancel)) if turn.delay.is_some() => {
                 return Verdict::asking("A mission can only be cancelled at once. What shall be done?");
@@ -186,12 +205,10 @@ impl TurnReader<'_> {
                 directive.after_ms = Some((seconds * 1e3) as u64);
                 directive.read_back = format!("Wait {seconds} seconds. {}", directive.read_back);
             });
-            if let (Verdict::Act(later), true) = (&verdict, delay.is_doubtful && !self.assume) {
-                let mut offered = vec![(**later).clone()];
-                if let Verdict::Act(at_once) = self.plain(said, text, false).into() {
-                    offered.push(*at_once);
-                }
-                verdict = Verdict::Ask(format!("Shall all of it start only after {seconds} s?"), offered);
+            if delay.is_doubtful
+                && let Verdict::Act(later) = verdict
+            {
+                verdict = self.later_or_at_once(said, text, later, seconds);
             }
         }
         if let Some(rule) = rule {
@@ -201,6 +218,25 @@ impl TurnReader<'_> {
             });
         }
         verdict
+    }
+
+    /// A time may be a later start. If the model reads it as a part of the mission, a deadline, that is likelier.
+    fn later_or_at_once(
+        &mut self,
+        said: &TurnReading,
+        text: &str,
+        later: Box<Directive>,
+        seconds: f64,
+    ) -> Verdict {
+        let start = format!("all of it start only after {seconds} s?");
+        match self.plain(said, text, false).into() {
+            Verdict::Act(at_once) if self.assume => Verdict::Act(at_once),
+            Verdict::Act(at_once) => {
+                Verdict::Ask(format!("Is that a deadline, or shall {start}"), vec![*at_once, *later])
+            }
+            _ if self.assume => Verdict::Act(later),
+            _ => Verdict::Ask(format!("Shall {start}"), vec![*later]),
+        }
     }
 
     /// Words that are no mission by themselves may answer the question before them, or be meant as a rule.
@@ -223,6 +259,7 @@ impl TurnReader<'_> {
             if let Some(mission) = &mut completed.mission {
                 mission.assumptions.push(format!("this answers the question about {id}"));
             }
+            completed.settles = Some(id.clone());
             return Verdict::Act(completed);
         }
         if turn.rule.is_none() && turn.delay.is_none() && internal::is_prohibition(&request, &turn.rest) {
@@ -266,17 +303,7 @@ impl TurnReader<'_> {
         };
         let id = &previous.id;
         if *follow_up == FollowUp::Cancel {
-            if !previous.is_open {
-                return Verdict::asking(format!(
-                    "The last mission, {id}, has ended already. What shall be done?"
-                ));
-            }
-            let read_back = format!("Cancel the mission {id}.");
-            return Verdict::Act(Box::new(Directive {
-                read_back,
-                cancels: Some(id.clone()),
-                ..Directive::default()
-            }));
+            return previous.cancellation();
         }
         let (Some(last), Words::World(vocabulary)) = (&previous.mission, &self.words) else {
             return Verdict::asking(format!(

@@ -98,7 +98,8 @@ impl Standing {
             None => BTreeSet::new(),
         };
         let asked = (status.state == State::NeedsClarification).then(|| full_text(status));
-        Some(Previous { id: exchange.id.clone(), is_open, asked, mission, origins })
+        let has_rule = self.core.rules().any(|rule| rule.id == exchange.id);
+        Some(Previous { id: exchange.id.clone(), is_open, has_rule, asked, mission, origins })
     }
 
     /// A mission's instruction has been read.
@@ -147,6 +148,12 @@ impl Standing {
             let why = format!("{} had ended already", other.submission.id);
             return self.store.end(key, State::Failed, OutcomeKind::GaveUp, Some(why), self.core.now());
         }
+        if let Some(asked) = directive.settles
+            && !self.close_question(&asked, &id)
+        {
+            let why = format!("the question about {asked} had been answered already");
+            return self.store.end(key, State::Failed, OutcomeKind::GaveUp, Some(why), self.core.now());
+        }
         let Some(mut task) = directive.mission else {
             return self.store.end(key, State::Done, OutcomeKind::Success, None, self.core.now());
         };
@@ -159,6 +166,25 @@ impl Standing {
         }
         self.take_deadline(key, &mut task);
         self.understand(key, task);
+    }
+
+    /// Ends a mission whose work another one does, so that no second answer has it done twice. False if it has no question.
+    fn close_question(&mut self, id: &str, answered_by: &str) -> bool {
+        let asked = self.store.find(id).filter(|status| status.state == State::NeedsClarification);
+        let Some((submission, old)) = asked.map(|it| it.submission.clone()).zip(self.store.key_of(id)) else {
+            return false;
+        };
+        let key = self.add_again(old, submission);
+        let why = format!("its question is answered by {answered_by}");
+        self.store.end(key, State::Cancelled, OutcomeKind::GaveUp, Some(why), self.core.now());
+        true
+    }
+
+    /// A mission that has ended can change only under a new key.
+    fn add_again(&mut self, old: Key, submission: Submission) -> Key {
+        self.store.forget(old);
+        self.dialogue.conversation.forget(old);
+        self.store.add(submission, self.core.now())
     }
 
     /// Settles a question. The mission is queued again under its id, behind those that have come meanwhile.
@@ -176,14 +202,16 @@ impl Standing {
         };
         let is_settled = self.store.get(key).is_some_and(|mission| mission.attempts.is_empty());
         let is_offered = status.state == State::Blocked && !status.readings.is_empty() && is_settled;
-        if status.state != State::NeedsClarification && !is_offered {
-            // A client repeats a request whose answer it has not got.
-            if status.answers.last().is_some_and(|last| last == words) {
-                return Ok(status.into());
-            }
+        let is_asked = status.state == State::NeedsClarification || is_offered;
+        let response = Response::of(words);
+        // A client repeats a request whose answer it has not got. The same choice may be meant for a new question.
+        let is_repeated = status.answers.last().is_some_and(|last| last == words);
+        if is_repeated && (!is_asked || response == Response::Words) {
+            return Ok(status.into());
+        }
+        if !is_asked {
             return Err(Rejection::BadRequest(format!("{id} has no open question: it is {}", status.state)));
         }
-        let response = Response::of(words);
         let chosen = self.chosen(key, &status, response)?;
         if self.store.submitted().count() >= MAX_OPEN + usize::from(is_offered) {
             return Err(Rejection::Limit(format!(
@@ -229,9 +257,7 @@ impl Standing {
         answers.drain(..answers.len().saturating_sub(MOST_ANSWERS));
         let id = submission.id.clone();
         let origins = self.store.get(old).and_then(|mission| mission.origins.clone());
-        self.store.forget(old);
-        self.dialogue.conversation.forget(old);
-        let key = self.store.add(submission, self.core.now());
+        let key = self.add_again(old, submission);
         self.store.edit(key, |mission| {
             mission.status.answers = answers;
             mission.status.robots = robots;

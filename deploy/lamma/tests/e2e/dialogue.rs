@@ -362,6 +362,41 @@ fn a_team_remembers_its_last_mission() {
     assert_eq!(submit(&folder, "asked", "move it to berth 1")["state"], "needs_clarification");
     assert_eq!(submit(&folder, "word", "crate 2")["state"], "done");
     assert!(holds(&team, "(stands crate2 berth1)"));
+    assert!(team.refused(&["answer", "asked", "crate 3"]).contains("it is cancelled"));
+}
+
+#[test]
+fn a_follow_up_drops_no_object_and_no_prohibition() {
+    let folder = worlds("follow-up-parts", 3);
+    let team = Team::up(&folder, &["--world", "quay"]);
+    assert_eq!(submit(&folder, "first", "move crate 1 to berth 2")["state"], "done");
+    let both = submit(&folder, "both", "same for crates 1 and 2");
+    assert!(both["read_back"].as_str().unwrap().contains('1'), "{both}");
+    for (id, follow_up) in [("same", "same for crate 2"), ("back", "put it back")] {
+        assert_eq!(team.achieve("(stands crate3 berth1)")["state"], "done");
+        let banned =
+            submit(&folder, &format!("before-{id}"), "Move crate 3 to berth 2. k2 must not shift crate 3");
+        assert_eq!(banned["state"], "done", "{banned}");
+        let asked = submit(&folder, id, follow_up);
+        assert_eq!(asked["state"], "needs_clarification", "{asked}");
+        assert!(squashed(&asked["readings"][0]["text"]).contains("k2"), "{asked}");
+    }
+}
+
+#[test]
+fn a_time_at_the_end_is_a_deadline_before_it_is_a_later_start() {
+    let folder = worlds("in-seconds", 2);
+    let team = Team::up(&folder, &["--world", "quay"]);
+    let assumed = say(&folder, &["submit", "move crate 1 to berth 2 in 30 seconds", "--assume", "--wait"]);
+    assert_eq!((&assumed["deadline_ms"], &assumed["after_ms"]), (&json!(30_000), &Value::Null), "{assumed}");
+    let asked = submit(&folder, "asked", "move crate 2 to berth 2 in 30 seconds");
+    assert!(squashed(&asked["readings"][1]["text"]).starts_with("wait30"), "{asked}");
+    for _ in 0..2 {
+        let again = say(&folder, &["answer", "asked", "whatever", "--wait"]);
+        assert_eq!(again["answers"], json!(["whatever"]), "a repeated answer changes nothing: {again}");
+    }
+    let done = team.ok(&["answer", "asked", "move crate 2 to berth 2 now", "--wait"]);
+    assert_eq!((&done["state"], &done["after_ms"]), (&json!("done"), &Value::Null), "{done}");
 }
 
 #[test]
@@ -369,6 +404,8 @@ fn from_now_on_binds_later_missions() {
     let folder = worlds("from-now-on", 2);
     let team = Team::up(&folder, &["--world", "warehouse"]);
     assert_eq!(submit(&folder, "shut", "From now on nobody enter bay 6. Tote 2 to bay 3")["state"], "done");
+    let kept = submit(&folder, "lift", "cancel that");
+    assert!(kept["reason"].as_str().unwrap().contains("lamma rule remove shut"), "{kept}");
     assert!(holds(&team, "(tote-at tote2 bay3)"));
     let barred = team.achieve("(tote-at tote2 bay6)");
     assert!(barred["state"] == "blocked" && barred["reason"].as_str().unwrap().contains("shut"), "{barred}");

@@ -71,6 +71,10 @@ pub fn all(kind: &str, words: &[Word]) -> Vec<Range<usize>> {
     found
 }
 
+pub fn occurs(kind: &str, words: &[Word]) -> bool {
+    (0..words.len()).any(|start| !at(kind, words, start).is_empty())
+}
+
 pub fn is_mark(word: &Word) -> bool {
     word.is(", . ; : !") || word.text == "\n"
 }

@@ -39,7 +39,7 @@ impl FollowUp {
 pub struct Delay {
     /// From now.
     pub time: Duration,
-    /// The words might be a deadline instead, or be about the last clause alone.
+    /// The words might be a deadline instead, or be about one clause alone.
     pub is_doubtful: bool,
 }
 
@@ -60,24 +60,32 @@ impl Turn {
     /// Takes apart an instruction and the answers about it.
     pub fn of(text: &str) -> Self {
         let (instruction, answers) = split(text);
-        let mut turn = Self::of_instruction(instruction);
-        for answer in answers {
-            let said = words(answer);
-            let own = Self::of_instruction(answer);
-            let alone = ["in", "delay"].into_iter().flat_map(|kind| delays(kind, &said, 0));
-            if let Some((_, time)) =
-                alone.into_iter().find(|(it, _)| phrases::is_empty_from(&said, it.words.end))
-            {
-                turn.delay = Some(Delay { time, is_doubtful: false });
-                turn.rest = with_answer(&turn.rest, "now");
-                turn.has_vague_time = false;
-            } else if own.rule.is_some() || own.delay.is_some() || turn.rest.is_empty() {
-                turn = own;
-            } else {
-                turn.rest = with_answer(&turn.rest, answer);
-            }
+        answers.into_iter().fold(Self::of_instruction(instruction), Self::answered)
+    }
+
+    /// An answer changes the parts that it speaks of, and leaves the others.
+    fn answered(self, answer: &str) -> Self {
+        let said = words(answer);
+        let mut alone = ["in", "delay"].into_iter().flat_map(|kind| delays(kind, &said, 0));
+        if let Some((_, time)) = alone.find(|(it, _)| phrases::is_empty_from(&said, it.words.end)) {
+            let delay = Some(Delay { time, is_doubtful: false });
+            return Turn { delay, rest: with_answer(&self.rest, "now"), has_vague_time: false, ..self };
         }
-        turn
+        let own = Self::of_instruction(answer);
+        if self.rule.is_some() && own.rule.is_some() && own.rest.is_empty() {
+            return Turn { rule: own.rule, ..self };
+        }
+        // A new instruction.
+        if own.rule.is_some() || self.rest.is_empty() {
+            return own;
+        }
+        let sets_start = own.delay.is_some() || phrases::occurs("at-once", &said);
+        Turn {
+            rule: self.rule,
+            delay: if sets_start { own.delay } else { self.delay },
+            rest: with_answer(&self.rest, &own.rest),
+            has_vague_time: own.has_vague_time || self.has_vague_time && !sets_start,
+        }
     }
 
     fn of_instruction(text: &str) -> Self {
@@ -94,7 +102,7 @@ impl Turn {
             Some((delay, shorter)) => (Some(delay), shorter),
             None => (None, rest.trim().to_owned()),
         };
-        let has_vague_time = !phrases::all("later", &words(&rest)).is_empty();
+        let has_vague_time = phrases::occurs("later", &words(&rest));
         Turn { rule: (!rules.is_empty()).then(|| rules.join(". ")), delay, rest, has_vague_time }
     }
 }
@@ -126,7 +134,12 @@ fn take_delay(text: &str) -> Option<(Delay, String)> {
         let joins = said[found.words.end..].iter().take_while(|word| word.is(", : . from now and then"));
         let end = found.words.end + joins.count();
         let rest = phrases::without(text, &said, std::slice::from_ref(&(0..end)));
-        return (!rest.is_empty()).then_some((Delay { time, is_doubtful: false }, rest));
+        let work = &said[end..];
+        let has_sentences = sentences(&rest).iter().filter(|it| !it.trim().is_empty()).count() > 1;
+        let has_earlier_work = phrases::occurs("at-once", work) || phrases::occurs("sooner", work);
+        let may_be_deadline = said[0].is("in") && phrases::occurs("due", work);
+        let is_doubtful = has_sentences || has_earlier_work || may_be_deadline;
+        return (!rest.is_empty()).then_some((Delay { time, is_doubtful }, rest));
     }
     // A delay has few words, so only the end of a long text is searched.
     for start in said.len().saturating_sub(16).max(1)..said.len() {
@@ -196,6 +209,32 @@ mod tests {
         for text in ["tote 1 to bay 2 within 2 minutes", "after tote 1, tote 2", "in -5 s go", "wait 5 s"] {
             assert_eq!(Turn::of(text).delay, None, "{text}");
         }
+    }
+
+    #[test]
+    fn a_leading_delay_may_be_about_a_part_or_be_a_deadline() {
+        for text in [
+            "After 10 minutes move tote 1 to bay 2. Move tote 2 to bay 3",
+            "after 10 minutes move tote 1 to bay 2, and tote 2 right away",
+            "in 10 minutes move tote 1 to bay 2, but first charge r1",
+            "In 5 minutes I need tote 1 in bay 2",
+        ] {
+            assert!(Turn::of(text).delay.unwrap().is_doubtful, "{text}");
+        }
+    }
+
+    #[test]
+    fn an_answer_leaves_the_parts_that_it_does_not_speak_of() {
+        let answered = |text: &str, answer: &str| Turn::of(&with_answer(text, answer));
+        let turn = answered("From now on avoid bay 6. Take it to bay 3", "in 5 minutes, tote 1 to bay 3");
+        assert_eq!(turn.rule.as_deref(), Some("avoid bay 6"));
+        assert_eq!(turn.delay.map(|delay| delay.time.as_secs()), Some(300));
+        let turn = answered("From now on avoid the bay. Tote 1 to bay 2", "from now on avoid bay 6");
+        assert_eq!((turn.rule.as_deref(), turn.rest.as_str()), (Some("avoid bay 6"), "Tote 1 to bay 2"));
+        assert_eq!(answered("avoid bay 6", "from now on avoid bay 6").rest, "");
+        assert!(answered("In 2 hours take it to bay 3", "tote 2").delay.is_some());
+        assert_eq!(answered("In 2 hours take it to bay 3", "tote 2 to bay 4 now").delay, None);
+        assert_eq!(answered("tote 1 to bay 2 in 2 minutes", "now").delay, None);
     }
 
     #[test]
