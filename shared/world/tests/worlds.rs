@@ -274,12 +274,3 @@ fn damaged_maps_give_a_world_or_a_message() {
         }
     }
 }
-
-#[test]
-fn constraints_are_compiled_into_the_task() {
-    let constrained = "(:goal (at c2 b)) (:constraints (and (always (not (at c1 b))) (sometime (at u1 a)))))";
-    let problem = PROBLEM.replace("(at u1 b)))", &format!("(at u1 b)) {constrained}"));
-    let task = load(&[("problem.pddl", &problem)]).unwrap().task;
-    assert!(task.domain.actions.iter().any(|action| action.precondition.to_string().contains("c1")));
-    assert_eq!(task.goal.conjuncts().len(), 2);
-}

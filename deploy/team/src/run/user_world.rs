@@ -58,8 +58,8 @@ impl UserWorld {
     /// Reads the files.
     pub fn load(&self) -> Result<World, Failure> {
         let world = match &self.location {
-            Location::Folder(folder) => World::load_as_written(folder, &self.agent_types)?,
-            Location::Task(domain, problem) => World::of_task_as_written(domain, problem, &self.agent_types)?,
+            Location::Folder(folder) => World::load_with(folder, &self.agent_types)?,
+            Location::Task(domain, problem) => World::of_task(domain, problem, &self.agent_types)?,
         };
         if let Some((problem, domains)) = world.sources.split_last() {
             domains.iter().for_each(|domain| warn_of_repairs(domain, problem));
