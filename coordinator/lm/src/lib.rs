@@ -73,8 +73,9 @@ pub mod internal {
     pub use crate::world::dialogue::follow_up::{back, only_names, same_for};
     pub use crate::world::dialogue::reader::{is_prohibition, rank};
     pub use crate::world::dialogue::turn::{Delay, FollowUp, Turn};
-    pub use crate::world::dialogue::{MOST_READINGS, Ranked, forbidden, step};
+    pub use crate::world::dialogue::{MOST_READINGS, Ranked, forbidden};
     pub use crate::world::grammar::{Heard, Question, read, read_back, samples};
+    pub use crate::world::meaning::step;
 }
 
 use std::sync::atomic::AtomicBool;

@@ -7,7 +7,6 @@ use std::time::Duration;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term};
 
-use super::dialogue::step;
 use super::effects::{Literal, is_position, is_used_up, literals, undoes};
 use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
@@ -121,6 +120,11 @@ impl Wanted<'_> {
             allocated: self.allocated.to_vec(),
         }
     }
+}
+
+/// A lasting sub-goal that anybody may reach at any time.
+pub fn step(goal: Condition) -> Step {
+    Wanted { text: &goal.to_string(), ..Wanted::default() }.step(goal)
 }
 
 impl Draft {

@@ -7,8 +7,10 @@ pub(crate) mod dialogue;
 mod effects;
 mod forbidden;
 pub(crate) mod grammar;
-mod meaning;
+mod lexicon;
+pub(crate) mod meaning;
 mod proposer;
+mod stem;
 mod vocabulary;
 mod words;
 

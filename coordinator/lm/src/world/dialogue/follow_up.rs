@@ -6,8 +6,9 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 use lamma_pddl::internal::{ground, not, terms, with_object};
 
-use super::{Ranked, step};
+use super::Ranked;
 use crate::world::effects::{achievable, has_place_first, literals};
+use crate::world::meaning::step;
 use crate::world::words::words;
 use crate::world::{Meaning, Step, WorldRequest};
 

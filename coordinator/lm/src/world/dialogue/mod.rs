@@ -8,9 +8,7 @@ pub mod reader;
 pub mod turn;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
 
-use super::meaning::Wanted;
 use super::{Forbidden, Interpretation, Meaning, Step};
 use crate::Clarification;
 
@@ -90,11 +88,6 @@ impl Meaning {
             && self.forbidden == other.forbidden
             && self.invariants == other.invariants
     }
-}
-
-/// A lasting sub-goal that anybody may reach at any time.
-pub fn step(goal: Condition) -> Step {
-    Wanted { text: &goal.to_string(), ..Wanted::default() }.step(goal)
 }
 
 /// A pattern of forbidden actions.

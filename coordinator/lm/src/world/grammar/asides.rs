@@ -7,9 +7,9 @@ use lamma_pddl::Name;
 
 use super::acts::{Act, Argument};
 use super::discourse::Walk;
-use super::goals::{Effects, Goal};
+use super::group::{Count, Group};
 use super::mission::{Clause, Remark};
-use super::phrases::{Count, Group};
+use super::scope::{Effects, Goal};
 use super::tree::Node;
 use super::world::Unread;
 use crate::world::effects::{is_feasible, literals, mentions};

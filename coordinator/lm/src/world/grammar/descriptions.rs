@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 
-use super::acts::{Act, Argument, Scope};
+use super::acts::{Act, Argument};
+use super::group::{Count, Group};
 use super::links::Linker;
 use super::outdated::OUTDATED;
-use super::phrases::{Count, Group};
+use super::scope::Scope;
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::effects::literals;
@@ -179,7 +180,7 @@ impl World<'_> {
         let is_so = match subject.count {
             _ if truths.is_empty() && !is_any => return Err("nothing fits the description".into()),
             Count::One if truths.len() > 1 => {
-                return Err(format!("say which of {}", super::phrases::listed(&subject.objects)).into());
+                return Err(format!("say which of {}", super::group::listed(&subject.objects)).into());
             }
             Count::Some(count) => held == count || held > count && !subject.has("exactly"),
             _ if is_any => held > 0,

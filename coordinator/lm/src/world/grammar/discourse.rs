@@ -7,11 +7,11 @@ use std::rc::Rc;
 use lamma_pddl::ast::{Comparison, Condition};
 
 use super::acts::Act;
-use super::goals::Effects;
+use super::group::{Count, Group};
 use super::mission::{Clause, Doubt, Mission};
 use super::outdated::overlap;
-use super::phrases::{Count, Group};
 use super::prohibitions::contrary;
+use super::scope::Effects;
 use super::sentence::{Sentence, gap_cost};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};

@@ -3,7 +3,7 @@
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Domain, Signature, Term, TypedName};
 
-use super::lexicon::phrasal_readings;
+use super::senses::phrasal_readings;
 use super::tree::Cost;
 use crate::world::effects::{achievable, effects, has_place_first, is_static};
 use crate::world::vocabulary::Vocabulary;

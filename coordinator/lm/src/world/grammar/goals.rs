@@ -6,76 +6,17 @@ use std::rc::Rc;
 use lamma_pddl::ast::{Condition, Term, TypedName};
 use lamma_pddl::{Name, parse_condition};
 
-use super::acts::{Act, Argument, Scope};
+use super::acts::{Act, Argument};
 use super::frames::{Frame, Source};
-use super::links::{Linker, only};
+use super::group::{Count, Group, listed, only};
+use super::links::Linker;
 use super::outdated::OUTDATED;
-use super::phrases::{Count, Group, listed};
+use super::scope::{Effects, Goal, Scope};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::effects::{is_feasible, is_position, literals};
-use crate::world::forbidden::Forbidden;
 use crate::world::meaning::MOST_GOALS;
 use crate::world::words::Word;
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Goal {
-    pub condition: Condition,
-    pub robots: Vec<Name>,
-    /// Goals of one clause are reached in the order of their stages.
-    pub stage: usize,
-    /// It comes from a plural, from which a later clause may take it out.
-    pub is_described: bool,
-}
-
-/// What a clause comes to.
-#[derive(Clone, Debug, Default)]
-pub struct Effects {
-    pub goals: Vec<Goal>,
-    pub forbidden: Vec<Forbidden>,
-    /// They hold now, and have to at all times.
-    pub invariants: Vec<Condition>,
-    /// Goals that no plural may be taken to include: these, and those about these objects.
-    pub unwanted: Vec<Condition>,
-    pub untouched: Vec<Name>,
-    /// Robots that are not to work, unless another clause gives them work.
-    pub idle: Vec<Name>,
-    pub notes: Vec<String>,
-    /// Why the user has to confirm it.
-    pub doubts: Vec<String>,
-    pub referents: Vec<Group>,
-    pub act: Option<Rc<Act>>,
-    pub cost: Cost,
-}
-
-impl Effects {
-    pub fn absorb(&mut self, other: Effects, stage: usize) {
-        self.goals.extend(other.goals.into_iter().map(|goal| Goal { stage: goal.stage + stage, ..goal }));
-        self.forbidden.extend(other.forbidden);
-        self.invariants.extend(other.invariants);
-        self.unwanted.extend(other.unwanted);
-        self.untouched.extend(other.untouched);
-        self.idle.extend(other.idle);
-        self.notes.extend(other.notes);
-        self.doubts.extend(other.doubts);
-        self.referents = other.referents;
-        self.act = other.act.or(self.act.take());
-        self.cost += other.cost;
-    }
-
-    pub fn means(&self, other: &Effects) -> bool {
-        let goals = |it: &Effects| {
-            Vec::from_iter(it.goals.iter().map(|it| (it.condition.clone(), it.robots.clone(), it.stage)))
-        };
-        goals(self) == goals(other)
-            && (&self.forbidden, &self.invariants, &self.idle)
-                == (&other.forbidden, &other.invariants, &other.idle)
-    }
-
-    fn next_stage(&self) -> usize {
-        self.goals.iter().map(|goal| goal.stage + 1).max().unwrap_or(0)
-    }
-}
 
 impl World<'_> {
     pub fn clause(&self, clause: &Rc<Node>, scope: &Scope) -> Result<Effects, Unread> {

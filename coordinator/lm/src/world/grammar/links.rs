@@ -5,13 +5,14 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, Term, TypedName};
+use lamma_pddl::ast::{Atom, Condition, Term};
 use lamma_pddl::internal::all;
 
 use super::acts::Act;
 use super::frames::{Fit, Frame, Source};
-use super::lexicon::phrasal_readings;
+use super::group::{Count, only};
 use super::numbers::Measure;
+use super::senses::phrasal_readings;
 use super::tree::Cost;
 use super::world::{Unread, World};
 use crate::world::effects::{achievable, is_position};
@@ -40,17 +41,6 @@ pub struct Linker<'a> {
     is_test: bool,
     fits: Vec<Fit<'a>>,
     links: RefCell<HashMap<Vec<usize>, Result<Rc<Link<'a>>, Unread>>>,
-}
-
-/// Every way to give the objects to parameters of their types.
-pub fn placings(world: &World<'_>, params: &[TypedName], objects: &[&Name]) -> Vec<Vec<usize>> {
-    let Some((last, earlier)) = objects.split_last() else { return vec![Vec::new()] };
-    let extend = |taken: Vec<usize>| {
-        let free =
-            (0..params.len()).filter(|at| !taken.contains(at) && world.vocabulary.fits(last, &params[*at]));
-        Vec::from_iter(free.map(|at| [&taken[..], &[at]].concat()))
-    };
-    placings(world, params, earlier).into_iter().flat_map(extend).collect()
 }
 
 impl<'a> Linker<'a> {
@@ -93,7 +83,7 @@ impl<'a> Linker<'a> {
     fn search(&self, objects: &[&Name]) -> Result<Link<'a>, Unread> {
         let mut found = Vec::new();
         for fit in &self.fits {
-            let placings = placings(self.world, &fit.frame.params, objects);
+            let placings = self.world.placings(&fit.frame.params, objects);
             found.extend(placings.into_iter().filter_map(|places| self.bind(fit, places)));
         }
         found.sort_by_key(|binding| (binding.cost, binding.frame.source));
@@ -138,7 +128,7 @@ impl<'a> Linker<'a> {
         let is_misordered = if is_swapped { is_ordered && !is_dative && !is_reversible } else { holds };
         let has_described_receiver = is_dative && {
             let receiver = &arguments[usize::from(!is_swapped)].group;
-            receiver.is_described && receiver.count != super::phrases::Count::First
+            receiver.is_described && receiver.count != Count::First
         };
         let lacks_object = (0..frame.required).any(|at| !places.contains(&at) && Some(at) != actor)
             || places.is_empty()
@@ -276,10 +266,6 @@ impl<'a> Linker<'a> {
     }
 }
 
-pub fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
-    all.next().filter(|_| all.next().is_none())
-}
-
 /// Whether a clause only moves something, or says where it is to be. No unknown verb does.
 fn fit_place<'a>(world: &World<'_>, frame: &'a Frame, act: &Act, said: &[Word]) -> Option<Fit<'a>> {
     let [theme, place] = &act.arguments[..] else { return None };
@@ -326,8 +312,7 @@ fn fit_place<'a>(world: &World<'_>, frame: &'a Frame, act: &Act, said: &[Word]) 
             wanted: false,
         });
     }
-    let describes =
-        has("transport") && theme.group.is_described && theme.group.count != super::phrases::Count::First;
+    let describes = has("transport") && theme.group.is_described && theme.group.count != Count::First;
     let is_directed = match place.role {
         "to" => true,
         "in" => !describes || said.iter().any(|word| word.is("load unload")),

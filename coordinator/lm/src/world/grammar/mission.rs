@@ -7,8 +7,8 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
 use lamma_pddl::internal::{substitute, terms};
 
-use super::acts::{Act, Scope};
-use super::goals::{Effects, Goal};
+use super::acts::Act;
+use super::scope::{Effects, Goal, Scope};
 use super::world::World;
 use crate::world::effects::{literals, mentions};
 use crate::world::forbidden::against_robots;

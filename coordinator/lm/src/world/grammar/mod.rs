@@ -2,11 +2,11 @@
 //!
 //! | step | files |
 //! |---|---|
-//! | the grammar and the words of English | `rules`, `lexicon` |
+//! | the grammar and the words of English | `rules`, `senses` (on `world::lexicon`) |
 //! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling` |
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
-//! | a phrase to objects | `phrases`, `descriptions`, `outdated` |
-//! | a clause to goals and prohibitions | `acts`, `links`, `numbers`, `goals`, `prohibitions` |
+//! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
+//! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `prohibitions` |
 //! | sentences to a mission | `discourse`, `asides`, `mission` |
 //! | a mission to English | `generate`, `read_back`, `samples` |
 //!
@@ -22,7 +22,7 @@ mod discourse;
 mod frames;
 mod generate;
 mod goals;
-mod lexicon;
+mod group;
 mod links;
 mod mission;
 mod names;
@@ -31,8 +31,11 @@ mod outdated;
 mod phrases;
 mod prohibitions;
 mod read_back;
+mod resolve;
 mod rules;
 mod samples;
+mod scope;
+mod senses;
 mod sentence;
 mod sorts;
 mod spelling;
@@ -53,7 +56,6 @@ use super::words::unread_sign;
 use crate::answer::{Clarification, too_long};
 use chart::Edge;
 use discourse::Walk;
-pub use lexicon::Senses;
 use mission::{Doubt, Mission};
 pub use read_back::read_back;
 pub use samples::samples;

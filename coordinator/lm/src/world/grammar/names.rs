@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 
-use super::lexicon::{items, lines};
 use super::tree::Cost;
 use crate::world::effects::{has_place_first, is_position, is_static};
+use crate::world::lexicon::{items, lines};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, words};
 

@@ -9,8 +9,8 @@ use lamma_pddl::ast::{
 use lamma_pddl::internal::{all, substitute};
 
 use super::acts::Act;
-use super::lexicon::phrasal_readings;
-use super::links::{only, placings};
+use super::group::only;
+use super::senses::phrasal_readings;
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::effects::is_static;
@@ -131,7 +131,7 @@ impl World<'_> {
         let domain = &self.vocabulary.domain;
         let mut found = Vec::new();
         for function in domain.functions.iter().filter(|it| it.params.len() == objects.len()) {
-            let Some(places) = placings(self, &function.params, objects).into_iter().next() else { continue };
+            let Some(places) = self.placings(&function.params, objects).into_iter().next() else { continue };
             let described = self.description(&function.name);
             let score =
                 said.iter().map(|word| self.evidence(function, &described, word)).sum::<Option<Cost>>();

@@ -7,9 +7,10 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
 use lamma_pddl::internal::{reads, terms};
 
-use super::acts::{Act, Scope};
+use super::acts::Act;
 use super::frames::Source;
 use super::links::Linker;
+use super::scope::Scope;
 use super::world::World;
 use crate::world::effects::{literals, mentions, undoes};
 

@@ -5,69 +5,15 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 
-use super::acts::Scope;
+use super::group::{Count, Group, listed};
 use super::outdated::OUTDATED;
+use super::scope::Scope;
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::words::Word;
 
 /// A description that is false of a named object may be meant otherwise: as the place for the work, say.
 const FALSE_DESCRIPTION: Cost = 7;
-
-/// How many of a group's objects are meant.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub enum Count {
-    #[default]
-    All,
-    /// Any so many.
-    Some(usize),
-    /// A particular one, so there must be no other.
-    One,
-    /// The first that fits: a pronoun's candidates are in the order of their likelihood.
-    First,
-}
-
-#[derive(Clone, Debug, Default)]
-pub struct Group {
-    pub objects: Vec<Name>,
-    pub count: Count,
-    /// The objects were not named one by one, so those that do not fit the clause are not meant.
-    pub is_described: bool,
-    /// The marks of its phrase: `none`, `different`, `exactly`, `only`, `bare`, `own`.
-    pub marks: Vec<&'static str>,
-    /// The kind from which they are taken.
-    pub kind: Rc<[Name]>,
-    pub excepted: Vec<Name>,
-    /// For `own`: the relation that leads from each object to its own.
-    pub relation: Vec<Word>,
-    pub cost: Cost,
-    pub doubt: Option<String>,
-}
-
-impl Group {
-    pub fn of(objects: Vec<Name>) -> Self {
-        Group { objects, ..Group::default() }
-    }
-
-    pub fn has(&self, mark: &str) -> bool {
-        self.marks.contains(&mark)
-    }
-
-    fn described(objects: Vec<Name>, count: Count) -> Self {
-        Group { kind: objects.clone().into(), objects, count, is_described: true, ..Group::default() }
-    }
-
-    pub fn without(&mut self, objects: &[Name]) {
-        let gone = BTreeSet::from_iter(objects);
-        self.objects.retain(|object| !gone.contains(object));
-    }
-}
-
-pub fn listed(objects: &[Name]) -> String {
-    const MOST: usize = 8;
-    let shown = Vec::from_iter(objects.iter().take(MOST).map(Name::as_str)).join(", ");
-    if objects.len() > MOST { format!("{shown}, …") } else { shown }
-}
 
 impl World<'_> {
     pub fn group(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {

@@ -4,12 +4,11 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Term};
 use lamma_pddl::internal::not;
 
-use super::acts::{Act, Scope};
+use super::acts::Act;
 use super::frames::Source;
-use super::goals::{Effects, Goal};
-use super::links::only;
+use super::group::{Count, Group, listed, only};
 use super::numbers::opposite;
-use super::phrases::{Count, Group, listed};
+use super::scope::{Effects, Goal, Scope};
 use super::world::{Unread, World};
 use crate::world::effects::{effects, literals};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};

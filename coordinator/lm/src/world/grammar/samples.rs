@@ -7,12 +7,12 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term, TypedName};
 
 use super::generate::{generate, leaf};
-use super::lexicon::lines;
 use super::read_back::name;
 use super::sorts;
 use super::tree::Node;
 use super::world::World;
 use crate::world::effects::achievable;
+use crate::world::lexicon::lines;
 use crate::world::meaning::Meaning;
 use crate::world::vocabulary::Vocabulary;
 

@@ -7,13 +7,13 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 
-use super::acts::Scope;
 use super::chart::{Chart, Edge, Input};
-use super::lexicon::items;
-use super::phrases::Group;
+use super::group::Group;
 use super::rules::ENGLISH;
+use super::scope::Scope;
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
+use crate::world::lexicon::items;
 use crate::world::words::{Word, words};
 
 /// A name that is also a word of the grammar, as `can` is, or a plural of a name.

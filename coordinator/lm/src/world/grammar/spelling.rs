@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use super::lexicon::general_words;
 use super::rules::ENGLISH;
 use super::world::World;
-use crate::world::words::{Word, stem};
+use crate::world::lexicon::general_words;
+use crate::world::stem::stem;
+use crate::world::words::Word;
 
 /// No word is longer.
 const LONGEST: usize = 32;

@@ -4,15 +4,16 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, GroundAtom, Term};
+use lamma_pddl::ast::{Condition, GroundAtom, Term, TypedName};
 
 use super::frames::{Frame, Source, frames};
-use super::lexicon::items;
+use super::group::Group;
 use super::names::Names;
-use super::phrases::Group;
 use crate::world::effects::is_static;
+use crate::world::lexicon::items;
+use crate::world::stem::stem;
 use crate::world::vocabulary::Vocabulary;
-use crate::world::words::{Word, stem, words};
+use crate::world::words::{Word, words};
 
 /// Why a phrase has no meaning.
 #[derive(Clone, Debug, PartialEq)]
@@ -166,6 +167,17 @@ impl<'a> World<'a> {
 
     pub fn robots(&self) -> Vec<Name> {
         self.objects().filter(|object| self.is_robot(object)).cloned().collect()
+    }
+
+    /// Every way to give the objects to parameters of their types.
+    pub fn placings(&self, params: &[TypedName], objects: &[&Name]) -> Vec<Vec<usize>> {
+        let Some((last, earlier)) = objects.split_last() else { return vec![Vec::new()] };
+        let extend = |taken: Vec<usize>| {
+            let free = (0..params.len())
+                .filter(|at| !taken.contains(at) && self.vocabulary.fits(last, &params[*at]));
+            Vec::from_iter(free.map(|at| [&taken[..], &[at]].concat()))
+        };
+        self.placings(params, earlier).into_iter().flat_map(extend).collect()
     }
 
     pub fn holds(&self, condition: &Condition) -> bool {

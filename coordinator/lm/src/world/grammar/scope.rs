@@ -1,0 +1,100 @@
+//! What a clause comes to, and what the clauses before it leave to it.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
+
+use super::acts::Act;
+use super::group::Group;
+use super::tree::{Cost, Node};
+use crate::world::forbidden::Forbidden;
+
+/// What has been said before a clause.
+#[derive(Clone, Debug, Default)]
+pub struct Scope {
+    /// What pronouns may stand for, the likeliest first.
+    pub referents: Vec<Group>,
+    /// How many of them are from the last clause.
+    pub recent: usize,
+    pub mentioned: BTreeSet<Name>,
+    /// The robots that were addressed.
+    pub agent: Option<Group>,
+    pub previous: Option<Rc<Act>>,
+    /// The clauses so far that are to be carried out.
+    pub earlier: Rc<[Rc<Effects>]>,
+    /// The clause follows the previous one in time, or takes its place.
+    pub is_sequel: bool,
+    pub is_correction: bool,
+    /// Objects that a count chooses last.
+    pub untouched: BTreeSet<Name>,
+    /// The exception that leads the sentence: "apart from keg 1, …".
+    pub exception: Option<Rc<Node>>,
+    /// The group from which an exception is made.
+    pub within: Option<Vec<Name>>,
+    /// Which candidate to take where the words leave a choice.
+    pub pick: usize,
+    /// The parser is only asking whether the phrase can mean anything.
+    pub is_trial: bool,
+    pub is_test: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Goal {
+    pub condition: Condition,
+    pub robots: Vec<Name>,
+    /// Goals of one clause are reached in the order of their stages.
+    pub stage: usize,
+    /// It comes from a plural, from which a later clause may take it out.
+    pub is_described: bool,
+}
+
+/// What a clause comes to.
+#[derive(Clone, Debug, Default)]
+pub struct Effects {
+    pub goals: Vec<Goal>,
+    pub forbidden: Vec<Forbidden>,
+    /// They hold now, and have to at all times.
+    pub invariants: Vec<Condition>,
+    /// Goals that no plural may be taken to include: these, and those about these objects.
+    pub unwanted: Vec<Condition>,
+    pub untouched: Vec<Name>,
+    /// Robots that are not to work, unless another clause gives them work.
+    pub idle: Vec<Name>,
+    pub notes: Vec<String>,
+    /// Why the user has to confirm it.
+    pub doubts: Vec<String>,
+    pub referents: Vec<Group>,
+    pub act: Option<Rc<Act>>,
+    pub cost: Cost,
+}
+
+impl Effects {
+    pub fn absorb(&mut self, other: Effects, stage: usize) {
+        self.goals.extend(other.goals.into_iter().map(|goal| Goal { stage: goal.stage + stage, ..goal }));
+        self.forbidden.extend(other.forbidden);
+        self.invariants.extend(other.invariants);
+        self.unwanted.extend(other.unwanted);
+        self.untouched.extend(other.untouched);
+        self.idle.extend(other.idle);
+        self.notes.extend(other.notes);
+        self.doubts.extend(other.doubts);
+        self.referents = other.referents;
+        self.act = other.act.or(self.act.take());
+        self.cost += other.cost;
+    }
+
+    pub fn means(&self, other: &Effects) -> bool {
+        let goals = |it: &Effects| {
+            Vec::from_iter(it.goals.iter().map(|it| (it.condition.clone(), it.robots.clone(), it.stage)))
+        };
+        goals(self) == goals(other)
+            && (&self.forbidden, &self.invariants, &self.idle)
+                == (&other.forbidden, &other.invariants, &other.idle)
+    }
+
+    pub fn next_stage(&self) -> usize {
+        self.goals.iter().map(|goal| goal.stage + 1).max().unwrap_or(0)
+    }
+}
