@@ -115,7 +115,8 @@ fn left_alone(said: &str, reading: &Reading, room: &Room<'_>) -> Vec<String> {
         let in_wish = |wish: &Wish| {
             wish.place.iter().chain(&wish.tool).chain([&wish.kind]).any(|name| room.kind_of(name) == kind)
         };
-        reading.wishes.iter().any(in_wish) || reading.bans.iter().any(|ban| room.kind_of(&ban.object) == kind)
+        let mut banned = reading.bans.iter().flat_map(|ban| ban.item.iter().chain([&ban.object]));
+        reading.wishes.iter().any(in_wish) || banned.any(|name| room.kind_of(name) == kind)
     };
     // What a used thing is called besides: the mug of "coffee mug", the table of "coffee table".
     let is_part = |kind: &str| {

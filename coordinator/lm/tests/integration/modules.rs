@@ -68,6 +68,17 @@ const PARTS: &str =
 const FACTS: &str = r#"{"1": [{"put": "Apple", "in": "Fridge", "many": "all"}], "2": [{"make": "LightSwitch", "be": "off"}]}"#;
 
 #[test]
+fn the_item_of_a_ban_is_not_passed_over() {
+    let parts = r#"{"parts": [{"text": "light off"}, {"text": "no apple in the fridge"}]}"#;
+    let facts = r#"{"1": [{"make": "LightSwitch", "be": "off"}], "2": [{"never": "put", "object": "Fridge", "item": "Apple"}]}"#;
+    let server = server(move |asked, _| if asked == "parts" { parts.into() } else { facts.into() });
+    let told =
+        understood(&mut model(&server, Wording::default()), &kitchen("light off, no apple in the fridge"));
+    assert_eq!(told.bans[0].item.as_deref(), Some("Apple"));
+    assert!(told.assumptions.iter().all(|note| !note.contains("apple")), "{:?}", told.assumptions);
+}
+
+#[test]
 fn an_instruction_is_divided_and_each_part_becomes_facts() {
     let server = server(|asked, _| if asked == "parts" { PARTS.into() } else { FACTS.into() });
     let request = kitchen("Put the apples in the fridge, then turn off the light.");
