@@ -141,6 +141,8 @@ impl Generator<'_> {
                 });
             }
         }
+        // Of equal wordings, the one that says a node earlier is taken: "must not be", and not "must be not".
+        longer.reverse();
         best(longer)
     }
 

@@ -4,7 +4,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Term};
 use lamma_pddl::internal::not;
 
-use super::acts::Act;
+use super::acts::{Act, Argument};
 use super::frames::Source;
 use super::group::{Count, Group, listed, only};
 use super::numbers::opposite;
@@ -82,6 +82,8 @@ impl World<'_> {
             let goals = self.leaving(act, scope)?.goals;
             let bans = goals.iter().flat_map(|goal| against_effects(&goal.condition, &[], self.vocabulary));
             Ok(Effects { forbidden: bans.collect(), ..Effects::default() })
+        } else if let Some(absence) = self.absence(&act, scope) {
+            Ok(absence)
         } else if let Some(ways) = self.ways(&act, &robots)? {
             Ok(ways)
         } else {
@@ -114,6 +116,15 @@ impl World<'_> {
             }
         }
         Ok(found)
+    }
+
+    /// "r1 may not be in the hall", where it is now: a ban on entering would let it stay, so it has to leave.
+    fn absence(&self, act: &Act, scope: &Scope) -> Option<Effects> {
+        let group = act.agent.clone().filter(|_| act.has("presence"))?;
+        let mut arguments = vec![Argument { role: "arg", group }];
+        arguments.extend(act.arguments.iter().cloned());
+        let state = Act { arguments, is_negated: true, marks: vec!["state"], ..Act::default() };
+        self.by_effect(&state, &[], scope).ok().filter(|found| !found.goals.is_empty())
     }
 
     /// "Don't enter bay 2", "tote 1 must not be in bay 3", "never let the charge drop below 20".

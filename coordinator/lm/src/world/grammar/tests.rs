@@ -25,8 +25,12 @@ fn load(name: &str) -> (Vocabulary, BTreeSet<GroundAtom>) {
         std::fs::read_to_string(format!("{}/tests/data/worlds/{name}/{file}", env!("CARGO_MANIFEST_DIR")))
             .unwrap()
     };
-    let domain = parse_domain(&Source::new(name, text("domain.pddl"))).unwrap().value;
-    let problem = parse_problem(&Source::new(name, text("problem.pddl"))).unwrap().value;
+    world_of(&text("domain.pddl"), &text("problem.pddl"))
+}
+
+fn world_of(pddl: &str, problem: &str) -> (Vocabulary, BTreeSet<GroundAtom>) {
+    let domain = parse_domain(&Source::new("domain", pddl)).unwrap().value;
+    let problem = parse_problem(&Source::new("problem", problem)).unwrap().value;
     let mut facts = BTreeSet::new();
     let mut values = Vec::new();
     for init in problem.init {
@@ -41,7 +45,7 @@ fn load(name: &str) -> (Vocabulary, BTreeSet<GroundAtom>) {
             || facts.contains(&GroundAtom::new("robot", [(*it).clone()]))
     };
     let robots = Vec::from_iter(objects.types.keys().filter(is_robot).cloned());
-    let vocabulary = Vocabulary::new(&domain, &problem.objects, &robots).with_comments(&text("domain.pddl"));
+    let vocabulary = Vocabulary::new(&domain, &problem.objects, &robots).with_comments(pddl);
     (vocabulary.with_values(values.into_iter().collect()), facts)
 }
 
@@ -175,6 +179,42 @@ fn read_backs_are_plain_english() {
         ("fill vat 1 to 40 without ada", "vat1 level must be at least 40. Do not use ada."),
     ] {
         assert_eq!(read_back(&world.sure(said).expect(said), &vocabulary, &facts), back);
+    }
+}
+
+#[test]
+fn a_robot_that_must_not_be_where_it_is_has_to_leave() {
+    let (vocabulary, facts) = world_of(
+        "(define (domain ward) (:requirements :typing) (:types robot room - object porter cleaner - robot)
+           (:predicates (in ?r - robot ?p - room))
+           (:action drive :parameters (?r - robot ?a ?b - room) :precondition (in ?r ?a)
+             :effect (and (not (in ?r ?a)) (in ?r ?b))))",
+        "(define (problem day) (:domain ward) (:objects p1 p2 - porter c1 - cleaner hall lab store - room)
+           (:init (in p1 hall) (in p2 lab) (in c1 lab)) (:goal (and)))",
+    );
+    for vocabulary in [vocabulary.clone(), vocabulary.for_rule()] {
+        let world = World::new(&vocabulary, &facts);
+        for (said, bans) in [
+            ("p1 must not be in the hall", 0),
+            ("p1 should never be in the hall", 0),
+            ("p1 may not be in the hall", 0),
+            ("porters must not be in the hall", 1),
+            ("robots must not be in the hall", 2),
+            ("no robot may be in the hall", 2),
+        ] {
+            let mission = world.sure(said).expect(said);
+            let goals = Vec::from_iter(mission.steps.iter().map(|step| step.goal.to_string()));
+            assert_eq!(goals, ["(not (in p1 hall))"], "{said}");
+            assert_eq!(mission.forbidden.len(), bans, "{said}");
+        }
+        for said in
+            ["p1 must not be in the lab", "p1 must not enter the hall", "no robot may be in the store"]
+        {
+            let mission = world.sure(said).expect(said);
+            assert_eq!((mission.steps.len(), mission.forbidden.len()), (0, 1), "{said}");
+        }
+        let mission = world.sure("p1 must not be in the hall").unwrap();
+        assert_eq!(read_back(&mission, &vocabulary, &facts), "p1 must not be in hall.");
     }
 }
 
