@@ -105,7 +105,24 @@ pub fn has_place_first(domain: &Domain, predicate: &Name) -> bool {
             })
         })
     };
-    moves(1) && !moves(0)
+    (moves(1) || is_put_at_first(domain, predicate)) && !moves(0)
+}
+
+/// Whether each action that adds the predicate takes its second argument from somewhere and leaves it at the first,
+/// which neither acts nor moves: `(stored ?place ?box)` after `(loaded ?cart ?box)`.
+fn is_put_at_first(domain: &Domain, predicate: &Name) -> bool {
+    let mut verdicts = Vec::new();
+    for action in &domain.actions {
+        let all = effects(&action.effect);
+        let actor = action.params.first().map(|actor| Term::Variable(actor.name.clone()));
+        let is_taken =
+            |term: &Term| all.iter().any(|(old, set)| !set && old.args.len() > 1 && old.args.contains(term));
+        for (new, _) in all.iter().filter(|(new, set)| *set && new.predicate == *predicate) {
+            let [place, thing] = &new.args[..] else { return false };
+            verdicts.push(is_taken(thing) && !is_taken(place) && Some(place) != actor.as_ref());
+        }
+    }
+    !verdicts.is_empty() && !verdicts.contains(&false)
 }
 
 /// Whether nothing changes a predicate or a function.

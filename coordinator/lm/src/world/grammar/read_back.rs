@@ -14,7 +14,7 @@ use super::numbers::comparison_mark;
 use super::tree::Node;
 use super::world::World;
 use super::{is_same, sorts};
-use crate::world::effects::literals;
+use crate::world::effects::{has_place_first, literals};
 use crate::world::forbidden::{Forbidden, against_robots};
 use crate::world::meaning::{Meaning, Step};
 use crate::world::vocabulary::Vocabulary;
@@ -92,7 +92,10 @@ impl World<'_> {
     }
 
     fn literal_trees(&self, atom: &Atom, set: bool) -> Vec<Tree> {
-        let objects = constants(&atom.args);
+        let mut objects = constants(&atom.args);
+        if has_place_first(&self.vocabulary.domain, &atom.predicate) {
+            objects.reverse();
+        }
         let mut trees = Vec::new();
         let frames = || {
             self.frames
@@ -281,7 +284,9 @@ impl World<'_> {
     /// The widest first.
     fn prohibition_trees(&self, ban: &Forbidden) -> Vec<Tree> {
         let agent = ban.args.first().and_then(Option::as_ref).map(|robot| name("agent", robot));
-        let objects = Vec::from_iter(ban.args.iter().skip(1).flatten());
+        let mut objects = Vec::from_iter(ban.args.iter().skip(1).flatten());
+        // A thing is said before its place, whatever the order of the parameters.
+        objects.sort_by_key(|object| self.is_place(object));
         let verb = said("verb", &words(ban.action.as_str()));
         let mut bodies = Vec::new();
         match objects[..] {

@@ -219,6 +219,34 @@ fn a_robot_that_must_not_be_where_it_is_has_to_leave() {
 }
 
 #[test]
+fn a_thing_is_read_back_before_its_place_whatever_the_order_of_the_parameters() {
+    let (plain, facts) = world_of(
+        "(define (domain yard) (:requirements :typing :durative-actions) (:types robot box place)
+           (:predicates (at ?r - robot ?p - place) (stored ?p - place ?b - box) (loaded ?r - robot ?b - box))
+           (:action move :parameters (?r - robot ?a ?b - place) :precondition (at ?r ?a)
+             :effect (and (not (at ?r ?a)) (at ?r ?b)))
+           (:action lift :parameters (?r - robot ?b - box ?p - place) :precondition (and (at ?r ?p) (stored ?p ?b))
+             :effect (and (not (stored ?p ?b)) (loaded ?r ?b)))
+           (:durative-action lower :parameters (?r - robot ?p - place ?b - box) :duration (= ?duration 1)
+             :condition (and (over all (at ?r ?p)) (at start (loaded ?r ?b)))
+             :effect (and (at start (not (loaded ?r ?b))) (at end (stored ?p ?b)))))",
+        "(define (problem site) (:domain yard) (:objects c1 c2 - robot b1 b2 - box p0 p1 p5 - place)
+           (:init (at c1 p0) (at c2 p0) (stored p0 b1) (stored p1 b2)) (:goal (and)))",
+    );
+    let phrases = [("stored".to_owned(), vec!["bring {1} to {0}".to_owned()])].into();
+    for vocabulary in [plain.clone().with_phrases(&phrases).unwrap(), plain] {
+        let world = World::new(&vocabulary, &facts);
+        for (said, back) in [
+            ("Bring b2 to p5", "Bring b2 to p5."),
+            ("Bring the box in p1 to p5", "Bring b2 to p5."),
+            ("Do not bring b2 to p5", "Do not bring b2 to p5."),
+        ] {
+            assert_eq!(read_back(&world.sure(said).expect(said), &vocabulary, &facts), back);
+        }
+    }
+}
+
+#[test]
 fn generated_sentences_are_many_and_depend_on_the_seed_alone() {
     let (vocabulary, facts) = load("farm");
     let texts =
