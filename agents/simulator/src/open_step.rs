@@ -92,14 +92,7 @@ impl OpenStep {
 
     /// Whether a step with this footprint must not run beside it.
     pub fn conflicts_with(&self, other: &Footprint) -> bool {
-        // Both are sorted by target.
-        let mut own = self.reserved.iter().peekable();
-        other.iter().any(|(target, how)| {
-            while own.next_if(|(reserved, _)| reserved < target).is_some() {}
-            own.clone()
-                .take_while(|(reserved, _)| reserved == target)
-                .any(|(_, reserved)| how.clashes(*reserved))
-        })
+        lamma_planner::internal::clash(&self.reserved, other)
     }
 
     /// Whether one of these robots acts or takes part in it.

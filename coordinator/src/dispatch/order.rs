@@ -34,17 +34,10 @@ impl Order {
     }
 }
 
-/// Whether the order of two steps matters.
-pub(super) fn clash(a: &Footprint, b: &Footprint) -> bool {
-    a.iter().any(|(target, how)| {
-        let mut same = b.range((target.clone(), Use::Reads)..).take_while(|(other, _)| other == target);
-        same.any(|(_, other)| how.clashes(*other))
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use lamma_pddl::parse_ground_atom;
+    use lamma_planner::internal::clash;
 
     use super::*;
 

@@ -7,6 +7,7 @@ use lamma_dispatch::Progress;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
+use lamma_planner::internal::clash;
 use lamma_planner::interpreter::{Change, Outcome};
 use lamma_planner::timed::{Footprint, TimedInterpreter};
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
@@ -14,7 +15,7 @@ use lamma_protocol::message::{Act, Gate, Step};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
 
-use super::order::{Order, clash};
+use super::order::Order;
 use crate::mission::bans::Ban;
 use crate::plan::team_plan::ground_act;
 use crate::team::Team;

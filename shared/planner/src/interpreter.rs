@@ -7,7 +7,7 @@
 //! all conditions are about the state before it, and all deletes happen before all adds.
 
 mod axioms;
-mod condition;
+pub(crate) mod condition;
 mod error;
 mod ground;
 pub(crate) mod monitor;

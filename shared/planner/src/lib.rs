@@ -45,8 +45,10 @@ mod validator;
 /// For the other crates of the workspace; no part of the API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::interpreter::condition::compares;
     pub use crate::interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
     pub use crate::timed::Improving;
+    pub use crate::timed::footprint::clash;
     pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
 }
 

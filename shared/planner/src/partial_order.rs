@@ -15,6 +15,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use crate::interpreter::condition::compares;
 use crate::interpreter::{GroundAction, GroundCondition, Interpreter, Outcome, Violation, WorldState};
 use crate::plan::Literal;
 
@@ -272,13 +273,6 @@ impl Explainer<'_> {
 
 /// Whether the action reads or changes a number.
 fn touches_numbers(action: &GroundAction) -> bool {
-    fn compares(condition: &GroundCondition) -> bool {
-        match condition {
-            GroundCondition::And(parts) | GroundCondition::Or(parts) => parts.iter().any(compares),
-            GroundCondition::Literal(_) => false,
-            GroundCondition::Compare(..) => true,
-        }
-    }
     compares(&action.precondition)
         || action.effects.iter().any(|e| matches!(e.outcome, Outcome::Assign(..)) || compares(&e.condition))
 }

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::ast::Condition;
+use lamma_planner::WorldState;
+use lamma_planner::internal::compares;
 use lamma_planner::interpreter::{Interpreter, Outcome};
-use lamma_planner::{GroundCondition, WorldState};
 use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Step;
 use lamma_protocol::status::Attempt;
@@ -35,14 +36,6 @@ pub(crate) enum Activity {
     Executing,
     /// Steps are handed out a few at a time.
     Dispatching,
-}
-
-fn compares(condition: &GroundCondition) -> bool {
-    match condition {
-        GroundCondition::And(parts) | GroundCondition::Or(parts) => parts.iter().any(compares),
-        GroundCondition::Literal(_) => false,
-        GroundCondition::Compare(..) => true,
-    }
 }
 
 /// The settings that a standing team shares with its coordinator, in milliseconds.

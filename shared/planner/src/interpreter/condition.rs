@@ -212,3 +212,12 @@ impl fmt::Display for Unmet {
         }
     }
 }
+
+/// Whether a condition reads a number.
+pub fn compares(condition: &GroundCondition) -> bool {
+    match condition {
+        GroundCondition::And(parts) | GroundCondition::Or(parts) => parts.iter().any(compares),
+        GroundCondition::Literal(_) => false,
+        GroundCondition::Compare(..) => true,
+    }
+}

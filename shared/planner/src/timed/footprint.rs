@@ -67,6 +67,16 @@ impl Target {
 /// What a happening uses.
 pub type Footprint = BTreeSet<(Target, Use)>;
 
+/// Whether the order of two steps matters.
+pub fn clash(a: &Footprint, b: &Footprint) -> bool {
+    // Both are sorted by target.
+    let mut own = a.iter().peekable();
+    b.iter().any(|(target, how)| {
+        while own.next_if(|(other, _)| other < target).is_some() {}
+        own.clone().take_while(|(other, _)| other == target).any(|(_, other)| how.clashes(*other))
+    })
+}
+
 /// Stands for all derived facts: whoever reads one is ordered with whoever writes a premise of any.
 pub(super) const DERIVED: &str = "derived facts";
 

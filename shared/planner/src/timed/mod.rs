@@ -7,7 +7,7 @@ mod action;
 mod clock;
 mod continuous;
 mod execution;
-mod footprint;
+pub(crate) mod footprint;
 mod halves;
 mod happenings;
 mod overlap;
