@@ -166,6 +166,9 @@ impl Task<'_> {
         }
         let steps = Vec::from_iter(acts.iter().filter_map(|act| self.model.step(act)));
         let trace = Trace::new(self.model, &self.request.subgoals, &self.lots, &steps);
+        if !trace.is_in_order {
+            return Err(OUT_OF_ORDER.into());
+        }
         let optional = self.optional_goals();
         for lot in self.wanted() {
             let Lot { subgoal, goal, .. } = &self.lots[lot];
@@ -217,5 +220,52 @@ impl Draft {
             start += duration;
         }
         steps
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use lamma_domains::tasks;
+    use serde_json::json;
+
+    use super::*;
+    use crate::plan::allocation::Cut;
+    use crate::plan::lots::lots;
+    use crate::plan::model::Model;
+    use crate::plan::request::Request;
+
+    #[test]
+    fn steps_that_reach_the_later_goal_first_are_refused() {
+        let given: tasks::Task = serde_json::from_value(json!({
+            "id": "ordered", "scene": "FloorPlan6", "instruction": "-", "team": ["robot1"],
+            "goal": [{"object": "Fridge", "is": {"isOpen": true}}, {"object": "LightSwitch", "is": {"isToggled": false}}]
+        }))
+        .unwrap();
+        let (world, _) = given.world(0).unwrap();
+        let state = WorldState { facts: world.facts().cloned().collect(), ..WorldState::default() };
+        let mut request = Request::new(Arc::new(crate::house::team(&world)), state);
+        request.subgoals = crate::decompose::given(&world, &given.goal).unwrap().subgoals;
+        let model = Model::new(&request).unwrap();
+        let cancel = false.into();
+        let lots = lots(&model, &request.subgoals, Cut::Parts).unwrap();
+        let act = |action, object| GroundAct {
+            action: Name::new(action),
+            args: ["robot1", object].map(Name::new).into(),
+        };
+        let acts = [
+            act("GoToObject", "Fridge_1"),
+            act("OpenObject", "Fridge_1"),
+            act("GoToObject", "LightSwitch_1"),
+            act("SwitchOff", "LightSwitch_1"),
+        ];
+        let is_accepted = |earlier: usize, later: usize| {
+            let mut request = request.clone();
+            request.subgoals[later].after = vec![earlier];
+            Task::new(&request, &model, lots.clone(), &cancel).orderings(&acts).is_ok()
+        };
+        assert!(is_accepted(0, 1));
+        assert!(!is_accepted(1, 0));
     }
 }

@@ -18,6 +18,8 @@ pub(crate) struct Trace {
     pub serves: Vec<BTreeSet<usize>>,
     /// Pairs of steps whose order the sub-goals ask for.
     pub orderings: Vec<(usize, usize)>,
+    /// Whether no lot's last step comes before that of a sub-goal which it follows.
+    pub is_in_order: bool,
     /// What must hold before a step because it ends an intermediate goal.
     pub relied_on: Vec<(usize, Literal)>,
 }
@@ -28,6 +30,7 @@ impl Trace {
             achievers: vec![None; lots.len()],
             serves: vec![BTreeSet::new(); steps.len()],
             orderings: Vec::new(),
+            is_in_order: true,
             relied_on: Vec::new(),
         };
         let mut watchers: BTreeMap<Resource, Vec<usize>> = BTreeMap::new();
@@ -61,6 +64,7 @@ impl Trace {
                     subgoal.after.iter().flat_map(|&p| &marks[p]).copied().collect();
                 let all = achievers(lot, &state, &writer);
                 let own: BTreeSet<usize> = all.difference(&earlier).copied().collect();
+                trace.is_in_order &= own.is_empty() || earlier.last() < own.last();
                 for &step in &own {
                     trace.orderings.extend(earlier.range(..step).map(|&before| (before, step)));
                     trace.serves[step].insert(index);

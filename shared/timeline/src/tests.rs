@@ -428,6 +428,28 @@ fn a_passing_goal_is_reached_before_it_is_undone() {
 }
 
 #[test]
+fn given_steps_do_not_bring_a_goal_forward_past_a_passing_one() {
+    let facts = links("road", 0..6) + "(lies i0 p0) (lies i1 p5)";
+    let site = Site::new(&[], 7, &[0, 5], &facts, "(lies i0 p0) (lies i1 p6)");
+    let in_order = |task: &mut Task| {
+        let goal = |text| Goal::required(parse_condition(text).unwrap());
+        task.goals = vec![
+            Goal { is_lasting: false, ..goal("(lies i0 p3)") },
+            Goal { after: vec![0], ..goal("(lies i1 p6)") },
+            Goal { after: vec![1], ..goal("(lies i0 p0)") },
+        ];
+    };
+    let ordered = site.plan_with(&Start::Empty, in_order).unwrap();
+    for given in [ordered, site.plan()] {
+        for start in [Start::Kept(given.clone()), Start::Rival(given)] {
+            let steps = site.plan_with(&start, in_order).unwrap();
+            let [first, second] = ["i0", "i1"].map(|item| ends(&steps, "drop", item));
+            assert!(first[0] < second[0] && second[0] < first[1], "{start:?}: {steps:?}");
+        }
+    }
+}
+
+#[test]
 fn a_named_robot_does_its_job_although_another_is_nearer() {
     let site = Site::new(&[], 5, &[0, 4], &(links("road", 0..4) + "(lies i0 p0)"), "(lies i0 p1)");
     let steps = site.plan_with(&Start::Empty, |task| task.goals[0].robots = Some(vec!["r1".into()])).unwrap();

@@ -19,7 +19,7 @@ use crate::value::{Change, NEVER, Range, Ticks};
 
 impl Editor<'_> {
     /// Starts from these steps, in the order of their starts. Each job that they reach gets the steps that lead to it, and
-    /// steps that lead to none are dropped.
+    /// steps that lead to none are dropped. A job that they reach before its turn stays open.
     pub fn import(&mut self, steps: &[PlannedStep], is_fixed: bool) -> Result<(), Failure> {
         let mut placed = Vec::new();
         let outcome = self.place_all(steps, &mut placed);
@@ -27,10 +27,17 @@ impl Editor<'_> {
         for step in placed.iter().rev() {
             self.plan.timelines.remove(&self.model.ground, step);
         }
+        let mut early = Vec::new();
         for (job, work) in reached {
+            if self.is_early(job, &work) {
+                early.push(job);
+            }
             self.is_fixed[job] = is_fixed;
             let work = self.in_order(job, work);
             self.plan.set(&self.model.ground, job, Some(work));
+        }
+        for (_, offer) in self.remove(&early) {
+            self.is_fixed[offer.job] = false;
         }
         self.plan.commit();
         outcome

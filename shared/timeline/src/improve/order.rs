@@ -30,6 +30,12 @@ impl Editor<'_> {
         is_due.then(|| self.awaited_steps(job).iter().map(|step| step.end() + 1).max().unwrap_or(0))
     }
 
+    /// Whether this work reaches a job's goal before one that it follows.
+    pub(super) fn is_early(&self, job: JobId, work: &Work) -> bool {
+        let Some(release) = self.release(job) else { return true };
+        work.steps.iter().any(|step| step.start < release && self.jobs[job].holds_back(&step.operator))
+    }
+
     /// The work with the orderings that keep it behind what its job follows.
     pub(super) fn in_order(&self, job: JobId, mut work: Work) -> Work {
         let own = &self.jobs[job];
