@@ -43,6 +43,8 @@ struct Offer {
     /// Until its first stop, and from there to its end.
     approach: Time,
     length: Time,
+    /// In mean moves: what counts against it for interrupting another job.
+    interruption: Time,
 }
 
 impl Offer {
@@ -214,8 +216,7 @@ impl Dispatcher {
     }
 
     fn weigh(&self, offer: Offer) -> Time {
-        let interruption = if offer.position == Position::First { INTERRUPTION } else { 0.0 };
-        offer.approach + LENGTH_WEIGHT * offer.length + interruption * self.roadmap.step
+        offer.approach + LENGTH_WEIGHT * offer.length + offer.interruption * self.roadmap.step
     }
 
     /// Whether a robot is given a job of this tier to do after its own. A pressed job does not wait for a better choice.
@@ -245,7 +246,10 @@ impl Dispatcher {
             let last = Some((Position::Last, release.time + to_first(release.place)));
             let at_once = may_interrupt.then(|| (Position::First, to_first(robot.place)));
             for (position, approach) in last.into_iter().chain(at_once) {
-                let offer = Offer { recipe, position, approach, length };
+                let saves_deadline = is_late && entry.job.urgency.time_left >= Some(approach + length);
+                let interruption =
+                    if position == Position::First && !saves_deadline { INTERRUPTION } else { 0.0 };
+                let offer = Offer { recipe, position, approach, length, interruption };
                 let is_possible = offer.end().is_finite()
                     && self.is_in_range(robot, stops, approach, length)
                     && !robot.unable.contains(&(job, recipe, position));

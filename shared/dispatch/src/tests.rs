@@ -38,6 +38,16 @@ fn a_load_is_set_down_for_a_higher_priority_or_a_deadline_that_would_be_missed()
 }
 
 #[test]
+fn a_load_is_set_down_for_a_deadline_even_if_that_gains_only_a_few_moves() {
+    let mut simulation = Simulation::new(grid(&["........"; 2]), &[0]);
+    simulation.order(0, 0, 7, ORDINARY);
+    simulation.run_until(1.0);
+    simulation.order(1, 5, 6, Urgency { time_left: Some(10.0), ..ORDINARY });
+    simulation.run_until(Time::INFINITY);
+    assert!(simulation.delivered(1).is_some_and(|time| time <= 11.0), "{:?}", simulation.site.log);
+}
+
+#[test]
 fn no_load_is_set_down_for_an_order_that_can_wait() {
     for urgency in
         [ORDINARY, Urgency { time_left: Some(200.0), ..ORDINARY }, Urgency { is_pressed: true, ..ORDINARY }]
