@@ -1,14 +1,12 @@
 //! Places, the moves between them, and distances.
 
-use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use crate::ids::Place;
 use crate::pockets::Pockets;
 
-/// A place, counted from 0.
-pub type Place = usize;
 /// In the world's own unit.
 pub type Time = f32;
 
@@ -103,8 +101,8 @@ pub struct Roadmap {
     pub(crate) step: Time,
     /// Places that no robot may enter for now.
     closed: BTreeSet<Place>,
-    /// By graph and target.
-    tables: RefCell<BTreeMap<(usize, Place), Table>>,
+    /// By graph and target. The mutex keeps a coordinator `Sync`.
+    tables: Mutex<BTreeMap<(usize, Place), Table>>,
 }
 
 impl Roadmap {
@@ -132,7 +130,7 @@ impl Roadmap {
             pockets,
             step,
             closed: BTreeSet::new(),
-            tables: RefCell::default(),
+            tables: Mutex::default(),
         }
     }
 
@@ -182,7 +180,7 @@ impl Roadmap {
             return false;
         }
         self.closed = places;
-        self.tables.get_mut().clear();
+        self.tables().clear();
         true
     }
 
@@ -199,8 +197,12 @@ impl Roadmap {
         }
     }
 
+    fn tables(&self) -> MutexGuard<'_, BTreeMap<(usize, Place), Table>> {
+        self.tables.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     pub(crate) fn distances(&self, graph: usize, to: Place) -> Table {
-        let mut tables = self.tables.borrow_mut();
+        let mut tables = self.tables();
         if tables.len() * self.places() > CACHED_ENTRIES && !tables.contains_key(&(graph, to)) {
             tables.clear();
         }
@@ -213,7 +215,7 @@ impl Roadmap {
             return false;
         }
         // These tables are kept beside the others, under the numbers of further graphs.
-        let mut tables = self.tables.borrow_mut();
+        let mut tables = self.tables();
         let table = tables.entry((self.graphs.len() + graph, to));
         table.or_insert_with(|| self.search(graph, to, &BTreeSet::new(), |link| link.duration))[from]
             .is_finite()
@@ -221,7 +223,7 @@ impl Roadmap {
 
     /// Forgets the distances to places that are of no interest any more.
     pub(crate) fn keep_distances(&mut self, targets: &BTreeSet<Place>) {
-        self.tables.get_mut().retain(|(_, target), _| targets.contains(target));
+        self.tables().retain(|(_, target), _| targets.contains(target));
     }
 
     /// The costs of the cheapest ways to a target.
