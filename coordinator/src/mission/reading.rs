@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::understand::Understanding;
-
 /// One way to read an instruction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -12,13 +10,6 @@ pub struct Reading {
     pub text: String,
     /// Its sub-goals in PDDL, in their order.
     pub goal: Vec<String>,
-}
-
-impl Reading {
-    pub(crate) fn new(text: &str, mission: Option<&Understanding>) -> Self {
-        let subgoals = mission.into_iter().flat_map(|mission| &mission.subgoals);
-        Reading { text: text.to_owned(), goal: subgoals.map(|subgoal| subgoal.goal.to_string()).collect() }
-    }
 }
 
 /// The answer to a question that a run will ask.

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::mission::bans::Ban;
 use crate::mission::constraints::MissionConstraint;
+use crate::mission::reading::Reading;
 use crate::mission::result::GoalResult;
 
 /// A sub-task with its goal in PDDL.
@@ -103,6 +104,13 @@ pub struct Understanding {
 /// The parts of an instruction that led to nothing, each with the reason. They are stored among the assumptions.
 pub fn ignored(assumptions: &[String]) -> Vec<String> {
     assumptions.iter().filter_map(|text| text.strip_prefix(LEFT_OUT)).map(str::to_owned).collect()
+}
+
+impl Reading {
+    pub(crate) fn new(text: &str, mission: Option<&Understanding>) -> Self {
+        let subgoals = mission.into_iter().flat_map(|mission| &mission.subgoals);
+        Reading { text: text.to_owned(), goal: subgoals.map(|subgoal| subgoal.goal.to_string()).collect() }
+    }
 }
 
 impl Understanding {

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::dispatcher::Dispatcher;
-use crate::job::JobId;
-use crate::roadmap::{Area, Link, Place, Time};
-use crate::robot::{Escape, RobotId};
+use crate::ids::{JobId, Place, RobotId};
+use crate::roadmap::{Area, Link, Time};
+use crate::robot::Escape;
 
 /// A robot gets its permit for a pocket within so many mean moves of the entrance.
 const NEAR: Time = 4.0;

@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
-use crate::job::{JobId, Purpose, Stop, Tier, Visit};
+use crate::ids::{JobId, Place, RobotId};
+use crate::job::{Purpose, Stop, Tier, Visit};
 use crate::matching::cheapest_matching;
-use crate::roadmap::{Place, Time};
-use crate::robot::{Duty, Position, RobotId};
+use crate::roadmap::Time;
+use crate::robot::{Duty, Position};
 
 /// The weight of a job's own length, beside the time until it begins. Short jobs first make the mean wait shorter.
 const LENGTH_WEIGHT: Time = 0.3;

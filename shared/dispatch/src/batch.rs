@@ -2,9 +2,10 @@
 
 use crate::dispatcher::{Dispatcher, Prospect};
 use crate::floor::Floor;
-use crate::job::{JobId, Purpose, Visit};
+use crate::ids::{JobId, RobotId};
+use crate::job::{Purpose, Visit};
 use crate::roadmap::Time;
-use crate::robot::{Duty, Robot, RobotId};
+use crate::robot::{Duty, Robot};
 
 /// A job is taken along if that adds at most this share of the time that it would add at the end of the trip.
 const WORTH: Time = 0.6;

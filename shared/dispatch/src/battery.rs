@@ -2,9 +2,10 @@
 
 use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
+use crate::ids::{Place, RobotId};
 use crate::job::{Purpose, Stop, Visit};
-use crate::roadmap::{Link, Place, Time};
-use crate::robot::{Robot, RobotId};
+use crate::roadmap::{Link, Time};
+use crate::robot::Robot;
 
 /// What traffic may add to the energy for a way: a share of it, and so many mean moves.
 const DETOURS: f64 = 0.2;

@@ -6,9 +6,10 @@ use lamma_schedule::Random;
 
 use crate::floor::Floor;
 use crate::guidance::Flows;
-use crate::job::{Begun, Entry, Job, JobId, Purpose, Stop, Tier, Urgency, Visit};
-use crate::roadmap::{Place, Roadmap, Time};
-use crate::robot::{Duty, Position, Robot, RobotId};
+use crate::ids::{JobId, Place, RobotId};
+use crate::job::{Begun, Entry, Job, Purpose, Stop, Tier, Urgency, Visit};
+use crate::roadmap::{Roadmap, Time};
+use crate::robot::{Duty, Position, Robot};
 
 /// Jobs are assigned again after so many steps for each robot, even if nothing else has changed.
 const REASSIGN_STEPS: u64 = 4;

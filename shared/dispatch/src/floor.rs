@@ -1,8 +1,8 @@
 //! What the dispatcher asks of its caller.
 
-use crate::job::{JobId, Visit};
+use crate::ids::{JobId, RobotId};
+use crate::job::Visit;
 use crate::roadmap::Link;
-use crate::robot::RobotId;
 
 /// How many steps a robot has been given, and how many of them have ended.
 #[derive(Clone, Copy, Debug, Default)]

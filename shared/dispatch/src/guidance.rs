@@ -4,7 +4,8 @@
 //! Each robot announces a path. A move costs more where other paths run against it, so wide aisles sort themselves into
 //! lanes, and narrow ones are driven round while they are in use.
 
-use crate::roadmap::{Link, Place, Roadmap, Table, Time};
+use crate::ids::Place;
+use crate::roadmap::{Link, Roadmap, Table, Time};
 
 /// What one oncoming path and one path through the same place add to a move, as shares of its duration.
 const ONCOMING: Time = 0.5;

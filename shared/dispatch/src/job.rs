@@ -2,12 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::roadmap::{Place, Time};
-use crate::robot::RobotId;
-
-/// Names a job. Older jobs have smaller numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct JobId(pub u64);
+use crate::ids::{JobId, Place, RobotId};
+use crate::roadmap::Time;
 
 /// Work at one place.
 #[derive(Clone, Copy, Debug, PartialEq)]

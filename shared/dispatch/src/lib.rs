@@ -16,6 +16,7 @@ mod battery;
 mod dispatcher;
 mod floor;
 mod guidance;
+mod ids;
 mod job;
 mod matching;
 mod pibt;
@@ -27,6 +28,7 @@ mod tests;
 
 pub use dispatcher::{Dispatcher, Prospect};
 pub use floor::{Cause, Floor, Progress};
-pub use job::{Begun, Job, JobId, Purpose, Stop, Urgency, Visit};
-pub use roadmap::{Battery, Graph, Link, Place, Roadmap, Time, Zone};
-pub use robot::{Duty, RobotId};
+pub use ids::{JobId, Place, RobotId};
+pub use job::{Begun, Job, Purpose, Stop, Urgency, Visit};
+pub use roadmap::{Battery, Graph, Link, Roadmap, Time, Zone};
+pub use robot::Duty;

@@ -10,9 +10,9 @@ use std::cmp::Reverse;
 use crate::areas::Census;
 use crate::dispatcher::Dispatcher;
 use crate::floor::{Cause, Floor};
-use crate::job::{JobId, Tier};
-use crate::roadmap::{Area, Link, Place, Time};
-use crate::robot::RobotId;
+use crate::ids::{JobId, Place, RobotId};
+use crate::job::Tier;
+use crate::roadmap::{Area, Link, Time};
 
 /// Bounds the recursion.
 const LONGEST_PUSH: usize = 200;

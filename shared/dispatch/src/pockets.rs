@@ -2,7 +2,7 @@
 //!
 //! Robots that crowd into a pocket trap those that want to leave it. So only a few with work are let in at a time.
 
-use crate::roadmap::Place;
+use crate::ids::Place;
 
 /// A pocket admits one robot for so many of its places, and at least one.
 const PLACES_PER_ROBOT: usize = 5;

@@ -3,12 +3,9 @@
 use std::collections::BTreeSet;
 
 use crate::guidance::Guide;
-use crate::job::{JobId, Purpose, Visit};
-use crate::roadmap::{Area, Place, Time};
-
-/// A robot's position in the team.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct RobotId(pub usize);
+use crate::ids::{JobId, Place};
+use crate::job::{Purpose, Visit};
+use crate::roadmap::{Area, Time};
 
 /// What a robot may be asked to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

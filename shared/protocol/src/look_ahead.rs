@@ -2,9 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::id::AgentId;
-use crate::status::{Attempt, Status};
-
 /// The most open steps of one robot.
 pub const MAX_AHEAD: usize = 16;
 
@@ -33,19 +30,5 @@ pub struct Readiness {
 impl Default for Readiness {
     fn default() -> Self {
         Readiness { ahead: 1, unavailable: None }
-    }
-}
-
-impl Status {
-    /// How far one of its attempts is.
-    #[doc(hidden)]
-    pub fn stage(&self, attempt: &Attempt) -> Stage {
-        self.stages.get(&attempt.id).copied().unwrap_or_default()
-    }
-
-    /// How many open steps the robot's executor takes.
-    #[doc(hidden)]
-    pub fn ahead(&self, agent: AgentId) -> usize {
-        self.readiness.get(&agent).map_or(1, |readiness| readiness.ahead)
     }
 }

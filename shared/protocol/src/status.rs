@@ -102,6 +102,20 @@ pub struct Attempt {
     pub stop: bool,
 }
 
+impl Status {
+    /// How far one of its attempts is.
+    #[doc(hidden)]
+    pub fn stage(&self, attempt: &Attempt) -> Stage {
+        self.stages.get(&attempt.id).copied().unwrap_or_default()
+    }
+
+    /// How many open steps the robot's executor takes.
+    #[doc(hidden)]
+    pub fn ahead(&self, agent: AgentId) -> usize {
+        self.readiness.get(&agent).map_or(1, |readiness| readiness.ahead)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

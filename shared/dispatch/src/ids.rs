@@ -1,0 +1,12 @@
+//! The numbers that name places, robots and jobs.
+
+/// A place, counted from 0.
+pub type Place = usize;
+
+/// A robot's position in the team.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct RobotId(pub usize);
+
+/// Names a job. Older jobs have smaller numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct JobId(pub u64);
