@@ -83,6 +83,7 @@ impl Roster {
         self.reports.resize(places, None);
         self.losses.lost.retain(|agent, _| !vacant.contains(agent));
         self.off_duty.retain(|agent| !vacant.contains(agent));
+        self.unavailable.retain(|agent, _| !vacant.contains(agent));
         self.vacant = vacant;
     }
 

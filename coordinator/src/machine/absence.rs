@@ -31,7 +31,9 @@ impl Coordinator {
     /// Takes from a new frame which executors take no steps. A run plans again; a standing team's scheduler decides.
     pub(crate) fn follow_availability(&mut self) {
         let readiness = self.fleet.view.status().readiness.iter();
+        // A robot that was removed may still have reported afterwards.
         let unavailable: BTreeMap<AgentId, String> = readiness
+            .filter(|(agent, _)| !self.fleet.roster.is_vacant(**agent))
             .filter_map(|(agent, readiness)| Some((*agent, readiness.unavailable.clone()?)))
             .collect();
         let before = std::mem::replace(&mut self.fleet.roster.unavailable, unavailable.clone());

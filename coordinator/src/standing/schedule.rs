@@ -23,6 +23,8 @@ struct Circumstances {
     disturbances: u64,
     available: Vec<usize>,
     in_doubt: BTreeSet<AgentId>,
+    /// Nothing is proved impossible while a robot may still return.
+    is_short_handed: bool,
 }
 
 #[derive(Debug, Default)]
@@ -215,6 +217,7 @@ impl Standing {
             disturbances: self.core.view().status().disturbances,
             available: roster.available(),
             in_doubt: roster.in_doubt.clone(),
+            is_short_handed: self.is_short_handed(),
         };
         let before = self.scheduling.circumstances.replace(present.clone());
         if before.as_ref() == Some(&present) {
