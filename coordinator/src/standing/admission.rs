@@ -202,8 +202,8 @@ pub(super) fn age(store: &mut Store, finished: Key) {
     if let Some(key) = oldest.map(|mission| mission.key) {
         store.edit(key, |mission| mission.overtaken += 1);
     }
-    for key in store.keys(|mission| mission.key < finished && mission.competes() && mission.is(State::Queued))
-    {
+    // A mission also runs while a robot only drives towards it, and may turn away again.
+    for key in store.keys(|mission| mission.key < finished && mission.competes()) {
         store.edit_in_memory(key, |mission| mission.passed += 1);
     }
 }
