@@ -33,7 +33,9 @@ impl Survey {
             model.team.domain.actions.iter().partition(|action| roles.is_work(&action.name));
         let is_battery = |symbol: &Name| roles.batteries.contains_key(symbol);
         let mut watched: BTreeSet<Name> = travel.into_iter().flat_map(symbols).cloned().collect();
-        watched.extend(model.premises.iter().cloned());
+        if !watched.is_disjoint(&model.derived) {
+            watched.extend(model.premises.iter().cloned());
+        }
         watched.retain(|symbol| !is_battery(symbol) && !roles.tallies.contains(symbol));
         Survey {
             places: map.all_places().flat_map(|place| map.objects(place)).cloned().collect(),
