@@ -144,7 +144,8 @@ impl Standing {
         let begun = plan.begun();
         self.dispatching.plan = Some(plan);
         self.dispatching.advanced_at = None;
-        let stuck = self.stuck_steps().next().map(|(_, act)| act.to_string());
+        let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.to_string()));
+        let stuck = (!stuck.is_empty()).then(|| stuck.join(" or "));
         // Robots may be about to get further jobs, or to be freed.
         let is_final = self.core.tempo().overdue(now).next().is_none()
             && !self.dispatching.enquiries.is_running()
@@ -155,10 +156,11 @@ impl Standing {
                 (Outlook::Impossible, _) | (Outlook::Closed, None) => self.bid_again(key),
                 _ if is_final && stalled.contains(&key) => self.bid_again(key),
                 (Outlook::Assigned { time, behind }, _) => {
-                    match behind.and_then(|(member, first)| self.displaced_by(key, member, first, has_begun))
-                    {
-                        Some(why) if !moving.contains(&key) => self.wait(key, why),
-                        _ => self.set_running(key),
+                    let is_unserved = behind.is_some() && !has_begun && !moving.contains(&key);
+                    match behind.and_then(|(member, first)| self.displaced_by(key, member, first)) {
+                        Some(why) => self.wait(key, why),
+                        None if is_unserved => self.wait(key, FREE_ROBOT.into()),
+                        None => self.set_running(key),
                     }
                     self.expect_in(key, time);
                 }
@@ -172,15 +174,14 @@ impl Standing {
         self.explain_running();
     }
 
-    /// Why a mission waits whose robot serves another one first. A load that rides along with others does not.
-    fn displaced_by(&self, key: Key, member: usize, first: Key, has_begun: bool) -> Option<String> {
+    /// Why a mission that has begun waits, if its robot serves a more urgent one first. A load that rides along with others does not.
+    fn displaced_by(&self, key: Key, member: usize, first: Key) -> Option<String> {
         let (own, other) = (self.store.get(key)?, self.store.get(first)?);
-        if !has_begun {
-            return Some(FREE_ROBOT.into());
-        }
+
         let robot = self.core.name_of(AgentId(member as u16));
         let is_more_urgent = rank(other) > rank(own) || other.due().is_some() && own.due().is_none();
-        is_more_urgent.then(|| format!("waits for {}, which needs {robot} first", other.id()))
+        (own.has_begun() && is_more_urgent)
+            .then(|| format!("waits for {}, which needs {robot} first", other.id()))
     }
 
     fn wait(&mut self, key: Key, why: String) {
