@@ -30,17 +30,24 @@ impl Coordinator {
             // An executor's step takes as long as it takes, and any other step may be waiting for it.
             Phase::Granting => after(GRANT_MS).max(Some(self.fleet.active_at.after_ms(GRANT_MS))),
             Phase::Bidding(bidding) => self.bid_deadlines(bidding).into_values().min(),
-            Phase::Executing(following) => {
-                let stall = self.config.patience.stall_ms + 2 * self.config.step_ms;
-                Some(following.last_progress.max(self.fleet.active_at).after_ms(stall))
+            Phase::Executing(following) => Some(self.stalls_at(following.last_progress)),
+            Phase::Dispatching(handed_out) => {
+                let is_awaited =
+                    !self.fleet.view.has_open_attempts() && !self.stuck(&handed_out.steps).is_empty();
+                is_awaited.then(|| self.stalls_at(handed_out.last_progress))
             }
             Phase::Decomposing(_)
             | Phase::Combining(..)
             | Phase::Writing(..)
             | Phase::Idle
-            | Phase::Dispatching(_)
             | Phase::Finished => None,
         }
+    }
+
+    fn stalls_at(&self, last_progress: Tick) -> Tick {
+        last_progress
+            .max(self.fleet.active_at)
+            .after_ms(self.config.patience.stall_ms + 2 * self.config.step_ms)
     }
 
     pub(crate) fn timeout(&mut self) {
@@ -97,12 +104,12 @@ impl Coordinator {
             Phase::Executing(_) if self.fleet.view.has_open_attempts() => {
                 return self.finish(OutcomeKind::GaveUp, self.doubt(|_| true));
             }
-            Phase::Executing(following) => self.stuck(following),
+            Phase::Executing(following) => self.stuck(&following.plan.steps),
+            Phase::Dispatching(handed_out) => self.stuck(&handed_out.steps),
             Phase::Decomposing(_)
             | Phase::Combining(..)
             | Phase::Writing(..)
             | Phase::Idle
-            | Phase::Dispatching(_)
             | Phase::Finished => return,
         };
         if late.is_empty() {

@@ -28,8 +28,8 @@ pub(crate) enum Phase {
     Writing(JobId, Option<Allocation>),
     /// Robots act.
     Executing(Box<Following>),
-    /// A standing team hands out a few steps at a time. These are each member's so far.
-    Dispatching(Vec<Vec<Step>>),
+    /// A standing team hands out a few steps at a time.
+    Dispatching(HandedOut),
     /// There is no plan without a robot that may still return.
     Waiting,
     /// A standing team has an open epoch, and its scheduler decides what to plan in it.
@@ -99,6 +99,17 @@ impl Drop for CancelOnDrop {
     fn drop(&mut self) {
         self.0.store(true, Ordering::Relaxed);
     }
+}
+
+/// The steps that the dispatcher has handed out in this epoch.
+#[derive(Debug)]
+pub(crate) struct HandedOut {
+    /// By member.
+    pub steps: Vec<Vec<Step>>,
+    /// How many have been applied.
+    pub done: usize,
+    /// When a step was last applied or handed out.
+    pub last_progress: Tick,
 }
 
 /// The team's plan and how far it is.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
-use lamma_protocol::message::{EventKind, Refusal};
+use lamma_protocol::message::{EventKind, Refusal, Step};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::requirements;
 
@@ -150,15 +150,16 @@ impl Coordinator {
     }
 
     /// Members whose next step has open gates and does not come.
-    pub(crate) fn stuck(&self, following: &Following) -> Vec<AgentId> {
+    pub(crate) fn stuck(&self, steps: &[Vec<Step>]) -> Vec<AgentId> {
         let Some(frame) = self.fleet.view.frame() else { return Vec::new() };
         self.fleet
             .roster
             .alive()
             .filter(|agent| {
                 let done: StepIndex = frame.progress(*agent);
-                following.plan.steps[agent.index()]
-                    .get(done.index())
+                steps
+                    .get(agent.index())
+                    .and_then(|own| own.get(done.index()))
                     .is_some_and(|step| self.fleet.view.is_ready(step))
             })
             .collect()

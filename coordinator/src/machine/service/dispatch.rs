@@ -11,14 +11,21 @@ use lamma_protocol::{AgentId, Epoch, PackageId};
 use super::Service;
 use crate::auction::Addressed;
 use crate::dispatch::{Committed, Semantics};
-use crate::machine::phase::Phase;
+use crate::machine::phase::{HandedOut, Phase};
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::plan::allocation::AllocationRule;
 
 impl Coordinator {
-    /// A refused step ends the epoch.
+    /// Notes progress. A refused step ends the epoch.
     pub(crate) fn watch_dispatched_steps(&mut self) {
+        let done = self.progress().iter().map(|index| index.index()).sum();
+        if let Phase::Dispatching(handed_out) = &mut self.phase
+            && handed_out.done != done
+        {
+            handed_out.done = done;
+            handed_out.last_progress = self.now;
+        }
         if let Some((agent, refusal)) = self.refusal() {
             self.step_refused(agent, refusal);
         }
@@ -63,13 +70,15 @@ impl Service {
             self.core.mission.failures.clear();
             self.core.mission.forbidden.clear();
         }
-        self.core.enter(Phase::Dispatching(vec![Vec::new(); self.team().members.len()]));
+        let steps = vec![Vec::new(); self.team().members.len()];
+        self.core.enter(Phase::Dispatching(HandedOut { steps, done: 0, last_progress: self.core.now }));
     }
 
     /// Hands out further steps. `subtask` names the part of a mission that a step serves, for the record.
     pub fn extend(&mut self, committed: &[Committed], subtask: impl Fn(&Committed) -> Option<String>) {
-        let Phase::Dispatching(lists) = &mut self.core.phase else { return };
-        committed.iter().for_each(|it| lists[it.agent.index()].push(it.step.clone()));
+        let Phase::Dispatching(handed_out) = &mut self.core.phase else { return };
+        handed_out.last_progress = self.core.now;
+        committed.iter().for_each(|it| handed_out.steps[it.agent.index()].push(it.step.clone()));
         let steps = committed.iter().map(|it| self.planned_step(it, subtask(it))).collect();
         let makespan = committed.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
         self.core.write(Entry::Plan(Plan { epoch: self.epoch().0, makespan, bound: 0.0, steps }));
@@ -95,8 +104,8 @@ impl Service {
     /// Tells robots all their steps of this epoch. That also withdraws their calls for bids.
     pub fn repeat_steps(&mut self, agents: BTreeSet<AgentId>) {
         for agent in agents {
-            let Phase::Dispatching(lists) = &self.core.phase else { return };
-            let steps = lists.get(agent.index()).cloned().unwrap_or_default();
+            let Phase::Dispatching(handed_out) = &self.core.phase else { return };
+            let steps = handed_out.steps.get(agent.index()).cloned().unwrap_or_default();
             self.core.direct(agent, Order::Execute(steps));
         }
     }

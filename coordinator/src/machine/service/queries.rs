@@ -194,7 +194,7 @@ impl Service {
     pub fn next_step(&self, agent: AgentId) -> Option<&Step> {
         let steps = match &self.core.phase {
             Phase::Executing(following) => &following.plan.steps,
-            Phase::Dispatching(steps) => steps,
+            Phase::Dispatching(handed_out) => &handed_out.steps,
             _ => return None,
         };
         steps.get(agent.index())?.get(self.view().progress(agent).index())
