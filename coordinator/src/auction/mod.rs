@@ -73,8 +73,8 @@ impl<'a> Auction<'a> {
     }
 }
 
-impl Auction<'static, Option<Offers>> {
-    /// One that only collects bids. It gives `None` if the robots have no map.
+impl Auction<'static, Result<Offers, String>> {
+    /// One that only collects bids. It fails, with the reason, in a world that is none for the dispatcher.
     pub fn for_offers(enquiry: Enquiry, cancel: Arc<AtomicBool>) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();

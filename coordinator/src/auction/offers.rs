@@ -35,11 +35,15 @@ pub(crate) struct Offers {
     pub missions: Vec<Option<Vec<Offer>>>,
 }
 
-/// `None` if the robots have no map.
-pub(super) async fn collect(enquiry: Enquiry, exchange: &Exchange, cancel: &AtomicBool) -> Option<Offers> {
+/// The error says why the world is none for the dispatcher.
+pub(super) async fn collect(
+    enquiry: Enquiry,
+    exchange: &Exchange,
+    cancel: &AtomicBool,
+) -> Result<Offers, String> {
     let Enquiry { request, missions, survey } = enquiry;
     let (survey, missions) = bid_for(&request, &missions, survey, exchange, cancel).await?;
-    Some(Offers { survey, state: request.state, missions })
+    Ok(Offers { survey, state: request.state, missions })
 }
 
 async fn bid_for(
@@ -48,15 +52,18 @@ async fn bid_for(
     survey: Option<Arc<Survey>>,
     exchange: &Exchange,
     cancel: &AtomicBool,
-) -> Option<(Arc<Survey>, Vec<Option<Vec<Offer>>>)> {
-    let model = Model::new(request).ok()?;
+) -> Result<(Arc<Survey>, Vec<Option<Vec<Offer>>>), String> {
+    let model = Model::new(request).map_err(|error| error.to_string())?;
     let lots = lots(&model, &request.subgoals, request.cut).unwrap_or_default();
     let market = Market::new(Task::new(request, &model, lots, cancel), exchange);
     let lots = &market.task.lots;
-    let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref()).ok()?;
+    let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref())
+        .map_err(|unfit| unfit.to_string())?;
     let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));
-    if analysis.map.roles.moves.is_empty() || survey.work_uses_battery {
-        return None;
+    if analysis.map.roles.moves.is_empty() {
+        return Err("the robots on duty have no map".into());
+    } else if survey.work_uses_battery {
+        return Err("work uses the battery".into());
     }
     let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(0..lots.len()));
     let mut catalogue = tender::recipes(&market, &analysis, &goals).await;
@@ -66,7 +73,7 @@ async fn bid_for(
         let job = |lot: usize| (lot, wanted.iter().position(|other| *other == lot).map(JobId));
         jobs_of(&market, &mut catalogue, &Vec::from_iter(own.map(job)))
     });
-    Some((survey, offers.collect()))
+    Ok((survey, offers.collect()))
 }
 
 /// The jobs for a mission's lots, each of which may have been bid for as a job of the catalogue.

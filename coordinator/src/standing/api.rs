@@ -323,6 +323,9 @@ pub struct Answer {
     /// For `status` without an id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metrics: Option<Metrics>,
+    /// For `status` without an id: why the team plans in rounds, if it does not dispatch.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rounds: Option<String>,
 }
 
 /// A change of a mission's state, or of the team's.

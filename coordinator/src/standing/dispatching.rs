@@ -30,8 +30,7 @@ pub(super) struct Dispatching {
     pub plan: Option<RollingPlan>,
     /// That of its committed steps.
     epoch: Epoch,
-    /// The robots have no map.
-    pub is_declined: bool,
+
     pub enquiries: Enquiries,
     /// The missions that nothing holds back, the most urgent first.
     pub eligible: Vec<Key>,
@@ -52,21 +51,25 @@ pub(super) struct Dispatching {
 impl Standing {
     /// Whether the missions that compete now are dispatched, and not planned in rounds.
     pub(super) fn wants_dispatching(&self) -> bool {
-        if self.dispatching.is_declined
-            || self.core.roster().available().is_empty()
-            || !self.core.allows_dispatching()
-        {
-            return false;
+        !self.core.roster().available().is_empty() && self.why_rounds().is_none()
+    }
+
+    /// What keeps the dispatcher from the missions that compete now.
+    pub(super) fn why_rounds(&self) -> Option<String> {
+        if let Some(why) = self.core.objection_to_dispatching().or_else(|| self.refusal()) {
+            return Some(why.into());
         }
         let competing = Vec::from_iter(self.store.submitted().filter(|mission| mission.competes()));
         let is_ready = |mission: &&Open| mission.hold.is_none() && !mission.needs_check;
         let is_placed =
             |mission: &Open| self.dispatching.plan.as_ref().is_some_and(|plan| plan.has(mission.key));
         match competing[..] {
-            [] => !self.store.open().any(|job| job.is_idle_job() && job.needs_round),
+            [] => self.store.open().filter(|job| job.is_idle_job()).find_map(Open::why_rounds),
             // The scheduler gives a large mission that has the team to itself a shorter makespan.
-            [only] if !is_placed(only) && !only.is_dispatched && self.parts_of(only) > 1 => false,
-            _ => !competing.into_iter().filter(is_ready).any(Open::is_for_rounds),
+            [only] if !is_placed(only) && !only.is_dispatched && self.parts_of(only) > 1 => {
+                Some(format!("{} has several parts, and the team to itself", only.id()))
+            }
+            _ => competing.into_iter().filter(is_ready).find_map(Open::why_rounds),
         }
     }
 

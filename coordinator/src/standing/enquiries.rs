@@ -19,6 +19,7 @@ use crate::dispatch::RollingPlan;
 use crate::machine::phase::CancelOnDrop;
 use crate::machine::service::Activity;
 use crate::machine::work::{Task, Work};
+use crate::mission::bans::Ban;
 use crate::mission::understand::{Subgoal, Understanding};
 use crate::operations::{Offer, Survey};
 
@@ -33,11 +34,13 @@ const TIGHT_STEPS: f64 = 64.0;
 /// After enquiries that have all been in vain, the next one is put off for at most so many rounds.
 const LONGEST_PAUSE: u32 = 32;
 
-type Bidding = Auction<'static, Option<Offers>>;
+type Bidding = Auction<'static, Result<Offers, String>>;
 
 #[derive(Default)]
 pub(super) struct Enquiries {
     running: Option<Running>,
+    /// Why the world has turned out to be none for the dispatcher.
+    refusal: Option<(Setting, String)>,
     /// How many jobs and rounds of calls there have been.
     count: u32,
     /// The objects of what has been observed since the running one began.
@@ -47,8 +50,13 @@ pub(super) struct Enquiries {
     pause: u32,
 }
 
+/// The available members, and what the rules forbid. With others, a world that has no map may have one.
+#[derive(PartialEq)]
+struct Setting(Vec<usize>, Vec<Ban>);
+
 struct Running {
     missions: Vec<Key>,
+    setting: Setting,
     awaited: Awaited,
     cancel: CancelOnDrop,
 }
@@ -102,6 +110,16 @@ fn stages_of(missions: &[&Open]) -> (Understanding, Vec<usize>) {
 }
 
 impl Standing {
+    fn setting(&self) -> Setting {
+        Setting(self.core.roster().available(), self.core.rule_bans())
+    }
+
+    /// Why the world is none for the dispatcher, if an enquiry with these robots and rules has found that.
+    pub(super) fn refusal(&self) -> Option<&str> {
+        let (setting, why) = self.dispatching.enquiries.refusal.as_ref()?;
+        (*setting == self.setting()).then_some(why)
+    }
+
     /// The missions that may have jobs and have none.
     pub(super) fn without_jobs(&self) -> impl Iterator<Item = &Open> {
         let is_placed = |key: &Key| self.dispatching.plan.as_ref().is_some_and(|plan| plan.has(*key));
@@ -130,7 +148,7 @@ impl Standing {
         // On a new map, blocked missions may have become possible.
         let retries = survey.is_none();
         let is_retried = |mission: &&Open| {
-            retries && mission.is(State::Blocked) && mission.needs_check && !mission.is_for_rounds()
+            retries && mission.is(State::Blocked) && mission.needs_check && mission.why_rounds().is_none()
         };
         let mut missions = Vec::from_iter(self.without_jobs().take(MOST_MISSIONS));
         missions.extend(self.store.submitted().filter(is_retried).take(MOST_MISSIONS));
@@ -153,8 +171,9 @@ impl Standing {
         let cancel = CancelOnDrop::default();
         let auction = Auction::for_offers(Enquiry { request, missions: owners, survey }, cancel.0.clone());
         let awaited = self.hand_out(auction, Vec::new());
+        let setting = self.setting();
         let enquiries = &mut self.dispatching.enquiries;
-        enquiries.running = Some(Running { missions: keys, awaited, cancel });
+        enquiries.running = Some(Running { missions: keys, setting, awaited, cancel });
         enquiries.changed.clear();
     }
 
@@ -177,13 +196,13 @@ impl Standing {
     }
 
     /// The worker has come back with the enquiry.
-    pub(super) fn enquired(&mut self, job: JobId, progress: Progress<'static, Option<Offers>>) {
+    pub(super) fn enquired(&mut self, job: JobId, progress: Progress<'static, Result<Offers, String>>) {
         let is_awaited = |running: &mut Running| matches!(running.awaited, Awaited::Worker(id) if id == job);
         let Some(mut running) = self.dispatching.enquiries.running.take_if(is_awaited) else { return };
         running.awaited = match progress {
             Progress::Calls(auction, calls) => Awaited::Bids { auction, calls, ids: Vec::new() },
             Progress::Stage(auction, _) => self.hand_out(auction, Vec::new()),
-            Progress::Done(offers) => return self.take_offers(&running.missions, offers),
+            Progress::Done(offers) => return self.take_offers(&running.missions, running.setting, offers),
         };
         self.dispatching.enquiries.running = Some(running);
         if self.core.activity() == Activity::Dispatching {
@@ -210,23 +229,26 @@ impl Standing {
             _ => None,
         };
         let Some(bids) = bids else { return };
-        let Some(Running { missions, awaited: Awaited::Bids { auction, ids, .. }, cancel }) =
+        let Some(Running { missions, setting, awaited: Awaited::Bids { auction, ids, .. }, cancel }) =
             self.dispatching.enquiries.running.take()
         else {
             return;
         };
         self.core.repeat_steps(ids.into_iter().map(|(agent, _)| agent).collect());
         let awaited = self.hand_out(auction, bids);
-        self.dispatching.enquiries.running = Some(Running { missions, awaited, cancel });
+        self.dispatching.enquiries.running = Some(Running { missions, setting, awaited, cancel });
         self.dispatching.advanced_at = None;
     }
 
-    fn take_offers(&mut self, missions: &[Key], offers: Option<Offers>) {
+    fn take_offers(&mut self, missions: &[Key], setting: Setting, offers: Result<Offers, String>) {
         self.scheduling.stale = true;
         self.dispatching.has_news = true;
-        let Some(Offers { survey, state, missions: jobs }) = offers else {
-            self.dispatching.is_declined = true;
-            return;
+        let Offers { survey, state, missions: jobs } = match offers {
+            Ok(offers) => offers,
+            Err(why) => {
+                self.dispatching.enquiries.refusal = Some((setting, why));
+                return;
+            }
         };
         match &mut self.dispatching.plan {
             Some(plan) if Arc::ptr_eq(plan.survey(), &survey) => {}

@@ -185,7 +185,9 @@ impl Standing {
             None => self.store.all().cloned().collect(),
         };
         let robots = self.robot_statuses(&self.agents());
-        Ok(Answer { missions, robots, metrics: id.is_none().then(|| self.metrics()), ..self.list_rules() })
+        let metrics = id.is_none().then(|| self.metrics());
+        let rounds = self.why_rounds().filter(|_| id.is_none());
+        Ok(Answer { missions, robots, metrics, rounds, ..self.list_rules() })
     }
 
     /// Passes a request on to the arbiter. It is answered when a frame shows it, and so once it is journalled there.

@@ -95,7 +95,7 @@ pub(super) struct Open {
     /// The dispatcher has turned out to be unable to do it.
     #[serde(skip)]
     pub needs_round: bool,
-    /// Later missions that finished while it was queued.
+    /// Later missions that have finished before it.
     #[serde(skip)]
     pub passed: u32,
 }
@@ -141,9 +141,22 @@ impl Open {
         !self.attempts.is_empty() && self.is_ordered()
     }
 
-    /// Whether it needs a plan to its end: for its prohibitions, or since the dispatcher has failed at it.
-    pub fn is_for_rounds(&self) -> bool {
-        self.needs_round || self.understanding.as_ref().is_some_and(|task| !task.bans.is_empty())
+    /// Why it needs a plan to its end, if it does.
+    pub fn why_rounds(&self) -> Option<String> {
+        let mut subgoals = self.understanding.iter().flat_map(|task| &task.subgoals);
+        let why = if self.understanding.as_ref().is_some_and(|task| !task.bans.is_empty()) {
+            "has prohibitions of its own"
+        } else if self.status.submission.deadline_ms.is_some()
+            && subgoals.any(|subgoal| !subgoal.after.is_empty())
+        {
+            // The dispatcher sees one stage at a time, so it cannot tell when the last one ends.
+            "has both an order and a deadline"
+        } else if self.needs_round {
+            "could not be done as independent jobs for single robots"
+        } else {
+            return None;
+        };
+        Some(format!("{} {why}", self.id()))
     }
 
     /// The sub-goals that the dispatcher works on now: those that wait for no other.

@@ -130,6 +130,7 @@ class Status:
     paused: bool = False
     rules: list[Rule] = field(default_factory=list)
     metrics: Metrics | None = None
+    rounds: str | None = None
 
 
 @dataclass(frozen=True)
@@ -323,6 +324,7 @@ class Team:
             answer.get("paused", False),
             [Rule(**_known(rule, Rule)) for rule in answer.get("rules", [])],
             _metrics(answer["metrics"]) if "metrics" in answer else None,
+            answer.get("rounds"),
         )
 
     def _ask(self, kind: str, **fields: object) -> Any:

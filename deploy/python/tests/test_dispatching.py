@@ -1,7 +1,9 @@
 """A fleet under a stream of orders: choice, urgency and local trouble. The tests count steps, not seconds."""
 
 import json
+import os
 import random
+import socket
 import threading
 import time
 from pathlib import Path
@@ -27,6 +29,7 @@ class InHall(InFolder):
         self.floor.write(settings='time_unit = "1s"')
         self.log: list[tuple[str, ...]] = []
         self.gates: dict[tuple[str, str], threading.Event] = {}
+        self.step_seconds = 0.0
         self.floor.before = self.before
         self.addCleanup(lambda: self.assertEqual(self.floor.illegal, []))
 
@@ -34,6 +37,7 @@ class InHall(InFolder):
         self.log.append((step.robot, step.action, *step.args))
         if step.action == "drive" and (gate := self.gates.get((step.robot, step.args[0]))):
             gate.wait(HANG)
+        time.sleep(self.step_seconds)
 
     def start(self) -> None:
         self.team = self.up("world", "--run-dir=run", self.serve(self.floor.executor))
@@ -145,6 +149,26 @@ class Choice(InHall):
         self.assertLess(work.index(("place", "i1")), work.index(("place", "i2")))
 
 
+class Rounds(InHall):
+    def test_status_says_why_the_team_plans_in_rounds(self) -> None:
+        self.build(["." * 4] * 2, {"r0": "c0-0"}, {"i": "c1-0"})
+        self.start()
+        self.done(self.order("i", "c3-0"))
+        self.assertIsNone(self.team.status().rounds)
+        self.team.add_rule(constraint=CONSTRAINT)
+        self.assertEqual(self.team.status().rounds, "a constraint is in force")
+
+    def test_the_deadline_of_an_ordered_mission_counts_all_its_parts(self) -> None:
+        self.build(["." * 20] * 2, {"r0": "c0-0"}, {"i1": "c0-0", "i2": "c19-0"})
+        self.start()
+        go = self.hold("c0-0", "r0")
+        mission = self.team.submit("Bring i1 to c1-0, then bring i2 to c2-1", deadline=15)
+        self.await_held()
+        eventually(lambda: (self.team.mission(mission.id).expected_ms or 0) > 15_000)
+        go.set()
+        self.done(mission)
+
+
 class Urgency(InHall):
     def among_laden_robots(self, priority: int = 0, deadline: float | None = None) -> int:
         """The steps of its robot from the submission of an order that lies six cells ahead, to its delivery."""
@@ -157,10 +181,10 @@ class Urgency(InHall):
         before = len(self.log)
         urgent = self.order("u", "c12-0", priority, deadline)
         time.sleep(0.3)
-        self.floor.before = lambda step, duration: (self.before(step, duration), time.sleep(0.02))
+        self.step_seconds = 0.02
         go.set()
         self.done(urgent)
-        self.floor.before = self.before
+        self.step_seconds = 0
         self.done(*ordinary)
         end = next(at for at, step in enumerate(self.log) if step[1:3] == ("place", "u"))
         return sum(step[0] == self.log[end][0] for step in self.log[before : end + 1])
@@ -192,6 +216,19 @@ class LocalTrouble(InHall):
         go.set()
         self.done(own, *inside)
 
+    def test_another_robot_takes_over_from_one_whose_executor_has_gone_between_steps(self) -> None:
+        self.build(["." * 12] * 2, {"r0": "c0-0", "r1": "c11-1"}, {"a": "c0-0", "b": "c11-1", "c": "c2-0"})
+        self.start()
+        links = {}
+        self.floor.before = lambda step, _: links.update({step.robot: step._link})
+        self.done(*self.orders({"a": "c1-0", "b": "c10-1"}))
+        Path("executor.sock").unlink()
+        with socket.socket(fileno=os.dup(links["r0"]._output.fileno())) as connection:
+            connection.shutdown(socket.SHUT_RDWR)
+        time.sleep(0.3)
+        self.done(self.order("c", "c3-0"))
+        self.assertEqual(self.team.mission("c").robots, ["r1"])
+
     def test_a_closed_aisle_blocks_only_its_own_mission_until_it_reopens(self) -> None:
         rows = (0, 2, 4)
         self.build(["." * 14, "#" * 14] * 2 + ["." * 14], {f"r{y}": f"c0-{y}" for y in rows}, {f"i{y}": f"c0-{y}" for y in rows})
@@ -212,6 +249,8 @@ class LocalTrouble(InHall):
         """The moves of a delivery over 12 cells, or 16 the other way round, if something is observed after the first."""
         self.build(["." * 13, "." + "#" * 11 + ".", "." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
         self.start()
+        # At this pace a robot has four committed steps. Faster ones have up to eight.
+        self.step_seconds = 0.07
         if constraint:
             self.team.add_rule(constraint=CONSTRAINT)
         if before:
@@ -220,7 +259,6 @@ class LocalTrouble(InHall):
         mission = self.order("i", "c12-0" if before is None else "c2-0")
         self.await_held()
         self.team.observe(meanwhile)
-        self.floor.before = lambda step, duration: (self.before(step, duration), time.sleep(0.05))
         time.sleep(0.3)
         go.set()
         self.done(mission)

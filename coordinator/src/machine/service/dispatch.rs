@@ -33,9 +33,9 @@ impl Coordinator {
 }
 
 impl Service {
-    /// Whether steps may be chosen one by one. Constraints and timed literals need a plan to its end, and the baselines and
+    /// Why steps may not be chosen one by one. Constraints and timed literals need a plan to its end, and the baselines and
     /// the policy without recovery are defined on whole plans.
-    pub fn allows_dispatching(&self) -> bool {
+    pub fn objection_to_dispatching(&self) -> Option<&'static str> {
         let core = &self.core;
         let is_constrained = self.view().status().monitors.iter().any(|monitor| match &monitor.constraint {
             Some(rule) => {
@@ -43,13 +43,18 @@ impl Service {
             }
             None => !Formula::lasting(&core.constraints.formulas).is_empty(),
         });
-        !is_constrained
-            && core.timing.literals.is_empty()
-            && !core.is_written()
+        let is_usual_method = !core.is_written()
             && core.config.method.divide
             && core.config.rule == AllocationRule::Shortest
             && core.options.recovery != Recovery::None
-            && matches!(core.config.mission, Mission::Divide(_))
+            && matches!(core.config.mission, Mission::Divide(_));
+        if is_constrained {
+            Some("a constraint is in force")
+        } else if !core.timing.literals.is_empty() {
+            Some("the world has timed literals")
+        } else {
+            (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
+        }
     }
 
     pub fn semantics(&self) -> Option<Semantics<'_>> {

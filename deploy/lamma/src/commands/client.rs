@@ -252,4 +252,7 @@ fn print(answer: &Answer) {
     if let Some(metrics) = answer.metrics.as_ref().filter(|_| !answer.missions.is_empty()) {
         say(format_args!("\n{}", describe_metrics(metrics)));
     }
+    if let Some(why) = answer.rounds.as_ref().filter(|_| !answer.missions.is_empty()) {
+        say(format_args!("The team plans in rounds: {}", plain(why)));
+    }
 }
