@@ -1,9 +1,7 @@
 //! Effects that are tried on the world state and taken back, at a cost that does not grow with the state.
 
-use std::collections::BTreeMap;
-
-use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
+use lamma_planner::internal::UndoLog;
 use lamma_planner::interpreter::{Change, Violation, WorldState};
 use lamma_planner::timed::{Target, TimedAction, TimedInterpreter};
 use lamma_protocol::internal::Stage;
@@ -13,13 +11,12 @@ use crate::open_step::OpenStep;
 /// A state, with the former values of what has changed in it.
 pub(crate) struct Trial {
     state: WorldState,
-    facts: BTreeMap<GroundAtom, bool>,
-    values: BTreeMap<GroundAtom, Option<f64>>,
+    undo: UndoLog,
 }
 
 impl Trial {
     pub fn new(state: WorldState) -> Trial {
-        Trial { state, facts: BTreeMap::new(), values: BTreeMap::new() }
+        Trial { state, undo: UndoLog::default() }
     }
 
     pub fn state(&self) -> &WorldState {
@@ -35,7 +32,7 @@ impl Trial {
     ) -> Result<Change, Violation> {
         self.note_numbers(timed, action, Moment::Start);
         let change = timed.apply(&mut self.state, action, Moment::Start, duration)?;
-        self.note_facts(&change);
+        self.undo.note_facts(&change);
         Ok(change)
     }
 
@@ -43,7 +40,7 @@ impl Trial {
     pub fn force(&mut self, timed: &TimedInterpreter, open: &OpenStep, at: Moment) -> Change {
         self.note_numbers(timed, &open.action, at);
         let change = timed.force(&mut self.state, &open.action, at, open.duration()).unwrap_or_default();
-        self.note_facts(&change);
+        self.undo.note_facts(&change);
         change
     }
 
@@ -63,37 +60,15 @@ impl Trial {
 
     /// The state as it was.
     pub fn revert(mut self) -> WorldState {
-        for (fact, held) in self.facts {
-            if held {
-                self.state.facts.insert(fact);
-            } else {
-                self.state.facts.remove(&fact);
-            }
-        }
-        for (term, value) in self.values {
-            match value {
-                Some(value) => self.state.values.insert(term, value),
-                None => self.state.values.remove(&term),
-            };
-        }
+        self.undo.revert(&mut self.state);
         self.state
     }
 
     fn note_numbers(&mut self, timed: &TimedInterpreter, action: &TimedAction, at: Moment) {
         for (target, how) in timed.footprint(&self.state, action, at) {
             if let (Target::Number(term), true) = (target, how.writes()) {
-                let value = self.state.values.get(&term).copied();
-                self.values.entry(term).or_insert(value);
+                self.undo.note_number(&self.state, term);
             }
-        }
-    }
-
-    fn note_facts(&mut self, change: &Change) {
-        for fact in &change.added {
-            self.facts.entry(fact.clone()).or_insert(false);
-        }
-        for fact in &change.deleted {
-            self.facts.entry(fact.clone()).or_insert(true);
         }
     }
 }

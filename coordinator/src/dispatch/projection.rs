@@ -7,7 +7,7 @@ use lamma_dispatch::Progress;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
-use lamma_planner::internal::clash;
+use lamma_planner::internal::{UndoLog, clash};
 use lamma_planner::interpreter::{Change, Outcome};
 use lamma_planner::timed::{Footprint, TimedInterpreter};
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
@@ -56,8 +56,7 @@ pub(crate) enum Kind {
 #[derive(Default)]
 pub(super) struct Trial {
     pub steps: Vec<(GroundAct, Footprint, f64)>,
-    /// With the earlier values of the numbers.
-    changes: Vec<Change>,
+    undo: UndoLog,
     /// The facts that hold only because they were assumed.
     pub assumed: Vec<GroundAtom>,
 }
@@ -65,7 +64,7 @@ pub(super) struct Trial {
 impl Trial {
     /// The facts that it has changed.
     pub fn changed(&self) -> impl Iterator<Item = &GroundAtom> {
-        self.changes.iter().flat_map(|change| change.added.iter().chain(&change.deleted))
+        self.undo.facts()
     }
 }
 
@@ -181,39 +180,25 @@ impl Projection {
         if !self.bans.is_empty() && self.bans.iter().any(|ban| ban.forbids(&Act::new(name, args))) {
             return None;
         }
-        let before = action.effects.iter().filter_map(|effect| match &effect.outcome {
-            Outcome::Assign(_, function, _) => {
-                Some((function.clone(), self.state.values.get(function).copied().unwrap_or(f64::NAN)))
+        for effect in &action.effects {
+            if let Outcome::Assign(_, function, _) = &effect.outcome {
+                trial.undo.note_number(&self.state, function.clone());
             }
-            Outcome::Literal(_) => None,
-        });
-        let values = before.collect();
-        let change = semantics.interpreter.apply(&mut self.state, action).ok()?;
-        trial.changes.push(Change { values, ..change });
+        }
+        trial.undo.note_facts(&semantics.interpreter.apply(&mut self.state, action).ok()?);
         Some(())
     }
 
     /// Makes a fact hold until the trial is taken back.
     pub fn assume(&mut self, trial: &mut Trial, fact: GroundAtom) {
         if self.state.facts.insert(fact.clone()) {
-            trial.changes.push(Change { added: vec![fact.clone()], ..Change::default() });
+            trial.undo.note_facts(&Change { added: vec![fact.clone()], ..Change::default() });
             trial.assumed.push(fact);
         }
     }
 
     pub fn take_back(&mut self, trial: Trial) {
-        for Change { added, deleted, values } in trial.changes.into_iter().rev() {
-            for fact in &added {
-                self.state.facts.remove(fact);
-            }
-            self.state.facts.extend(deleted);
-            for (function, value) in values {
-                match value.is_nan() {
-                    true => self.state.values.remove(&function),
-                    false => self.state.values.insert(function, value),
-                };
-            }
-        }
+        trial.undo.revert(&mut self.state);
     }
 
     /// Gives a robot the steps of a trial.

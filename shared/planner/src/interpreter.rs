@@ -14,6 +14,7 @@ pub(crate) mod monitor;
 mod query;
 mod scope;
 mod state;
+pub(crate) mod undo;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

@@ -47,6 +47,7 @@ mod validator;
 pub mod internal {
     pub use crate::interpreter::condition::compares;
     pub use crate::interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
+    pub use crate::interpreter::undo::UndoLog;
     pub use crate::timed::Improving;
     pub use crate::timed::footprint::clash;
     pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
