@@ -30,7 +30,6 @@ pub(super) struct Dispatching {
     pub plan: Option<RollingPlan>,
     /// That of its committed steps.
     epoch: Epoch,
-
     pub enquiries: Enquiries,
     /// The missions that nothing holds back, the most urgent first.
     pub eligible: Vec<Key>,

@@ -10,6 +10,7 @@ mod conversation;
 mod deadlines;
 mod dialogue;
 mod dispatching;
+mod endings;
 mod enquiries;
 mod events;
 mod failures;

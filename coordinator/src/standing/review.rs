@@ -1,7 +1,7 @@
-//! How the dispatched missions stand: how urgent each is, what it waits for, and when it is done or needs a planner.
+//! How the dispatched missions stand: how urgent each is, and what it waits for.
 
 use lamma_pddl::ast::Condition;
-use lamma_planner::WorldState;
+
 use lamma_protocol::AgentId;
 use lamma_protocol::record::{Entry, Subtask, Understood};
 
@@ -15,8 +15,6 @@ use crate::dispatch::{Outlook, Urgency};
 const FREE_ROBOT: &str = "waits for a free robot";
 /// How often urgencies and reasons are renewed.
 const REVIEW_MS: u64 = 200;
-/// A mission whose jobs have come to nothing so often is planned in a round.
-const MOST_SETBACKS: u32 = 2;
 /// A mission is pressed once later ones have passed it so often for each open mission, and so many times more. It then
 /// waits less than three times as long as it would in the order of submission.
 const PASSED_PER_MISSION: f64 = 1.5;
@@ -43,90 +41,6 @@ impl Standing {
             is_pressed: is_passed || ms_left.is_some() && unit.is_none(),
             time_left: ms_left.map(|ms| (ms / unit.unwrap_or(1.0)) as f32),
         }
-    }
-
-    /// Ends the missions whose steps are all done. If the goal of one does not hold, it is bid for again.
-    pub(super) fn end_spent_missions(&mut self) {
-        let mut spent = self.dispatching.plan.as_ref().map(|plan| plan.spent()).unwrap_or_default();
-        spent.retain(|&key| self.store.get(key).is_some_and(|it| it.competes() && it.attempts.is_empty()));
-        if spent.is_empty() || !self.core.view().is_readable() {
-            return;
-        }
-        for &key in &spent {
-            self.store.set(key, State::Running, None, self.core.now());
-        }
-        spent.retain(|&key| !self.begins_next_stage(key));
-        let is_at_its_end = |key: &Key| {
-            self.store.get(*key).is_some_and(|it| !it.is_ordered() || it.stage().next().is_none())
-        };
-        self.complete_reached(spent.iter().copied().filter(is_at_its_end).collect());
-        // A step that was carried over without a mission may be about to reach the goal.
-        let is_settled = self.core.running_attempts().all(|attempt| attempt.epoch == self.core.epoch());
-        for key in spent {
-            if self.store.get(key).is_none() {
-                self.dispatching.plan.iter_mut().for_each(|plan| plan.withdraw(key));
-            } else if is_settled || !self.will_be_reached(key) {
-                self.bid_again(key);
-            }
-        }
-    }
-
-    /// Notes that an ordered mission has reached its stage, if so. Says whether it goes on with another.
-    fn begins_next_stage(&mut self, key: Key) -> bool {
-        let Some(mission) = self.store.get(key).filter(|mission| mission.is_ordered()) else { return false };
-        if !self.core.world_state().is_some_and(|state| self.reaches_stage(mission, &state)) {
-            return false;
-        }
-        let stage = Vec::from_iter(mission.stage().map(|(index, subgoal)| (index, subgoal.lasting)));
-        self.store.edit(key, |mission| {
-            for (index, is_lasting) in stage {
-                if is_lasting {
-                    mission.past.insert(index)
-                } else {
-                    mission.reached.insert(index)
-                };
-            }
-        });
-        let goes_on = self.store.get(key).is_some_and(|mission| mission.stage().next().is_some());
-        if goes_on {
-            self.dispatching.plan.iter_mut().for_each(|plan| plan.withdraw(key));
-            self.dispatching.has_news = true;
-        }
-        goes_on
-    }
-
-    fn reaches_stage(&self, mission: &Open, state: &WorldState) -> bool {
-        mission.stage().all(|(_, subgoal)| self.core.reaches(state, &subgoal.goal))
-    }
-
-    fn will_be_reached(&self, key: Key) -> bool {
-        let mission = self.store.get(key).zip(self.dispatching.plan.as_ref());
-        mission.is_some_and(|(mission, plan)| self.reaches_stage(mission, plan.state()))
-    }
-
-    /// Withdraws a mission's jobs, which have come to nothing.
-    pub(super) fn bid_again(&mut self, key: Key) {
-        self.dispatching.plan.iter_mut().for_each(|plan| plan.withdraw(key));
-        self.dispatching.has_news = true;
-        self.store.edit_in_memory(key, |mission| mission.setbacks += 1);
-        if self.store.get(key).is_some_and(|mission| mission.setbacks >= MOST_SETBACKS) {
-            self.leave_to_rounds(key);
-        }
-    }
-
-    /// A round stops the other missions. So while there are any, a search first checks that this one is possible at all.
-    pub(super) fn leave_to_rounds(&mut self, key: Key) {
-        let has_others = self.dispatching.eligible.iter().any(|other| *other != key);
-        let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
-        if let Some(agent) = mission.idle_robot().filter(|_| has_others && mission.is_dispatched) {
-            return self.set_back(agent, "no way there was found, or none within its range".into());
-        }
-        let is_checked = has_others && mission.prepared.is_empty() && !mission.is_idle_job();
-        self.store.edit(key, |mission| {
-            mission.needs_round = true;
-            mission.needs_check = is_checked;
-        });
-        self.scheduling.stale = true;
     }
 
     pub(super) fn review(&mut self) {
@@ -177,7 +91,6 @@ impl Standing {
     /// Why a mission that has begun waits, if its robot serves a more urgent one first. A load that rides along with others does not.
     fn displaced_by(&self, key: Key, member: usize, first: Key) -> Option<String> {
         let (own, other) = (self.store.get(key)?, self.store.get(first)?);
-
         let robot = self.core.name_of(AgentId(member as u16));
         let is_more_urgent = rank(other) > rank(own) || other.due().is_some() && own.due().is_none();
         (own.has_begun() && is_more_urgent)

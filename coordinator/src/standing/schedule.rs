@@ -200,7 +200,7 @@ impl Standing {
             mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
             mission.is_unproved = kind != OutcomeKind::Infeasible;
             mission.needs_round = false;
-            mission.setbacks = 0;
+            mission.failed_bids = 0;
         });
     }
 

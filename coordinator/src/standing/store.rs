@@ -91,7 +91,7 @@ pub(super) struct Open {
     pub past: BTreeSet<usize>,
     /// How often its jobs have come to nothing.
     #[serde(skip)]
-    pub setbacks: u32,
+    pub failed_bids: u32,
     /// The dispatcher has turned out to be unable to do it.
     #[serde(skip)]
     pub needs_round: bool,
@@ -276,7 +276,7 @@ impl Store {
             prepared: Vec::new(),
             is_dispatched: false,
             past: BTreeSet::new(),
-            setbacks: 0,
+            failed_bids: 0,
             needs_round: false,
             passed: 0,
         };
