@@ -216,18 +216,33 @@ class LocalTrouble(InHall):
         go.set()
         self.done(own, *inside)
 
-    def test_another_robot_takes_over_from_one_whose_executor_has_gone_between_steps(self) -> None:
-        self.build(["." * 12] * 2, {"r0": "c0-0", "r1": "c11-1"}, {"a": "c0-0", "b": "c11-1", "c": "c2-0"})
+    def cut_off_r0(self) -> None:
+        """r0 loses its executor for good between two steps. It stands nearest to the item c."""
+        robots = {"r0": "c0-0", "r1": "c11-1", "r2": "c11-2"}
+        self.build(["." * 12] * 3, robots, {"a": "c0-0", "b": "c11-1", "c": "c2-0", "d": "c11-2"})
         self.start()
         links = {}
         self.floor.before = lambda step, _: links.update({step.robot: step._link})
         self.done(*self.orders({"a": "c1-0", "b": "c10-1"}))
+        self.floor.before = self.before
         Path("executor.sock").unlink()
         with socket.socket(fileno=os.dup(links["r0"]._output.fileno())) as connection:
             connection.shutdown(socket.SHUT_RDWR)
         time.sleep(0.3)
+
+    def test_another_robot_takes_over_from_one_whose_executor_has_gone_between_steps(self) -> None:
+        self.cut_off_r0()
         self.done(self.order("c", "c3-0"))
         self.assertEqual(self.team.mission("c").robots, ["r1"])
+
+    def test_a_robot_without_its_executor_is_replaced_also_while_another_step_runs(self) -> None:
+        self.cut_off_r0()
+        go = self.hold("c11-2", "r2")
+        running = self.order("d", "c10-2")
+        self.await_held()
+        self.done(self.order("c", "c3-0"))
+        go.set()
+        self.done(running)
 
     def test_a_closed_aisle_blocks_only_its_own_mission_until_it_reopens(self) -> None:
         rows = (0, 2, 4)

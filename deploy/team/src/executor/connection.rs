@@ -30,6 +30,8 @@ const GRACE: Duration = Duration::from_millis(500);
 /// A command is unavailable after so many starts in a row that ended no step and lasted less than [`SHORT_LIFE`].
 const MAX_FAILED_STARTS: u32 = 3;
 const SHORT_LIFE: Duration = Duration::from_secs(10);
+/// A socket is unavailable after so many attempts in a row to connect, which take 5 s.
+const MAX_FAILED_CONNECTIONS: u32 = 25;
 /// The longest pause between two starts of an unavailable command.
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 /// How long such a command must run before it counts as connected.
@@ -67,20 +69,23 @@ impl Connection {
     }
 
     async fn reconnect(&self, path: &Path) {
-        let mut reported = false;
+        let mut failed = 0_u32;
         loop {
             let why = match UnixStream::connect(path).await {
                 Ok(mut stream) => {
                     let (reader, writer) = stream.split();
                     self.converse(reader, writer).await;
-                    reported = false;
+                    failed = 0;
                     format!("the executor at {} closed the connection", path.display())
                 }
                 Err(error) => format!("no executor listens at {}: {error}", path.display()),
             };
-            if !std::mem::replace(&mut reported, true) {
-                self.tell(Notice::Event(LinkEvent::Closed(why))).await;
+            match failed {
+                0 => self.tell(Notice::Event(LinkEvent::Closed(why))).await,
+                MAX_FAILED_CONNECTIONS => self.tell(Notice::Event(LinkEvent::Unavailable(why))).await,
+                _ => {}
             }
+            failed = failed.saturating_add(1);
             if timeout(RETRY, self.notices.closed()).await.is_ok() {
                 return;
             }
