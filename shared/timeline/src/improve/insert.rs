@@ -87,6 +87,7 @@ impl Editor<'_> {
     fn dispatch(&mut self, round: &mut Round) {
         let mut robots =
             Vec::from_iter(self.model.ground.robots.ids().filter(|&robot| !self.is_parked(robot)));
+        let mut waiting = Vec::new();
         while let Some(robot) =
             robots.iter().copied().min_by_key(|&robot| self.plan.timelines.free_from(robot))
         {
@@ -101,6 +102,7 @@ impl Editor<'_> {
             if round.pending.is_empty() || round.has_failed || self.is_over() {
                 return;
             }
+            let is_waiting = ready.is_empty();
             let rated = ready.into_iter().filter_map(|job| {
                 let begun = Some(self.beginning(job, robot, round)).filter(|&begun| begun < NEVER)?;
                 Some((begun - self.experience[job].length / 2, job))
@@ -109,8 +111,13 @@ impl Editor<'_> {
                 Some((_, job)) => {
                     round.pending[&job] = Offer { job, lead: Some(robot), is_displaced: true };
                     self.insert_job(job, round);
+                    // Their jobs may have waited for this one.
+                    robots.append(&mut waiting);
                 }
-                None => robots.retain(|&other| other != robot),
+                None => {
+                    robots.retain(|&other| other != robot);
+                    waiting.extend(is_waiting.then_some(robot));
+                }
             }
         }
     }
