@@ -448,7 +448,11 @@ impl<'a> Walk<'a> {
         let work = &self.mission.clauses[earlier.clone()];
         let is_event = |state: &Clause| {
             let is_apart = |it: &Clause| !it.has("state") && it.objects().is_disjoint(&state.objects());
-            work.iter().all(is_apart) || state.conditions().any(|it| matches!(it, Condition::Compare(..)))
+            // Where a robot goes is up to the team.
+            let is_trip =
+                |it: &Condition| self.world.moved(it).is_some_and(|object| self.world.is_robot(object));
+            work.iter().all(is_apart) && !state.conditions().all(is_trip)
+                || state.conditions().any(|it| matches!(it, Condition::Compare(..)))
         };
         self.mission.clauses[later.clone()].iter().filter(|it| it.has("state")).any(is_event)
     }
