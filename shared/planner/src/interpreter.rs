@@ -10,6 +10,7 @@ mod axioms;
 pub(crate) mod condition;
 mod error;
 mod ground;
+mod membership;
 pub(crate) mod monitor;
 mod query;
 mod scope;
@@ -34,10 +35,8 @@ use crate::plan::GroundAct;
 use crate::travel::Travel;
 use axioms::Axioms;
 use ground::Grounder;
+use membership::Membership;
 use state::View;
-
-/// Pairs of an object and a type it is of.
-const MAX_MEMBERS: usize = 16 << 20;
 
 /// A domain and typed objects, with every name resolved once.
 #[derive(Clone, Debug)]
@@ -60,11 +59,7 @@ impl Interpreter {
             list.iter().map(|s| (s.name.clone(), s.params.len())).collect::<BTreeMap<_, _>>()
         };
         let declared: Vec<&TypedName> = domain.constants.iter().chain(objects).collect();
-        let types = objects_by_type(&domain.types, &declared)?;
-        let mut objects: BTreeMap<Name, Vec<Name>> = BTreeMap::new();
-        for (name, members) in &types {
-            members.iter().for_each(|m| objects.entry(m.clone()).or_default().push(name.clone()));
-        }
+        let Membership { types, objects } = Membership::of(&domain.types, &declared)?;
         let mut interpreter = Interpreter {
             actions: domain.actions.iter().map(|action| (action.name.clone(), action.clone())).collect(),
             predicates: signatures(&domain.predicates),
@@ -253,43 +248,6 @@ impl Interpreter {
             }
         }
     }
-}
-
-/// Which objects each type has, through its subtypes.
-fn objects_by_type(
-    types: &[TypedName],
-    objects: &[&TypedName],
-) -> Result<BTreeMap<Name, Vec<Name>>, InterpretError> {
-    let root = Name::new("object");
-    let mut supertypes: BTreeMap<&Name, Vec<&Name>> = BTreeMap::from([(&root, Vec::new())]);
-    for declared in types {
-        supertypes.entry(&declared.name).or_default().extend(&declared.types);
-        // A supertype that is not declared itself is declared by this.
-        for name in &declared.types {
-            supertypes.entry(name).or_default();
-        }
-    }
-    let mut by_type: BTreeMap<Name, Vec<Name>> =
-        supertypes.keys().map(|name| ((*name).clone(), Vec::new())).collect();
-    let mut members: BTreeSet<(&Name, &Name)> = BTreeSet::new();
-    for object in objects {
-        let mut open: Vec<&Name> = object.types.iter().collect();
-        open.push(&root);
-        while let Some(name) = open.pop() {
-            let Some(above) = supertypes.get(name) else {
-                return Err(InterpretError::UnknownType { name: name.clone() });
-            };
-            // Also what ends the walk in a circle of types.
-            if members.insert((name, &object.name)) {
-                if members.len() > MAX_MEMBERS {
-                    return Err(InterpretError::TooLarge);
-                }
-                by_type.entry(name.clone()).or_default().push(object.name.clone());
-                open.extend(above);
-            }
-        }
-    }
-    Ok(by_type)
 }
 
 #[cfg(test)]
