@@ -145,7 +145,7 @@ pub(super) fn jobs(market: &Market<'_>, analysis: &Analysis<'_>, lots: &[usize])
         (!goal.lot.holds(market.model, analysis.world.state)).then_some((index, goal))
     };
     let mut jobs: Vec<(usize, Goal)> = lots.iter().filter_map(goal).collect();
-    if analysis.map.has_traffic() {
+    if jobs.len() > 1 && analysis.map.has_traffic() {
         // By their places, like the robots, so that names and the order of the goals do not decide ties.
         let whereabouts = Whereabouts::new(analysis);
         jobs.sort_by_cached_key(|(_, goal)| whereabouts.of(goal));

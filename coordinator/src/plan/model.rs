@@ -45,6 +45,14 @@ pub(crate) struct Model {
     actions: Mutex<BTreeMap<GroundAct, Arc<GroundAction>>>,
 }
 
+fn part_of(state: &WorldState, is_kept: impl Fn(&GroundAtom) -> bool) -> WorldState {
+    let values = state.values.iter().filter(|(function, _)| is_kept(function));
+    WorldState {
+        facts: state.facts.iter().filter(|fact| is_kept(fact)).cloned().collect(),
+        values: values.map(|(function, value)| (function.clone(), *value)).collect(),
+    }
+}
+
 impl Model {
     pub fn new(request: &Request) -> Result<Self, InterpretError> {
         let given = &request.team;
@@ -75,13 +83,11 @@ impl Model {
         changing.extend(derived.iter().cloned());
         changing.extend(timing.literals.iter().map(|literal| literal.atom.predicate.clone()));
         changing.extend(team.travel.iter().flat_map(|travel| [travel.at.clone(), travel.inside.clone()]));
-        let (mut start, mut statics) = (request.state.clone(), request.state.clone());
+
         let in_state =
             |atom: &GroundAtom| changing.contains(&atom.predicate) || premises.contains(&atom.predicate);
-        start.facts.retain(in_state);
-        start.values.retain(|function, _| in_state(function));
-        statics.facts.retain(|fact| !changing.contains(&fact.predicate));
-        statics.values.retain(|function, _| !changing.contains(&function.predicate));
+        let mut start = part_of(&request.state, in_state);
+        let statics = part_of(&request.state, |atom| !changing.contains(&atom.predicate));
         let negated = negated_only(&domain.actions);
         for literal in timing.literals.iter().filter(|literal| literal.time >= request.now) {
             match (literal.holds, negated.contains(&literal.atom.predicate)) {
