@@ -59,6 +59,9 @@ const REPEAT_MS: u64 = 100;
 
 /// Rest between two vocabularies, in microseconds for each fact in it: several times what it takes to send one.
 const VOCABULARY_PAUSE_US: u64 = 5;
+/// During that pause, a standing team's frames carry up to so many new facts. Otherwise a fleet that keeps coming to new
+/// places would make nearly every frame unreadable.
+const NEW_FACTS_IN_FRAME: usize = 64;
 
 /// The journalled state of the schedule and of outside input. See [`Status`] for the fields that frames show.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -159,6 +162,9 @@ pub struct Arbiter {
     /// When the vocabulary may be said the next time, and whether it has grown since it was said.
     vocabulary_free: Tick,
     vocabulary_owed: bool,
+    /// How many facts the last published table had.
+    published_facts: usize,
+
     /// How many changes were kept since all of it was; `None` if nothing is to be kept.
     since_whole: Option<u32>,
     outputs: VecDeque<Output<()>>,
@@ -230,6 +236,8 @@ impl Arbiter {
             vocabulary_repeat: Repeat::default(),
             vocabulary_free: Tick(0),
             vocabulary_owed: false,
+            published_facts: 0,
+
             since_whole: None,
             outputs: VecDeque::new(),
         };
@@ -377,6 +385,7 @@ impl Arbiter {
         self.vocabulary_owed = false;
         self.vocabulary_free = self.now.after_us(VOCABULARY_PAUSE_US * self.facts.facts().len() as u64);
         let facts = self.facts.facts().to_vec();
+        self.published_facts = facts.len();
         let table =
             Payload::FactTable { facts, numbering: self.facts.numbering(), objects: self.objects.clone() };
         self.outputs.push_back(table.publish());
@@ -399,6 +408,11 @@ impl Arbiter {
         status.refused.clone_from(&self.steps.refused);
         status.generation = self.objects.generation;
         status.numbering = self.facts.numbering();
+        let new_facts = self.facts.facts().get(self.published_facts..).unwrap_or_default();
+        if self.declared.is_some() && new_facts.len() <= NEW_FACTS_IN_FRAME {
+            status.new_facts = new_facts.to_vec();
+        }
+
         status.time_unit_us = self.time_unit_us;
         status.next_literal = self.next_wall_literal().map(Time::units);
         status.paces.clone_from(&self.paces.changes);

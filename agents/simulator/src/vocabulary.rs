@@ -64,18 +64,12 @@ impl FactTable {
             return false;
         }
         self.compact();
-        self.numbering += 1;
         true
     }
 
-    /// Leaves the table as [`FactTable::of`] would make it.
-    pub fn begin_generation(&mut self) {
-        self.compact();
-        self.numbering = 0;
-    }
-
-    /// Keeps the facts that hold, in their sorted order.
-    fn compact(&mut self) {
+    /// Keeps the facts that hold, in their sorted order and under a new numbering.
+    pub fn compact(&mut self) {
+        self.numbering += 1;
         let mut texts = std::mem::take(&mut self.facts);
         let words = std::mem::take(&mut self.words);
         self.bits.retain(|_, bit| {
@@ -159,9 +153,10 @@ mod tests {
         assert!(!table.change(&Change { added: vec![fact(7)], deleted: vec![], values: vec![] }), "known");
         assert!(holds(&table, 7));
         table.change(&Change { deleted: vec![fact(3), fact(99)], ..Change::default() });
-        table.begin_generation();
-        let facts = (0..70).filter(|n| *n != 3).map(fact).collect();
-        assert_eq!(table, FactTable::of(&WorldState { facts, ..WorldState::default() }));
+        table.compact();
+        let rest =
+            WorldState { facts: (0..70).filter(|n| *n != 3).map(fact).collect(), ..WorldState::default() };
+        assert_eq!(table, FactTable { numbering: 1, ..FactTable::of(&rest) });
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The fleet: members, liveness and the world state. It outlives every mission.
 
+mod fact_table;
 pub(crate) mod patience;
 pub(crate) mod roster;
 pub(crate) mod tempo;

@@ -11,14 +11,13 @@ use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Slot;
 use lamma_protocol::{AgentId, Epoch, Frame, Status, StepIndex};
 
+use super::fact_table::FactTable;
 use crate::team::Team;
 
 /// What is known of the world.
 #[derive(Debug, Default)]
 pub(crate) struct WorldView {
-    facts: Vec<Option<GroundAtom>>,
-    /// As the arbiter has written them.
-    texts: Vec<String>,
+    table: FactTable,
     /// `None` before the first fact table.
     objects: Option<ObjectChanges>,
     numbering: u64,
@@ -28,25 +27,20 @@ pub(crate) struct WorldView {
 
 impl WorldView {
     /// Takes a fact table, of which only the new part is read. True if the objects have changed.
-    pub fn learn(&mut self, facts: &[String], numbering: u64, objects: ObjectChanges) -> bool {
+    pub fn learn(&mut self, facts: Vec<String>, numbering: u64, objects: ObjectChanges) -> bool {
         let known = self.generation().unwrap_or(0);
         if (objects.generation, numbering) < (known, self.numbering) {
             return false;
         }
         let changed = objects.generation > known;
-        let mut old = Vec::new().into_iter();
-        if changed || numbering > self.numbering {
-            old = Vec::from_iter(self.texts.drain(..).zip(self.facts.drain(..))).into_iter();
+        if numbering != self.numbering {
+            self.table.renumber(facts);
+        } else {
+            self.table.extend(0, &facts);
         }
         self.numbering = numbering;
         self.objects = Some(objects);
-        for text in facts.iter().skip(self.facts.len()) {
-            // The facts that stay keep their order, and need not be parsed again.
-            let known = old.find(|(other, _)| other == text);
-            let (text, fact) = known.unwrap_or_else(|| (text.clone(), parse_ground_atom(text).ok()));
-            self.texts.push(text);
-            self.facts.push(fact);
-        }
+        self.follow_frame();
         changed
     }
 
@@ -62,9 +56,12 @@ impl WorldView {
 
     /// Whether the fact table covers the newest frame.
     pub fn is_readable(&self) -> bool {
-        self.generation().unwrap_or(0) == self.status.generation
-            && self.numbering == self.status.numbering
-            && self.frame().is_some_and(|frame| frame.facts() as usize <= self.facts.len())
+        self.is_numbered_alike()
+            && self.frame().is_some_and(|frame| frame.facts() as usize <= self.table.len())
+    }
+
+    fn is_numbered_alike(&self) -> bool {
+        (self.generation().unwrap_or(0), self.numbering) == (self.status.generation, self.status.numbering)
     }
 
     /// Takes a frame, unless it is older than the one known. True if it is newer.
@@ -75,7 +72,19 @@ impl WorldView {
         self.words.clear();
         self.words.extend_from_slice(frame.words());
         self.status = frame.status();
+        self.follow_frame();
         true
+    }
+
+    fn follow_frame(&mut self) {
+        let Ok(frame) = Frame::new(&self.words) else { return };
+        if self.objects.is_some() && self.is_numbered_alike() {
+            let new_facts = &self.status.new_facts;
+            self.table.extend((frame.facts() as usize).saturating_sub(new_facts.len()), new_facts);
+        }
+        if self.is_readable() {
+            self.table.follow(frame.true_facts());
+        }
     }
 
     /// The newest frame.
@@ -84,9 +93,18 @@ impl WorldView {
     }
 
     /// What holds, once the vocabulary covers the frame.
+    pub fn facts(&self) -> Option<&BTreeSet<GroundAtom>> {
+        self.is_readable().then(|| self.table.holding())
+    }
+
+    /// A copy of that.
     pub fn state(&self) -> Option<BTreeSet<GroundAtom>> {
-        let frame = self.frame().filter(|_| self.is_readable())?;
-        Some(frame.true_facts().filter_map(|bit| self.facts.get(bit as usize)?.clone()).collect())
+        self.facts().cloned()
+    }
+
+    /// What held in the last frame that the vocabulary covered.
+    pub fn last_known_facts(&self) -> &BTreeSet<GroundAtom> {
+        self.table.holding()
     }
 
     /// Facts and numbers, once the vocabulary covers the frame. Numbers that never changed come from `team`.
@@ -169,5 +187,42 @@ impl Team {
         let numbers =
             state.values.iter().map(|(term, value)| Init::Value(term.clone(), Decimal(value.to_string())));
         Team { numbers: numbers.collect(), ..self.clone() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+
+    use lamma_protocol::FrameHeader;
+    use lamma_protocol::frame::write_frame;
+
+    use super::*;
+
+    /// Shows a frame of so many facts, of which only the last holds.
+    fn see(view: &mut WorldView, facts: u32, new_facts: &[&str]) {
+        let header = FrameHeader { version: facts.into(), facts, ..FrameHeader::default() };
+        let mut words = write_frame(&header, &[1 << (facts - 1)]);
+        let mut status = Status::default();
+        status.new_facts = new_facts.iter().map(ToString::to_string).collect();
+        status.append_to(&mut words);
+        assert!(view.see(&Frame::new(&words).unwrap()));
+    }
+
+    fn holding(view: &WorldView) -> Option<Vec<String>> {
+        Some(view.facts()?.iter().map(ToString::to_string).collect())
+    }
+
+    #[test]
+    fn a_frame_that_brings_its_new_facts_is_readable_unless_a_table_was_missed() {
+        let table = |names: &str| Vec::from_iter(names.chars().map(|name| format!("(at {name})")));
+        let mut view = WorldView::default();
+        view.learn(table("a"), 0, ObjectChanges::default());
+        see(&mut view, 2, &["(at b)"]);
+        assert_eq!(holding(&view), Some(table("b")));
+        see(&mut view, 4, &["(at d)"]);
+        assert_eq!(holding(&view), None);
+        view.learn(table("abc"), 0, ObjectChanges::default());
+        assert_eq!(holding(&view), Some(table("d")));
     }
 }

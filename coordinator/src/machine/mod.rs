@@ -234,7 +234,7 @@ impl Coordinator {
             Payload::Liveness(liveness) => self.liveness(liveness),
             Payload::Report(agent, report) => self.report(agent, revision, report),
             Payload::FactTable { facts, numbering, objects } => {
-                if self.fleet.view.learn(&facts, numbering, objects) {
+                if self.fleet.view.learn(facts, numbering, objects) {
                     self.follow_objects();
                 }
             }

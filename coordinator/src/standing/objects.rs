@@ -133,7 +133,7 @@ impl Standing {
         if let Some(step) = open.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
             return refuse(format!("the step {step} is open"));
         }
-        let loads = self.loads(&self.core.view().state().unwrap_or_default());
+        let loads = self.loads(self.core.view().last_known_facts());
         match loads.iter().find(|(carrier, load)| *load == name || team.members[carrier.index()].name == name)
         {
             Some((carrier, load)) => refuse(format!(

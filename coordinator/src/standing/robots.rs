@@ -107,7 +107,7 @@ impl Standing {
     }
 
     pub(super) fn robot_statuses(&self, agents: &[AgentId]) -> Vec<RobotStatus> {
-        let loads = self.loads(&self.core.view().state().unwrap_or_default());
+        let loads = self.loads(self.core.view().last_known_facts());
         agents.iter().map(|agent| self.robot_status(*agent, &loads)).collect()
     }
 

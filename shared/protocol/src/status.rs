@@ -46,9 +46,13 @@ pub struct Status {
     /// The generation of the fact table that the frame's bits refer to.
     #[doc(hidden)]
     pub generation: u64,
-    /// Its numbering within that generation.
+    /// How often that table has been numbered afresh.
     #[doc(hidden)]
     pub numbering: u64,
+    /// The last facts of that table, if they are few and the table has not been published since they were added.
+    #[doc(hidden)]
+    pub new_facts: Vec<String>,
+
     /// If logical time follows the wall clock: the microseconds of one unit.
     #[doc(hidden)]
     pub time_unit_us: Option<u64>,

@@ -230,6 +230,8 @@ impl Arbiter {
         self.numbers.forget(&name);
         self.watch_anew();
         self.objects_changed(&Change { deleted, ..Change::default() });
+        // The table holds nothing of objects that are gone.
+        self.facts.compact();
         Ok(())
     }
 
@@ -286,13 +288,13 @@ impl Arbiter {
         self.events.grow(agents);
     }
 
-    /// Numbers the facts afresh, so that the table holds nothing of objects that are gone.
     fn objects_changed(&mut self, change: &Change) {
         self.objects.generation += 1;
         self.facts.change(change);
-        self.facts.begin_generation();
         self.steps.disturbances += 1;
         self.vocabulary_owed = true;
+        // A client waits for the new table.
+        self.vocabulary_free = self.now;
         self.write_step(&StepEntry::Observed { source: "operator".into(), change: record::change(change) });
     }
 }
