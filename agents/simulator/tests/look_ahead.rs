@@ -4,9 +4,10 @@
 
 use lamma_pddl::{Name, Source, Timing, parse_problem, parse_timed_domain};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::internal::{Input, OperatorInput, Output, Packet, Payload, Stage};
+use lamma_protocol::internal::{Awaited, Input, OperatorInput, Output, Packet, Payload, Stage, Waits};
 use lamma_protocol::message::{Gate, Grant, Request};
 use lamma_protocol::status::Session;
+use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{Act, AgentId, Epoch, Frame, Machine, Revision, Status, StepIndex, Tick};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 
@@ -98,6 +99,24 @@ impl Run {
 
     fn observe(&mut self, text: &str) {
         self.input(OperatorInput::Observe(vec![text.into()]));
+    }
+
+    fn add_rule(&mut self, id: &str, constraint: &str) {
+        let (id, constraint) = (id.into(), constraint.into());
+        self.input(OperatorInput::AddRule { id, constraint, source: None, prohibitions: vec![] });
+    }
+
+    /// Asks for a robot's first step of a timed plan, which may have to end after another robot's has begun.
+    fn ask_timed(&mut self, agent: AgentId, [from, to]: [&str; 2], ends_after: Option<AgentId>) {
+        let (start, duration) = (Time::from_units(0.0), Time::from_units(2.0));
+        let slot =
+            Slot { rank: agent.0.into(), start, duration, next: None, overlapped: false, flexible: true };
+        let end = Vec::from_iter(ends_after.map(|agent| Awaited::Begin(Gate { agent, done: StepIndex(1) })));
+        let act = Act::new("go", [NAMES[agent.index()], from, to]).in_slot(slot);
+        let act = act.with_waits(&Waits { begin: vec![], end });
+        let step = Some(Request { epoch: self.arbiter.epoch(), step: StepIndex(0), act, gates: vec![] });
+        let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
+        self.send(Payload::ExecutorReport { agent, report, step, after: None, readiness: None });
     }
 
     fn ids(&self, agent: AgentId) -> Vec<String> {
@@ -230,16 +249,43 @@ fn a_step_follows_one_of_an_earlier_epoch_and_is_refused_if_that_fails() {
 #[test]
 fn a_rule_holds_wherever_a_robot_stops_in_its_queue() {
     for mut run in Run::both() {
-        let constraint = "(always (not (and (on r c) (on s y))))".into();
-        run.input(OperatorInput::AddRule {
-            id: "apart".into(),
-            constraint,
-            source: None,
-            prohibitions: vec![],
-        });
+        run.add_rule("apart", "(always (not (and (on r c) (on s y))))");
+
         assert!(run.ask(R, "go a b") && run.ask(R, "go b c") && run.ask(R, "go c d"));
         assert!(!run.ask(S, "go z y"));
     }
+}
+
+#[test]
+fn a_step_that_a_rule_allows_only_after_an_open_one_waits_for_it() {
+    let [mut run, _] = Run::both();
+    run.add_rule("apart", "(always (not (and (on r a) (on s y))))");
+    assert!(run.ask(R, "go a b"));
+    run.next_epoch();
+    assert!(!run.ask(S, "go z y"));
+    run.end(R, true);
+    assert!(run.ask(S, "go z y"));
+}
+
+#[test]
+fn a_step_whose_end_would_break_a_rule_waits_until_the_other_robot_has_set_off() {
+    let [_, mut run] = Run::both();
+    run.add_rule("apart", "(always (not (and (on r a) (on s y))))");
+    run.ask_timed(S, ["z", "y"], Some(R));
+    assert_eq!(run.status.attempts.len(), 0);
+    run.ask_timed(R, ["a", "b"], None);
+    assert_eq!(run.status.attempts.len(), 2);
+}
+
+#[test]
+fn robots_that_wait_for_each_other_to_set_off_do_so_together() {
+    let [_, mut run] = Run::both();
+    run.add_rule("one", "(always (not (and (on r a) (on s y))))");
+    run.add_rule("other", "(always (not (and (on s z) (on r b))))");
+    run.ask_timed(S, ["z", "y"], Some(R));
+    assert_eq!(run.status.attempts.len(), 0);
+    run.ask_timed(R, ["a", "b"], Some(S));
+    assert_eq!(run.status.attempts.len(), 2);
 }
 
 #[test]

@@ -13,12 +13,12 @@ use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition, Stage};
-use lamma_protocol::message::Act;
+use lamma_protocol::message::{Act, Request};
 use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
-use crate::open_step::OpenStep;
+use crate::open_step::{OpenStep, ground_act};
 use crate::record::Entry;
 
 /// Every frame carries the rules.
@@ -141,13 +141,38 @@ impl Arbiter {
     pub(super) fn may_end(
         &self,
         action: &TimedAction,
-        (start, end): (Time, Time),
+        times: (Time, Time),
         agent: AgentId,
         own: Option<usize>,
     ) -> Result<(), Box<Breach>> {
-        if self.watched.monitors.is_empty() {
-            return Ok(());
+        self.possible_ends(action, times, agent, own).into_iter().collect()
+    }
+
+    /// Whether an executor's step would break a constraint if it ended now, and the plan has another robot remove the cause.
+    pub(super) fn waits_for_constraint(&self, agent: AgentId, request: &Request) -> bool {
+        if self.watched.monitors.is_empty() || self.clocked_slot(request).is_some() {
+            return false;
         }
+        let Ok(action) = self.timed.action(&ground_act(&request.act)) else { return false };
+        let Ok(duration) = self.planned_duration(&self.state, request) else { return false };
+        let start = Time::from_units(self.time_of(agent, request));
+        let ends = self.possible_ends(&action, (start, start + Time::from_units(duration)), agent, None);
+        let is_safe_after_open_steps = ends.last().is_some_and(Result::is_ok);
+        ends.iter().any(Result::is_err) && (is_safe_after_open_steps || self.end_still_waits(agent, request))
+    }
+
+    /// The verdict on a step's end in each state that it may meet. In the last one, all open steps have ended.
+    fn possible_ends(
+        &self,
+        action: &TimedAction,
+        (start, end): (Time, Time),
+        agent: AgentId,
+        own: Option<usize>,
+    ) -> Vec<Result<(), Box<Breach>>> {
+        if self.watched.monitors.is_empty() {
+            return Vec::new();
+        }
+
         let (mut state, mut monitors) = (self.state.clone(), self.watched.monitors.clone());
         let earlier: Vec<&OpenStep> = match own {
             Some(index) => self.steps_before(index).collect(),
@@ -174,20 +199,22 @@ impl Arbiter {
             let change = self.timed.force(&mut state, action, Moment::Start, duration).unwrap_or_default();
             let time = self.constraint_time(start);
             let next = Snapshot { interpreter: &self.interpreter, state: &state, time };
-            monitors.would_break(next, &change).map_or(Ok(()), |breach| Err(Box::new(breach)))?;
+            if let Some(breach) = monitors.would_break(next, &change) {
+                return vec![Err(Box::new(breach))];
+            }
             monitors.advance(next, &change);
         }
         let last = if action.is_durative() { Moment::End } else { Moment::Start };
         let time = self.constraint_time(end) + delay + f64::from(!self.temporal);
-        for mut state in self.states_beside(state, agent, own) {
+        let verdict = |mut state: WorldState| {
             let mut change =
                 self.timed.advance(&mut state, &[(action, duration)], duration).unwrap_or_default();
             let discrete = self.timed.force(&mut state, action, last, duration).unwrap_or_default();
             change = Change { values: [change.values, discrete.values].concat(), ..discrete };
             let next = Snapshot { interpreter: &self.interpreter, state: &state, time };
-            monitors.would_break(next, &change).map_or(Ok(()), |breach| Err(Box::new(breach)))?;
-        }
-        Ok(())
+            monitors.would_break(next, &change).map_or(Ok(()), |breach| Err(Box::new(breach)))
+        };
+        self.states_beside(state, agent, own).into_iter().map(verdict).collect()
     }
 
     /// The state, and what it becomes when the other robots have each ended one step, two steps and so on: a robot

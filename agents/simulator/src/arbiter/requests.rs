@@ -13,7 +13,7 @@ use crate::record;
 
 /// A request that has not been judged yet. It is not journalled: the robot repeats it.
 pub(super) struct Held {
-    request: Request,
+    pub request: Request,
     session: Option<Session>,
     /// The attempt that it is to follow, if it is asked for ahead.
     after: Option<String>,
@@ -83,7 +83,13 @@ impl Arbiter {
         }
         let still = self.events.is_due(agent).then(|| self.events.still_at());
         let due = held.due.max(still).filter(|at| *at > self.now);
-        if due.is_some() || self.must_wait(agent, &held.request) {
+        let waits_for_constraint = || {
+            held.session.is_some()
+                && self.is_turn(agent, &held.request)
+                && !self.is_answered(agent, &held.request)
+                && self.waits_for_constraint(agent, &held.request)
+        };
+        if due.is_some() || self.must_wait(agent, &held.request) || waits_for_constraint() {
             self.held.insert(agent, Held { due, ..held });
         } else {
             self.settle(agent, &held.request, held.session);

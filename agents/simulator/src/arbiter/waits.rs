@@ -3,8 +3,9 @@
 //! Timed literals that do not follow the wall clock happen when a step needs them. Such a step also waits for all steps
 //! that must precede the literal.
 
+use lamma_protocol::AgentId;
 use lamma_protocol::internal::{Awaited, Stage};
-use lamma_protocol::message::Request;
+use lamma_protocol::message::{Gate, Request};
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
@@ -17,6 +18,20 @@ impl Arbiter {
         // Nothing holds a real step once it runs, so one whose end must follow something keeps its planned time.
         waits.begin.iter().all(|&awaited| self.has_happened(awaited))
             && (waits.end.iter().all(|&awaited| self.has_happened(awaited)) || !self.is_early(slot))
+    }
+
+    /// Whether the end of this step waits for a happening that can come about without the step. It cannot if the team
+    /// stands and another step waits for this one's begin, as when two robots change places.
+    pub(super) fn end_still_waits(&self, agent: AgentId, request: &Request) -> bool {
+        let own_begin = Awaited::Begin(Gate { agent, done: request.step.next() });
+        let waits_for_it = |other: &Request| {
+            let waits = other.act.waits();
+            other.epoch == self.epoch && (waits.begin.contains(&own_begin) || waits.end.contains(&own_begin))
+        };
+        let held = self.held.values().map(|held| &held.request);
+        let mut others = held.chain(self.open.iter().map(|open| &open.begun.request));
+        let is_deadlocked = self.attempts().next().is_none() && others.any(waits_for_it);
+        !is_deadlocked && !request.act.waits().end.iter().all(|&awaited| self.has_happened(awaited))
     }
 
     fn has_happened(&self, awaited: Awaited) -> bool {
