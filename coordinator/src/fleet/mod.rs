@@ -9,6 +9,7 @@ pub(crate) mod world_view;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use lamma_pddl::Name;
 use lamma_pddl::multi_agent::Part;
 use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::Share;
@@ -30,8 +31,8 @@ pub(crate) struct Fleet {
     pub view: WorldView,
     /// When the newest frame arrived.
     pub seen_at: Tick,
-    /// The team as the world's files declare it, once its objects have changed.
-    pub declared: Option<Arc<Team>>,
+    /// The team as the world's files declare it and the names of its objects, once these have changed.
+    pub declared: Option<(Arc<Team>, BTreeSet<Name>)>,
     /// The epoch last requested from the arbiter.
     pub epoch: Epoch,
     /// The members that this request named as lost.

@@ -1,10 +1,11 @@
 //! The team follows the objects and robots that the arbiter has added and removed.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Init, TypedName};
+use lamma_planner::interpreter::InterpretError;
 use lamma_protocol::AgentId;
 
 use crate::machine::Coordinator;
@@ -13,7 +14,11 @@ use crate::team::{Member, Team};
 impl Coordinator {
     pub(super) fn follow_objects(&mut self) {
         let Some(changes) = self.fleet.view.objects() else { return };
-        let declared = self.fleet.declared.get_or_insert_with(|| self.config.team.clone());
+        let (declared, own) = self.fleet.declared.get_or_insert_with(|| {
+            let team = &self.config.team;
+            let objects = team.objects.iter().chain(&team.domain.constants);
+            (team.clone(), objects.map(|object| object.name.clone()).collect())
+        });
         let removed: BTreeSet<Name> = changes.removed.iter().map(Name::new).collect();
         let mut team = Team { members: self.config.team.members.clone(), ..Team::clone(declared) };
         team.objects.retain(|object| !removed.contains(&object.name));
@@ -30,8 +35,6 @@ impl Coordinator {
         let slots = changes.robots.iter().map(|robot| robot.agent.index() + 1).max().unwrap_or(0);
         team.members.extend((team.members.len()..slots).map(vacant));
         // Added robots take turns in their slots, and a name may come back in another.
-        let own: BTreeSet<&Name> =
-            declared.objects.iter().chain(&declared.domain.constants).map(|object| &object.name).collect();
         for (slot, member) in
             team.members.iter_mut().enumerate().filter(|(_, member)| !own.contains(&member.name))
         {
@@ -41,24 +44,33 @@ impl Coordinator {
             let member = Member { name: Name::new(&robot.name), domain: domain_with(&team, &robot.skills) };
             team.members[robot.agent.index()] = member;
         }
-        self.interpreter = match team.interpreter() {
-            Ok(interpreter) => interpreter,
-            Err(error) => {
-                return self.fault(format!("the simulator's objects do not fit the domain: {error}"));
-            }
-        };
-        let living: BTreeSet<&Name> =
-            team.objects.iter().chain(&team.domain.constants).map(|o| &o.name).collect();
+        if let Err(error) = self.change_interpreters(&team) {
+            return self.fault(format!("the simulator's objects do not fit the domain: {error}"));
+        }
+
         let places = (0..).map(AgentId).zip(&team.members);
-        let vacant = places.filter(|(_, member)| !living.contains(&member.name)).map(|(agent, _)| agent);
+        let vacant =
+            places.filter(|(_, member)| !self.interpreter.has_object(&member.name)).map(|(agent, _)| agent);
         self.fleet.roster.reseat(team.members.len(), vacant.collect());
         self.outbox.directives.grow(team.members.len());
         let has_grown = team.members.len() > self.config.team.members.len();
         self.config.team = Arc::new(team);
-        self.timed = OnceLock::new();
         // A plan has a list of steps for each member.
         if has_grown {
             self.interrupt();
+        }
+    }
+
+    /// Tells the interpreters how the objects of `team` differ from the present ones. New objects come last.
+    fn change_interpreters(&mut self, team: &Team) -> Result<(), InterpretError> {
+        let mut after = team.objects.iter().peekable();
+        let gone = self.config.team.objects.iter().filter(|object| after.next_if_eq(object).is_none());
+        let removed = Vec::from_iter(gone.map(|object| object.name.clone()));
+        let added = Vec::from_iter(after.cloned());
+        self.interpreter.change_objects(&team.domain, &removed, &added)?;
+        match self.timed.get_mut() {
+            Some(Some(timed)) => timed.change_objects(&team.domain, &removed, &added),
+            _ => Ok(()),
         }
     }
 }

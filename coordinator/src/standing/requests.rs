@@ -1,7 +1,7 @@
 //! Clients' requests.
 
 use lamma_bidding::schema::named_objects;
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, Problem, TypedName};
 use lamma_pddl::{Name, Source, check_problem, parse_condition};
 use lamma_protocol::control::MAX_INTERVENTIONS;
 use lamma_protocol::internal::{Object, OperatorInput};
@@ -12,7 +12,6 @@ use super::store::{MAX_ID_BYTES, MAX_OPEN};
 use super::timers::check_times;
 use crate::machine::service::Activity;
 use crate::mission::understand::Understanding;
-use crate::team::problem::joint_problem;
 
 const MAX_TEXT_BYTES: usize = 16 << 10;
 /// How long running steps may take to end when the team goes down. Those that do not are in doubt when it is resumed.
@@ -166,14 +165,28 @@ impl Standing {
         what: &str,
     ) -> Result<(), String> {
         let team = self.core.team();
-        let mut problem = joint_problem(team, &Default::default(), &[], condition);
-        problem.init.clear();
-        let report = check_problem(&team.domain, &problem, &Source::new(format!("<{what}>"), text));
+        let check = |objects: Vec<TypedName>| {
+            let problem = Problem {
+                name: Name::new(what),
+                domain: team.domain.name.clone(),
+                objects,
+                init: Vec::new(),
+                goal: condition.clone(),
+                metric: None,
+            };
+            check_problem(&team.domain, &problem, &Source::new(format!("<{what}>"), text))
+        };
+        // The other objects of a large world are needed only for the advice in a message.
+        let named = named_objects(condition);
+        let mut report = check(team.objects.iter().filter(|it| named.contains(&it.name)).cloned().collect());
+        if report.errors().next().is_some() {
+            report = check(team.objects.clone());
+        }
         if let Some(error) = report.errors().next() {
             let help = error.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
             return Err(format!("in the {what}: {}{help}", error.message));
         }
-        if let Some(gone) = self.pending_removals().find(|name| named_objects(condition).contains(name)) {
+        if let Some(gone) = self.pending_removals().find(|name| named.contains(name)) {
             return Err(format!("in the {what}: {gone} is being removed"));
         }
         Ok(())

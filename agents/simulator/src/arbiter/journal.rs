@@ -268,7 +268,9 @@ impl Arbiter {
             whole.objects.removed.iter().for_each(|name| self.numbers.forget(&Name::new(name)));
             let slots = whole.progress.len().min(declared.site.robot_slots.into());
             self.grow_roster(slots);
-            self.adopt(whole.objects, interpreters);
+            self.interpreter = interpreters.flat;
+            self.timed = interpreters.timed;
+            self.adopt(whole.objects);
         }
         let agents = self.agents.len();
         let sizes = [whole.progress.len(), whole.closed.len(), whole.acks.len(), whole.judged.len()];

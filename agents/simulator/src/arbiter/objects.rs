@@ -71,7 +71,7 @@ pub(super) struct Declared {
 
 pub(super) struct Interpreters {
     pub flat: Interpreter,
-    timed: TimedInterpreter,
+    pub timed: TimedInterpreter,
 }
 
 impl Declared {
@@ -163,31 +163,57 @@ impl Arbiter {
         let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
         declared.check(&object)?;
         let name = Name::new(&object.name);
-        let living = declared.living(&self.objects);
-        if let Some(known) = living.iter().chain(&declared.domain.constants).find(|known| known.name == name)
-        {
+        if self.interpreter.has_object(&name) {
+            let living = declared.living(&self.objects);
+            let known = living.iter().chain(&declared.domain.constants).find(|known| known.name == name);
             let stated = self.observable.parse(&self.interpreter, facts)?;
-            let is_same = type_of(known) == object.object_type.as_str()
+            let is_same = known.is_some_and(|known| type_of(known) == object.object_type.as_str())
                 && stated.apply(&mut self.state.clone()) == Change::default();
             return if is_same { Ok(()) } else { Err(ObjectError::Exists(object.name)) };
         }
         if self.facts.live_bytes() > MAX_TABLE_BYTES {
             return Err(ObjectError::Full);
         }
+        self.change_interpreters(&[], &[TypedName::new(&object.name, &object.object_type)])?;
+        let (stated, robot) = match self.check_new(&object, facts) {
+            Ok(checked) => checked,
+            Err(error) => {
+                self.change_interpreters(&[name], &[])?;
+                return Err(error);
+            }
+        };
         let mut changes = self.objects.clone();
-        changes.added.push(object.clone());
-        let interpreters = declared.interpreters(&changes)?;
-        let stated = self.completed(self.observable.parse(&interpreters.flat, facts)?)?;
-        if declared.is_robot(&interpreters.flat, &name, &stated) {
-            changes.robots.push(self.new_robot(declared, &object)?);
-        } else if self.ids.contains_key(&name) {
-            return Err(ObjectError::OnlyRobot(object.name));
-        }
-        self.adopt(changes, interpreters);
+        changes.added.push(object);
+        changes.robots.extend(robot);
+        self.adopt(changes);
         let change = self.impose(&stated);
         self.watch_anew();
         self.objects_changed(&change);
         Ok(())
+    }
+
+    /// The facts of a new object that the interpreters know already, and its place in the roster if it is a robot.
+    fn check_new(
+        &self,
+        object: &Object,
+        facts: &[String],
+    ) -> Result<(Observation, Option<AddedRobot>), ObjectError> {
+        let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
+        let name = Name::new(&object.name);
+        let stated = self.completed(self.observable.parse(&self.interpreter, facts)?)?;
+        if declared.is_robot(&self.interpreter, &name, &stated) {
+            Ok((stated, Some(self.new_robot(declared, object)?)))
+        } else if self.ids.contains_key(&name) {
+            Err(ObjectError::OnlyRobot(object.name.clone()))
+        } else {
+            Ok((stated, None))
+        }
+    }
+
+    fn change_interpreters(&mut self, removed: &[Name], added: &[TypedName]) -> Result<(), ObjectError> {
+        let domain = &self.declared.as_ref().ok_or(ObjectError::Fixed)?.domain;
+        self.interpreter.change_objects(domain, removed, added)?;
+        Ok(self.timed.change_objects(domain, removed, added)?)
     }
 
     fn new_robot(&self, declared: &Declared, object: &Object) -> Result<AddedRobot, ObjectError> {
@@ -212,7 +238,7 @@ impl Arbiter {
         if let Some(why) = self.need_of(declared, &name) {
             return Err(ObjectError::Needed(text.into(), why));
         }
-        if !declared.living(&self.objects).iter().any(|object| object.name == name) {
+        if !self.interpreter.has_object(&name) {
             return Err(ObjectError::Unknown(text.into()));
         }
         let mut changes = self.objects.clone();
@@ -220,9 +246,9 @@ impl Arbiter {
         changes.robots.retain(|robot| name != robot.name.as_str());
         let own = declared.objects.iter().filter(|object| object.name == name);
         changes.removed.extend(own.map(|object| object.name.to_string()));
-        let interpreters = declared.interpreters(&changes)?;
+        self.change_interpreters(std::slice::from_ref(&name), &[])?;
         self.steps.readiness.retain(|agent, _| self.agents[agent.index()].name != name);
-        self.adopt(changes, interpreters);
+        self.adopt(changes);
         let deleted: Vec<GroundAtom> =
             self.state.facts.iter().filter(|f| f.args.contains(&name)).cloned().collect();
         self.state.facts.retain(|fact| !fact.args.contains(&name));
@@ -249,8 +275,8 @@ impl Arbiter {
         steps.find(|act| act.args.contains(name)).map(|act| format!("the step {act} is open"))
     }
 
-    /// Takes over other objects, with their interpreters and a place in the roster for each robot.
-    pub(super) fn adopt(&mut self, changes: ObjectChanges, interpreters: Interpreters) {
+    /// Takes over other objects, with a place in the roster for each robot. The interpreters know them already.
+    pub(super) fn adopt(&mut self, changes: ObjectChanges) {
         for robot in std::mem::take(&mut self.objects.robots) {
             if self.declared.as_ref().is_some_and(|declared| !declared.owners.contains_key(&robot.agent)) {
                 self.ids.remove(&Name::new(&robot.name));
@@ -268,8 +294,6 @@ impl Arbiter {
             }
         }
         self.fit_roster();
-        self.interpreter = interpreters.flat;
-        self.timed = interpreters.timed;
         self.objects = changes;
     }
 

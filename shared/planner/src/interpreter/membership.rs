@@ -1,12 +1,13 @@
-//! Which objects are of which types. A standing team works this out again for each object that comes or goes.
+//! Which objects are of which types. In a standing team, objects come and go.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::TypedName;
+use lamma_pddl::ast::{Domain, TypedName};
 
-use super::InterpretError;
+use super::axioms::Axioms;
+use super::{InterpretError, Interpreter};
 
 /// Pairs of an object and a type it is of.
 const MAX_MEMBERS: usize = 16 << 20;
@@ -52,6 +53,47 @@ impl Membership {
     }
 }
 
+impl Interpreter {
+    /// Whether there is such an object or constant.
+    #[doc(hidden)]
+    pub fn has_object(&self, name: &Name) -> bool {
+        self.objects.contains_key(name)
+    }
+
+    /// Removes objects, and declares others behind the rest. `domain` has this interpreter's types and axioms.
+    /// After an error nothing has changed.
+    #[doc(hidden)]
+    pub fn change_objects(
+        &mut self,
+        domain: &Domain,
+        removed: &[Name],
+        added: &[TypedName],
+    ) -> Result<(), InterpretError> {
+        let added = Membership::of(&domain.types, &Vec::from_iter(added))?;
+        let constants = BTreeSet::from_iter(domain.constants.iter().map(|constant| &constant.name));
+        let removed = BTreeSet::from_iter(removed.iter().filter(|name| !constants.contains(name)));
+        let kinds =
+            BTreeSet::from_iter(removed.iter().filter_map(|name| self.objects.remove(name)).flatten());
+        for kind in kinds {
+            self.types.entry(kind).or_default().retain(|name| !removed.contains(name));
+        }
+        for (kind, names) in added.types {
+            for name in names {
+                let own = self.objects.entry(name.clone()).or_default();
+                if let Err(at) = own.binary_search(&kind) {
+                    own.insert(at, kind.clone());
+                    self.types.entry(kind.clone()).or_default().push(name);
+                }
+            }
+        }
+        // Their rules range over numbered objects.
+        if self.has_axioms() {
+            self.axioms = Axioms::new(&domain.axioms, self)?;
+        }
+        Ok(())
+    }
+}
+
 /// Each type with its direct supertypes.
 struct Hierarchy(BTreeMap<Name, Vec<Name>>);
 
@@ -89,6 +131,30 @@ impl Hierarchy {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn changing_the_objects_gives_the_interpreter_of_the_new_ones() {
+        let text = "(define (domain d) (:requirements :typing :derived-predicates :universal-preconditions)
+          (:types truck - vehicle depot) (:constants home - depot) (:predicates (ready ?v - vehicle) (all-ready))
+          (:derived (all-ready) (forall (?v - vehicle) (ready ?v))))";
+        let domain = lamma_pddl::parse_domain(&lamma_pddl::Source::new("domain", text)).unwrap().value;
+        let [a, b, c] = ["a", "b", "c"].map(|name| TypedName::new(name, "truck"));
+        let mut changed = Interpreter::new(&domain, &[a.clone(), b.clone()]).unwrap();
+        let removed = [a.name.clone()];
+        assert!(changed.change_objects(&domain, &removed, &[TypedName::new("x", "ship")]).is_err());
+        assert!(changed.has_object(&a.name));
+        let added = [c.clone(), TypedName::new("a", "depot")];
+        changed.change_objects(&domain, &removed, &added).unwrap();
+        let new = Interpreter::new(&domain, &[&[b][..], &added].concat()).unwrap();
+        assert_eq!((&changed.types, &changed.objects), (&new.types, &new.objects));
+        let all_ready = lamma_pddl::parse_condition("(all-ready)").unwrap();
+        let holds_with = |ready: &[&str]| {
+            let facts = ready.iter().map(|name| lamma_pddl::ast::GroundAtom::new("ready", [*name])).collect();
+            let state = crate::WorldState { facts, ..Default::default() };
+            changed.holds(&state, &changed.ground_condition(&all_ready).unwrap())
+        };
+        assert!(holds_with(&["b", "c"]) && !holds_with(&["b"]));
+    }
 
     #[test]
     fn an_object_that_is_declared_twice_is_of_both_types_and_counts_once() {

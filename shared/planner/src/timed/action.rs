@@ -99,6 +99,17 @@ impl TimedInterpreter {
         })
     }
 
+    /// See [`Interpreter::change_objects`].
+    #[doc(hidden)]
+    pub fn change_objects(
+        &mut self,
+        domain: &Domain,
+        removed: &[Name],
+        added: &[TypedName],
+    ) -> Result<(), InterpretError> {
+        self.interpreter.change_objects(domain, removed, added)
+    }
+
     /// For states and goals.
     pub fn interpreter(&self) -> &Interpreter {
         &self.interpreter
