@@ -16,6 +16,7 @@ use super::enquiries::Enquiries;
 use super::lineup::Lineup;
 use super::store::{Key, Open};
 use crate::dispatch::{Committed, Duty, Kind, RollingPlan};
+use crate::machine::service::Activity;
 
 /// A robot has steps for about this long, in microseconds, so that it does not wait for the coordinator. These are the
 /// least and the most steps for that.
@@ -23,6 +24,10 @@ const HORIZON_US: f64 = 250_000.0;
 const HORIZON: (usize, usize) = (4, 8);
 /// A robot is always told all its steps of the epoch. With this many, the next epoch is opened.
 const STEPS_PER_EPOCH: u32 = 128;
+/// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
+/// microseconds for each fact, but of no more than this share of a step.
+const PAUSE_PER_FACT_US: u64 = 15;
+const PAUSE_PER_STEP: f64 = 1.0 / 3.0;
 
 #[derive(Default)]
 pub(super) struct Dispatching {
@@ -45,6 +50,9 @@ pub(super) struct Dispatching {
     /// The record lacks some missions' goals, and may get them from this time on.
     pub has_new_goals: bool,
     pub records_goals_at: Tick,
+    /// The end of the pause after the last dispatching, and whether there has been input since.
+    free_at: Tick,
+    is_owed: bool,
 }
 
 impl Standing {
@@ -106,6 +114,11 @@ impl Standing {
     /// Does what has become possible. It may end the epoch.
     pub(super) fn dispatch(&mut self) {
         self.collect_bids();
+        self.dispatching.is_owed = self.core.now() < self.dispatching.free_at;
+        if self.dispatching.is_owed {
+            return;
+        }
+        self.dispatching.free_at = self.core.now().after_us(self.pause_us());
         if !self.follow_world() {
             return self.core.interrupt();
         }
@@ -127,6 +140,18 @@ impl Standing {
         if is_full {
             self.core.interrupt();
         }
+    }
+
+    fn pause_us(&self) -> u64 {
+        let step_us = self.core.tempo().usual().map_or(0.0, |usual| usual.step_us);
+        let facts = self.core.view().last_known_facts().len() as u64;
+        (PAUSE_PER_FACT_US * facts).min((PAUSE_PER_STEP * step_us) as u64)
+    }
+
+    /// When the input is looked at that has come during a pause.
+    pub(super) fn dispatches_at(&self) -> Option<Tick> {
+        let is_owed = self.dispatching.is_owed && self.core.activity() == Activity::Dispatching;
+        is_owed.then_some(self.dispatching.free_at)
     }
 
     /// Whether the newest frame shows a change whose facts cannot be read yet.

@@ -280,6 +280,9 @@ impl Machine for Standing {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        [self.core.next_timeout(), self.scheduling.interrupt_at].into_iter().flatten().min()
+        [self.core.next_timeout(), self.scheduling.interrupt_at, self.dispatches_at()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 }

@@ -81,9 +81,15 @@ impl<T: Clone> SaidToEach<T> {
 
     /// What is to be said again now; the next time is set.
     pub fn due(&mut self, now: Tick) -> impl Iterator<Item = (AgentId, T)> {
+        self.due_by_ref(now).map(|(agent, said)| (agent, said.clone()))
+    }
+
+    /// The same without copies.
+    #[doc(hidden)]
+    pub fn due_by_ref(&mut self, now: Tick) -> impl Iterator<Item = (AgentId, &T)> {
         (0..).map(AgentId).zip(&mut self.0).filter_map(move |(agent, said)| {
             let (said, repeat) = said.as_mut()?;
-            repeat.take(now).then(|| (agent, said.clone()))
+            repeat.take(now).then_some((agent, &*said))
         })
     }
 }
