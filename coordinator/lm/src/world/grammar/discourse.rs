@@ -412,8 +412,9 @@ impl<'a> Walk<'a> {
         if is_wrong {
             return Err("only work can be put in order".into());
         }
-        let waits =
-            self.has_trigger(&earlier, &later) || order.has("before") && self.has_event(&earlier, &later);
+        let waits = self.has_trigger(&earlier, &later)
+            || order.has("when") && self.is_awaited(&earlier, &later)
+            || order.has("before") && self.has_event(&earlier, &later);
         self.mission.clauses[later].iter_mut().for_each(|clause| clause.after.extend(earlier.clone()));
         if waits {
             self.doubt(&order.span, "what it waits for would be brought about too", true);
@@ -441,6 +442,21 @@ impl<'a> Walk<'a> {
             .filter(|it| it.has("state"))
             .flat_map(Clause::conditions)
             .any(is_trigger)
+    }
+
+    /// "When the gate is open, move the tote" waits for something that is no part of the work and has not been asked for.
+    fn is_awaited(&self, earlier: &Range<usize>, later: &Range<usize>) -> bool {
+        let clauses = &self.mission.clauses;
+        let asked = self.work_before(earlier.start.min(later.start));
+        let is_new = |state: &Condition| {
+            !self.world.holds(state) && asked.iter().flat_map(|it| &it.goals).all(|it| it.condition != *state)
+        };
+        let is_event = |event: &Clause| {
+            let has_subject = event.has("state") || event.effects.act.as_ref().is_some_and(|it| it.has("agent"));
+            let is_apart = |work: &Clause| work.objects().is_disjoint(&event.objects());
+            has_subject && clauses[later.clone()].iter().all(is_apart) && event.conditions().any(is_new)
+        };
+        clauses[earlier.clone()].iter().any(is_event)
     }
 
     /// "Move the tote before the gate is closed" and "recharge before it is below 20" say by when, and ask for no more.
