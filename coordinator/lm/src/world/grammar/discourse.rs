@@ -268,6 +268,12 @@ impl<'a> Walk<'a> {
             }
             self.mission.notes.push(format!("\"{}\" asks for nothing", self.sentence.text(&purpose.span)));
         }
+        // "Two crates to the hall, any two"
+        let is_choice = reading.get("arg").is_some_and(|it| it.has("ones") && !it.has("other") || it.has("every"));
+        let phrases = reading.children.iter().filter(|it| !it.span.is_empty()).count();
+        if is_choice && phrases == 1 && marks.contains(&"fragment") && marks.contains(&"comma") && !marks.contains(&"too") {
+            self.doubt(&reading.span, "it may be about the same objects, or about further ones", false);
+        }
         let is_command = !effects.goals.is_empty() && !marks.contains(&"state");
         if marks.contains(&"eventual") && is_command {
             self.doubt(&reading.span, "the work would start now", true);

@@ -241,6 +241,9 @@ impl World<'_> {
         if phrase.has("ones") {
             let kind = scope.within.clone().or(last.map(|group| group.kind.to_vec()));
             let is_plural = phrase.has("all") || phrase.has("many");
+            if kind.is_none() && phrase.has("other") {
+                return Err(Unread::Context);
+            }
             let kind = kind.unwrap_or_else(|| among(&|it| !self.is_robot(it)));
             return Ok(Group::described(kind, if is_plural { Count::All } else { Count::One }));
         }
