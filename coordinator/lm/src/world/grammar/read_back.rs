@@ -169,8 +169,19 @@ impl World<'_> {
             [] => None,
             _ => Some(branch("by", members.chain([Node::mark("some")]))),
         };
-        let deadline = step.deadline.map(|time| branch("limit", [leaf("number", &time.to_string())]));
-        tree.iter().cloned().chain(robots).chain(deadline).collect()
+        tree.iter().cloned().chain(robots).chain(step.deadline.map(|time| self.limit(time))).collect()
+    }
+
+    /// A deadline in the largest unit of which it is a whole number above one, or else in seconds, or else as a bare time.
+    fn limit(&self, time: f64) -> Rc<Node> {
+        let span = |value: f64, unit| branch("limit", [leaf("number", &value.to_string()), Node::mark(unit)]);
+        let in_unit = |unit| {
+            let value = (1e3 * time / self.time(&span(1.0, unit)).ok()?).round() / 1e3;
+            let is_round = value > 1.0 && (value.fract() == 0.0 || unit == "seconds");
+            Some(span(value, unit)).filter(|limit| is_round && self.time(limit) == Ok(time))
+        };
+        let spoken = ["hours", "minutes", "seconds", "steps"].into_iter().find_map(in_unit);
+        spoken.unwrap_or_else(|| branch("limit", [leaf("number", &time.to_string())]))
     }
 
     fn step_in_words(&self, step: &Step, chosen: &mut BTreeMap<String, usize>) -> String {

@@ -174,11 +174,22 @@ fn read_backs_are_plain_english() {
         ("keg 1 -> hall, then label it", "Bring keg1 to hall. Then label keg1."),
         (
             "bo should seal keg 3 within 4 steps, and nobody enters the yard",
-            "Seal keg3 with bo by time 4. Do not enter yard.",
+            "Seal keg3 with bo within 4 steps. Do not enter yard.",
         ),
         ("fill vat 1 to 40 without ada", "vat1 level must be at least 40. Do not use ada."),
     ] {
         assert_eq!(read_back(&world.sure(said).expect(said), &vocabulary, &facts), back);
+    }
+}
+
+#[test]
+fn a_deadline_is_read_back_in_the_units_of_a_clock() {
+    let (vocabulary, facts) = load("brewery");
+    let vocabulary = vocabulary.at_start(Some(Duration::from_millis(2500)));
+    let world = World::new(&vocabulary, &facts);
+    for (said, back) in [("18 s", "18 seconds"), ("120 s", "2 minutes"), ("a minute and a half", "90 seconds")] {
+        let mission = world.sure(&format!("seal keg 3 within {said}")).expect(said);
+        assert_eq!(read_back(&mission, &vocabulary, &facts), format!("Seal keg3 within {back}."));
     }
 }
 
