@@ -267,6 +267,12 @@ fn the_work_of_parsing_is_limited_for_the_whole_instruction() {
 }
 
 #[test]
+fn a_sentence_beyond_the_limit_is_refused_unparsed() {
+    let question = World::load("brewery", []).read(&"the keg in ".repeat(1000)).expect_err("it is too long");
+    assert!(question.contains("3000 words, and the limit is 1500") && question.len() < 200, "{question}");
+}
+
+#[test]
 fn a_prohibition_in_a_world_without_robots_is_asked_about() {
     let problem = "(define (problem empty) (:domain warehouse) (:objects tote1 - tote bay1 bay2 - bay)
                      (:init (tote-at tote1 bay1)) (:goal (and)))";

@@ -59,7 +59,7 @@ use discourse::Walk;
 use mission::{Doubt, Mission};
 pub use read_back::read_back;
 pub use samples::samples;
-use sentence::{Sentence, Slip};
+use sentence::{MOST_WORDS, Sentence, Slip};
 use world::World;
 
 /// No further sentence of an instruction is parsed after so much work.
@@ -195,14 +195,20 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     if let Some(clarification) = too_long(request.instruction) {
         return Heard::Unsure(Question { clarification, ..Question::default() });
     }
+    let refusal = |question: String| {
+        let clarification = Clarification { question, ..Clarification::default() };
+        Heard::Unsure(Question { clarification, is_no_command: true, ..Question::default() })
+    };
+    if let Some(count) = sentence::most_words(request.instruction).filter(|count| *count > MOST_WORDS) {
+        return refusal(format!(
+            "A sentence has {count} words, and the limit is {MOST_WORDS}: split it. What shall be done first?"
+        ));
+    }
     let vocabulary = sorts::typed(request.vocabulary, request.facts);
     let world = World::new(&vocabulary, request.facts);
     let parsed = Parsed::new(&world, request.instruction);
     if parsed.work > MOST_WORK {
-        let question =
-            "The instruction is too complex to be read at once. What shall be done first?".to_owned();
-        let clarification = Clarification { question, ..Clarification::default() };
-        return Heard::Unsure(Question { clarification, ..Question::default() });
+        return refusal("The instruction is too complex to be read at once. What shall be done first?".into());
     }
     let Reading { mut draft, doubts, is_no_command } = parsed.reading(0);
     let has_gaps = !draft.gaps.is_empty();

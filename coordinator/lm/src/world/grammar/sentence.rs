@@ -22,6 +22,9 @@ const UNLIKELY_NAME: Cost = 3;
 /// A remark, or what is not understood, spans at most so many clauses.
 const MOST_PAUSES: usize = 3;
 
+/// A longer sentence is refused without an attempt to parse it.
+pub const MOST_WORDS: usize = 1_500;
+
 /// A corrected typo.
 pub struct Slip {
     /// The token.
@@ -80,9 +83,17 @@ fn tokens(text: &str) -> Vec<Word> {
     found
 }
 
+fn is_end(word: &Word) -> bool {
+    word.is(". ; ! ? \n")
+}
+
+/// The words and numbers of a text's longest sentence.
+pub fn most_words(text: &str) -> Option<usize> {
+    tokens(text).split(is_end).map(|sentence| sentence.iter().filter(|it| it.text != ",").count()).max()
+}
+
 impl<'a> Sentence<'a> {
     pub fn split(world: &'a World<'a>, source: &'a str) -> Vec<Self> {
-        let is_end = |word: &Word| word.is(". ; ! ? \n");
         let sentence = |part: &[Word]| {
             let is_question = part.last().is_some_and(|last| last.text == "?");
             let start = part.iter().position(|word| !is_end(word) && word.text != ",")?;
