@@ -171,8 +171,26 @@ impl TurnReader<'_> {
                 self.plain(said, &Turn::of(&said.text).rest, false).into()
             }
             (None, Some(follow_up)) => self.follow_up(said, &follow_up),
-            (None, None) => self.instruction(said, &said.text),
+            (None, None) => {
+                let verdict = self.instruction(said, &said.text);
+                self.instead_or_besides(said, verdict)
+            }
         })
+    }
+
+    /// "Actually, …" may take the place of the last mission while that is open. Nothing is cancelled on a guess.
+    fn instead_or_besides(&self, said: &TurnReading, verdict: Verdict) -> Verdict {
+        let is_corrected = |it: &&Previous| it.is_open && internal::is_correction(last_words(&said.text));
+        let Some(Previous { id, .. }) = said.previous.as_ref().filter(is_corrected) else { return verdict };
+        let Verdict::Act(mut besides) = verdict else { return verdict };
+        let Some(mission) = &mut besides.mission else { return Verdict::Act(besides) };
+        if self.assume {
+            mission.assumptions.push(format!("the last mission, {id}, goes on"));
+            return Verdict::Act(besides);
+        }
+        let read_back = format!("Cancel the mission {id}. {}", besides.read_back);
+        let instead = Directive { read_back, cancels: Some(id.clone()), ..Directive::clone(&besides) };
+        Verdict::Ask(format!("Does that replace the last mission, {id}?"), vec![instead, *besides])
     }
 
     fn plain(&mut self, said: &TurnReading, text: &str, assume: bool) -> Interpreted {

@@ -366,6 +366,21 @@ fn a_team_remembers_its_last_mission() {
 }
 
 #[test]
+fn a_correction_of_an_open_mission_is_asked_about() {
+    let folder = worlds("corrections", 2);
+    let team = Team::up(&folder, &["--world", "quay"]);
+    team.ok(&["submit", "--id", "old", "in 2 hours, move crate 1 to berth 3"]);
+    let asked = submit(&folder, "new", "Actually, move crate 2 to berth 2");
+    assert_eq!(asked["state"], "needs_clarification", "{asked}");
+    assert!(squashed(&asked["readings"][0]["text"]).starts_with("cancelthemissionold"), "{asked}");
+    assert!(squashed(&asked["readings"][1]["text"]).contains("crate2"), "{asked}");
+    assert_eq!(team.mission("old")["state"], "queued");
+    assert_eq!(team.ok(&["answer", "new", "1", "--wait"])["state"], "done");
+    assert_eq!(team.mission("old")["state"], "cancelled");
+    assert_eq!(submit(&folder, "after", "Actually, move crate 2 to berth 1")["state"], "done");
+}
+
+#[test]
 fn a_follow_up_drops_no_object_and_no_prohibition() {
     let folder = worlds("follow-up-parts", 3);
     let team = Team::up(&folder, &["--world", "quay"]);

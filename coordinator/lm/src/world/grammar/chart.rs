@@ -52,6 +52,25 @@ pub trait Input {
     fn rate(&self, phrase: &Rc<Node>) -> Option<Cost>;
 }
 
+/// Words without a world, for the categories that need none.
+impl Input for Vec<Word> {
+    fn tokens(&self) -> &[Word] {
+        self
+    }
+
+    fn terminal(&self, _: &'static str, _: usize) -> Vec<Edge> {
+        Vec::new()
+    }
+
+    fn rated_as(&self, _: &str) -> Option<&'static str> {
+        None
+    }
+
+    fn rate(&self, _: &Rc<Node>) -> Option<Cost> {
+        None
+    }
+}
+
 pub struct Chart<'a> {
     rules: &'a Rules,
     input: &'a dyn Input,

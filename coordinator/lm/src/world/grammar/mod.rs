@@ -254,6 +254,13 @@ pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
     }
 }
 
+/// Whether an instruction may correct the one before it: "actually, …", or "… instead" in its first sentence.
+pub fn is_correction(text: &str) -> bool {
+    let first = Vec::from_iter(sentence::tokens(text).into_iter().take_while(|word| !sentence::is_end(word)));
+    let mut chart = chart::Chart::new(&rules::ENGLISH, &first);
+    !chart.edges_from(&rules::ENGLISH.category("Corrected"), 0).is_empty()
+}
+
 /// Whether two missions ask for the same, whatever their words.
 pub fn is_same(one: &Meaning, other: &Meaning) -> bool {
     let steps = |mission: &Meaning| {

@@ -54,7 +54,7 @@ pub fn gap_cost(span: &Range<usize>) -> Cost {
 }
 
 /// Text in backquotes is one token, and a row of dots is a pause.
-fn tokens(text: &str) -> Vec<Word> {
+pub fn tokens(text: &str) -> Vec<Word> {
     let mut found: Vec<Word> = Vec::new();
     let mut start = 0;
     for (at, part) in text.split('`').enumerate() {
@@ -83,7 +83,7 @@ fn tokens(text: &str) -> Vec<Word> {
     found
 }
 
-fn is_end(word: &Word) -> bool {
+pub fn is_end(word: &Word) -> bool {
     word.is(". ; ! ? \n")
 }
 

@@ -194,6 +194,16 @@ fn a_deadline_is_read_back_in_the_units_of_a_clock() {
 }
 
 #[test]
+fn a_correction_is_told_from_an_addition() {
+    for said in ["Actually, keg 2 to the hall", "oh, no wait, seal keg 2", "seal keg 2 instead"] {
+        assert!(super::is_correction(said), "{said}");
+    }
+    for said in ["Actually, seal keg 2 too", "Sorry, and keg 2", "seal keg 2 instead of keg 1", "seal keg 2, sorry, 3"] {
+        assert!(!super::is_correction(said), "{said}");
+    }
+}
+
+#[test]
 fn a_robot_that_must_not_be_where_it_is_has_to_leave() {
     let (vocabulary, facts) = world_of(
         "(define (domain ward) (:requirements :typing) (:types robot room - object porter cleaner - robot)
