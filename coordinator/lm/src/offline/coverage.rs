@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::clauses::{PREPOSITIONS, is_remark, segments};
-use super::nouns::{Noun, is_lookalike, nouns};
+use super::nouns::{Noun, is_lookalike, is_part_of_name, nouns};
 use super::reading::{Reading, Wish};
 use super::room::{Room, spaced};
 use super::tagger::Tag;
@@ -20,7 +20,9 @@ const IMPOSSIBLE: Thresholds =
     Thresholds { without_goal: [0.3, 0.5], with_goal: [0.4, 0.85], in_context: 0.97 };
 const UNKNOWN: Thresholds =
     Thresholds { without_goal: [0.68, 0.68], with_goal: [0.6, 0.9], in_context: 0.995 };
-const ROOMS: &str = "kitchen bedroom bathroom living dining laundry hallway corridor garage office studio";
+/// With these, a thing has a place to go whatever else is said.
+const IMPLIES_PLACE: &str = "away out bin trash discard dispose rid refrigerate chill";
+const NO_PLACES: &str = "it them there here one both top place please now too first again";
 const ABSENT: f32 = 0.3;
 const DROPPED: f32 = 0.98;
 /// The confidence of a sure reading.
@@ -135,16 +137,13 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
     }
 
     let is_named = |name: &str| nouns.iter().any(|noun| noun.candidates(room).contains(&room.kind_of(name)));
-    // A scene is one room, so a room as a destination names no place in it.
-    if reading.wishes.iter().any(|wish| wish.place.as_ref().is_some_and(|place| !is_named(place))) {
-        for (from, to) in words(text) {
-            if listed(ROOMS, &text[from..to])
-                && follows(text, from, "to into")
-                && nouns.iter().all(|it| !it.span.contains(&from))
-            {
-                reading.gaps.push(format!("\"{}\" (say on or in what it is to be put)", clause(from)));
-                absent.push(from..to);
-            }
+    let guessed =
+        reading.wishes.iter().filter(|wish| wish.place.as_ref().is_some_and(|place| !is_named(place)));
+    let places = Vec::from_iter(guessed.filter_map(|wish| unknown_place(text, wish, &nouns)));
+    for place in places.into_iter().filter(|_| !reading.hint) {
+        if !absent.iter().any(|span| span.start < place.end && place.start < span.end) {
+            reading.gaps.push(format!("\"{}\" (say on or in what it is to be put)", clause(place.start)));
+            absent.push(place);
         }
     }
     let lacks_place = absent.iter().any(|span| follows(text, span.start, PREPOSITIONS));
@@ -162,6 +161,28 @@ pub fn check_objects(reading: &mut Reading, text: &str, tags: &[Tag], room: &Roo
         }
     }
     reading.renumber(&origins);
+}
+
+/// The destination that follows a wish's object in its sentence, if it names nothing that is known: "on the whatsit". A scene
+/// is one room, so "to the kitchen" is none either.
+fn unknown_place(text: &str, wish: &Wish, nouns: &[Noun]) -> Option<Range<usize>> {
+    let from = *wish.said.first()?;
+    let end = text.get(from..)?.find(['.', '!', '?', ';']).map_or(text.len(), |length| from + length);
+    let segments = segments(text);
+    let is_place = |&(at, to): &(usize, usize)| {
+        let before = text[..at].split_whitespace().next_back().unwrap_or_default();
+        let is_bare = listed("in into on onto", before)
+            && segments.iter().any(|span| span.end == to)
+            && !listed(NO_PLACES, &text[at..to])
+            && !text[at..to].ends_with("ly");
+        is_bare || listed("the a an my our", before) && follows(text, at, "in into on onto to inside")
+    };
+    let (start, first) = words(text).into_iter().filter(|(at, _)| (from..end).contains(at)).find(is_place)?;
+    let clause = segments.iter().find(|span| span.contains(&start))?;
+    let is_known = nouns.iter().any(|noun| start < noun.span.end && noun.span.start < clause.end);
+    let is_short_form = is_part_of_name(&text[start..first], wish.place.as_ref()?);
+    let is_implied = text[..start].split_whitespace().any(|word| listed(IMPLIES_PLACE, &word.to_lowercase()));
+    (!is_known && !is_short_form && !is_implied).then_some(start..clause.end)
 }
 
 fn drop_inapplicable<'t>(

@@ -86,6 +86,13 @@ pub fn is_lookalike(word: &str) -> bool {
     NAMES.get(&squash(word)).is_some_and(Vec::is_empty)
 }
 
+/// Whether a name of a type begins or ends with a word: "the micro", "the ring" of "gas ring".
+pub fn is_part_of_name(word: &str, kind: &str) -> bool {
+    let word = squash(word);
+    let has_it = |name: &String| word.len() > 3 && (name.starts_with(&word) || name.ends_with(&word));
+    NAMES.iter().any(|(name, kinds)| has_it(name) && kinds.contains(&kind))
+}
+
 pub fn nouns(text: &str) -> Vec<Noun> {
     let (words, mut found, mut at) = (words(text), Vec::new(), 0);
     let word = |at: usize| words.get(at).map_or(String::new(), |&(from, to)| text[from..to].to_lowercase());

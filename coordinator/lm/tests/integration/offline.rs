@@ -222,6 +222,20 @@ fn what_is_not_here_is_asked_about() {
 }
 
 #[test]
+fn an_unknown_place_is_not_guessed() {
+    for said in [
+        "put the plate on the whatsit",
+        "put the plate on whatsit",
+        "Take the apple and put it in the doodad, please",
+        "Slice the bread, then move the mug to a thingamajig",
+    ] {
+        let asked = asked(said, "FloorPlan6");
+        let goals = asked.readings.iter().flat_map(|reading| &reading.subtasks).flat_map(|it| &it.goal);
+        assert!(goals.into_iter().all(|entry| entry.contains.is_empty()), "{said}: {asked:?}");
+    }
+}
+
+#[test]
 fn other_languages_are_asked_for_in_english() {
     for line in include_str!("../data/foreign.txt").lines() {
         let (language, said) = line.split_once(" | ").expect("a language and a sentence");
