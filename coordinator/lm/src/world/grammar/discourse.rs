@@ -269,9 +269,15 @@ impl<'a> Walk<'a> {
             self.mission.notes.push(format!("\"{}\" asks for nothing", self.sentence.text(&purpose.span)));
         }
         // "Two crates to the hall, any two"
-        let is_choice = reading.get("arg").is_some_and(|it| it.has("ones") && !it.has("other") || it.has("every"));
+        let is_choice =
+            reading.get("arg").is_some_and(|it| it.has("ones") && !it.has("other") || it.has("every"));
         let phrases = reading.children.iter().filter(|it| !it.span.is_empty()).count();
-        if is_choice && phrases == 1 && marks.contains(&"fragment") && marks.contains(&"comma") && !marks.contains(&"too") {
+        if is_choice
+            && phrases == 1
+            && marks.contains(&"fragment")
+            && marks.contains(&"comma")
+            && !marks.contains(&"too")
+        {
             self.doubt(&reading.span, "it may be about the same objects, or about further ones", false);
         }
         let is_command = !effects.goals.is_empty() && !marks.contains(&"state");
@@ -458,7 +464,8 @@ impl<'a> Walk<'a> {
             !self.world.holds(state) && asked.iter().flat_map(|it| &it.goals).all(|it| it.condition != *state)
         };
         let is_event = |event: &Clause| {
-            let has_subject = event.has("state") || event.effects.act.as_ref().is_some_and(|it| it.has("agent"));
+            let has_subject =
+                event.has("state") || event.effects.act.as_ref().is_some_and(|it| it.has("agent"));
             let is_apart = |work: &Clause| work.objects().is_disjoint(&event.objects());
             has_subject && clauses[later.clone()].iter().all(is_apart) && event.conditions().any(is_new)
         };

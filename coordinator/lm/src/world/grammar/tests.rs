@@ -187,7 +187,9 @@ fn a_deadline_is_read_back_in_the_units_of_a_clock() {
     let (vocabulary, facts) = load("brewery");
     let vocabulary = vocabulary.at_start(Some(Duration::from_millis(2500)));
     let world = World::new(&vocabulary, &facts);
-    for (said, back) in [("18 s", "18 seconds"), ("120 s", "2 minutes"), ("a minute and a half", "90 seconds")] {
+    for (said, back) in
+        [("18 s", "18 seconds"), ("120 s", "2 minutes"), ("a minute and a half", "90 seconds")]
+    {
         let mission = world.sure(&format!("seal keg 3 within {said}")).expect(said);
         assert_eq!(read_back(&mission, &vocabulary, &facts), format!("Seal keg3 within {back}."));
     }
@@ -198,7 +200,12 @@ fn a_correction_is_told_from_an_addition() {
     for said in ["Actually, keg 2 to the hall", "oh, no wait, seal keg 2", "seal keg 2 instead"] {
         assert!(super::is_correction(said), "{said}");
     }
-    for said in ["Actually, seal keg 2 too", "Sorry, and keg 2", "seal keg 2 instead of keg 1", "seal keg 2, sorry, 3"] {
+    for said in [
+        "Actually, seal keg 2 too",
+        "Sorry, and keg 2",
+        "seal keg 2 instead of keg 1",
+        "seal keg 2, sorry, 3",
+    ] {
         assert!(!super::is_correction(said), "{said}");
     }
 }
