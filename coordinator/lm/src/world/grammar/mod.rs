@@ -59,7 +59,7 @@ use discourse::Walk;
 use mission::{Doubt, Mission};
 pub use read_back::read_back;
 pub use samples::samples;
-use sentence::{Sentence, Slip};
+use sentence::{MOST_WORDS, Sentence, Slip};
 use world::World;
 
 /// No further sentence of an instruction is parsed after so much work.
@@ -195,14 +195,20 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     if let Some(clarification) = too_long(request.instruction) {
         return Heard::Unsure(Question { clarification, ..Question::default() });
     }
+    let refusal = |question: String| {
+        let clarification = Clarification { question, ..Clarification::default() };
+        Heard::Unsure(Question { clarification, is_no_command: true, ..Question::default() })
+    };
+    if let Some(count) = sentence::most_words(request.instruction).filter(|count| *count > MOST_WORDS) {
+        return refusal(format!(
+            "A sentence has {count} words, and the limit is {MOST_WORDS}: split it. What shall be done first?"
+        ));
+    }
     let vocabulary = sorts::typed(request.vocabulary, request.facts);
     let world = World::new(&vocabulary, request.facts);
     let parsed = Parsed::new(&world, request.instruction);
     if parsed.work > MOST_WORK {
-        let question =
-            "The instruction is too complex to be read at once. What shall be done first?".to_owned();
-        let clarification = Clarification { question, ..Clarification::default() };
-        return Heard::Unsure(Question { clarification, ..Question::default() });
+        return refusal("The instruction is too complex to be read at once. What shall be done first?".into());
     }
     let Reading { mut draft, doubts, is_no_command } = parsed.reading(0);
     let has_gaps = !draft.gaps.is_empty();
@@ -246,6 +252,13 @@ pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
         Heard::Sure(meaning) => Interpretation::Understood(meaning),
         Heard::Unsure(question) => Interpretation::Clarify(question.clarification),
     }
+}
+
+/// Whether an instruction may correct the one before it: "actually, …", or "… instead" in its first sentence.
+pub fn is_correction(text: &str) -> bool {
+    let first = Vec::from_iter(sentence::tokens(text).into_iter().take_while(|word| !sentence::is_end(word)));
+    let mut chart = chart::Chart::new(&rules::ENGLISH, &first);
+    !chart.edges_from(&rules::ENGLISH.category("Corrected"), 0).is_empty()
 }
 
 /// Whether two missions ask for the same, whatever their words.
