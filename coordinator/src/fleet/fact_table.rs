@@ -1,7 +1,7 @@
 //! The coordinator's copy of the arbiter's fact table. Only facts that are new are parsed, and the set of those that hold
 //! is kept up to date, since a standing team gets a new table for each object that comes or goes.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::parse_ground_atom;
@@ -13,7 +13,7 @@ pub(super) struct FactTable {
     holding: BTreeSet<GroundAtom>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Entry {
     fact: Option<GroundAtom>,
     /// Whether it is in the set of those that hold.
@@ -43,12 +43,16 @@ impl FactTable {
 
     /// Takes a table in which the facts have other bits.
     pub fn renumber(&mut self, texts: Vec<String>) {
-        let mut old: HashMap<String, Entry> = self.entries.drain(..).collect();
+        let mut old = std::mem::take(&mut self.entries);
+        old.sort_by(|a, b| a.0.cmp(&b.0));
         for text in texts {
-            let entry = old.remove(&text).unwrap_or_else(|| Entry::new(&text));
+            let entry = match old.binary_search_by(|(known, _)| known.cmp(&text)) {
+                Ok(at) => std::mem::take(&mut old[at].1),
+                Err(_) => Entry::new(&text),
+            };
             self.entries.push((text, entry));
         }
-        for fact in old.values().filter(|gone| gone.holds).filter_map(|gone| gone.fact.as_ref()) {
+        for fact in old.iter().filter(|(_, gone)| gone.holds).filter_map(|(_, gone)| gone.fact.as_ref()) {
             self.holding.remove(fact);
         }
     }

@@ -208,7 +208,9 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     let world = World::new(&vocabulary, request.facts);
     let parsed = Parsed::new(&world, request.instruction);
     if parsed.work > MOST_WORK {
-        return refusal("The instruction is too complex to be read at once. What shall be done first?".into());
+        return refusal(
+            "The instruction is too complex to be read at once. What shall be done first?".into(),
+        );
     }
     let Reading { mut draft, doubts, is_no_command } = parsed.reading(0);
     let has_gaps = !draft.gaps.is_empty();
