@@ -1,0 +1,1 @@
+//! Reads site layouts and writes worlds on them.
