@@ -36,6 +36,7 @@ mod record;
 mod trial;
 mod variables;
 mod vocabulary;
+mod wait_for;
 
 pub use arbiter::{Arbiter, ArbiterError};
 pub use config::{AgentSpec, WorldConfig, WorldOptions};

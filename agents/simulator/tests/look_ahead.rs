@@ -16,11 +16,12 @@ const INSTANT: &str = "(:action go :parameters (?r ?a ?b) :precondition (and (on
 const DURATIVE: &str = "(:durative-action go :parameters (?r ?a ?b) :duration (= ?duration 2)
   :condition (and (at start (on ?r ?a)) (at start (clear ?b)))
   :effect (and (at start (not (on ?r ?a))) (at start (not (clear ?b))) (at end (on ?r ?b)) (at end (clear ?a))))";
-const PROBLEM: &str = "(define (problem p) (:domain d) (:objects r s a b c d y z)
-  (:init (on r a) (on s z) (clear b) (clear c) (clear d) (clear y)) (:goal (and)))";
-const NAMES: [&str; 2] = ["r", "s"];
+const PROBLEM: &str = "(define (problem p) (:domain d) (:objects r s t a b c d v w y z)
+  (:init (on r a) (on s z) (on t v) (clear w) (clear b) (clear c) (clear d) (clear y)) (:goal (and)))";
+const NAMES: [&str; 3] = ["r", "s", "t"];
 const R: AgentId = AgentId(0);
 const S: AgentId = AgentId(1);
+const T: AgentId = AgentId(2);
 
 struct Run {
     go: &'static str,
@@ -29,7 +30,7 @@ struct Run {
     journal: Vec<String>,
     status: Status,
     /// How many steps each robot has been granted in this epoch.
-    granted: [u32; 2],
+    granted: [u32; 3],
 }
 
 fn arbiter(go: &str, journal: &[String]) -> Arbiter {
@@ -52,7 +53,7 @@ fn arbiter(go: &str, journal: &[String]) -> Arbiter {
         travel: None,
     };
     let options =
-        WorldOptions::default().with_timing(Timing::new(timed.durative, vec![])).with_executors([R, S]);
+        WorldOptions::default().with_timing(Timing::new(timed.durative, vec![])).with_executors([R, S, T]);
     Arbiter::with_options(config, options).unwrap().replay(journal.iter().map(String::as_str)).unwrap()
 }
 
@@ -88,7 +89,7 @@ impl Run {
     fn next_epoch(&mut self) {
         let grant = Grant { epoch: self.arbiter.epoch().next(), lost: vec![] };
         self.send(Payload::Control { grant, carry_over: true, inputs: vec![] });
-        self.granted = [0, 0];
+        self.granted = [0; 3];
     }
 
     fn input(&mut self, input: OperatorInput) {
@@ -275,6 +276,18 @@ fn a_step_whose_end_would_break_a_rule_waits_until_the_other_robot_has_set_off()
     assert_eq!(run.status.attempts.len(), 0);
     run.ask_timed(R, ["a", "b"], None);
     assert_eq!(run.status.attempts.len(), 2);
+}
+
+#[test]
+fn a_step_still_waits_for_its_rule_when_a_third_robot_waits_for_it() {
+    let [_, mut run] = Run::both();
+    run.add_rule("one", "(always (not (and (on r a) (on s y))))");
+    run.add_rule("other", "(always (not (and (on s z) (on t w))))");
+    run.ask_timed(S, ["z", "y"], Some(R));
+    run.ask_timed(T, ["v", "w"], Some(S));
+    assert_eq!(run.status.attempts.len(), 0);
+    run.ask_timed(R, ["a", "b"], None);
+    assert_eq!(run.status.attempts.len(), 3);
 }
 
 #[test]

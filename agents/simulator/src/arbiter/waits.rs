@@ -3,13 +3,16 @@
 //! Timed literals that do not follow the wall clock happen when a step needs them. Such a step also waits for all steps
 //! that must precede the literal.
 
+use std::collections::BTreeSet;
+
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::{Awaited, Stage};
-use lamma_protocol::message::{Gate, Request};
+use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
 use crate::open_step::OpenStep;
+use crate::wait_for::{Blocker, is_deadlocked};
 
 impl Arbiter {
     /// Whether all has happened that the begin of this step waits for beyond its gates.
@@ -20,18 +23,45 @@ impl Arbiter {
             && (waits.end.iter().all(|&awaited| self.has_happened(awaited)) || !self.is_early(slot))
     }
 
-    /// Whether the end of this step waits for a happening that can come about without the step. It cannot if the team
-    /// stands and another step waits for this one's begin, as when two robots change places.
+    /// Whether the end of this step waits for a happening that can come about without the step. None can if the robots
+    /// wait for each other in a circle, as when two of them change places.
     pub(super) fn end_still_waits(&self, agent: AgentId, request: &Request) -> bool {
-        let own_begin = Awaited::Begin(Gate { agent, done: request.step.next() });
-        let waits_for_it = |other: &Request| {
-            let waits = other.act.waits();
-            other.epoch == self.epoch && (waits.begin.contains(&own_begin) || waits.end.contains(&own_begin))
+        let own = self.blocker(request.act.waits().end);
+        let blocker_of = |robot| if robot == agent { own.clone() } else { self.blocker_of(robot) };
+        match &own {
+            Blocker::Nothing => false,
+            Blocker::Time => true,
+            Blocker::Robots(_) => !is_deadlocked(agent, blocker_of),
+        }
+    }
+
+    /// What a robot's open step, or else its held request, waits for.
+    fn blocker_of(&self, agent: AgentId) -> Blocker {
+        if let Some(open) = self.steps_of(agent).next() {
+            let is_carried_out = open.begun.attempt.is_none() && open.begun.request.epoch == self.epoch;
+            return if is_carried_out {
+                self.blocker(open.begun.request.act.waits().end)
+            } else {
+                Blocker::Time
+            };
+        }
+        let Some(held) = self.held.get(&agent).filter(|held| held.request.epoch == self.epoch) else {
+            return Blocker::Nothing;
         };
-        let held = self.held.values().map(|held| &held.request);
-        let mut others = held.chain(self.open.iter().map(|open| &open.begun.request));
-        let is_deadlocked = self.attempts().next().is_none() && others.any(waits_for_it);
-        !is_deadlocked && !request.act.waits().end.iter().all(|&awaited| self.has_happened(awaited))
+        let waits = held.request.act.waits();
+        let gates = held.request.gates.iter().map(|&gate| Awaited::End(gate));
+        self.blocker(gates.chain(waits.begin).chain(waits.end))
+    }
+
+    fn blocker(&self, awaited: impl IntoIterator<Item = Awaited>) -> Blocker {
+        let mut robots = BTreeSet::new();
+        for awaited in awaited.into_iter().filter(|&awaited| !self.has_happened(awaited)) {
+            match awaited {
+                Awaited::Begin(gate) | Awaited::End(gate) => robots.insert(gate.agent),
+                Awaited::Literal(_) => return Blocker::Time,
+            };
+        }
+        if robots.is_empty() { Blocker::Nothing } else { Blocker::Robots(robots) }
     }
 
     fn has_happened(&self, awaited: Awaited) -> bool {
