@@ -26,8 +26,8 @@ const HORIZON: (usize, usize) = (4, 8);
 const STEPS_PER_EPOCH: u32 = 128;
 /// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
 /// microseconds for each fact, but of no more than this share of a step.
-const PAUSE_PER_FACT_US: u64 = 15;
-const PAUSE_PER_STEP: f64 = 1.0 / 3.0;
+const INTERVAL_PER_FACT_US: u64 = 15;
+const INTERVAL_PER_STEP: f64 = 1.0 / 3.0;
 
 #[derive(Default)]
 pub(super) struct Dispatching {
@@ -118,7 +118,7 @@ impl Standing {
         if self.dispatching.is_owed {
             return;
         }
-        self.dispatching.free_at = self.core.now().after_us(self.pause_us());
+        self.dispatching.free_at = self.core.now().after_us(self.interval_us());
         if !self.follow_world() {
             return self.core.interrupt();
         }
@@ -142,13 +142,13 @@ impl Standing {
         }
     }
 
-    fn pause_us(&self) -> u64 {
+    fn interval_us(&self) -> u64 {
         let step_us = self.core.tempo().usual().map_or(0.0, |usual| usual.step_us);
         let facts = self.core.view().last_known_facts().len() as u64;
-        (PAUSE_PER_FACT_US * facts).min((PAUSE_PER_STEP * step_us) as u64)
+        (INTERVAL_PER_FACT_US * facts).min((INTERVAL_PER_STEP * step_us) as u64)
     }
 
-    /// When the input is looked at that has come during a pause.
+    /// When the input is looked at that has come during the interval.
     pub(super) fn dispatches_at(&self) -> Option<Tick> {
         let is_owed = self.dispatching.is_owed && self.core.activity() == Activity::Dispatching;
         is_owed.then_some(self.dispatching.free_at)

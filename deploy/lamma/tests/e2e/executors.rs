@@ -18,11 +18,7 @@ fn with_script(name: &str, test: &str) -> Folder {
 
 /// r1 and r2 each add two tins to a shelf of their own; r2 is simulated.
 fn restock(mode: &str, more: &[&str]) -> (Folder, i32, Value) {
-    // Tests that run at once differ in their options.
-    let folder = with_script(
-        "run-number-goal",
-        &format!("{mode}{}", more.concat().replace(|c: char| !c.is_ascii_digit(), "")),
-    );
+    let folder = with_script("run-number-goal", mode);
     let (code, result) =
         team(&folder, "run", &[&["--executor", &format!("R1=sh executor.sh {mode}")], more].concat());
     (folder, code, result)
