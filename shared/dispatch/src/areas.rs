@@ -88,28 +88,48 @@ impl Dispatcher {
 
     /// Sends the idle robots out of an area, for the sake of a job.
     pub(crate) fn clear(&mut self, area: Area, job: JobId, is_idle: impl Fn(RobotId) -> bool) {
-        for id in self.all_robots().filter(|&id| is_idle(id)) {
-            let is_inside = self.robots[id.0].place.is_some_and(|place| self.roadmap.contains(area, place));
-            if is_inside && self.counts(area, false) {
+        for id in self.robots_in(area) {
+            if is_idle(id) && self.counts(area, false) {
                 self.send_out(id, area, job);
             }
         }
     }
 
+    pub(crate) fn robots_in(&self, area: Area) -> Vec<RobotId> {
+        let is_inside =
+            |id: &RobotId| self.robots[id.0].place.is_some_and(|at| self.roadmap.contains(area, at));
+        self.all_robots().filter(is_inside).collect()
+    }
+
     /// Gives a robot the right of way until it has left an area or done some work.
     pub(crate) fn send_out(&mut self, id: RobotId, area: Area, job: JobId) {
-        if self.robots[id.0].escape.is_none() {
-            self.robots[id.0].escape = self.way_out(id, area).map(|exit| Escape { area, exit, job });
-            // It has got something to do, so the robots are not at a standstill.
-            self.steps += u64::from(self.robots[id.0].escape.is_some());
+        if self.robots[id.0].escape.is_none()
+            && let Some(exit) = self.way_out(id, area, None)
+        {
+            self.begin_escape(id, Escape { area, exit, job, is_retreat: false });
         }
     }
 
+    /// Has a robot leave a zone before its own work, by another way than the place of the robot that needs the zone.
+    pub(crate) fn send_back(&mut self, id: RobotId, area: Area, job: JobId, avoided: Place) {
+        if !self.robots[id.0].escape.is_some_and(|escape| escape.is_retreat)
+            && let Some(exit) = self.way_out(id, area, Some(avoided))
+        {
+            self.begin_escape(id, Escape { area, exit, job, is_retreat: true });
+        }
+    }
+
+    fn begin_escape(&mut self, id: RobotId, escape: Escape) {
+        self.robots[id.0].escape = Some(escape);
+        // It has got something to do, so the robots are not at a standstill.
+        self.steps += 1;
+    }
+
     /// The place outside an area that a robot reaches in the fewest moves.
-    fn way_out(&self, id: RobotId, area: Area) -> Option<Place> {
+    fn way_out(&self, id: RobotId, area: Area, avoided: Option<Place>) -> Option<Place> {
         let robot = &self.robots[id.0];
         let mut queue = vec![robot.place?];
-        let mut seen = BTreeSet::from_iter(queue.iter().copied());
+        let mut seen = BTreeSet::from_iter(queue.iter().copied().chain(avoided));
         let mut next = 0;
         while let Some(&place) = queue.get(next) {
             if !self.roadmap.contains(area, place) {

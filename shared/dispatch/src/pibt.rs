@@ -173,12 +173,15 @@ impl Round<'_> {
         let Some(place) = place else { return false };
         let must_leave = self.must_leave(id, push);
         let options = self.options(id, place, push);
-        if must_leave && options.is_empty() {
+        if must_leave && options.iter().all(|link| self.full_zone(id, link).is_some()) {
             let pocket = self.dispatcher.roadmap.pockets.around(place).next();
             self.dispatcher.send_out(id, pocket.map_or(Area::Place(place), Area::Pocket), push.job);
         }
         for link in &options {
             let advances = self.advances(id, link);
+            if advances && let Some(zone) = self.full_zone(id, link) {
+                self.make_room(zone, link.from, push);
+            }
             let is_allowed = match self.dispatcher.full_area(&self.census, id, link) {
                 None => must_leave || advances,
                 Some(area) if advances && !must_leave => self.wait_for(id, area, push.job),
@@ -192,6 +195,28 @@ impl Round<'_> {
         self.is_decided[id.0] =
             must_leave || push.depth == 0 && self.priorities[id.0].state != State::Waiting;
         false
+    }
+
+    fn full_zone(&self, id: RobotId, link: &Link) -> Option<Area> {
+        self.dispatcher.full_area(&self.census, id, link).filter(|area| matches!(area, Area::Zone(_)))
+    }
+
+    /// Lets the robots in a zone go on first, with the priority of the one that waits at this place. Those that are idle,
+    /// or outranked and stuck, are sent out by another way.
+    fn make_room(&mut self, zone: Area, waits_at: Place, push: Push) {
+        for other in self.dispatcher.robots_in(zone) {
+            let steps = self.dispatcher.steps;
+            let gives_way = self.is_idle(other) || {
+                if self.priorities[other.0].state != State::Waiting {
+                    self.turn(other, Push { depth: 0, from: Some(waits_at), ..push });
+                }
+                let is_stuck = self.dispatcher.steps == steps && self.pending(other) < FORCED_BELOW;
+                is_stuck && self.priorities[other.0] < push.priority
+            };
+            if gives_way && self.dispatcher.robots[other.0].duty.moves() {
+                self.dispatcher.send_back(other, zone, push.job, waits_at);
+            }
+        }
     }
 
     /// Has a robot wait outside a full area, which the idle robots leave. One that escapes itself goes in if it can.

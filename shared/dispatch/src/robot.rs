@@ -47,6 +47,8 @@ pub(crate) struct Escape {
     pub exit: Place,
     /// The job that needs the area.
     pub job: JobId,
+    /// It goes to the exit even if it has work.
+    pub is_retreat: bool,
 }
 
 #[derive(Debug, Default)]
@@ -88,7 +90,8 @@ impl Robot {
 
     /// Where it has to go next.
     pub fn target(&self) -> Option<Place> {
-        self.agenda.first().map_or(self.escape.map(|escape| escape.exit), |visit| visit.stop.place)
+        let visit = self.agenda.first().filter(|_| !self.escape.is_some_and(|escape| escape.is_retreat));
+        visit.map_or(self.escape.map(|escape| escape.exit), |visit| visit.stop.place)
     }
 
     /// Takes a job off its agenda. Nothing is set down for a job that is gone.

@@ -8,7 +8,7 @@ use lamma_schedule::Random;
 pub(crate) use simulation::grid;
 use simulation::{Deed, Simulation, grid_with};
 
-use crate::{Battery, Duty, JobId, Place, Prospect, RobotId, Time, Urgency, Zone};
+use crate::{Battery, Duty, JobId, Place, Prospect, Roadmap, RobotId, Time, Urgency, Zone};
 
 const ORDINARY: Urgency = Urgency { priority: 0, is_pressed: false, time_left: None };
 
@@ -159,24 +159,56 @@ fn robots_share_a_charger_and_none_is_stranded() {
     }
 }
 
-/// Walls at random leave dead ends, corridors and rooms. The dispatcher is incomplete, so a few maps may stall.
+/// Walls at random leave dead ends, corridors and rooms. Gives the map, and the places of its largest part in any order.
+fn random_map(random: &mut Random) -> (Roadmap, Vec<Place>) {
+    let mut row = |_| String::from_iter((0..12).map(|_| if random.unit() < 0.25 { '#' } else { '.' }));
+    let rows = Vec::from_iter((0..10).map(&mut row));
+    let roadmap = grid(&Vec::from_iter(rows.iter().map(String::as_str)));
+    let part =
+        |target| Vec::from_iter((0..120).filter(|&place| roadmap.distances(0, target)[place].is_finite()));
+    let mut places = (0..120).map(part).max_by_key(Vec::len).unwrap();
+    random.shuffle(&mut places);
+    (roadmap, places)
+}
+
+/// The dispatcher is incomplete, so a few maps may stall.
 #[test]
 fn streams_of_orders_on_random_maps_are_delivered() {
     let mut stalled = Vec::new();
     for seed in 0..100 {
         let mut random = Random::new(seed);
-        let mut row = |_| String::from_iter((0..12).map(|_| if random.unit() < 0.25 { '#' } else { '.' }));
-        let rows = Vec::from_iter((0..10).map(&mut row));
-        let roadmap = grid(&Vec::from_iter(rows.iter().map(String::as_str)));
-        let part = |target| {
-            Vec::from_iter((0..120).filter(|&place| roadmap.distances(0, target)[place].is_finite()))
-        };
-        let mut places = (0..120).map(part).max_by_key(Vec::len).unwrap();
-        random.shuffle(&mut places);
+        let (roadmap, places) = random_map(&mut random);
         let mut simulation = Simulation::new(roadmap, &places[..places.len() / 8]);
         if let Err(why) = serve(&mut simulation, &places, 60, &mut random) {
             stalled.push(format!("seed {seed}: {why}"));
         }
     }
     assert!(stalled.len() <= 3, "{stalled:#?}");
+}
+
+/// Each zone is a place with its neighbours, as where nodes are closer than a robot's size.
+#[test]
+fn streams_of_orders_through_zones_for_one_robot_are_delivered() {
+    let mut stalled = Vec::new();
+    for seed in 0..100 {
+        let mut random = Random::new(seed);
+        let (roadmap, places) = random_map(&mut random);
+        let (starts, others) = places.split_at(places.len() / 16);
+        let mut taken = BTreeSet::from_iter(starts.iter().copied());
+        let mut zones = Vec::new();
+        for &centre in others.iter().take(places.len() / 10) {
+            let around = roadmap.moves(0, centre).map(|link| link.to).take(1 + random.below(2));
+            let zone = BTreeSet::from_iter(around.chain([centre]));
+            if zone.is_disjoint(&taken) {
+                taken.extend(&zone);
+                zones.push(Zone { places: zone, capacity: 1 });
+            }
+        }
+        let mut simulation = Simulation::new(roadmap.with_zones(zones.clone()), starts);
+        simulation.site.zones = zones;
+        if let Err(why) = serve(&mut simulation, &places, 60, &mut random) {
+            stalled.push(format!("seed {seed}: {why}"));
+        }
+    }
+    assert!(stalled.len() <= 6, "{stalled:#?}");
 }

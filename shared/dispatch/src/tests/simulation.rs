@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use crate::{
     Battery, Cause, Dispatcher, Duty, Floor, Graph, Job, JobId, Link, Place, Progress, Purpose, Roadmap,
-    RobotId, Stop, Time, Urgency, Visit,
+    RobotId, Stop, Time, Urgency, Visit, Zone,
 };
 
 /// The links of a grid, whose places are numbered row by row.
@@ -57,6 +57,7 @@ pub struct SimulatedRobot {
 pub struct Site {
     pub robots: Vec<SimulatedRobot>,
     pub room: usize,
+    pub zones: Vec<Zone>,
     pub full_charge: f64,
     pub now: Time,
     /// When each place was last left.
@@ -91,6 +92,13 @@ impl Floor for Site {
 
     fn drive(&mut self, id: RobotId, link: &Link, _: Cause) -> bool {
         assert!(self.robots.iter().all(|other| other.place != link.to), "{id:?} collides at {}", link.to);
+        for zone in self.zones.iter().filter(|zone| zone.places.contains(&link.to)) {
+            let others = self
+                .robots
+                .iter()
+                .filter(|other| other.place != link.from && zone.places.contains(&other.place));
+            assert!(others.count() < zone.capacity, "{id:?} enters a full zone at {}", link.to);
+        }
         let robot = &mut self.robots[id.0];
         assert_eq!(robot.place, link.from);
         robot.place = link.to;
