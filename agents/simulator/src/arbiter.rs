@@ -48,6 +48,7 @@ use crate::record;
 use crate::trial::Trial;
 use crate::variables::Variables;
 use crate::vocabulary::FactTable;
+use crate::zones::Zones;
 use frames::Frames;
 use monitors::Watched;
 use objects::Declared;
@@ -164,10 +165,18 @@ pub struct Arbiter {
     vocabulary_owed: bool,
     /// How many facts the last published table had.
     published_facts: usize,
-
     /// How many changes were kept since all of it was; `None` if nothing is to be kept.
     since_whole: Option<u32>,
     outputs: VecDeque<Output<()>>,
+}
+
+/// The state once the open steps have ended.
+pub fn state_after_open_steps(arbiter: &Arbiter) -> WorldState {
+    let mut trial = Trial::new(arbiter.state.clone());
+    for open in arbiter.open.iter().filter(|open| open.begun.stage != Stage::Void) {
+        trial.finish(&arbiter.timed, open);
+    }
+    trial.state().clone()
 }
 
 impl Arbiter {
@@ -182,10 +191,12 @@ impl Arbiter {
         let interpreter = Interpreter::new(&config.domain, &config.objects).map_err(invalid)?;
         let declared = options.site.map(|site| Declared::new(site, &config, &options.timing));
         let follows_wall = !options.executors.is_empty() && !options.timing.literals.is_empty();
-        let interpreter = interpreter.with_travel(config.travel);
+        let interpreter = interpreter.with_travel(config.travel.clone());
         let timed =
             TimedInterpreter::new(&config.domain, &config.objects, &options.timing).map_err(invalid)?;
         let state = interpreter.initial(&config.init).map_err(invalid)?;
+        let zones = Zones::of(&config, &options.timing, &state);
+        let variables = zones.map(|zones| Variables::of(&config.domain, &state.facts, zones));
         let agents = config.agents.len();
         let moves = config.domain.actions.iter().filter(|action| !destinations(action).is_empty());
         let mut arbiter = Arbiter {
@@ -201,7 +212,7 @@ impl Arbiter {
             watched: Watched::new(options.constraints, &config.domain, &config.objects),
             moves: moves.map(|action| action.name.clone()).collect(),
             domain: config.domain,
-            variables: OnceLock::new(),
+            variables: variables.map(OnceLock::from).unwrap_or_default(),
             completes_observations: true,
             numbers: Numbers::of(&state),
             open: Vec::new(),
@@ -237,7 +248,6 @@ impl Arbiter {
             vocabulary_free: Tick(0),
             vocabulary_owed: false,
             published_facts: 0,
-
             since_whole: None,
             outputs: VecDeque::new(),
         };

@@ -37,6 +37,7 @@ mod trial;
 mod variables;
 mod vocabulary;
 mod wait_for;
+mod zones;
 
 pub use arbiter::{Arbiter, ArbiterError};
 pub use config::{AgentSpec, WorldConfig, WorldOptions};
@@ -46,5 +47,6 @@ pub use events::{Event, Happening};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
+    pub use crate::arbiter::state_after_open_steps;
     pub use crate::config::{Site, with_constraints, with_site, with_time_unit};
 }

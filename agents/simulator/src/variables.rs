@@ -1,7 +1,7 @@
 //! What follows from an observation: a state variable has one value, so a new one replaces the old.
 //!
-//! The variables are the domain's mutex groups. Only those count that the actions' conditions and the initial state
-//! confirm, since a wrong one would delete facts that hold.
+//! The variables are the domain's mutex groups, and the zones. Only those count that the actions' conditions and the initial
+//! state confirm, since a wrong one would delete facts that hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,6 +12,7 @@ use lamma_structure::{Invariant, invariants};
 
 use crate::complements::{is_complement, negation, opposite, with_complements, written};
 use crate::observation::{Observation, ObservationError};
+use crate::zones::{ZoneId, Zones};
 
 type Facts = BTreeSet<GroundAtom>;
 
@@ -23,18 +24,23 @@ struct Group {
     successors: BTreeMap<Name, BTreeSet<Name>>,
 }
 
-/// One variable: the index of its group, and the objects that name it.
-type Variable = (usize, Vec<Name>);
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Variable {
+    /// The index of its group, and the objects that name it.
+    Keyed(usize, Vec<Name>),
+    Zone(ZoneId),
+}
 
 #[derive(Debug)]
 pub(crate) struct Variables {
     groups: Vec<Group>,
+    pub zones: Zones,
     /// The parameters of each predicate.
     params: BTreeMap<Name, Vec<Name>>,
 }
 
 impl Variables {
-    pub fn of(domain: &Domain, initial: &Facts) -> Variables {
+    pub fn of(domain: &Domain, initial: &Facts, zones: Zones) -> Variables {
         let extended = with_complements(domain);
         let params = extended.predicates.iter().map(|predicate| {
             (predicate.name.clone(), predicate.params.iter().map(|param| param.name.clone()).collect())
@@ -44,16 +50,20 @@ impl Variables {
         let all: Vec<Group> = candidates.into_iter().filter_map(|keys| Group::of(&extended, keys)).collect();
         let sums: Vec<bool> = all.iter().map(|group| group.is_sum_of(&all)).collect();
         let groups = all.into_iter().zip(sums).filter(|(group, is_sum)| !is_sum && group.holds_in(initial));
-        Variables { groups: groups.map(|(group, _)| group).collect(), params: params.collect() }
+        Variables { groups: groups.map(|(group, _)| group).collect(), zones, params: params.collect() }
     }
 
     fn variables_of<'a>(&'a self, fact: &'a GroundAtom) -> impl Iterator<Item = Variable> + 'a {
-        self.groups.iter().enumerate().filter_map(|(index, group)| Some((index, group.key_of(fact)?)))
+        let keyed = |(index, group): (usize, &Group)| Some(Variable::Keyed(index, group.key_of(fact)?));
+        self.groups.iter().enumerate().filter_map(keyed).chain(self.zones.zone_of(fact).map(Variable::Zone))
     }
 
     /// The values that hold and cannot hold together with this one.
     pub fn rivals(&self, value: &GroundAtom, facts: &Facts) -> Facts {
-        let values = self.variables_of(value).flat_map(|(group, key)| self.groups[group].values(&key, facts));
+        let values = self.variables_of(value).flat_map(|variable| match variable {
+            Variable::Keyed(group, key) => self.groups[group].values(&key, facts),
+            Variable::Zone(zone) => self.zones.values(zone, facts),
+        });
         values.filter(|other| other != value).collect()
     }
 
@@ -84,10 +94,15 @@ impl Variables {
         for (old, new) in replaced {
             let mut defaults = Vec::new();
             let mut unknown = Vec::new();
-            for (group, key) in self.variables_of(&old).filter(|variable| !stated.contains(variable)) {
-                match self.default_value(&self.groups[group], &key, &old) {
-                    Some(value) => defaults.push(value),
-                    None => unknown.extend(self.patterns(&self.groups[group], &key, &old)),
+            for variable in self.variables_of(&old).filter(|variable| !stated.contains(variable)) {
+                match variable {
+                    Variable::Keyed(group, key) => {
+                        match self.default_value(&self.groups[group], &key, &old) {
+                            Some(value) => defaults.push(value),
+                            None => unknown.extend(self.patterns(&self.groups[group], &key, &old)),
+                        }
+                    }
+                    Variable::Zone(zone) => defaults.push(self.zones.vacancy(zone).clone()),
                 }
             }
             if !unknown.is_empty() && observation.says(&old).is_none() {
@@ -274,7 +289,7 @@ mod tests {
             |text: &&str| (parse_ground_atom(text.trim_start_matches('!')).unwrap(), !text.starts_with('!'));
         let mut observation =
             Observation { facts: stated.iter().map(literal).collect(), ..Observation::default() };
-        let variables = Variables::of(&domain, &facts);
+        let variables = Variables::of(&domain, &facts, Zones::default());
         if let Err(error) = variables.check(&observation).and(variables.complete(&mut observation, &facts)) {
             return error.to_string();
         }

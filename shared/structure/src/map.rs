@@ -49,6 +49,8 @@ pub struct Zone {
     pub places: BTreeSet<Place>,
     /// For how many more robots there is room now.
     pub room: u32,
+    /// If it holds one robot: the literal that holds while it is empty.
+    pub vacancy: Option<Literal>,
 }
 
 /// The moves of some robots.

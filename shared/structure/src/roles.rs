@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
+use lamma_pddl::ast::{Atom, Condition, Domain, GroundAtom, Term};
 
-use crate::actions::atoms;
+use crate::actions::{atoms, fluents};
 use crate::consumption::uses;
 use crate::schema::{Schema, Valued, compared};
 use crate::unfit::Unfit;
@@ -50,6 +50,26 @@ struct Transition<'a> {
     to: &'a Atom,
 }
 
+/// The predicates that moves take, that only moves write, and that are not about a move's robot, origin or target.
+fn taken_by_moves<'a>(schemas: &[Schema<'a>]) -> BTreeSet<&'a Name> {
+    let mut taken = BTreeSet::new();
+    let mut others = BTreeSet::new();
+    for schema in schemas {
+        let way = schema.transitions().into_iter().find(|(from, to)| from.predicate == to.predicate);
+        for &(atom, value) in &schema.writes {
+            let is_apart = |(from, to): (&Atom, &Atom)| {
+                atom.args.iter().all(|term| !from.args.contains(term) && !to.args.contains(term))
+            };
+            if !way.is_some_and(is_apart) {
+                others.insert(&atom.predicate);
+            } else if schema.requires.contains(&(atom, !value)) {
+                taken.insert(&atom.predicate);
+            }
+        }
+    }
+    taken.difference(&others).copied().collect()
+}
+
 impl Roles {
     /// The roles in a world, where the `excluded` predicates are no positions.
     pub fn new(world: &World<'_>, excluded: &BTreeSet<Name>) -> Roles {
@@ -85,6 +105,13 @@ impl Roles {
         roles.find_enablers(&schemas);
         roles.find_unfit(world, &schemas, excluded);
         roles
+    }
+
+    /// Whether the moves of a domain take facts that may stand for zones. It needs no state, and so is quick.
+    pub fn may_have_zones(domain: &Domain) -> bool {
+        let changing = fluents(&domain.actions);
+        let schemas = Vec::from_iter(domain.actions.iter().map(|action| Schema::new(action, &changing)));
+        !taken_by_moves(&schemas).is_empty()
     }
 
     /// Whether an action is work: no move, enabler or refill.
@@ -130,23 +157,8 @@ impl Roles {
     }
 
     fn find_zones(&mut self, schemas: &[Schema<'_>]) {
-        let mut taken = BTreeSet::new();
-        let mut others = BTreeSet::new();
-        for schema in schemas {
-            let way = schema.transitions().into_iter().find(|(from, to)| from.predicate == to.predicate);
-            for &(atom, value) in &schema.writes {
-                let is_apart = |(from, to): (&Atom, &Atom)| {
-                    atom.args.iter().all(|term| !from.args.contains(term) && !to.args.contains(term))
-                };
-                if !way.is_some_and(is_apart) {
-                    others.insert(&atom.predicate);
-                } else if schema.requires.contains(&(atom, !value)) {
-                    taken.insert(&atom.predicate);
-                }
-            }
-        }
-        let zones = taken.difference(&others).filter(|predicate| !self.is_monotone(predicate));
-        self.zones = zones.map(|&predicate| predicate.clone()).collect();
+        let zones = taken_by_moves(schemas).into_iter().filter(|predicate| !self.is_monotone(predicate));
+        self.zones = zones.cloned().collect();
     }
 
     /// The first thing that a transition changes which does not go with moving.

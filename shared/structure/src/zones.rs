@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
+use lamma_planner::Literal;
 
 use crate::ids::Place;
 use crate::map::{Map, Zone};
@@ -19,11 +20,14 @@ pub(crate) struct Borders {
     moves: BTreeMap<Change, BTreeSet<(Place, Place)>>,
     /// How often a change is possible from now on, if it has a limit.
     limits: BTreeMap<Change, u32>,
+    /// The other way round: what the moves between two places change.
+    changed: BTreeMap<(Place, Place), BTreeSet<GroundAtom>>,
 }
 
 impl Borders {
     pub fn add(&mut self, way: (Place, Place), change: Change, limit: Option<u32>) {
         self.limits.extend(limit.map(|limit| (change.clone(), limit)));
+        self.changed.entry(way).or_default().insert(change.0.clone());
         self.moves.entry(change).or_default().insert(way);
     }
 
@@ -42,7 +46,8 @@ impl Borders {
                     open.extend(leaving[place].iter().filter(|&&to| !exits.contains(&(place, to))));
                 }
             }
-            entries.iter().all(|(from, _)| !places.contains(from)).then_some(Zone { places, room })
+            let is_closed = entries.iter().all(|(from, _)| !places.contains(from));
+            is_closed.then(|| Zone { places, room, vacancy: self.vacancy(change, map) })
         };
         let mut zones: Vec<Zone> = self.limits.iter().filter_map(zone).collect();
         zones.sort_by_key(|zone| zone.places.len());
@@ -53,5 +58,23 @@ impl Borders {
             is_apart
         });
         zones
+    }
+
+    /// The fact that entering takes, unless it is one level of a counter made of objects.
+    fn vacancy(&self, (atom, holds): &Change, map: &Map) -> Option<Literal> {
+        let ways = |atom: &GroundAtom, holds: bool| self.moves.get(&(atom.clone(), holds));
+        let includes = |other: &GroundAtom, own: bool| {
+            ways(other, !own).zip(ways(atom, own)).is_some_and(|(others, own)| others.is_superset(own))
+        };
+        let is_next_level = |other: &GroundAtom| {
+            other.predicate == atom.predicate
+                && other != atom
+                && includes(other, true)
+                && includes(other, false)
+        };
+        let entry = ways(atom, *holds)?.first()?;
+        let is_alone =
+            map.roles.zones.contains(&atom.predicate) && !self.changed[entry].iter().any(is_next_level);
+        is_alone.then(|| Literal { atom: atom.clone(), holds: !holds })
     }
 }

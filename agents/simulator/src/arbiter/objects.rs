@@ -194,20 +194,20 @@ impl Arbiter {
 
     /// The facts of a new object that the interpreters know already, and its place in the roster if it is a robot.
     fn check_new(
-        &self,
+        &mut self,
         object: &Object,
         facts: &[String],
     ) -> Result<(Observation, Option<AddedRobot>), ObjectError> {
         let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
         let name = Name::new(&object.name);
-        let stated = self.completed(self.observable.parse(&self.interpreter, facts)?)?;
-        if declared.is_robot(&self.interpreter, &name, &stated) {
-            Ok((stated, Some(self.new_robot(declared, object)?)))
-        } else if self.ids.contains_key(&name) {
-            Err(ObjectError::OnlyRobot(object.name.clone()))
-        } else {
-            Ok((stated, None))
+        let stated = self.observable.parse(&self.interpreter, facts)?;
+        let is_robot = declared.is_robot(&self.interpreter, &name, &stated);
+        if !is_robot && self.ids.contains_key(&name) {
+            return Err(ObjectError::OnlyRobot(object.name.clone()));
         }
+        let robot = is_robot.then(|| self.new_robot(declared, object)).transpose()?;
+        self.note_robots(is_robot.then_some(&name));
+        Ok((self.completed(stated)?, robot))
     }
 
     fn change_interpreters(&mut self, removed: &[Name], added: &[TypedName]) -> Result<(), ObjectError> {
@@ -294,6 +294,7 @@ impl Arbiter {
             }
         }
         self.fit_roster();
+        self.note_robots(None);
         self.objects = changes;
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Change;
 use lamma_planner::timed::{Target, Use};
@@ -16,6 +17,7 @@ use crate::observation::{Observation, ObservationError};
 use crate::open_step::{OpenStep, ends_by_itself};
 use crate::record;
 use crate::variables::Variables;
+use crate::zones::Zones;
 
 /// The facts that have become true, and the complements of those that have become false.
 fn values_of(change: &Change) -> impl Iterator<Item = GroundAtom> {
@@ -23,9 +25,16 @@ fn values_of(change: &Change) -> impl Iterator<Item = GroundAtom> {
 }
 
 impl Arbiter {
-    /// Most runs have no observation, and need no analysis.
+    /// Most runs have no observation, and need no analysis. Zones need the whole initial state, and cannot wait.
     fn variables(&self) -> &Variables {
-        self.variables.get_or_init(|| Variables::of(&self.domain, &self.start.facts))
+        self.variables.get_or_init(|| Variables::of(&self.domain, &self.start.facts, Zones::default()))
+    }
+
+    /// Tells the zones who the robots are, with one that is about to be added.
+    pub(super) fn note_robots(&mut self, newcomer: Option<&Name>) {
+        if let Some(variables) = self.variables.get_mut() {
+            variables.zones.set_robots(self.ids.keys().chain(newcomer));
+        }
     }
 
     /// An operator's observation with what follows from it.
