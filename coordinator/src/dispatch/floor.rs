@@ -290,6 +290,10 @@ impl Floor for ProjectedFloor<'_> {
             .map_or(0.0, |level| level - battery.floor)
     }
 
+    fn restricted_graph(&self, robot: RobotId) -> Option<usize> {
+        self.site.restricted_graph(robot, &self.projection.state)
+    }
+
     fn drive(&mut self, robot: RobotId, link: &Link, cause: dispatch::Cause) -> bool {
         let edge: &Edge = &self.site.graph(robot).edges[link.id];
         let kind = if cause.is_making_way { Kind::MakingWay } else { Kind::Travel };

@@ -7,6 +7,7 @@
 mod floor;
 mod order;
 mod projection;
+mod restrictions;
 mod rolling;
 mod site;
 

@@ -10,6 +10,7 @@ use lamma_planner::WorldState;
 use lamma_protocol::message::Act;
 use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
 
+use super::restrictions::Restrictions;
 use crate::operations::{Stage, Survey};
 
 pub(super) struct Site {
@@ -18,12 +19,20 @@ pub(super) struct Site {
     cells: Vec<Place>,
     /// By member.
     robots: BTreeMap<usize, RobotId>,
+    /// By graph of the map.
+    restrictions: Vec<Restrictions>,
 }
 
 impl Site {
     pub fn new(survey: Arc<Survey>) -> Site {
         let robots = survey.robots.iter().enumerate().map(|(robot, (member, _))| (*member, RobotId(robot)));
-        Site { cells: survey.structure.map.cells(), robots: robots.collect(), survey }
+        let map = &survey.structure.map;
+        Site {
+            cells: map.cells(),
+            robots: robots.collect(),
+            restrictions: Restrictions::of(&map.graphs),
+            survey,
+        }
     }
 
     pub fn map(&self) -> &Map {
@@ -63,11 +72,21 @@ impl Site {
             places: zone.places.iter().map(|&place| self.cells[place].0).collect(),
             capacity: (zone.room + map.robots_in(zone)) as usize,
         });
-        let graphs = map.graphs.iter().map(|graph| self.links(graph)).collect();
+        let mut graphs = Vec::from_iter(map.graphs.iter().map(|graph| self.links(graph, |_| true)));
+        for (graph, restrictions) in map.graphs.iter().zip(&self.restrictions) {
+            graphs.extend(
+                restrictions.cases().map(|case| self.links(graph, |edge| restrictions.allows(case, edge))),
+            );
+        }
         Dispatcher::new(Roadmap::new(capacity, graphs).with_zones(zones.collect()), &map.graph_of)
     }
 
-    fn links(&self, graph: &Graph) -> dispatch::Graph {
+    /// The dispatcher's graph of the moves that a robot may make in a state, if some of them depend on it.
+    pub fn restricted_graph(&self, robot: RobotId, state: &WorldState) -> Option<usize> {
+        self.restrictions[self.map().graph_of[robot.0]].graph(self.name(robot), state)
+    }
+
+    fn links(&self, graph: &Graph, is_open: impl Fn(&Edge) -> bool) -> dispatch::Graph {
         let link = |(id, edge): (usize, &Edge)| Link {
             from: self.cells[edge.from].0,
             to: self.cells[edge.to].0,
@@ -75,8 +94,8 @@ impl Site {
             energy: edge.energy,
             id,
         };
-        let links =
-            Vec::from_iter(graph.edges.iter().enumerate().map(link).filter(|link| link.from != link.to));
+        let edges = graph.edges.iter().enumerate().filter(|(_, edge)| is_open(edge));
+        let links = Vec::from_iter(edges.map(link).filter(|link| link.from != link.to));
         dispatch::Graph::new(self.cells.len(), &links, graph.battery.as_ref().map(|it| self.battery(it)))
     }
 

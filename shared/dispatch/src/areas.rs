@@ -72,7 +72,7 @@ impl Dispatcher {
             return false;
         }
         let entrance = pockets.entrance(pocket);
-        let distances = self.roadmap.distances(robot.graph, target);
+        let distances = self.roadmap.distances(robot.open_graph, target);
         let is_near = distances[place] - distances[entrance] <= NEAR * self.roadmap.step;
         let is_full = self.is_full(census, area);
         if is_full {
@@ -104,16 +104,20 @@ impl Dispatcher {
     /// Gives a robot the right of way until it has left an area or done some work.
     pub(crate) fn send_out(&mut self, id: RobotId, area: Area, job: JobId) {
         if self.robots[id.0].escape.is_none()
-            && let Some(exit) = self.way_out(id, area, None)
+            && let Some(exit) = self.way_out(id, area, |_| true)
         {
             self.begin_escape(id, Escape { area, exit, job, is_retreat: false });
         }
     }
 
     /// Has a robot leave a zone before its own work, by another way than the place of the robot that needs the zone.
+    /// It does not go into a pocket, where it would be in the way again.
     pub(crate) fn send_back(&mut self, id: RobotId, area: Area, job: JobId, avoided: Place) {
+        let is_open = |link: &Link| {
+            link.to != avoided && self.roadmap.pockets.entered(link.from, link.to).next().is_none()
+        };
         if !self.robots[id.0].escape.is_some_and(|escape| escape.is_retreat)
-            && let Some(exit) = self.way_out(id, area, Some(avoided))
+            && let Some(exit) = self.way_out(id, area, is_open)
         {
             self.begin_escape(id, Escape { area, exit, job, is_retreat: true });
         }
@@ -126,18 +130,17 @@ impl Dispatcher {
     }
 
     /// The place outside an area that a robot reaches in the fewest moves.
-    fn way_out(&self, id: RobotId, area: Area, avoided: Option<Place>) -> Option<Place> {
+    fn way_out(&self, id: RobotId, area: Area, is_open: impl Fn(&Link) -> bool) -> Option<Place> {
         let robot = &self.robots[id.0];
         let mut queue = vec![robot.place?];
-        let mut seen = BTreeSet::from_iter(queue.iter().copied().chain(avoided));
+        let mut seen = BTreeSet::from_iter(queue.iter().copied());
         let mut next = 0;
         while let Some(&place) = queue.get(next) {
             if !self.roadmap.contains(area, place) {
                 return Some(place);
             }
-            queue.extend(
-                self.roadmap.moves(robot.graph, place).map(|link| link.to).filter(|to| seen.insert(*to)),
-            );
+            let moves = self.roadmap.moves(robot.open_graph, place).filter(|link| is_open(link));
+            queue.extend(moves.map(|link| link.to).filter(|to| seen.insert(*to)));
             next += 1;
         }
         None

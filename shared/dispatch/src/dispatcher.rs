@@ -69,7 +69,13 @@ impl Dispatcher {
             roadmap,
             robots: graphs
                 .iter()
-                .map(|&graph| Robot { graph, pace: 1.0, charge: f64::INFINITY, ..Robot::default() })
+                .map(|&graph| Robot {
+                    graph,
+                    open_graph: graph,
+                    pace: 1.0,
+                    charge: f64::INFINITY,
+                    ..Robot::default()
+                })
                 .collect(),
             jobs: BTreeMap::new(),
             occupants: vec![Vec::new(); places],

@@ -36,6 +36,9 @@ pub trait Floor {
     /// Whether a robot can be given steps at this moment.
     fn takes_steps(&self, robot: RobotId) -> bool;
 
+    /// The graph of the moves that a robot may make with its present load, if that is not its whole graph.
+    fn restricted_graph(&self, robot: RobotId) -> Option<usize>;
+
     /// The energy that a robot has left for moves; infinite without a battery.
     fn charge(&self, robot: RobotId) -> f64;
 

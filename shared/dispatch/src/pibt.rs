@@ -72,6 +72,9 @@ impl Dispatcher {
     /// Gives a step to each robot that has fewer than `horizon` pending. Says whether anything has changed.
     pub(crate) fn round(&mut self, floor: &mut dyn Floor, horizon: usize) -> bool {
         let before = self.steps;
+        for robot in self.all_robots() {
+            self.restrict(robot, floor.restricted_graph(robot));
+        }
         let mut priorities = Vec::from_iter(self.all_robots().map(|robot| self.guide(robot)));
         let mut census = self.census(|robot| priorities[robot.0].state != State::Idle);
         let mut order =
@@ -97,16 +100,32 @@ impl Dispatcher {
         self.steps > before
     }
 
+    /// Keeps a robot to the lanes for its load. If those do not lead to its target, it is left to stall.
+    fn restrict(&mut self, id: RobotId, restricted: Option<usize>) {
+        let robot = &mut self.robots[id.0];
+        let leads_there =
+            |graph: &usize| self.roadmap.distance(*graph, robot.place, robot.target()).is_finite();
+        let graph = restricted.filter(leads_there).unwrap_or(robot.graph);
+        if graph != robot.open_graph {
+            robot.open_graph = graph;
+            robot.closest = None;
+            if let Some(guide) = robot.guide.take() {
+                self.flows.withdraw(&guide);
+                robot.permit = None;
+            }
+        }
+    }
+
     /// Brings a robot's guide up to date, and gives its priority.
     fn guide(&mut self, id: RobotId) -> Priority {
         self.check_escape(id);
         let robot = &mut self.robots[id.0];
         let mut target = robot.target().filter(|_| robot.duty.moves());
-        let mut distance = self.roadmap.distance(robot.graph, robot.place, target);
+        let mut distance = self.roadmap.distance(robot.open_graph, robot.place, target);
         // One whose own target is out of reach still has to make way.
         if let Some(escape) = robot.escape.filter(|_| distance.is_infinite()) {
             target = Some(escape.exit);
-            distance = self.roadmap.distance(robot.graph, robot.place, target);
+            distance = self.roadmap.distance(robot.open_graph, robot.place, target);
         }
         if let Some(old) = robot.guide.take_if(|guide| target.is_none_or(|target| !guide.is_current(target)))
         {
@@ -117,7 +136,7 @@ impl Dispatcher {
             }
         }
         if let (None, Some(place), Some(target)) = (&robot.guide, robot.place, target) {
-            robot.guide = Some(self.flows.announce(&self.roadmap, robot.graph, place, target));
+            robot.guide = Some(self.flows.announce(&self.roadmap, robot.open_graph, place, target));
         }
         let state = match robot.escape {
             _ if robot.cause().is_none() || !robot.duty.moves() || distance.is_infinite() => State::Idle,
@@ -243,7 +262,7 @@ impl Round<'_> {
     /// A robot's moves, the best first.
     fn options(&mut self, id: RobotId, place: Place, push: Push) -> Vec<Link> {
         let dispatcher = &*self.dispatcher;
-        let moves = dispatcher.roadmap.moves(dispatcher.robots[id.0].graph, place);
+        let moves = dispatcher.roadmap.moves(dispatcher.robots[id.0].open_graph, place);
         let moves =
             moves.filter(|link| Some(link.to) != push.from && dispatcher.keeps_reserve(self.floor, id, link));
         let mut options = Vec::from_iter(moves.map(|link| (self.cost(id, link, push), *link)));
@@ -263,8 +282,9 @@ impl Round<'_> {
             moves += LAST_RESORT;
         }
         if !self.advances(id, link) && self.advances(push.priority.robot, link) {
-            let is_dead_end =
-                roadmap.moves(self.dispatcher.robots[id.0].graph, link.to).all(|next| next.to == link.from);
+            let is_dead_end = roadmap
+                .moves(self.dispatcher.robots[id.0].open_graph, link.to)
+                .all(|next| next.to == link.from);
             let is_trap = is_dead_end || roadmap.entered(link.from, link.to).next().is_some();
             moves += if is_trap { LAST_RESORT } else { IN_THE_WAY };
         }

@@ -55,7 +55,10 @@ pub(crate) struct Escape {
 pub(crate) struct Robot {
     /// After its committed steps; `None` if it is not on the map.
     pub place: Option<Place>,
+    /// All its moves, for estimates.
     pub graph: usize,
+    /// The graph of those that it may make now.
+    pub open_graph: usize,
     pub duty: Duty,
     /// The multiple of the usual times that it takes.
     pub pace: f64,

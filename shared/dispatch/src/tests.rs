@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 
 use lamma_schedule::Random;
 pub(crate) use simulation::grid;
-use simulation::{Deed, Simulation, grid_with};
+use simulation::{Deed, Simulation, grid_links, grid_with};
 
-use crate::{Battery, Duty, JobId, Place, Prospect, Roadmap, RobotId, Time, Urgency, Zone};
+use crate::{Battery, Duty, Graph, JobId, Place, Prospect, Roadmap, RobotId, Time, Urgency, Zone};
 
 const ORDINARY: Urgency = Urgency { priority: 0, is_pressed: false, time_left: None };
 
@@ -113,6 +113,31 @@ fn an_idle_robot_leaves_an_aisle_for_one() {
     let position = |wanted| simulation.site.log.iter().position(|(_, deed, _)| *deed == wanted).unwrap();
     assert!(position(Deed::Drive(5, 6)) < position(Deed::Drive(0, 1)));
     assert!(simulation.delivered(0).is_some());
+}
+
+#[test]
+fn robots_take_turns_at_a_dead_end_behind_a_zone() {
+    let rows = [".....", ".###.", ".....", "##.##", "##.##"];
+    for seed in 0..10 {
+        let zones = vec![Zone { places: [12, 13].into(), capacity: 1 }];
+        let mut simulation = Simulation::new(grid(&rows).with_zones(zones.clone()), &[0, 4]);
+        simulation.site.zones = zones;
+        assert_eq!(serve(&mut simulation, &[0, 10, 22], 20, &mut Random::new(seed)), Ok(()), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_laden_robot_drives_round_a_lane_for_empty_ones() {
+    let graphs = [["...", "..."], [".#.", "..."]].map(|rows| Graph::new(6, &grid_links(&rows), None));
+    let mut simulation = Simulation::new(Roadmap::new(vec![1; 6], graphs.into()), &[2]);
+    simulation.site.laden_graph = Some(1);
+    simulation.order(0, 0, 2, ORDINARY);
+    simulation.run_until(Time::INFINITY);
+    let targets = simulation.site.log.iter().filter_map(|(_, deed, _)| match deed {
+        Deed::Drive(_, to) => Some(*to),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(targets), [1, 0, 3, 4, 5, 2]);
 }
 
 /// Keeps two orders open for each robot until so many are delivered.

@@ -91,6 +91,8 @@ pub struct Edge {
     pub lane: Option<u32>,
     /// The shared vehicle that it uses.
     pub ride: Option<Ride>,
+    /// The anonymous literals that it requires of its robot and that only work changes, such as being empty.
+    pub restrictions: Vec<Literal>,
 }
 
 impl Edge {

@@ -314,6 +314,7 @@ impl<'a> Mapper<'a> {
             energy: 0.0,
             lane: (!lane.is_empty()).then(|| *self.lanes.entry(lane).or_insert(next)),
             ride: boarded.map(|(before, after)| self.ride(before, after)),
+            restrictions: Vec::new(),
         };
         Some((edge, gates))
     }
@@ -451,7 +452,9 @@ impl<'a> Mapper<'a> {
             let mut edge = edge.clone();
             for gate in gates {
                 let is_own = gate.atom.args.iter().any(|arg| arg.as_str().is_empty());
-                if !is_own && !self.windows.changes(&gate.atom) && !holds(gate) {
+                if is_own && !enablers.can_make(gate) {
+                    edge.restrictions.push(gate.clone());
+                } else if !is_own && !self.windows.changes(&gate.atom) && !holds(gate) {
                     // A robot that has come in through a door finds it open.
                     edge.preparation +=
                         opening(&edge, gate).or(opened.contains(&(edge.from, gate)).then_some(0))?;

@@ -58,6 +58,7 @@ pub struct Site {
     pub robots: Vec<SimulatedRobot>,
     pub room: usize,
     pub zones: Vec<Zone>,
+    pub laden_graph: Option<usize>,
     pub full_charge: f64,
     pub now: Time,
     /// When each place was last left.
@@ -84,6 +85,10 @@ impl Floor for Site {
 
     fn takes_steps(&self, _: RobotId) -> bool {
         true
+    }
+
+    fn restricted_graph(&self, robot: RobotId) -> Option<usize> {
+        self.laden_graph.filter(|_| !self.robots[robot.0].loads.is_empty())
     }
 
     fn charge(&self, robot: RobotId) -> f64 {
