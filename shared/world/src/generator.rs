@@ -1,5 +1,6 @@
 //! Writing generated problems.
 
+use std::borrow::Borrow;
 use std::path::Path;
 
 use rand_xoshiro::SplitMix64;
@@ -7,18 +8,24 @@ use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
 use crate::error::WorldError;
 
-pub(crate) const MAX_ROBOTS: usize = 10_000;
-pub(crate) const MAX_JOBS: usize = 100_000;
+/// In a generated problem.
+pub const MAX_ROBOTS: usize = 10_000;
+/// In a generated problem.
+pub const MAX_JOBS: usize = 100_000;
 
 /// The lines of a problem. Frozen fault suites depend on what a seed gives.
-pub(crate) struct Generator {
+pub struct Generator {
     random: SplitMix64,
+    /// The lines of `:objects`.
     pub objects: Vec<String>,
+    /// The lines of `:init`.
     pub init: Vec<String>,
+    /// The conjuncts of `:goal`.
     pub goal: Vec<String>,
 }
 
 impl Generator {
+    /// An empty problem.
     pub fn new(seed: u64) -> Self {
         let random = SplitMix64::seed_from_u64(seed);
         Generator { random, objects: Vec::new(), init: Vec::new(), goal: Vec::new() }
@@ -35,11 +42,17 @@ impl Generator {
         (first, (first - 1 + self.draw(most - 1)) % most + 1)
     }
 
+    /// Declares objects that are numbered from 1.
     pub fn declare(&mut self, prefix: &str, count: usize, kind: &str) {
-        let names: Vec<String> = (1..=count).map(|n| format!("{prefix}{n}")).collect();
+        self.declare_named(&Vec::from_iter((1..=count).map(|n| format!("{prefix}{n}"))), kind);
+    }
+
+    /// Declares objects of one type.
+    pub fn declare_named<S: Borrow<str>>(&mut self, names: &[S], kind: &str) {
         self.objects.extend(names.chunks(10).map(|names| format!("{} - {kind}", names.join(" "))));
     }
 
+    /// The problem, for the domain with this name.
     pub fn text(&self, world: &str) -> String {
         let [objects, init, goal] = [&self.objects, &self.init, &self.goal].map(|lines| lines.join("\n    "));
         format!(
@@ -51,7 +64,7 @@ impl Generator {
 }
 
 /// Writes files into a folder. One that is there with other content is an error, and nothing is written.
-pub(crate) fn write_new(folder: &Path, files: &[(&str, &str)]) -> Result<(), WorldError> {
+pub fn write_new(folder: &Path, files: &[(&str, &str)]) -> Result<(), WorldError> {
     let files: Vec<_> = files.iter().map(|(name, text)| (folder.join(name), *text)).collect();
     let differs =
         |path: &Path, text: &str| path.exists() && !std::fs::read(path).is_ok_and(|b| b == text.as_bytes());

@@ -11,7 +11,7 @@ const TIMED_DOMAIN: &str = include_str!("../../data/traffic/timed.pddl");
 const SETTINGS: &str = include_str!("../../data/traffic/world.toml");
 
 /// Nodes may share a position, but a step cannot take no time.
-const LEAST_TRAVEL_TIME: f64 = 0.01;
+pub const LEAST_TRAVEL_TIME: f64 = 0.01;
 
 /// How many robots and totes are put on a map, at places drawn from the seed.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +52,7 @@ impl Deliveries {
         let names: Vec<&str> = map.places.iter().map(|place| place.name.as_str()).collect();
         problem.declare("r", self.robots, "robot");
         problem.declare("tote", self.jobs, "tote");
-        problem.objects.extend(names.chunks(10).map(|names| format!("{} - place", names.join(" "))));
+        problem.declare_named(&names, "place");
         let mut free = names.clone();
         for r in 1..=self.robots {
             let place = free.swap_remove(problem.draw(free.len()) - 1);

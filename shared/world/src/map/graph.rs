@@ -1,19 +1,32 @@
 //! A directed graph of places with positions.
 
 const MAX_PLACES: usize = 20_000;
-const MAX_LANES: usize = 200_000;
+/// The most directed lanes of a map.
+pub const MAX_LANES: usize = 200_000;
+
+/// What to do with a map on which some place cannot be reached from another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Disconnected {
+    /// Fail, and name such a place.
+    Refuse,
+    /// Keep the largest strongly connected component.
+    KeepLargestPart,
+}
 
 /// Places, and the lanes between them.
 #[derive(Clone, Debug)]
 pub struct Map {
-    pub(super) places: Vec<Place>,
+    /// In the file's order.
+    pub places: Vec<Place>,
     /// From one place to another, by index.
-    pub(super) lanes: Vec<(usize, usize)>,
+    pub lanes: Vec<(usize, usize)>,
     pub(super) travel: Travel,
 }
 
+/// A place of a map.
 #[derive(Clone, Debug)]
-pub(super) struct Place {
+pub struct Place {
+    /// In PDDL.
     pub name: String,
     /// With y pointing up.
     pub position: [f64; 2],
@@ -30,6 +43,16 @@ pub(super) enum Travel {
 }
 
 impl Map {
+    /// A map whose positions are metres.
+    pub fn in_metres(places: Vec<Place>, lanes: Vec<(usize, usize)>) -> Map {
+        Map { places, lanes, travel: Travel::Length }
+    }
+
+    /// Whether its positions are metres, and not the cells of a grid.
+    pub fn is_in_metres(&self) -> bool {
+        self.travel == Travel::Length
+    }
+
     /// The number of places.
     pub fn places(&self) -> usize {
         self.places.len()
@@ -40,22 +63,24 @@ impl Map {
         self.lanes.len()
     }
 
-    pub(super) fn check_size(&self) -> Result<(), String> {
-        check_size(self.places(), self.lanes())
+    /// Checks the map's size, and says which places stay, so that each can be reached from every other.
+    pub fn connected_places(&self, disconnected: Disconnected) -> Result<Vec<bool>, String> {
+        check_size(self.places(), self.lanes())?;
+        let inside = largest_component(self.places(), &self.lanes);
+        if disconnected == Disconnected::Refuse || inside.iter().filter(|is| **is).count() < 2 {
+            self.check_connected(&inside)?;
+        }
+        Ok(inside)
     }
 
-    pub(super) fn check_connected(&self) -> Result<(), String> {
-        let inside = self.largest_component();
+    fn check_connected(&self, inside: &[bool]) -> Result<(), String> {
         let first = |wanted: bool| inside.iter().position(|is| *is == wanted);
         let (Some(main), Some(apart)) = (first(true), first(false)) else { return Ok(()) };
-        let mut reached = vec![false; self.places()];
-        finish_order(&self.neighbours(|lane| lane), main, &mut reached);
+        let reached = reachable(self.places(), self.lanes.iter().copied(), main);
         let (from, to) = if reached[apart] { (apart, main) } else { (main, apart) };
         let name = |at: usize| format!("{} ({})", self.places[at].name, self.places[at].origin);
-        let mut linked = vec![false; self.places()];
-        let mut both_ways = self.neighbours(|lane| lane);
-        self.lanes.iter().for_each(|&(from, to)| both_ways[to].push(from));
-        finish_order(&both_ways, main, &mut linked);
+        let both_ways = self.lanes.iter().flat_map(|&(from, to)| [(from, to), (to, from)]);
+        let linked = reachable(self.places(), both_ways, main);
         let remedy = match linked[apart] {
             true => "Each edge is one-way, and return edges are missing: add them",
             false => "Connect them",
@@ -78,39 +103,46 @@ impl Map {
         (x2 - x1).hypot(y2 - y1)
     }
 
-    pub(super) fn largest_part(self) -> Map {
-        let inside = self.largest_component();
+    /// The map with only the places that are marked.
+    pub(super) fn part(self, kept: &[bool]) -> Map {
         let (mut places, mut index) = (Vec::new(), Vec::new());
-        for (place, inside) in self.places.into_iter().zip(inside) {
+        for (place, &inside) in self.places.into_iter().zip(kept) {
             index.push(inside.then_some(places.len()));
             places.extend(inside.then_some(place));
         }
         let lanes = self.lanes.iter().filter_map(|&(from, to)| index[from].zip(index[to])).collect();
         Map { places, lanes, travel: self.travel }
     }
+}
 
-    /// Which places are in the largest strongly connected component (Kosaraju's algorithm).
-    fn largest_component(&self) -> Vec<bool> {
-        let (forward, backward) = (self.neighbours(|lane| lane), self.neighbours(|(from, to)| (to, from)));
-        let mut seen = vec![false; self.places()];
-        let order: Vec<usize> =
-            (0..self.places()).flat_map(|start| finish_order(&forward, start, &mut seen)).collect();
-        seen.fill(false);
-        let components = order.into_iter().rev().map(|start| finish_order(&backward, start, &mut seen));
-        let mut inside = vec![false; self.places()];
-        for place in components.max_by_key(Vec::len).unwrap_or_default() {
-            inside[place] = true;
-        }
-        inside
+/// Which of so many places are in the largest strongly connected component (Kosaraju's algorithm).
+pub fn largest_component(places: usize, lanes: &[(usize, usize)]) -> Vec<bool> {
+    let forward = neighbours(places, lanes.iter().copied());
+    let backward = neighbours(places, lanes.iter().map(|&(from, to)| (to, from)));
+    let mut seen = vec![false; places];
+    let order: Vec<usize> = (0..places).flat_map(|start| finish_order(&forward, start, &mut seen)).collect();
+    seen.fill(false);
+    let components = order.into_iter().rev().map(|start| finish_order(&backward, start, &mut seen));
+    let mut inside = vec![false; places];
+    for place in components.max_by_key(Vec::len).unwrap_or_default() {
+        inside[place] = true;
     }
+    inside
+}
 
-    fn neighbours(&self, direction: fn((usize, usize)) -> (usize, usize)) -> Vec<Vec<usize>> {
-        let mut neighbours = vec![Vec::new(); self.places()];
-        for (from, to) in self.lanes.iter().copied().map(direction) {
-            neighbours[from].push(to);
-        }
-        neighbours
+/// Which of so many places these lanes lead to from `start`.
+pub fn reachable(places: usize, lanes: impl Iterator<Item = (usize, usize)>, start: usize) -> Vec<bool> {
+    let mut reached = vec![false; places];
+    finish_order(&neighbours(places, lanes), start, &mut reached);
+    reached
+}
+
+fn neighbours(places: usize, lanes: impl Iterator<Item = (usize, usize)>) -> Vec<Vec<usize>> {
+    let mut neighbours = vec![Vec::new(); places];
+    for (from, to) in lanes {
+        neighbours[from].push(to);
     }
+    neighbours
 }
 
 pub(super) fn check_size(places: usize, lanes: usize) -> Result<(), String> {

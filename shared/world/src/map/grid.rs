@@ -7,7 +7,8 @@ const PASSABLE: &str = ".GSE";
 /// Out of bounds, trees and water.
 const BLOCKED: &str = "@OTW";
 
-const FORMATS: &str = "a map is a Nav2 route graph (GeoJSON), or a Moving AI grid that begins with the lines \
+const FORMATS: &str = "a map is a Nav2 route graph (GeoJSON), a LIF file (JSON), an openTCS model (XML), an Open-RMF \
+                       building or nav graph (YAML with `levels`), or a Moving AI grid that begins with the lines \
                        `type octile`, `height H`, `width W` and `map`";
 
 pub(super) fn parse(text: &str) -> Result<Map, String> {

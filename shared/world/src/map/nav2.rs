@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::graph::{Map, Place, Travel};
+use super::graph::{Map, Place};
 
 /// Larger coordinates are no metres on Earth.
-const MAX_COORDINATE: f64 = 1e8;
+pub const MAX_COORDINATE: f64 = 1e8;
 /// A typical lane is longer than this in metres, and shorter in degrees, where it is about 2 km.
 const MIN_TYPICAL_LANE: f64 = 0.02;
 /// The frame of a node that names none, as in Nav2.
@@ -55,7 +55,7 @@ pub(super) fn parse(text: &str) -> Result<Map, String> {
         lanes.insert((end("startid")?, end("endid")?));
     }
     let lanes = lanes.into_iter().filter(|(from, to)| from != to).collect();
-    let map = Map { places, lanes, travel: Travel::Length };
+    let map = Map::in_metres(places, lanes);
     check_metres(&map)?;
     Ok(map)
 }
