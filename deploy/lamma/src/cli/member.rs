@@ -159,13 +159,21 @@ pub struct NewArgs {
     /// Example world: warehouse, hospital, assembly or traffic.
     #[arg(long, value_name = "NAME", default_value = "warehouse", requires = "world")]
     pub example: lamma_world::Shipped,
-    /// Write a delivery world on this map instead: a Nav2 route graph (.geojson) or a Moving AI grid (.map), of at
-    /// most 20,000 places.
+    /// Write a delivery world on this map instead: LIF (.json), an openTCS model (.xml), an Open-RMF building or nav
+    /// graph (.yaml), a Nav2 route graph (.geojson) or a Moving AI grid (.map), of at most 20,000 places.
     #[arg(long, value_name = "FILE", requires = "world", conflicts_with = "example")]
     pub map: Option<PathBuf>,
     /// Keep only the largest connected part of a disconnected map.
     #[arg(long, requires = "map")]
     pub largest_part: bool,
+    /// Diameter of a robot in metres: places and lanes that are closer exclude each other [default: that of the
+    /// layout's vehicles, or 1; none for a Nav2 route graph].
+    #[arg(long, value_name = "METRES", requires = "map", value_parser = robot_size)]
+    pub robot_size: Option<f64>,
+    /// Fleet whose lanes are read: a LIF vehicle type, or an Open-RMF graph index. Repeat it to join several
+    /// [default: the one with the most lanes].
+    #[arg(long, value_name = "NAME", requires = "map")]
+    pub fleet: Vec<String>,
     /// Write no world: have a chat model draft the [names] and [phrases] of the existing one, and print them.
     #[arg(long, requires = "world", conflicts_with_all = ["example", "map", "robots", "goals"])]
     pub phrases: bool,
@@ -178,9 +186,9 @@ pub struct NewArgs {
     /// With --phrases: name of the chat model [env: LAMMA_LM_MODEL].
     #[arg(long, requires = "phrases")]
     pub lm_model: Option<String>,
-    /// Number of robots in the world.
-    #[arg(long, value_name = "N", default_value_t = 4, requires = "world")]
-    pub robots: usize,
+    /// Number of robots in the world [default: 4; on a site layout its own vehicles, or up to 4].
+    #[arg(long, value_name = "N", requires = "world")]
+    pub robots: Option<usize>,
     /// Number of goals in the world [default: as many as robots].
     #[arg(long, value_name = "N", requires = "world")]
     pub goals: Option<usize>,
@@ -202,6 +210,11 @@ pub struct NewArgs {
     /// Validity of the certificates, in days.
     #[arg(long, default_value_t = 365, value_parser = clap::value_parser!(u16).range(1..=3650))]
     pub days: u16,
+}
+
+fn robot_size(text: &str) -> Result<f64, &'static str> {
+    let size = text.trim().parse().ok().filter(|size| (0.01..=100.0).contains(size));
+    size.ok_or("give a diameter from 0.01 to 100 metres, such as 0.8")
 }
 
 // The arguments of `lamma router`.

@@ -2,12 +2,15 @@
 
 use std::path::Path;
 
+use lamma_layout::internal::{Options, import};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_world::internal::{Deliveries, Disconnected, read_map};
+use lamma_world::internal::Disconnected;
 
 use crate::cli::NewArgs;
 use crate::out::say;
+
+const DEFAULT_ROBOTS: usize = 4;
 
 /// Writes what is asked for.
 pub fn new(args: &NewArgs) -> Result<u8, Failure> {
@@ -27,15 +30,23 @@ pub fn new(args: &NewArgs) -> Result<u8, Failure> {
 
 /// Writes an example or a world on a map, and says what it is.
 fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
-    let (robots, jobs, seed) = (args.robots, args.goals.unwrap_or(args.robots), args.seed);
     let Some(file) = &args.map else {
-        args.example.write(folder, robots, jobs, seed)?;
+        let robots = args.robots.unwrap_or(DEFAULT_ROBOTS);
+        args.example.write(folder, robots, args.goals.unwrap_or(robots), args.seed)?;
         return Ok(format!("the {} world", args.example));
     };
-    let disconnected = if args.largest_part { Disconnected::KeepLargestPart } else { Disconnected::Refuse };
-    let map = read_map(file, disconnected)?;
-    Deliveries { robots, jobs, seed }.write(&map, folder)?;
-    Ok(format!("a world with {} places and {} lanes", map.places(), map.lanes()))
+    let options = Options {
+        robots: args.robots,
+        default_robots: DEFAULT_ROBOTS,
+        jobs: args.goals,
+        seed: args.seed,
+        robot_size: args.robot_size,
+        fleets: args.fleet.clone(),
+        disconnected: if args.largest_part { Disconnected::KeepLargestPart } else { Disconnected::Refuse },
+    };
+    let imported = import(file, folder, &options)?;
+    imported.summary.iter().for_each(say);
+    Ok(format!("a world with {} places and {} lanes", imported.places, imported.lanes))
 }
 
 /// The questions that a chat model is asked, each in a file.

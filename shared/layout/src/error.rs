@@ -1,0 +1,62 @@
+//! Why a file makes no world.
+
+use thiserror::Error;
+
+/// Each text says where, what, and what to do. The caller adds the file's name.
+#[derive(Debug, Error)]
+pub(crate) enum LayoutError {
+    #[error("this is not valid {language}: {reason}")]
+    Syntax { language: &'static str, reason: String },
+    #[error("the XML begins with <{root}>, but an openTCS model begins with <model>")]
+    NoModel { root: String },
+    #[error("{at} needs {wanted}")]
+    Value { at: String, wanted: &'static str },
+    #[error("{at} is not valid UTF-8: save the file in that encoding")]
+    Encoding { at: String },
+    #[error("{at}: there is a {kind} `{id}` already; give each its own id")]
+    Duplicate { at: String, kind: &'static str, id: String },
+    #[error("{at}: there is no {kind} `{id}`")]
+    Unknown { at: String, kind: &'static str, id: String },
+    #[error(
+        "level `{level}` is in pixels, and its scale is missing: add a measurement to it in the traffic editor"
+    )]
+    NoScale { level: String },
+    #[error("the coordinate system `{name}` is not read: import the building's nav graph instead")]
+    CoordinateSystem { name: String },
+    #[error("the file has no lanes that a vehicle may use: add {wanted}")]
+    NoLanes { wanted: &'static str },
+    #[error("--fleet: the file has no fleet `{name}`; it has {known}")]
+    NoSuchFleet { name: String, known: String },
+    #[error("--fleet: this format has no fleets; leave the option out")]
+    NoFleets,
+    #[error("--robot-size: the cells of a grid have no size, and hold one robot each; leave the option out")]
+    GridWithSize,
+    #[error("the lifts make more than {most} rides between their lobbies: import a part of the building")]
+    TooManyRides { most: usize },
+    #[error(
+        "too many nodes and lanes lie in one spot to compare them: check the coordinates, and that --robot-size is in metres"
+    )]
+    TooDense,
+    #[error("a world takes 1 to {robots} robots and up to {jobs} goals")]
+    Counts { robots: usize, jobs: usize },
+    #[error(
+        "the layout has room for {room} of the {robots} robots. At a size of {size} m, {places} of its places share \
+         zones that hold one robot each, and one place or zone must stay free. Pass --robots {room} or fewer, or a \
+         smaller --robot-size, or remove nodes that are closer together than that"
+    )]
+    NoRoomInZones { robots: usize, room: usize, size: f64, places: usize },
+    #[error("the layout has room for {room} of the {robots} robots: pass --robots {room} or fewer")]
+    NoRoom { robots: usize, room: usize },
+    #[error(
+        "no robot can make a delivery and come back: lanes for loaded vehicles must lead from a place to pick to one \
+         to drop, and lanes for empty ones must lead back. Add them, or pass --goals 0"
+    )]
+    NoDelivery,
+    #[error("an action's parameters cannot be written to world.toml: {0}")]
+    Parameters(#[from] toml::ser::Error),
+    /// The map is too large or not connected, or is a broken grid or route graph.
+    #[error("{0}")]
+    Map(String),
+}
+
+pub(crate) type Result<T> = std::result::Result<T, LayoutError>;

@@ -1,0 +1,50 @@
+//! The readers, and which of them a text is for.
+
+mod field;
+mod fleets;
+mod lif;
+mod opentcs;
+mod rmf;
+mod xml;
+
+use lamma_world::internal::Map;
+use serde_json::Value;
+
+use crate::error::Result;
+use crate::site::{Node, Site};
+use field::Field;
+
+/// Reads a layout by its content. `None` if it is in none of the formats.
+pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
+    let start = text.trim_start();
+    if start.starts_with('<') {
+        return opentcs::read(start).map(Some);
+    }
+    if !start.starts_with('{') {
+        let is_levels = |line: &str| {
+            line.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']) == "levels"
+        };
+        return text.lines().any(is_levels).then(|| rmf::read(text, fleets)).transpose();
+    }
+    // The reader of route graphs reports broken JSON.
+    let Ok(json) = serde_json::from_str::<Value>(text) else { return Ok(None) };
+    let root = Field::root(&json);
+    if root.get("features").is_present() {
+        Ok(None)
+    } else if root.any(&["layouts", "origins", "metaInformation"]).is_present() {
+        lif::read(&root, fleets).map(Some)
+    } else {
+        root.get("levels").is_present().then(|| rmf::read(text, fleets)).transpose()
+    }
+}
+
+/// The site of a Nav2 route graph, whose place `n7` is the node 7.
+pub(crate) fn route_graph(map: &Map) -> Site {
+    let mut site = Site { format: "a Nav2 route graph", ..Site::default() };
+    for place in &map.places {
+        let id = place.name.trim_start_matches('n').to_owned();
+        site.add_node(Node { id, position: place.position, ..Node::default() });
+    }
+    site.lanes = map.lanes.iter().map(|&(from, to)| site.lane(from, to, &[])).collect();
+    site
+}

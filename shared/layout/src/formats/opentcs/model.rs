@@ -1,0 +1,297 @@
+//! Points, paths, locations, blocks and vehicles. Lengths in the file are millimetres.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::drawing::Drawing;
+use super::locations::{Operations, allowed_operations, parameters};
+use super::properties::{properties, property};
+use crate::error::{LayoutError, Result};
+use crate::formats::field::LEAST_SPEED;
+use crate::formats::xml::Element;
+use crate::site::{Lane, Level, Node, Site, Vehicle};
+use crate::text::list;
+
+/// Points whose heights differ by so many millimetres, with none between, are on different levels.
+const STOREY: i64 = 2000;
+
+#[derive(Default)]
+struct Reader {
+    site: Site,
+    points: BTreeMap<String, usize>,
+    /// The points that the editor shows away from their positions. Curves to them mean nothing on the floor.
+    displaced: BTreeSet<usize>,
+    /// By name: the lanes of a path, and the nodes of a location.
+    paths: BTreeMap<String, Vec<usize>>,
+    locations: BTreeMap<String, Vec<usize>>,
+    doors: BTreeMap<String, usize>,
+    /// The operations that vehicles are sent under another name.
+    renamed: BTreeSet<String>,
+}
+
+pub(in crate::formats) fn read(text: &str) -> Result<Site> {
+    let document = roxmltree::Document::parse(text)
+        .map_err(|error| LayoutError::Syntax { language: "XML", reason: error.to_string() })?;
+    let root = document.root_element().tag_name().name();
+    if !root.eq_ignore_ascii_case("model") {
+        return Err(LayoutError::NoModel { root: root.to_owned() });
+    }
+    let model = Element(document.root_element());
+    let mut reader = Reader::default();
+    reader.site.format = "an openTCS model";
+    reader.vehicles(model)?;
+    reader.points(model)?;
+    let drawing = Drawing::of(model)?;
+    model.children("path").try_for_each(|path| reader.path(path, &drawing))?;
+    reader.locations(model)?;
+    for (number, block) in model.children("block").enumerate() {
+        reader.block(number, block)?;
+    }
+    if reader.site.lanes.is_empty() {
+        return Err(LayoutError::NoLanes { wanted: "points, and unlocked paths with a velocity above 0" });
+    }
+    Ok(reader.site)
+}
+
+/// Its x, y and z. Before version 6, `positionX` was `xPosition`.
+fn coordinates(point: Element<'_>) -> Result<[f64; 3]> {
+    let is_old = point.attribute("xPosition").is_some();
+    let [x, y, z] = if is_old {
+        ["xPosition", "yPosition", "zPosition"]
+    } else {
+        ["positionX", "positionY", "positionZ"]
+    };
+    Ok([point.number(x)?, point.number(y)?, point.optional_number(z)?.unwrap_or(0.0)])
+}
+
+/// In metres a second; `None` for 0 or none.
+fn velocity(element: Element<'_>, name: &str) -> Result<Option<f64>> {
+    Ok(element
+        .optional_number(name)?
+        .map(|velocity| velocity.abs() / 1e3)
+        .filter(|speed| *speed >= LEAST_SPEED))
+}
+
+impl Reader {
+    fn vehicles(&mut self, model: Element<'_>) -> Result<()> {
+        let site = &mut self.site;
+        for vehicle in model.children("vehicle") {
+            let address =
+                property(vehicle, "vda5050:manufacturer").zip(property(vehicle, "vda5050:serialNumber"));
+            let address = address.map(|(manufacturer, serial)| format!("{manufacturer}/{serial}"));
+            site.vehicles.push(Vehicle { name: vehicle.id("name")?, node: None, address });
+            // Before version 6, a vehicle had only a length.
+            let outline = vehicle.children("boundingBox").next().unwrap_or(vehicle);
+            if let Some(length) = outline.optional_number("length")?.filter(|length| *length > 0.0) {
+                let width = outline.optional_number("width")?.unwrap_or(length);
+                let x = outline.optional_number("referenceOffsetX")?.unwrap_or(0.0);
+                let y = outline.optional_number("referenceOffsetY")?.unwrap_or(0.0);
+                // The circle that it sweeps when it turns, rounded up to centimetres.
+                let size = ((length + 2.0 * x.abs()).hypot(width + 2.0 * y.abs()) / 10.0).ceil() / 100.0;
+                site.vehicle_size = Some(site.vehicle_size.unwrap_or(0.0).max(size));
+            }
+            site.vehicle_speed =
+                site.vehicle_speed.into_iter().chain(velocity(vehicle, "maxVelocity")?).reduce(f64::min);
+            let levels = vehicle
+                .optional_number("energyLevelCritical")?
+                .zip(vehicle.optional_number("energyLevelGood")?);
+            let levels = levels.filter(|&(low, high)| 0.0 < low && low <= high && high <= 100.0);
+            site.charge_levels = site.charge_levels.or(levels.map(<[f64; 2]>::from));
+        }
+        Ok(())
+    }
+
+    fn points(&mut self, model: Element<'_>) -> Result<()> {
+        let default_map = model.children("vehicle").find_map(|vehicle| property(vehicle, "vda5050:mapId"));
+        let heights = model.children("point").map(|point| Ok(coordinates(point)?[2] as i64));
+        let floors = floors(heights.collect::<Result<_>>()?);
+        let mut levels = BTreeMap::new();
+        for point in model.children("point") {
+            let id = point.id("name")?;
+            let [x, y, z] = coordinates(point)?;
+            let map = property(point, "vda5050:mapId").or(default_map);
+            let floor = floors[&(z as i64)];
+            let level = *levels.entry((map, floor)).or_insert_with(|| {
+                self.site
+                    .levels
+                    .push(Level { name: map.unwrap_or_default().to_owned(), elevation: floor as f64 / 1e3 });
+                self.site.levels.len() - 1
+            });
+            let node = self.site.add_node(Node {
+                id: id.clone(),
+                map: map.map(String::from),
+                level,
+                position: [x / 1e3, y / 1e3],
+                is_parking: point
+                    .attribute("type")
+                    .is_some_and(|kind| kind.eq_ignore_ascii_case("PARK_POSITION")),
+                ..Node::default()
+            });
+            let shown = point.children("pointLayout").find_map(|layout| coordinates(layout).ok());
+            self.displaced.extend(shown.filter(|shown| shown[..2] != [x, y]).map(|_| node));
+            self.leave_out_extras(point, &id);
+            if point
+                .attribute("vehicleOrientationAngle")
+                .is_some_and(|angle| angle.parse().is_ok_and(f64::is_finite))
+            {
+                self.site.leave_out("orientations", id.clone());
+            }
+            if self.points.insert(id.clone(), node).is_some() {
+                return Err(LayoutError::Duplicate { at: point.describe("name"), kind: "point", id });
+            }
+        }
+        Ok(())
+    }
+
+    fn leave_out_extras(&mut self, element: Element<'_>, id: &str) {
+        if element.children("vehicleEnvelope").next().is_some() {
+            self.site.leave_out("envelopes, for which --robot-size stands", id);
+        }
+        if properties(element).any(|(name, _)| name.starts_with("vda5050:action.")) {
+            self.site.leave_out("actions on points and paths, which are not sent", id);
+        }
+    }
+
+    fn point(&self, element: Element<'_>, attribute: &str) -> Result<usize> {
+        let id = element.id(attribute)?;
+        self.points.get(&id).copied().ok_or_else(|| LayoutError::Unknown {
+            at: element.describe(attribute),
+            kind: "point",
+            id,
+        })
+    }
+
+    fn path(&mut self, path: Element<'_>, drawing: &Drawing) -> Result<()> {
+        let id = path.id("name")?;
+        let (from, to) = (self.point(path, "sourcePoint")?, self.point(path, "destinationPoint")?);
+        let speeds = [velocity(path, "maxVelocity")?, velocity(path, "maxReverseVelocity")?];
+        if self.paths.insert(id.clone(), Vec::new()).is_some() {
+            return Err(LayoutError::Duplicate { at: path.describe("name"), kind: "path", id });
+        }
+        if path.is_true("locked")? || speeds == [None, None] {
+            self.site.leave_out("paths that are locked or have no velocity", id);
+            return Ok(());
+        }
+        self.leave_out_extras(path, &id);
+        let curve = match self.displaced.contains(&from) || self.displaced.contains(&to) {
+            true => Vec::new(),
+            false => drawing.curve(path, [from, to].map(|node| self.site.nodes[node].position))?,
+        };
+        let mut lane = self.site.lane(from, to, &curve);
+        // The editor gives a new path the length 1.
+        lane.length =
+            path.optional_number("length")?.filter(|length| *length > 1.0).map_or(lane.length, |it| it / 1e3);
+        lane.doors = self.doors(path)?;
+        for ((from, to), max_speed) in [(from, to), (to, from)].into_iter().zip(speeds) {
+            if max_speed.is_some() {
+                self.paths.entry(id.clone()).or_default().push(self.site.lanes.len());
+                self.site.lanes.push(Lane { id: Some(id.clone()), from, to, max_speed, ..lane.clone() });
+            }
+        }
+        Ok(())
+    }
+
+    /// A door is a location that a path opens.
+    fn doors(&mut self, path: Element<'_>) -> Result<BTreeSet<usize>> {
+        let mut doors = BTreeSet::new();
+        for operation in path.children("peripheralOperation") {
+            let (name, location) = (operation.id("name")?, operation.id("locationName")?);
+            let lower = name.to_lowercase();
+            if lower.contains("open") {
+                doors.insert(*self.doors.entry(location).or_insert_with_key(|location| {
+                    self.site.doors.push(location.clone());
+                    self.site.doors.len() - 1
+                }));
+            } else if !lower.contains("close") {
+                self.site.leave_out("peripheral operations", format!("{name} at {location}"));
+            }
+        }
+        Ok(doors)
+    }
+
+    fn locations(&mut self, model: Element<'_>) -> Result<()> {
+        let operations = Operations::of(model);
+        let mut types = BTreeMap::new();
+        for kind in model.children("locationType") {
+            types.insert(kind.id("name")?, kind);
+        }
+        for location in model.children("location") {
+            let id = location.id("type")?;
+            let unknown = || LayoutError::Unknown {
+                at: location.describe("type"),
+                kind: "location type",
+                id: id.clone(),
+            };
+            self.location(location, *types.get(&id).ok_or_else(unknown)?, &operations)?;
+        }
+        if !self.renamed.is_empty() {
+            self.site.remarks.insert(format!("[layout.actions] sends {}", list(&self.renamed)));
+        }
+        Ok(())
+    }
+
+    fn location(
+        &mut self,
+        location: Element<'_>,
+        kind: Element<'_>,
+        operations: &Operations<'_>,
+    ) -> Result<()> {
+        let name = location.id("name")?;
+        let links = Vec::from_iter(location.children("link"));
+        let nodes = links.iter().map(|link| self.point(*link, "point")).collect::<Result<Vec<usize>>>()?;
+        self.locations.insert(name.clone(), nodes.clone());
+        if location.is_true("locked")? || links.is_empty() {
+            if !self.doors.contains_key(&name) {
+                self.site.leave_out("locations that are locked or have no link", name);
+            }
+            return Ok(());
+        }
+        let of_type = allowed_operations(kind)?.unwrap_or_default();
+        for (link, node) in links.into_iter().zip(nodes) {
+            self.site.nodes[node].labels.push(name.clone());
+            for operation in allowed_operations(link)?.as_ref().unwrap_or(&of_type) {
+                let Some(service) = operations.service(operation) else {
+                    self.site.leave_out("operations other than picking, dropping and charging", operation);
+                    continue;
+                };
+                let services = &mut self.site.nodes[node].services;
+                services.entry(service).or_insert_with(|| parameters(operation, [kind, location]));
+                if operation != service.action_type() {
+                    self.renamed.insert(format!("`{operation}` as `{}`", service.action_type()));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn block(&mut self, number: usize, block: Element<'_>) -> Result<()> {
+        if block.attribute("type").is_some_and(|kind| kind.eq_ignore_ascii_case("SAME_DIRECTION_ONLY")) {
+            self.site.leave_out("following each other in blocks, which admit one vehicle", block.id("name")?);
+        }
+        for member in block.children("member") {
+            let id = member.id("name")?;
+            let nodes =
+                self.points.get(&id).map(std::slice::from_ref).or(self.locations.get(&id).map(Vec::as_slice));
+            let lanes = self.paths.get(&id);
+            if nodes.is_none() && lanes.is_none() {
+                return Err(LayoutError::Unknown {
+                    at: member.describe("name"),
+                    kind: "point, path or location",
+                    id,
+                });
+            }
+            nodes.into_iter().flatten().for_each(|&node| self.site.nodes[node].blocks.push(number));
+            lanes.into_iter().flatten().for_each(|&lane| self.site.lanes[lane].blocks.push(number));
+        }
+        Ok(())
+    }
+}
+
+/// For each height: the lowest one of its level.
+fn floors(heights: BTreeSet<i64>) -> BTreeMap<i64, i64> {
+    let mut floors = BTreeMap::new();
+    for height in heights {
+        let below = floors.last_key_value().filter(|(below, _)| height - **below < STOREY);
+        floors.insert(height, below.map_or(height, |(_, floor)| *floor));
+    }
+    floors
+}

@@ -1,0 +1,134 @@
+//! From a map's file to a world's folder.
+
+use std::path::Path;
+
+use lamma_world::WorldError;
+use lamma_world::internal::{Deliveries, Disconnected, Map, Place, parse_map, read_map_text, write_new};
+
+use crate::error::{LayoutError, Result};
+use crate::exclusion::Exclusion;
+use crate::formats;
+use crate::placement::{Placement, Request};
+use crate::site::Site;
+use crate::stations::Stations;
+use crate::summary::summary;
+use crate::text::printable;
+use crate::write::Draft;
+
+/// In metres, where the file has no vehicles with a size.
+const DEFAULT_ROBOT_SIZE: f64 = 1.0;
+
+/// What `lamma new --map` is told.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// So many robots take the place of the file's vehicles.
+    pub robots: Option<usize>,
+    /// The number of robots on a grid or a route graph without `robots`.
+    pub default_robots: usize,
+    /// Totes to deliver; one for each robot without it.
+    pub jobs: Option<usize>,
+    /// Of the places of robots and totes.
+    pub seed: u64,
+    /// A positive diameter in metres.
+    pub robot_size: Option<f64>,
+    /// The fleets or vehicle types whose lanes are read; the largest if it is empty.
+    pub fleets: Vec<String>,
+    /// What to do if some place cannot be reached from another.
+    pub disconnected: Disconnected,
+}
+
+/// What was written.
+#[derive(Clone, Debug)]
+pub struct Imported {
+    /// The number of places.
+    pub places: usize,
+    /// The number of directed lanes, without rides in lifts.
+    pub lanes: usize,
+    /// Lines that say what was read, left out and missing. None for a map without equipment.
+    pub summary: Vec<String>,
+}
+
+enum Content {
+    /// Only places and lanes.
+    Map(Map),
+    Site(Box<Site>),
+}
+
+/// Writes a delivery world on a map of any format. If that fails, nothing is written.
+pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Result<Imported, WorldError> {
+    let invalid = |error: LayoutError| WorldError::Invalid {
+        path: file.to_owned(),
+        message: printable(&error.to_string()),
+    };
+    match read(&read_map_text(file)?, options).map_err(invalid)? {
+        Content::Map(map) => {
+            let robots = options.robots.unwrap_or(options.default_robots);
+            Deliveries { robots, jobs: options.jobs.unwrap_or(robots), seed: options.seed }
+                .write(&map, folder)?;
+            Ok(Imported { places: map.places(), lanes: map.lanes(), summary: Vec::new() })
+        }
+        Content::Site(site) => {
+            let draft = draft(*site, options).map_err(invalid)?;
+            let (settings, domain, problem) =
+                (draft.settings().map_err(invalid)?, draft.domain(), draft.problem());
+            write_new(
+                folder,
+                &[("world.toml", &settings), ("domain.pddl", &domain), ("problem.pddl", &problem)],
+            )?;
+            let lanes = draft.site.lanes.iter().filter(|lane| lane.lift.is_none()).count();
+            Ok(Imported { places: draft.site.nodes.len(), lanes, summary: summary(&draft) })
+        }
+    }
+}
+
+fn read(text: &str, options: &Options) -> Result<Content> {
+    let content = match formats::read(text, &options.fleets)? {
+        Some(site) => Content::Site(Box::new(site)),
+        None => {
+            match (parse_map(text, options.disconnected).map_err(LayoutError::Map)?, options.robot_size) {
+                (map, None) => Content::Map(map),
+                (map, Some(_)) if map.is_in_metres() => Content::Site(Box::new(formats::route_graph(&map))),
+                (_, Some(_)) => return Err(LayoutError::GridWithSize),
+            }
+        }
+    };
+    let has_fleets = matches!(&content, Content::Site(site) if !site.fleets.is_empty());
+    if has_fleets || options.fleets.is_empty() { Ok(content) } else { Err(LayoutError::NoFleets) }
+}
+
+pub(crate) fn draft(mut site: Site, options: &Options) -> Result<Draft> {
+    site.merge_parallel_lanes();
+    keep_connected(&mut site, options.disconnected)?;
+    let robot_size = options.robot_size.or(site.vehicle_size).unwrap_or(DEFAULT_ROBOT_SIZE);
+    let exclusion = Exclusion::of(&site, robot_size)?;
+    let stations = Stations::of(&site);
+    let request = Request { robots: options.robots, jobs: options.jobs, seed: options.seed, robot_size };
+    let placement = Placement::draw(&site, &stations, &exclusion, request)?;
+    Ok(Draft::new(site, robot_size, exclusion, stations, placement))
+}
+
+/// Removes the nodes without lanes, and checks that the others can be reached from each other.
+fn keep_connected(site: &mut Site, disconnected: Disconnected) -> Result<()> {
+    let mut has_lane = vec![false; site.nodes.len()];
+    for lane in &site.lanes {
+        has_lane[lane.from] = true;
+        has_lane[lane.to] = true;
+    }
+    keep(site, &has_lane, "nodes without a usable lane");
+    let places = site.nodes.iter().map(|node| Place {
+        name: format!("`{}`", node.id),
+        position: node.position,
+        origin: format!("at {}, {}", node.position[0], node.position[1]),
+    });
+    let map = Map::in_metres(places.collect(), site.lanes.iter().map(|lane| (lane.from, lane.to)).collect());
+    let is_connected = map.connected_places(disconnected).map_err(LayoutError::Map)?;
+    keep(site, &is_connected, "nodes outside the largest connected part");
+    Ok(())
+}
+
+fn keep(site: &mut Site, is_kept: &[bool], others: &'static str) {
+    for node in (0..site.nodes.len()).filter(|&node| !is_kept[node]) {
+        site.leave_out(others, site.nodes[node].id.clone());
+    }
+    site.keep_nodes(is_kept);
+}

@@ -1,0 +1,251 @@
+//! What every format is read into. Lengths are metres, and times are seconds.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use crate::geometry::{Point, Segment, distance, length};
+
+/// Assumed where the file has no vehicles, in metres a second.
+pub(crate) const DEFAULT_SPEED: f64 = 1.0;
+/// Assumed for every lift: the time for its doors, and its speed.
+const LIFT_DOORS: f64 = 10.0;
+const LIFT_SPEED: f64 = 1.0;
+
+#[derive(Debug, Default)]
+pub(crate) struct Site {
+    /// With its article, for the summary.
+    pub format: &'static str,
+    /// The fleets that were chosen, where the format has fleets.
+    pub fleets: Vec<String>,
+    pub levels: Vec<Level>,
+    pub nodes: Vec<Node>,
+    pub lanes: Vec<Lane>,
+    pub doors: Vec<String>,
+    pub lifts: Vec<Lift>,
+    pub vehicles: Vec<Vehicle>,
+    /// The diameter of the largest vehicle.
+    pub vehicle_size: Option<f64>,
+    /// That of the slowest vehicle.
+    pub vehicle_speed: Option<f64>,
+    /// In percent: below the first an idle vehicle recharges, up to the second.
+    pub charge_levels: Option<[f64; 2]>,
+    /// What the world lacks of the file: for each description, the ids.
+    pub left_out: BTreeMap<&'static str, BTreeSet<String>>,
+    /// What else the user should know about how the file was read.
+    pub remarks: BTreeSet<String>,
+}
+
+/// A plane. Robots on different levels cannot collide.
+#[derive(Debug)]
+pub(crate) struct Level {
+    pub name: String,
+    pub elevation: f64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Node {
+    pub id: String,
+    /// What vehicles call its map.
+    pub map: Option<String>,
+    pub level: usize,
+    pub position: Point,
+    /// What people call it or its stations.
+    pub labels: Vec<String>,
+    pub is_parking: bool,
+    /// Each with the parameters of its action.
+    pub services: BTreeMap<Service, Parameters>,
+    /// The sets of nodes and lanes for one vehicle at a time that it belongs to.
+    pub blocks: Vec<usize>,
+}
+
+pub(crate) type Parameters = BTreeMap<String, Value>;
+
+/// What a robot can do at a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Service {
+    Pick,
+    Drop,
+    Charge,
+}
+
+impl Service {
+    pub const ALL: [Service; 3] = [Service::Pick, Service::Drop, Service::Charge];
+
+    /// Its name in VDA 5050.
+    pub fn action_type(self) -> &'static str {
+        match self {
+            Service::Pick => "pick",
+            Service::Drop => "drop",
+            Service::Charge => "startCharging",
+        }
+    }
+}
+
+/// A directed lane, or a ride in a lift from one lobby to another.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Lane {
+    pub id: Option<String>,
+    pub from: usize,
+    pub to: usize,
+    pub length: f64,
+    pub max_speed: Option<f64>,
+    /// Everywhere that a robot on it may be.
+    pub shape: Vec<Segment>,
+    pub load: Load,
+    pub doors: BTreeSet<usize>,
+    /// See [`Node::blocks`].
+    pub blocks: Vec<usize>,
+    pub lift: Option<usize>,
+}
+
+/// Which vehicles may use a lane.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Load {
+    #[default]
+    Any,
+    EmptyOnly,
+    LoadedOnly,
+}
+
+#[derive(Debug)]
+pub(crate) struct Lift {
+    pub name: String,
+    /// Where it is at the start.
+    pub level: Option<usize>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Vehicle {
+    pub name: String,
+    pub node: Option<usize>,
+    /// `manufacturer/serial` in VDA 5050.
+    pub address: Option<String>,
+}
+
+impl Site {
+    pub fn leave_out(&mut self, what: &'static str, id: impl Into<String>) {
+        self.left_out.entry(what).or_default().insert(id.into());
+    }
+
+    /// Adds a node, with its position rounded to the millimetres that are written.
+    pub fn add_node(&mut self, node: Node) -> usize {
+        self.nodes.push(Node { position: node.position.map(millimetres), ..node });
+        self.nodes.len() - 1
+    }
+
+    /// The lane through these points. Its shape includes the straight line, since a vehicle may drive either.
+    pub fn lane(&self, from: usize, to: usize, through: &[Point]) -> Lane {
+        let (start, end) = (&self.nodes[from], &self.nodes[to]);
+        let line = [&[start.position], through, &[end.position]].concat();
+        let mut pieces = Vec::from_iter(line.windows(2).map(|pair| (pair[0], pair[1])));
+        if !through.is_empty() {
+            pieces.retain(|&(from, to)| distance(from, to) > 0.0);
+            pieces.push((start.position, end.position));
+        }
+        let mut shape = Vec::new();
+        for level in BTreeSet::from([start.level, end.level]) {
+            shape.extend(pieces.iter().map(|&(from, to)| Segment { level, from, to }));
+        }
+        Lane { from, to, length: length(&line), shape, ..Lane::default() }
+    }
+
+    /// Leaves one lane from one node to another, since a step names only its ends.
+    pub fn merge_parallel_lanes(&mut self) {
+        let mut lanes = std::mem::take(&mut self.lanes);
+        lanes.retain(|lane| lane.from != lane.to);
+        lanes.sort_by_key(|lane| (lane.from, lane.to, lane.lift, lane.load));
+        for lane in lanes {
+            let is_parallel =
+                |kept: &&mut Lane| (kept.from, kept.to, kept.lift) == (lane.from, lane.to, lane.lift);
+            let Some(kept) = self.lanes.last_mut().filter(is_parallel) else {
+                self.lanes.push(lane);
+                continue;
+            };
+            if let Some(id) = kept.absorb(lane) {
+                self.leave_out(
+                    "the ids of parallel edges, which became one lane with the lowest speed limit",
+                    id,
+                );
+            }
+        }
+    }
+
+    /// Removes the other nodes, with their lanes and vehicles.
+    pub fn keep_nodes(&mut self, is_kept: &[bool]) {
+        let mut index = Vec::new();
+        for (node, &is_kept) in std::mem::take(&mut self.nodes).into_iter().zip(is_kept) {
+            index.push(is_kept.then_some(self.nodes.len()));
+            self.nodes.extend(is_kept.then_some(node));
+        }
+        let moved = |lane: Lane| Some(Lane { from: index[lane.from]?, to: index[lane.to]?, ..lane });
+        self.lanes = std::mem::take(&mut self.lanes).into_iter().filter_map(moved).collect();
+        for vehicle in std::mem::take(&mut self.vehicles) {
+            match vehicle.node.map(|node| index[node]) {
+                Some(None) => self.leave_out("vehicles that start off the imported lanes", vehicle.name),
+                node => self.vehicles.push(Vehicle { node: node.flatten(), ..vehicle }),
+            }
+        }
+    }
+
+    /// The nodes with a service.
+    pub fn offering(&self, service: Service) -> Vec<usize> {
+        (0..self.nodes.len()).filter(|&node| self.nodes[node].services.contains_key(&service)).collect()
+    }
+
+    pub fn has_chargers(&self) -> bool {
+        self.nodes.iter().any(|node| node.services.contains_key(&Service::Charge))
+    }
+
+    pub fn has_lanes_for(&self, load: Load) -> bool {
+        self.lanes.iter().any(|lane| lane.load == load)
+    }
+
+    pub fn doors_on_lanes(&self) -> BTreeSet<usize> {
+        self.lanes.iter().flat_map(|lane| &lane.doors).copied().collect()
+    }
+
+    /// For each lift that has rides: its lobbies.
+    pub fn lobbies(&self) -> BTreeMap<usize, BTreeSet<usize>> {
+        let mut lobbies: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+        for lane in &self.lanes {
+            if let Some(lift) = lane.lift {
+                lobbies.entry(lift).or_default().extend([lane.from, lane.to]);
+            }
+        }
+        lobbies
+    }
+
+    pub fn travel_time(&self, lane: &Lane) -> f64 {
+        let speed = self.vehicle_speed.unwrap_or(DEFAULT_SPEED).min(lane.max_speed.unwrap_or(f64::INFINITY));
+        let riding =
+            lane.lift.map(|_| self.lift_time(self.nodes[lane.from].level, self.nodes[lane.to].level));
+        lane.length / speed + riding.unwrap_or(0.0)
+    }
+
+    /// From one level to another.
+    pub fn lift_time(&self, from: usize, to: usize) -> f64 {
+        LIFT_DOORS + (self.levels[from].elevation - self.levels[to].elevation).abs() / LIFT_SPEED
+    }
+}
+
+impl Lane {
+    /// Makes it stand for a parallel lane too. Gives the id that is lost, if one is.
+    fn absorb(&mut self, other: Lane) -> Option<String> {
+        if self.load != other.load {
+            self.load = Load::Any;
+        }
+        if self.shape != other.shape {
+            self.shape.extend(other.shape);
+        }
+        self.max_speed = self.max_speed.into_iter().chain(other.max_speed).reduce(f64::min);
+        self.doors.extend(other.doors);
+        self.blocks.extend(other.blocks);
+        other.id.filter(|id| Some(id) != self.id.as_ref())
+    }
+}
+
+/// Rounds metres, and gives 0 for -0.
+pub(crate) fn millimetres(metres: f64) -> f64 {
+    (metres * 1e3).round() / 1e3 + 0.0
+}

@@ -1,0 +1,79 @@
+//! What `lamma new` says about an import.
+
+use std::collections::BTreeSet;
+
+use crate::site::{DEFAULT_SPEED, Load, Service, Site};
+use crate::text::{list, printable};
+use crate::write::Draft;
+
+/// A heading, and then a topic and a text on each line.
+pub(crate) fn summary(draft: &Draft) -> Vec<String> {
+    let site = &draft.site;
+    let mut rows = equipment(draft);
+    rows.extend(missing(draft).into_iter().map(|text| ("missing", text)));
+    rows.extend(site.left_out.iter().map(|(what, ids)| ("left out", format!("{what}: {}", list(ids)))));
+    rows.extend(site.remarks.iter().map(|remark| ("note", remark.clone())));
+    let heading = match site.fleets.is_empty() {
+        true => format!("read {}", site.format),
+        false => format!("read fleet {} of {}", list(&site.fleets), site.format),
+    };
+    let lines = rows.into_iter().map(|(topic, text)| format!("  {topic:<9}  {text}"));
+    [heading].into_iter().chain(lines).map(|line| printable(&line)).collect()
+}
+
+fn equipment(draft: &Draft) -> Vec<(&'static str, String)> {
+    let (site, exclusion) = (&draft.site, &draft.exclusion);
+    let levels = BTreeSet::from_iter(site.nodes.iter().map(|node| node.level)).len();
+    let [picks, drops, chargers] = Service::ALL.map(|service| site.offering(service).len());
+    let (doors, lifts) = (site.doors_on_lanes().len(), site.lobbies().len());
+    let (zones, crossings) = (&exclusion.zones.members, exclusion.crossings.members.len());
+    let largest = zones.iter().map(Vec::len).max().unwrap_or(0);
+    let speed = site.vehicle_speed.unwrap_or(DEFAULT_SPEED);
+    let robots = list(&draft.names.robots);
+    let rows = [
+        (true, "places", format!("{} on {}", site.nodes.len(), counted(levels, "level"))),
+        (true, "lanes", lanes(site)),
+        (picks + drops > 0, "stations", format!("{picks} to pick at, {drops} to drop at")),
+        (chargers > 0, "chargers", format!("{chargers}; problem.pddl has assumed rates for the batteries")),
+        (doors > 0, "doors", format!("{doors}, open until `lamma observe` reports one closed")),
+        (lifts > 0, "lifts", format!("{lifts}, each for one robot at a time")),
+        (true, "robots", format!("{robots}; {} m across, at {speed} m/s", draft.robot_size)),
+        (
+            largest > 0,
+            "zones",
+            format!("{} for one robot each, the largest of {largest} places", zones.len()),
+        ),
+        (crossings > 0, "crossings", format!("{crossings} for one robot at a time")),
+    ];
+    rows.into_iter().filter(|row| row.0).map(|(_, topic, text)| (topic, text)).collect()
+}
+
+fn lanes(site: &Site) -> String {
+    let lanes = || site.lanes.iter().filter(|lane| lane.lift.is_none());
+    let ways = BTreeSet::from_iter(lanes().map(|lane| (lane.from, lane.to)));
+    let one_way = ways.iter().filter(|&&(from, to)| !ways.contains(&(to, from))).count();
+    let mut text = format!("{} directed, {one_way} of them one-way", ways.len());
+    for (load, vehicles) in [(Load::EmptyOnly, "empty"), (Load::LoadedOnly, "loaded")] {
+        let count = lanes().filter(|lane| lane.load == load).count();
+        if count > 0 {
+            text += &format!(", {count} for {vehicles} vehicles only");
+        }
+    }
+    text
+}
+
+fn missing(draft: &Draft) -> Vec<String> {
+    let mut missing = Vec::new();
+    missing.extend(match (&draft.stations.picks, &draft.stations.drops) {
+        (None, None) => Some("stations, so totes may be picked and dropped anywhere"),
+        (None, Some(_)) => Some("a station to pick at, so totes may be picked anywhere"),
+        (Some(_), None) => Some("another station to drop at, so totes may be dropped anywhere"),
+        (Some(_), Some(_)) => None,
+    });
+    missing.extend((!draft.site.has_chargers()).then_some("chargers, so robots have no batteries"));
+    missing.into_iter().map(String::from).collect()
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}

@@ -1,0 +1,130 @@
+//! `world.toml`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_world::internal::{LayoutAction, LayoutEdge, LayoutNode};
+use serde::Serialize;
+use toml::Value;
+
+use super::domain::action_for;
+use super::draft::Draft;
+use crate::error::Result;
+use crate::geometry::Point;
+use crate::site::{Parameters, Service, Site, millimetres};
+
+const HEAD: &str = r#"version = 1
+agent_types = ["robot"]
+time_unit = "1s"
+
+# Without this line a lost robot stays where it is, as an obstacle.
+on_lost = "clear-away"
+
+[phrases]
+tote-at = ["bring {0} to {1}"]
+"#;
+/// See [`Site::charge_levels`].
+const DEFAULT_CHARGE_LEVELS: [f64; 2] = [30.0, 90.0];
+/// Between two levels in pictures, in metres.
+const LEVEL_GAP: f64 = 5.0;
+
+impl Draft {
+    pub fn settings(&self) -> Result<String> {
+        let (site, names) = (&self.site, &self.names);
+        let mut text = HEAD.to_owned();
+        if site.has_chargers() {
+            let [low, high] = site.charge_levels.unwrap_or(DEFAULT_CHARGE_LEVELS);
+            text +=
+                &format!("\n[idle]\nwhen = \"(< (charge ?r) {low})\"\ngoal = \"(>= (charge ?r) {high})\"\n");
+        }
+        text += &table("[names]", self.labels())?;
+        let addresses = names.robots.iter().zip(&self.placement.robots);
+        text += &table(
+            "[vehicles]",
+            addresses.filter_map(|(name, robot)| Some((name, robot.address.as_ref()?))),
+        )?;
+        let positions = side_by_side(site);
+        text +=
+            &table("# Where the report draws each place.\n[positions]", names.places.iter().zip(&positions))?;
+
+        let maps = BTreeSet::from_iter(site.nodes.iter().map(|node| &node.map));
+        let only_map = site.nodes[0].map.as_ref().filter(|_| maps.len() == 1);
+        text += &table("[layout]", only_map.map(|map| ("map", map)))?;
+        let places = site.nodes.iter().zip(&positions).map(|(node, drawn)| LayoutNode {
+            id: node.id.clone(),
+            map: node.map.clone().filter(|_| only_map.is_none()),
+            position: Some(node.position).filter(|position| position != drawn),
+        });
+        text += &table("# What vehicles call the actions.\n[layout.actions]", self.actions())?;
+        text += &table("[layout.places]", names.places.iter().zip(places))?;
+        text += &table("[layout.lanes]", self.edges())?;
+        Ok(text)
+    }
+
+    /// The labels that say more than the place's name.
+    fn labels(&self) -> impl Iterator<Item = (&String, BTreeSet<&String>)> {
+        let labels = self.names.places.iter().zip(&self.site.nodes).map(|(name, node)| {
+            (name, BTreeSet::from_iter(node.labels.iter().filter(|label| !label.eq_ignore_ascii_case(name))))
+        });
+        labels.filter(|(_, labels)| !labels.is_empty())
+    }
+
+    fn edges(&self) -> impl Iterator<Item = (String, LayoutEdge)> {
+        let lanes = self.site.lanes.iter().filter(|lane| lane.lift.is_none());
+        lanes.filter(|lane| lane.id.is_some() || lane.max_speed.is_some()).map(|lane| {
+            let [from, to] = [lane.from, lane.to].map(|node| &self.names.places[node]);
+            let id = lane.id.clone().unwrap_or_else(|| format!("{from}-{to}"));
+            (format!("\"{from} {to}\""), LayoutEdge { id, max_speed: lane.max_speed })
+        })
+    }
+
+    fn actions(&self) -> Vec<(String, LayoutAction)> {
+        let mut actions = Vec::new();
+        for service in Service::ALL {
+            if service == Service::Charge && !self.site.has_chargers() {
+                continue;
+            }
+            let name = action_for(service);
+            let action =
+                |parameters| LayoutAction { action_type: service.action_type().to_owned(), parameters };
+            actions.push((name.to_owned(), action(Parameters::new())));
+            for (place, node) in self.names.places.iter().zip(&self.site.nodes) {
+                if let Some(parameters) =
+                    node.services.get(&service).filter(|parameters| !parameters.is_empty())
+                {
+                    actions.push((format!("\"{name} {place}\""), action(parameters.clone())));
+                }
+            }
+        }
+        actions
+    }
+}
+
+/// A table with one line for each row, or nothing without rows. The keys are valid TOML already.
+fn table(heading: &str, rows: impl IntoIterator<Item = (impl AsRef<str>, impl Serialize)>) -> Result<String> {
+    let mut lines = String::new();
+    for (key, value) in rows {
+        lines += &format!("{} = {}\n", key.as_ref(), Value::try_from(value)?);
+    }
+    Ok(if lines.is_empty() { lines } else { format!("\n{heading}\n{lines}") })
+}
+
+/// The nodes' positions, with each level to the right of the one before.
+fn side_by_side(site: &Site) -> Vec<Point> {
+    let mut extents: BTreeMap<usize, (f64, f64)> = BTreeMap::new();
+    for node in &site.nodes {
+        let x = node.position[0];
+        let (left, right) = extents.entry(node.level).or_insert((x, x));
+        *left = left.min(x);
+        *right = right.max(x);
+    }
+    let mut shifts = BTreeMap::new();
+    let mut edge = None;
+    for (level, (left, right)) in extents {
+        let shift = edge.map_or(0.0, |edge: f64| (edge + LEVEL_GAP - left).ceil());
+        shifts.insert(level, shift);
+        edge = Some(right + shift);
+    }
+    let drawn =
+        site.nodes.iter().map(|node| [millimetres(node.position[0] + shifts[&node.level]), node.position[1]]);
+    drawn.collect()
+}
