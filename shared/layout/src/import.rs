@@ -96,7 +96,7 @@ fn read(text: &str, options: &Options) -> Result<Content> {
     if has_fleets || options.fleets.is_empty() { Ok(content) } else { Err(LayoutError::NoFleets) }
 }
 
-pub(crate) fn draft(mut site: Site, options: &Options) -> Result<Draft> {
+fn draft(mut site: Site, options: &Options) -> Result<Draft> {
     site.merge_parallel_lanes();
     keep_connected(&mut site, options.disconnected)?;
     let robot_size = options.robot_size.or(site.vehicle_size).unwrap_or(DEFAULT_ROBOT_SIZE);

@@ -76,7 +76,7 @@ impl Placement {
     }
 }
 
-/// One robot to an area: first where the file has them, then at parking places and chargers, then anywhere.
+/// One robot to an area: first where the file has them, then at parking places and chargers, and last in zones.
 fn place_robots(
     site: &Site,
     exclusion: &Exclusion,
@@ -88,9 +88,10 @@ fn place_robots(
     let mut take = |node: &usize| taken.insert(exclusion.area(*node));
     let given = Vec::from_iter(vehicles.iter().map(|vehicle| vehicle.node.filter(&mut take)));
     let mut candidates = shuffled(starts.to_vec(), random);
-    candidates.sort_by_key(|&node| {
-        let node = &site.nodes[node];
-        !node.is_parking && !node.services.contains_key(&Service::Charge)
+    candidates.sort_by_key(|&index| {
+        let node = &site.nodes[index];
+        let is_for_waiting = node.is_parking || node.services.contains_key(&Service::Charge);
+        (exclusion.zones.of[index].is_some(), !is_for_waiting)
     });
     let mut free = candidates.into_iter().filter(take);
     let robot = |(vehicle, given): (&Vehicle, Option<usize>)| {

@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use lamma_pddl::Name;
-use lamma_world::internal::{Deliveries, Disconnected, idle, positions, read_map, time_unit};
+use lamma_world::internal::{Deliveries, Disconnected, idle, parse_map, positions, read_map_text, time_unit};
 use lamma_world::{Shipped, World, WorldError};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
@@ -178,7 +178,9 @@ fn import(text: &str, disconnected: Disconnected) -> Result<World, WorldError> {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("site");
     std::fs::write(&file, text).unwrap();
-    Deliveries { robots: 1, jobs: 2, seed: 0 }.write(&read_map(&file, disconnected)?, folder.path())?;
+    let map = parse_map(&read_map_text(&file)?, disconnected);
+    let map = map.map_err(|message| WorldError::Invalid { path: file, message })?;
+    Deliveries { robots: 1, jobs: 2, seed: 0 }.write(&map, folder.path())?;
     Ok(World::load(folder.path()).unwrap())
 }
 

@@ -92,12 +92,14 @@ impl Draft {
     fn exclusion_facts(&self) -> Vec<String> {
         let names = &self.names;
         let occupied = BTreeSet::from_iter(self.placement.robots.iter().map(|robot| robot.node));
-        let mut lines = vec![format!(
-            "; A place or zone with a robot in it is not listed as `free` or `clear`. Robots are {} m across.",
-            self.robot_size
-        )];
         let free = (0..names.places.len()).filter(|node| !occupied.contains(node));
-        lines.extend(facts("free", free.map(|node| &names.places[node])));
+        let mut lines = facts("free", free.map(|node| &names.places[node]));
+        if !names.zones.is_empty() {
+            let size = self.robot_size;
+            lines.push(format!(
+                "; Zones for robots that are {size} m across. One with a robot in it is not `clear`."
+            ));
+        }
         for (zone, nodes) in names.zones.iter().zip(&self.exclusion.zones.members) {
             lines
                 .extend(facts("in-zone", nodes.iter().map(|&node| format!("{} {zone}", names.places[node]))));

@@ -21,11 +21,6 @@ const MAX_FILE_MIB: u64 = 64;
 const NO_FILE: &str = "there is no such file; give the path of a site layout (LIF, openTCS or Open-RMF), a Nav2 route \
                        graph (.geojson) or a Moving AI grid (.map)";
 
-/// Reads a Nav2 route graph or a Moving AI grid. The content says which it is.
-pub fn read_map(path: &Path, disconnected: Disconnected) -> Result<Map, WorldError> {
-    parse_map(&read_map_text(path)?, disconnected).map_err(|message| WorldError::invalid(path, message))
-}
-
 /// The text of a map's file, in any format.
 pub fn read_map_text(path: &Path) -> Result<Arc<str>, WorldError> {
     let metadata = path.metadata().map_err(WorldError::named(path, NO_FILE))?;
@@ -35,7 +30,7 @@ pub fn read_map_text(path: &Path) -> Result<Arc<str>, WorldError> {
     Ok(Source::read(path).map_err(WorldError::io(path))?.text)
 }
 
-/// [`read_map`] for a text.
+/// Reads a Nav2 route graph or a Moving AI grid. The content says which it is.
 pub fn parse_map(text: &str, disconnected: Disconnected) -> Result<Map, String> {
     let map = if text.trim_start().starts_with('{') { nav2::parse(text)? } else { grid::parse(text)? };
     let kept = map.connected_places(disconnected)?;
