@@ -34,6 +34,10 @@ pub(crate) enum LayoutError {
     #[error("the lifts make more than {most} rides between their lobbies: import a part of the building")]
     TooManyRides { most: usize },
     #[error(
+        "the lane from vertex {from} to {to} crosses more than {most} doors: add a waypoint between them"
+    )]
+    TooManyDoors { from: String, to: String, most: usize },
+    #[error(
         "too many nodes and lanes lie in one spot to compare them: check the coordinates, and that --robot-size is in metres"
     )]
     TooDense,

@@ -38,6 +38,8 @@ pub(crate) struct Robot {
     pub node: usize,
     /// See [`Vehicle::address`].
     pub address: Option<String>,
+    /// Whether it starts elsewhere than in the file, since that place or zone is taken.
+    pub is_moved: bool,
 }
 
 impl Placement {
@@ -96,7 +98,8 @@ fn place_robots(
     let mut free = candidates.into_iter().filter(take);
     let robot = |(vehicle, given): (&Vehicle, Option<usize>)| {
         let node = given.or_else(|| free.next())?;
-        Some(Robot { name: vehicle.name.clone(), node, address: vehicle.address.clone() })
+        let is_moved = vehicle.node != given;
+        Some(Robot { name: vehicle.name.clone(), node, address: vehicle.address.clone(), is_moved })
     };
     vehicles.iter().zip(given).filter_map(robot).collect()
 }

@@ -13,6 +13,14 @@ pub(crate) fn summary(draft: &Draft) -> Vec<String> {
     rows.extend(missing(draft).into_iter().map(|text| ("missing", text)));
     rows.extend(site.left_out.iter().map(|(what, ids)| ("left out", format!("{what}: {}", list(ids)))));
     rows.extend(site.remarks.iter().map(|remark| ("note", remark.clone())));
+    let moved = draft.placement.robots.iter().filter(|robot| robot.is_moved);
+    let moved = list(moved.map(|robot| &robot.name));
+    if !moved.is_empty() {
+        rows.push((
+            "note",
+            format!("vehicles start elsewhere than in the file, where another is too close: {moved}"),
+        ));
+    }
     let heading = match site.fleets.is_empty() {
         true => format!("read {}", site.format),
         false => format!("read fleet {} of {}", list(&site.fleets), site.format),

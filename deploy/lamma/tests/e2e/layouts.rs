@@ -50,7 +50,7 @@ fn least_distance(folder: &Folder, steps: &[Value]) -> f64 {
     let mut robots = BTreeMap::from_iter(
         starts.map(|fact| fact.split_once(' ').unwrap()).map(|(robot, place)| (robot, position(place))),
     );
-    let span = |step: &Value| (step["start"].as_f64().unwrap(), step["duration"].as_f64().unwrap());
+    let span = |step: &Value| (step["start"].as_f64().unwrap(), step["duration"].as_f64().unwrap_or(1.0));
     let end = steps.iter().map(span).map(|(start, duration)| start + duration).fold(0.0, f64::max);
     let mut moves = Vec::new();
     for step in steps {
@@ -168,7 +168,8 @@ fn a_standing_team_dispatches_across_a_lift_and_waits_for_a_closed_door() {
     let wait_for = |state: &str| {
         eventually(Duration::from_secs(60), state, || {
             let (_, status) = json(&output(&folder, &["status", "--run", "team", "--format", "json"]));
-            assert!(status["rounds"].is_null(), "{status}");
+            // That a mission is impossible is proved in a round.
+            assert!(status["rounds"].is_null() || state == "blocked", "{status}");
             status["missions"]
                 .as_array()
                 .unwrap()

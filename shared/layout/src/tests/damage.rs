@@ -36,6 +36,12 @@ fn a_broken_layout_is_refused_by_the_place_that_is_wrong() {
         (TOWER, "[4, 7,", "[4, 70,", "levels.L1.lanes[4][1]: there is no vertex `70`"),
         (TOWER, "reference_image", "web_mercator", "import the building's nav graph"),
         (TOWER, ", L2: [front]", "", "disconnected"),
+        (
+            TOWER,
+            "    doors:\n",
+            &format!("    doors:\n{}", "      - [8, 9]\n".repeat(8)),
+            "more than 8 doors",
+        ),
         (CORRIDOR, "[3, 0,", "[3, -1,", "needs a whole number"),
     ] {
         is_refused(edited(text, &[(old, new)]), &options(), expected);
@@ -73,11 +79,11 @@ fn nesting_aliases_and_entities_are_bounded() {
         "no lanes",
     );
     is_refused("<!DOCTYPE model [<!ENTITY a \"b\">]><model>&a;</model>", &options(), "XML");
-    let mut laughs = "levels:\n  a0: &a0 [x]\n".to_owned();
+    let mut laughs = format!("levels:\n  a0: &a0 [{}]\n", "x".repeat(1000));
     for level in 1..12 {
         laughs += &format!("  a{level}: &a{level} [{}]\n", format!("*a{},", level - 1).repeat(10));
     }
-    is_refused(laughs, &options(), "YAML");
+    is_refused(laughs, &options(), "budget");
 }
 
 fn damaged_layouts_give_a_world_or_a_message(count: usize) {
@@ -103,7 +109,7 @@ fn some_damaged_layouts_give_a_world_or_a_message() {
 }
 
 #[test]
-#[ignore = "a fuzz run of some minutes"]
+#[ignore = "a fuzz run of about two minutes"]
 fn many_damaged_layouts_give_a_world_or_a_message() {
     damaged_layouts_give_a_world_or_a_message(20_000);
 }

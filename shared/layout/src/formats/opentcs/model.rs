@@ -71,14 +71,28 @@ fn velocity(element: Element<'_>, name: &str) -> Result<Option<f64>> {
         .filter(|speed| *speed >= LEAST_SPEED))
 }
 
+/// `manufacturer/serial`, if each of them is one level of an MQTT topic.
+fn address([manufacturer, serial]: [Option<&str>; 2]) -> Option<String> {
+    let parts = [manufacturer?, serial?];
+    let is_level = |part: &&str| !part.contains(|c: char| "/+#".contains(c) || c.is_control());
+    parts.iter().all(is_level).then(|| parts.join("/"))
+}
+
 impl Reader {
     fn vehicles(&mut self, model: Element<'_>) -> Result<()> {
         let site = &mut self.site;
+        let mut addresses = BTreeSet::new();
         for vehicle in model.children("vehicle") {
-            let address =
-                property(vehicle, "vda5050:manufacturer").zip(property(vehicle, "vda5050:serialNumber"));
-            let address = address.map(|(manufacturer, serial)| format!("{manufacturer}/{serial}"));
-            site.vehicles.push(Vehicle { name: vehicle.id("name")?, node: None, address });
+            let name = vehicle.id("name")?;
+            let parts = ["vda5050:manufacturer", "vda5050:serialNumber"].map(|key| property(vehicle, key));
+            let address = address(parts).filter(|address| addresses.insert(address.to_lowercase()));
+            if address.is_none() && parts != [None, None] {
+                site.leave_out(
+                    "VDA 5050 addresses that are incomplete, repeated or no MQTT topic",
+                    name.clone(),
+                );
+            }
+            site.vehicles.push(Vehicle { name, node: None, address });
             // Before version 6, a vehicle had only a length.
             let outline = vehicle.children("boundingBox").next().unwrap_or(vehicle);
             if let Some(length) = outline.optional_number("length")?.filter(|length| *length > 0.0) {

@@ -16,6 +16,8 @@ use crate::site::{Lane, Level, Node, Parameters, Service, Site, Vehicle};
 const STOREY: f64 = 4.0;
 /// A lane that comes so close to a door leads through it, in metres.
 const TOUCHING: f64 = 0.001;
+/// On one lane. Each is a parameter of its move.
+const MAX_DOORS: usize = 8;
 /// Older nav graphs have a `workcell_name`, which does not say in which direction loads go.
 const STATIONS: [(&str, &[Service]); 3] = [
     ("pickup_dispenser", &[Service::Pick]),
@@ -197,16 +199,18 @@ impl Reader {
         let lanes = &mut self.site.lanes[first_lane..];
         let segments = Vec::from_iter(doors.iter().copied().chain(lanes.iter().map(|lane| lane.shape[0])));
         let mut unused = BTreeSet::from_iter(0..doors.len());
-        Grid::new(&segments, TOUCHING)?.for_each_pair(
-            0..doors.len(),
-            doors.len()..segments.len(),
-            |door, lane| {
-                if segments[door].distance(&segments[lane]) < TOUCHING {
-                    lanes[lane - doors.len()].doors.insert(first_door + door);
-                    unused.remove(&door);
-                }
-            },
-        );
+        let grid = Grid::new(&segments, TOUCHING)?;
+        grid.for_each_pair(0..doors.len(), doors.len()..segments.len(), |door, piece| {
+            let lane = &mut lanes[piece - doors.len()];
+            if lane.doors.len() <= MAX_DOORS && segments[door].distance(&segments[piece]) < TOUCHING {
+                lane.doors.insert(first_door + door);
+                unused.remove(&door);
+            }
+        });
+        if let Some(lane) = lanes.iter().find(|lane| lane.doors.len() > MAX_DOORS) {
+            let [from, to] = [lane.from, lane.to].map(|node| self.site.nodes[node].id.clone());
+            return Err(LayoutError::TooManyDoors { from, to, most: MAX_DOORS });
+        }
         for door in unused {
             self.site
                 .leave_out("doors that no imported lane crosses", self.site.doors[first_door + door].clone());
