@@ -50,10 +50,8 @@ pub(super) fn read(root: &Field<'_>, fleets: &[String]) -> Result<Site> {
     let mut reader = Reader::default();
     reader.site.format = "a LIF file";
     fleets::choose(&mut reader.site, types, fleets)?;
-    for (origin, layout) in &layouts {
-        for node in layout.get("nodes").items()? {
-            reader.node(*origin, layout, &node)?;
-        }
+    for (node, level) in all("nodes")?.iter().zip(node_levels(&layouts)?) {
+        reader.node(node, level)?;
     }
     edges.iter().try_for_each(|edge| reader.edge(edge))?;
     all("stations")?.iter().try_for_each(|station| reader.station(station))?;
@@ -62,6 +60,31 @@ pub(super) fn read(root: &Field<'_>, fleets: &[String]) -> Result<Site> {
         return Err(LayoutError::NoLanes { wanted });
     }
     Ok(reader.site)
+}
+
+/// For each node of the layouts: its origin, and the name of its level. Robots on different levels are not kept apart,
+/// so a missing `mapId` or `layoutLevelId` must not make a level of its own.
+fn node_levels(layouts: &[(usize, Field<'_>)]) -> Result<Vec<(usize, String)>> {
+    let mut nodes = Vec::new();
+    let mut levels_of_maps = BTreeMap::new();
+    for (origin, layout) in layouts {
+        let level = layout.get("layoutLevelId").text()?;
+        let maps = layout.get("nodes").items()?.into_iter().map(|node| node.get("mapId").text());
+        let maps = maps.collect::<Result<Vec<_>>>()?;
+        let first_map = maps.iter().flatten().next().cloned();
+        for map in maps {
+            let map = map.or(first_map.clone());
+            levels_of_maps.extend(map.clone().zip(level.clone()));
+            nodes.push((*origin, level.clone(), map));
+        }
+    }
+    let mut named = Vec::new();
+    for (origin, level, map) in nodes {
+        let level_of_map = map.as_ref().and_then(|map| levels_of_maps.get(map)).cloned();
+        named.push((origin, level.or(level_of_map).or(map)));
+    }
+    let first = named.iter().find_map(|(_, name)| name.clone()).unwrap_or_default();
+    Ok(named.into_iter().map(|(origin, name)| (origin, name.unwrap_or(first.clone()))).collect())
 }
 
 /// The types that some properties are for.
@@ -92,7 +115,7 @@ impl Reader {
         Ok(self.site.fleets.is_empty().then_some(list))
     }
 
-    fn node(&mut self, origin: usize, layout: &Field<'_>, node: &Field<'_>) -> Result<()> {
+    fn node(&mut self, node: &Field<'_>, level: (usize, String)) -> Result<()> {
         let id = node.get("nodeId").id()?;
         if self.nodes.contains_key(&id) {
             return Err(LayoutError::Duplicate { at: node.path.clone(), kind: "node", id });
@@ -103,8 +126,7 @@ impl Reader {
             return Ok(());
         };
         let map = node.get("mapId").text()?;
-        let level = layout.get("layoutLevelId").text()?.or(map.clone()).unwrap_or_default();
-        let level = *self.levels.entry((origin, level)).or_insert_with_key(|(_, name)| {
+        let level = *self.levels.entry(level).or_insert_with_key(|(_, name)| {
             self.site.levels.push(Level { name: name.clone(), elevation: 0.0 });
             self.site.levels.len() - 1
         });

@@ -125,6 +125,24 @@ fn a_nav_graph_has_directed_lanes_with_named_doors() {
 }
 
 #[test]
+fn a_missing_map_or_level_makes_no_level_of_its_own() {
+    let mut hall = edited(HALL, &[(r#"<property name="vda5050:mapId" value="ground"/>"#, "")]);
+    for x in ["6000\" positionY=\"0", "12000\" positionY=\"6000"] {
+        let point = format!(r#"{x}" type="HALT_POSITION""#);
+        let with_map = format!(r#"{point}><property name="vda5050:mapId" value="ground"/></point>"#);
+        hall = edited(&hall, &[(&format!("{point}/>"), &with_map)]);
+    }
+    written(&hall).has(&["9 on 1 level", "(lane-over-crossing b f crossing1)"]);
+
+    let without_map = edited(RACK, &[(r#""High", "mapId": "ground""#, r#""High""#)]);
+    written(&without_map).has(&["6 on 2 levels", "(in-zone low zone1) (in-zone high zone1)\n"]);
+    for map in [r#""mapId": "ground", "#, ""] {
+        let edits = [(r#""Ground","#, r#""Ground", "layoutLevelId": "0","#), (r#""mapId": "upper", "#, map)];
+        written(&edited(RACK, &edits)).has(&["6 on 1 level", "(in-zone back zone2) (in-zone up zone2)"]);
+    }
+}
+
+#[test]
 fn other_spellings_give_the_same_world() {
     let lif_2 = [
         ("\"layouts\": [", "\"origins\": [{\"originId\": \"O\", \"layouts\": ["),

@@ -116,6 +116,7 @@ impl Reader {
 
     fn points(&mut self, model: Element<'_>) -> Result<()> {
         let default_map = model.children("vehicle").find_map(|vehicle| property(vehicle, "vda5050:mapId"));
+        let first_map = model.children("point").find_map(|point| property(point, "vda5050:mapId"));
         let heights = model.children("point").map(|point| Ok(coordinates(point)?[2] as i64));
         let floors = floors(heights.collect::<Result<_>>()?);
         let mut levels = BTreeMap::new();
@@ -124,7 +125,8 @@ impl Reader {
             let [x, y, z] = coordinates(point)?;
             let map = property(point, "vda5050:mapId").or(default_map);
             let floor = floors[&(z as i64)];
-            let level = *levels.entry((map, floor)).or_insert_with(|| {
+            // On a level of its own, a point without a map would exclude nothing.
+            let level = *levels.entry((map.or(first_map), floor)).or_insert_with(|| {
                 self.site
                     .levels
                     .push(Level { name: map.unwrap_or_default().to_owned(), elevation: floor as f64 / 1e3 });
