@@ -108,6 +108,8 @@ fn a_building_may_be_in_metres_or_degrees() {
         written(&format!("coordinate_system: {system}\nlevels:\n  L1: {level}"))
     };
     building("cartesian_meters", "[[1, 2, 0, a], [4, 6, 0, b]]").has(&["b = [4.0, 6.0]"]);
+    building("cartesian_meters", "[[1, 2, 0], [4, 6, 0, b]]")
+        .has(&["an Open-RMF building", "b = [4.0, 6.0]"]);
     // At 60 degrees north, a degree is 55.80 km of longitude and 111.41 km of latitude.
     building("wgs84", "[[10, 60, 0, a], [10.001, 60.001, 0, b]]").has(&["b = [55.8, 111.412]", "WGS 84"]);
 }

@@ -98,7 +98,10 @@ impl File {
 
     /// A building's vertex is `[x, y, z, name, …]`, and a nav graph's `[x, y, {…}]`.
     pub fn is_building(&self) -> bool {
-        self.levels.0.iter().any(|(_, level)| !level["vertices"][0][3].is_null())
+        self.levels
+            .0
+            .iter()
+            .any(|(_, level)| level["vertices"][0][2].is_number() || !level["vertices"][0][3].is_null())
     }
 }
 
