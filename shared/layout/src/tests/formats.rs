@@ -155,11 +155,12 @@ fn other_spellings_give_the_same_world() {
         ("\"actions\"", "\"feasibleActions\""),
         ("maxSpeed", "maximumSpeed"),
     ];
-    let cases: [(&str, &[(&str, &str)]); 5] = [
+    let cases: [(&str, &[(&str, &str)]); 6] = [
         (RACK, &lif_2),
         (RACK, &[("\"x\": 5", "\"X\": \"5.0\""), ("false", "\"False\""), ("\"pick\"", "\"Pick\"")]),
         (HALL, &[("positionX", "xPosition"), ("positionY", "yPosition"), ("positionZ", "zPosition")]),
         (TOWER, &[("coordinate_system: reference_image\n", ""), ("true", "True")]),
+        (TOWER, &[("reference_floor_name: L1,", "")]),
         (CORRIDOR, &[("levels:", "\"levels\" :")]),
     ];
     for (text, edits) in cases {

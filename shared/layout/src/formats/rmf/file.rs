@@ -88,8 +88,11 @@ impl File {
         Field { value: &self.coordinate_system, path: "coordinate_system".to_owned() }
     }
 
-    pub fn reference_level(&self) -> Field<'_> {
-        Field { value: &self.reference_level_name, path: "reference_level_name".to_owned() }
+    /// The index of the level that is named as the reference, or else of the first.
+    pub fn reference_level(&self) -> Result<usize> {
+        let name =
+            Field { value: &self.reference_level_name, path: "reference_level_name".to_owned() }.text()?;
+        Ok(self.levels.0.iter().position(|level| Some(&level.0) == name.as_ref()).unwrap_or(0))
     }
 
     pub fn parameters(&self) -> Field<'_> {

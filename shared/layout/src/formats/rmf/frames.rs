@@ -76,8 +76,7 @@ fn tangent_plane(longitude: f64, latitude: f64) -> Frame {
 /// The reference level has the scale of its measurements. The others are laid over it by their fiducials.
 fn from_pixels(file: &File, site: &mut Site) -> Result<Vec<Option<Frame>>> {
     let levels = file.levels();
-    let wanted = file.reference_level().text()?;
-    let reference = &levels.iter().find(|level| Some(level.0) == wanted.as_deref()).unwrap_or(&levels[0]);
+    let reference = &levels[file.reference_level()?];
     let mut anchors = BTreeMap::new();
     if let Some(frame) = measured(&reference.1)? {
         anchors.extend(fiducials(&reference.1)?.into_iter().map(|(name, pixel)| (name, frame.apply(pixel))));

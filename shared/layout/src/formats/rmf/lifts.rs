@@ -49,11 +49,11 @@ impl Lifts {
         let levels =
             BTreeMap::from_iter(file.levels().into_iter().zip(0..).map(|((name, _), index)| (name, index)));
         let level = |name: Option<String>| levels.get(name?.as_str()).copied();
+        let reference = file.reference_level()?;
         for (name, lift) in file.lifts() {
             let index = lifts.index(name, site);
             site.lifts[index].level = level(lift.get("initial_floor_name").text()?);
-            let frame =
-                level(lift.get("reference_floor_name").text()?).and_then(|level: usize| frames[level]);
+            let frame = frames[level(lift.get("reference_floor_name").text()?).unwrap_or(reference)];
             let [x, y, yaw, width, depth] =
                 ["x", "y", "yaw", "width", "depth"].map(|key| lift.get(key).number().ok());
             let outline = || {
