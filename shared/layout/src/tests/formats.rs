@@ -44,6 +44,10 @@ fn a_curve_excludes_what_it_passes() {
         &[("\"DIRECT\"/>", curve), ("name=\"B\" positionX=\"6000\"", "name=\"B\" positionX=\"4500\"")],
     );
     written(&curved).has(&["(in-zone a zone1) (in-zone b zone1)"]);
+    let drawn_elsewhere = r#""PARK_POSITION"><pointLayout positionX="0" positionY="-5000"/></point>"#;
+    written(&edited(&curved, &[("\"PARK_POSITION\"/>", drawn_elsewhere)]))
+        .has(&["drawn away from their positions: H --- A"])
+        .lacks(&["(in-zone a "]);
     let through_mid =
         r#""edgeId": "Back-In", "startNodeId": "Back", "endNodeId": "In", "vehicleTypeEdgeProperties": [{"#;
     let trajectory =

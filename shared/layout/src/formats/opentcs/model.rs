@@ -188,10 +188,11 @@ impl Reader {
             return Ok(());
         }
         self.leave_out_extras(path, &id);
-        let curve = match self.displaced.contains(&from) || self.displaced.contains(&to) {
-            true => Vec::new(),
-            false => drawing.curve(path, [from, to].map(|node| self.site.nodes[node].position))?,
-        };
+        let mut curve = drawing.curve(path, [from, to].map(|node| self.site.nodes[node].position))?;
+        if !curve.is_empty() && (self.displaced.contains(&from) || self.displaced.contains(&to)) {
+            self.site.leave_out("curves to points that are drawn away from their positions", id.clone());
+            curve.clear();
+        }
         let mut lane = self.site.lane(from, to, &curve);
         // The editor gives a new path the length 1.
         lane.length =
