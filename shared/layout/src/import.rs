@@ -12,7 +12,7 @@ use crate::placement::{Placement, Request};
 use crate::site::Site;
 use crate::stations::Stations;
 use crate::summary::summary;
-use crate::text::printable;
+use crate::text::{list, printable};
 use crate::write::Draft;
 
 /// In metres, where the file has no vehicles with a size.
@@ -121,9 +121,17 @@ fn keep_connected(site: &mut Site, disconnected: Disconnected) -> Result<()> {
         origin: format!("at {}, {}", node.position[0], node.position[1]),
     });
     let map = Map::in_metres(places.collect(), site.lanes.iter().map(|lane| (lane.from, lane.to)).collect());
-    let is_connected = map.connected_places(disconnected).map_err(LayoutError::Map)?;
+    let is_connected = map.connected_places(disconnected).map_err(|reason| unusable_map(site, reason))?;
     keep(site, &is_connected, "nodes outside the largest connected part");
     Ok(())
+}
+
+/// Adds what the file has and the map lacks, since a lane that seems to be missing may be among it.
+fn unusable_map(site: &Site, mut reason: String) -> LayoutError {
+    for what in &site.left_out_links {
+        reason += &format!(". Left out were {what}: {}", list(&site.left_out[what]));
+    }
+    LayoutError::Map(reason)
 }
 
 fn keep(site: &mut Site, is_kept: &[bool], others: &'static str) {

@@ -32,6 +32,8 @@ pub(crate) struct Site {
     pub charge_levels: Option<[f64; 2]>,
     /// What the world lacks of the file: for each description, the ids.
     pub left_out: BTreeMap<&'static str, BTreeSet<String>>,
+    /// The descriptions in `left_out` of what might have joined two nodes.
+    pub left_out_links: BTreeSet<&'static str>,
     /// What else the user should know about how the file was read.
     pub remarks: BTreeSet<String>,
 }
@@ -126,6 +128,12 @@ pub(crate) struct Vehicle {
 impl Site {
     pub fn leave_out(&mut self, what: &'static str, id: impl Into<String>) {
         self.left_out.entry(what).or_default().insert(id.into());
+    }
+
+    /// Leaves out something whose lack may disconnect the site.
+    pub fn leave_out_link(&mut self, what: &'static str, id: impl Into<String>) {
+        self.left_out_links.insert(what);
+        self.leave_out(what, id);
     }
 
     /// Adds a node, with its position rounded to the millimetres that are written.

@@ -190,12 +190,12 @@ impl Reader {
         let is_for_nobody = list.items()?.is_empty();
         let Some(properties) = self.chosen(list)? else {
             if is_for_nobody {
-                self.site.leave_out("edges for no vehicle type", id);
+                self.site.leave_out_link("edges for no vehicle type", id);
             }
             return Ok(());
         };
         let Some(((from, at_start), (to, at_end))) = ends else {
-            self.site.leave_out("edges to nodes that lack their vehicle type", id);
+            self.site.leave_out_link("edges to nodes that lack their vehicle type", id);
             return Ok(());
         };
         let allowed = [self.restrictions(&properties, &id)?, at_start, at_end];
@@ -204,7 +204,7 @@ impl Reader {
             (true, false) => Load::EmptyOnly,
             (false, true) => Load::LoadedOnly,
             (false, false) => {
-                self.site.leave_out("edges for neither empty nor loaded vehicles", id);
+                self.site.leave_out_link("edges for neither empty nor loaded vehicles", id);
                 return Ok(());
             }
         };

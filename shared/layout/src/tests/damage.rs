@@ -27,6 +27,7 @@ fn a_broken_layout_is_refused_by_the_place_that_is_wrong() {
             "\"endNodeId\": \"Down\"",
             "layouts[0].edges[6].endNodeId: there is no node",
         ),
+        (HALL, "length=\"9000\"", "locked=\"true\"", "locked or have no velocity: A --- B, B --- C"),
         (RACK, "\"y\": 5", "\"y\": null", "layouts[0].nodes[4].nodePosition.y needs a number"),
         (RACK, "\"edges\"", "\"lanes\"", "no lanes"),
         (RACK, "\"loaded\": true", "\"loaded\": false", "--largest-part"),
@@ -35,7 +36,7 @@ fn a_broken_layout_is_refused_by_the_place_that_is_wrong() {
         (TOWER, "[7, 10,", "[7, 10", "not valid YAML"),
         (TOWER, "[4, 7,", "[4, 70,", "levels.L1.lanes[4][1]: there is no vertex `70`"),
         (TOWER, "reference_image", "web_mercator", "import the building's nav graph"),
-        (TOWER, ", L2: [front]", "", "disconnected"),
+        (TOWER, ", L2: [front]", "", "do not enter on two levels: Lift A"),
         (
             TOWER,
             "    doors:\n",

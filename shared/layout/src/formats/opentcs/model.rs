@@ -184,7 +184,7 @@ impl Reader {
             return Err(LayoutError::Duplicate { at: path.describe("name"), kind: "path", id });
         }
         if path.is_true("locked")? || speeds == [None, None] {
-            self.site.leave_out("paths that are locked or have no velocity", id);
+            self.site.leave_out_link("paths that are locked or have no velocity", id);
             return Ok(());
         }
         self.leave_out_extras(path, &id);

@@ -116,7 +116,7 @@ impl Lifts {
             unused.extend((rides.len() == before).then(|| site.lifts[lift].name.clone()));
         }
         for name in unused {
-            site.leave_out("lifts that the imported lanes do not enter on two levels", name);
+            site.leave_out_link("lifts that the imported lanes do not enter on two levels", name);
         }
         site.lanes.extend(rides);
         site.keep_nodes(&Vec::from_iter((0..site.nodes.len()).map(|node| !self.cabins.contains_key(&node))));
