@@ -99,7 +99,8 @@ fn read(text: &str, options: &Options) -> Result<Content> {
 fn draft(mut site: Site, options: &Options) -> Result<Draft> {
     site.merge_parallel_lanes();
     keep_connected(&mut site, options.disconnected)?;
-    let robot_size = options.robot_size.or(site.vehicle_size).unwrap_or(DEFAULT_ROBOT_SIZE);
+    site.vehicle_size = options.robot_size.or(site.vehicle_size);
+    let robot_size = site.vehicle_size.unwrap_or(DEFAULT_ROBOT_SIZE);
     let exclusion = Exclusion::of(&site, robot_size)?;
     let stations = Stations::of(&site);
     let request = Request { robots: options.robots, jobs: options.jobs, seed: options.seed, robot_size };

@@ -24,7 +24,7 @@ pub(crate) struct Site {
     pub doors: Vec<String>,
     pub lifts: Vec<Lift>,
     pub vehicles: Vec<Vehicle>,
-    /// The diameter of the largest vehicle.
+    /// The diameter of the largest vehicle, if the file or the user gives it.
     pub vehicle_size: Option<f64>,
     /// That of the slowest vehicle.
     pub vehicle_speed: Option<f64>,

@@ -72,6 +72,8 @@ fn lanes(site: &Site) -> String {
 
 fn missing(draft: &Draft) -> Vec<String> {
     let mut missing = Vec::new();
+    let size = "the robots' size, so it is assumed; set it with --robot-size";
+    missing.extend(draft.site.vehicle_size.is_none().then_some(size));
     missing.extend(match (&draft.stations.picks, &draft.stations.drops) {
         (None, None) => Some("stations, so totes may be picked and dropped anywhere"),
         (None, Some(_)) => Some("a station to pick at, so totes may be picked anywhere"),

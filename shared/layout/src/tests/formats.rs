@@ -149,6 +149,14 @@ fn a_missing_map_or_level_makes_no_level_of_its_own() {
 }
 
 #[test]
+fn an_assumed_size_is_reported() {
+    let missing = ["missing    the robots' size"];
+    written(RACK).has(&missing);
+    written(HALL).lacks(&missing);
+    try_import(RACK, &Options { robot_size: Some(1.0), ..options() }).unwrap().lacks(&missing);
+}
+
+#[test]
 fn other_spellings_give_the_same_world() {
     let lif_2 = [
         ("\"layouts\": [", "\"origins\": [{\"originId\": \"O\", \"layouts\": ["),
