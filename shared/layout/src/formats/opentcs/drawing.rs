@@ -1,5 +1,6 @@
 //! The curves that paths are drawn as. Their control points are pixels of the model editor, with y pointing down.
 
+use super::properties::property;
 use crate::error::Result;
 use crate::formats::xml::Element;
 use crate::geometry::{Nurbs, Point};
@@ -38,6 +39,13 @@ impl Drawing {
             _ => Vec::new(),
         })
     }
+}
+
+/// The paths with a curve in a model before version 0.0.4, which has it in the drawing and not in the path.
+pub(super) fn paths_with_old_curves(model: Element<'_>) -> impl Iterator<Item = &str> {
+    let elements = model.children("visualLayout").flat_map(|layout| layout.children("modelLayoutElement"));
+    let curved = elements.filter(|element| property(*element, "CONTROL_POINTS").is_some());
+    curved.filter_map(|element| element.attribute("visualizedObjectName"))
 }
 
 fn bezier(controls: &[Point]) -> Vec<Point> {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::drawing::Drawing;
+use super::drawing::{Drawing, paths_with_old_curves};
 use super::locations::{Operations, allowed_operations, parameters};
 use super::properties::{properties, property};
 use crate::error::{LayoutError, Result};
@@ -42,6 +42,9 @@ pub(in crate::formats) fn read(text: &str) -> Result<Site> {
     reader.points(model)?;
     let drawing = Drawing::of(model)?;
     model.children("path").try_for_each(|path| reader.path(path, &drawing))?;
+    for path in paths_with_old_curves(model) {
+        reader.site.leave_out("curves in the form of models before 0.0.4", path);
+    }
     reader.locations(model)?;
     for (number, block) in model.children("block").enumerate() {
         reader.block(number, block)?;
