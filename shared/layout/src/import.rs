@@ -60,7 +60,9 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
         path: file.to_owned(),
         message: printable(&error.to_string()),
     };
-    match read(&read_map_text(file)?, options).map_err(invalid)? {
+    let text = read_map_text(file)?;
+    let content = read_exactly(file, options).map_or_else(|| read(&text, options), Ok);
+    match content.map_err(invalid)? {
         Content::Map(map) => {
             let robots = options.robots.unwrap_or(options.default_robots);
             Deliveries { robots, jobs: options.jobs.unwrap_or(robots), seed: options.seed }
@@ -79,6 +81,14 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
             Ok(Imported { places: draft.site.nodes.len(), lanes, summary: summary(&draft) })
         }
     }
+}
+
+/// A map's text has spaces for no-break spaces, but orders must repeat ids exactly. In JSON and XML that can be read with
+/// them, they are all within values.
+fn read_exactly(file: &Path, options: &Options) -> Option<Content> {
+    let text = std::fs::read_to_string(file).ok().filter(|text| text.contains('\u{a0}'))?;
+    let text = text.trim_start_matches('\u{feff}');
+    text.trim_start().starts_with(['{', '<']).then(|| read(text, options).ok())?
 }
 
 fn read(text: &str, options: &Options) -> Result<Content> {

@@ -193,3 +193,9 @@ fn ids_stay_text() {
     assert_eq!(layout(&odd.world.settings).places["a-b-2j"].id, id);
     odd.lacks(&["\u{1b}"]);
 }
+
+#[test]
+fn a_no_break_space_stays_in_an_id_and_is_a_space_elsewhere() {
+    written(&edited(RACK, &[("\"Mid\"", "\"Mid\u{a0}1\"")])).has(&["Mid\u{a0}1"]);
+    written(&edited(RACK, &[("\"nodes\": ", "\"nodes\":\u{a0}")])).has(&["\"Mid\""]);
+}
