@@ -1,12 +1,13 @@
 //! What clients ask a standing team, and its answers. The serde forms are those of the control socket.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::metrics::Metrics;
 use crate::mission::result::{OutcomeKind, Reading};
 
 /// A client's request.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Request {
@@ -98,12 +99,13 @@ pub enum Request {
         /// The mission.
         id: String,
         /// The number of a reading, from 1, or words.
+        #[schemars(extend("type" = ["string", "integer"]))]
         answer: String,
     },
 }
 
 /// A rule as it is handed in.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum RuleText {
@@ -114,7 +116,7 @@ pub enum RuleText {
 }
 
 /// A rule as clients see it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct RuleStatus {
     /// Its id.
@@ -128,7 +130,7 @@ pub struct RuleStatus {
 }
 
 /// What a mission is to achieve.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Objective {
     /// Plain English.
@@ -147,7 +149,7 @@ impl Objective {
 }
 
 /// A mission as it is handed in.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Submission {
     /// Chosen by the client, which makes a repeated submission harmless.
@@ -192,7 +194,7 @@ impl Submission {
 }
 
 /// Where a mission is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum State {
@@ -222,7 +224,7 @@ impl State {
 }
 
 /// A mission as clients see it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct MissionStatus {
     /// What was handed in.
@@ -233,6 +235,7 @@ pub struct MissionStatus {
     /// Why it is there.
     pub reason: Option<String>,
     /// What `lamma run` would report: set in a final state, and while blocked with nothing left to wait for.
+    #[schemars(with = "Option<String>")]
     pub outcome: Option<OutcomeKind>,
     /// What reading the instruction took for granted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -251,14 +254,26 @@ pub struct MissionStatus {
     pub read_back: Option<String>,
     /// What an answer may choose from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<ReadingSchema>")]
     pub readings: Vec<Reading>,
     /// The last answers to questions about it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answers: Vec<String>,
 }
 
+/// One way to read an instruction.
+#[derive(JsonSchema)]
+#[schemars(rename = "Reading")]
+#[expect(dead_code, reason = "only its schema is used")]
+struct ReadingSchema {
+    /// The mission in English.
+    text: String,
+    /// Its sub-goals in PDDL, in their order.
+    goal: Vec<String>,
+}
+
 /// What a robot is doing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum RobotState {
@@ -283,7 +298,7 @@ pub enum RobotState {
 }
 
 /// A robot as clients see it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct RobotStatus {
     /// Its name.
@@ -304,7 +319,7 @@ pub struct RobotStatus {
 }
 
 /// The answer to a request: the missions that it concerns, and for `status` the robots.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Answer {
     /// Finished missions in the order of their ends, then open ones in the order of submission.
@@ -329,7 +344,7 @@ pub struct Answer {
 }
 
 /// A change of a mission's state, or of the team's.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Event {
     /// Its number in the life of the team, from 1.
@@ -341,8 +356,8 @@ pub struct Event {
     pub kind: EventKind,
 }
 
-/// What an [`Event`] tells of.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// What an event tells of.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum EventKind {
@@ -365,6 +380,7 @@ pub enum EventKind {
     },
     /// A kind that a later version has added.
     #[serde(other)]
+    #[schemars(skip)]
     Unknown,
 }
 

@@ -172,7 +172,7 @@ fn team_task(spec: &RunSpec) -> Result<Box<TeamTask>, Failure> {
     }
 }
 
-fn arbiter(spec: &RunSpec, wall_clock: bool) -> Result<Arbiter, Failure> {
+pub(super) fn arbiter(spec: &RunSpec, wall_clock: bool) -> Result<Arbiter, Failure> {
     let task = team_task(spec)?;
     let config = task_world(spec, &task)?;
     let mut options = world_options(spec, &World::Team(task), true)?;

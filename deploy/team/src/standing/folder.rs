@@ -2,6 +2,7 @@
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
+use std::net::SocketAddr;
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::os::unix::net::{UnixListener, UnixStream};
@@ -37,6 +38,26 @@ pub(super) struct Manifest {
     pub directory: PathBuf,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hub: Option<Hub>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http: Option<HttpSettings>,
+}
+
+/// Where a team serves HTTP.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HttpSettings {
+    /// Port 0 stands for the port of the last start, or else any free one.
+    pub listen: SocketAddr,
+    /// Needed off loopback.
+    pub tls: Option<TlsFiles>,
+}
+
+/// The PEM files of a server.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TlsFiles {
+    /// Its certificate, followed by any intermediate ones.
+    pub certificate: PathBuf,
+    /// Its private key.
+    pub key: PathBuf,
 }
 
 /// How the other hosts of a team reach it.
@@ -52,7 +73,7 @@ impl Manifest {
     /// Of a team that is started from the current folder.
     pub fn new(bus: Transport) -> Result<Manifest, Failure> {
         let directory = std::env::current_dir().map_err(|e| Failure::io("find", Path::new("."), &e))?;
-        Ok(Manifest { version: 1, bus: bus.name().into(), directory, hub: None })
+        Ok(Manifest { version: 1, bus: bus.name().into(), directory, hub: None, http: None })
     }
 
     pub fn transport(&self) -> Transport {

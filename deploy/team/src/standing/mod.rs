@@ -10,13 +10,16 @@
 //! ```
 
 mod archive;
+mod arguments;
 mod client;
 mod coordinator;
 mod edits;
 mod folder;
+mod http;
 mod hub;
 mod moved;
 mod port;
+mod present;
 mod resume;
 mod robots;
 mod rotation;
@@ -37,11 +40,15 @@ pub use wire::fresh_id;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use super::folder::Hub;
+    pub use super::arguments::{Arguments, request_types};
+    pub use super::folder::{HttpSettings, Hub, TlsFiles};
+    pub use super::http::{http_settings, keep_http_settings};
     pub use super::hub::{hub, keep_hosts, transport};
+    pub use super::present::write_present_world;
     pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
     #[cfg(feature = "zenoh")]
     pub use super::supervisor::coordinate_by_hand;
-    pub use super::wire::fresh_rule_id;
+    pub use super::supervisor::supervise_beside;
+    pub use super::wire::{MAX_LINE, fresh_rule_id, request_of};
     pub use crate::team::options::clock_note;
 }

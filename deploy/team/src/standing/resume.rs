@@ -62,6 +62,10 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
         if let Some(identity) = manifest.hub.as_mut().and_then(|hub| hub.identity.as_mut()) {
             *identity = moved.path(identity);
         }
+        if let Some(tls) = manifest.http.as_mut().and_then(|http| http.tls.as_mut()) {
+            tls.certificate = moved.path(&tls.certificate);
+            tls.key = moved.path(&tls.key);
+        }
         team.write_manifest(&manifest)?;
     }
     if json!(spec) != json!(written) {

@@ -30,10 +30,23 @@ const RECORD_BYTES: u64 = 8 << 20;
 /// Runs the team from this process until it is taken down or the process is interrupted. Changes the current
 /// directory to the one in which the team was created.
 pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
+    supervise_beside(team, || Ok(()))
+}
+
+/// The same beside a service, which is started before the team's processes and dropped before the team counts as down.
+pub fn supervise_beside<S>(
+    team: &TeamDir,
+    service: impl FnOnce() -> Result<S, Failure>,
+) -> Result<(), Failure> {
     let _lock = team.lock()?;
     for note in prepare_locked(team, Resumption::default())? {
         tracing::info!("{note}");
     }
+    let _service = service()?;
+    start_and_watch(team)
+}
+
+fn start_and_watch(team: &TeamDir) -> Result<(), Failure> {
     let (folder, manifest) = (team.path(), team.manifest()?);
     if let Err(error) = std::env::set_current_dir(&manifest.directory) {
         tracing::warn!("cannot work in {}: {error}", manifest.directory.display());

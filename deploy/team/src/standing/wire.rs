@@ -59,14 +59,19 @@ pub fn too_long() -> Rejection {
     Rejection::BadRequest(format!("a request may have at most {MAX_LINE} bytes"))
 }
 
+fn malformed(error: serde_json::Error) -> Rejection {
+    Rejection::BadRequest(format!(
+        r#"malformed request: {error}; send one line such as {{"type": "status"}}"#
+    ))
+}
+
 pub fn decode_request(line: &[u8]) -> Result<Request, Rejection> {
-    let malformed = |error| {
-        Rejection::BadRequest(format!(
-            r#"malformed request: {error}; send one line such as {{"type": "status"}}"#
-        ))
-    };
     let line = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line);
-    let mut fields: Map<String, Value> = serde_json::from_slice(line).map_err(malformed)?;
+    request_of(serde_json::from_slice(line).map_err(malformed)?)
+}
+
+/// The request with these keys. A mission or rule without an id gets a random one.
+pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> {
     fields.retain(|_, value| !value.is_null());
     if let Some(version) = fields.get("version").filter(|version| **version != VERSION) {
         return Err(Rejection::BadRequest(format!(

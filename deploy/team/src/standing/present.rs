@@ -1,0 +1,156 @@
+//! A team's present state as a world of its own, for planning beside the team. It is read from the arbiter's journal,
+//! so the team does no work for it and may be down.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::Path;
+
+use lamma_pddl::ast::{Condition, Decimal, Init, Problem, TypedName};
+use lamma_pddl::durative::Moment;
+use lamma_pddl::internal::parse_constraint;
+use lamma_pddl::{Name, TimedLiteral, Timing};
+use lamma_planner::timed::TimedInterpreter;
+use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::internal::{ObjectChanges, Output, Payload, Stage};
+use lamma_protocol::{Frame, Machine, Status};
+use lamma_world::World;
+
+use super::edits::arbiter;
+use super::folder::TeamDir;
+use crate::error::Failure;
+use crate::run::spec::{RunSpec, stored_world};
+use crate::run::user_world::UserWorld;
+use crate::run::world::WorldSource;
+use crate::team::integrity::{Integrity, JournalFile};
+
+/// The keys of `world.toml` that planning reads. Others may name objects that have been removed.
+const PLANNING_SETTINGS: [&str; 6] = ["version", "agent_types", "on_lost", "phrases", "names", "time_unit"];
+
+/// What the journal leads to.
+struct Present {
+    state: WorldState,
+    status: Status,
+    changes: ObjectChanges,
+}
+
+/// Writes the team's world into an empty folder, with the present objects, state and constraints as its problem.
+/// `None` if the team was not started from a user's world.
+pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<UserWorld>, Failure> {
+    let spec = RunSpec::read(team.path())?;
+    let (WorldSource::Pddl(files), Some(world)) = (&spec.source, spec.source.user_world()?) else {
+        return Ok(None);
+    };
+    let mut present = replay(team, &spec)?;
+    let objects = living_objects(&world, &present.changes);
+    end_running_steps(&mut present, &world, &objects)?;
+    let mut gone = BTreeSet::from_iter(present.changes.removed.iter().map(Name::new));
+    gone.retain(|name| objects.iter().all(|object| object.name != *name));
+
+    let stored = stored_world::read(files).map_err(|error| Failure::io("read", team.path(), &error))?;
+    for (name, bytes) in stored {
+        let owner = Name::new(name.file_stem().unwrap_or_default().to_string_lossy());
+        let bytes = match name.to_string_lossy().to_lowercase().as_str() {
+            "problem.pddl" => problem_text(&world, &present, &objects, &gone).into_bytes(),
+            "world.toml" => settings_text(&bytes, &gone)?.into_bytes(),
+            path if path.starts_with("robots/") && gone.contains(&owner) => continue,
+            _ => bytes,
+        };
+        let path = folder.join(name);
+        let written =
+            fs::create_dir_all(path.parent().unwrap_or(folder)).and_then(|()| fs::write(&path, bytes));
+        written.map_err(|error| Failure::io("write", &path, &error))?;
+    }
+    let mut copy = files.clone();
+    stored_world::point_to(&mut copy, folder);
+    let agent_types = Vec::from_iter(world.agent_types.iter().map(Name::to_string));
+    Ok(copy.world.map(|world| world.with_agent_types(&agent_types)))
+}
+
+fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Present, Failure> {
+    let journal = JournalFile { folder: team.path(), of: "simulator" };
+    let records = journal.records();
+    // Otherwise a damaged journal would pass for the initial state.
+    if records.is_empty() && !matches!(journal.examine()?, Integrity::Whole) {
+        let path = journal.path();
+        return Err(Failure::fault(format!("{} is damaged: `lamma up` says how to go on", path.display())));
+    }
+    let replayed = arbiter(spec, true)?.replay(records.iter().map(String::as_str));
+    let mut arbiter = replayed.map_err(Failure::fault)?;
+    let mut present = Present {
+        state: arbiter.state().clone(),
+        status: Status::default(),
+        changes: ObjectChanges::default(),
+    };
+    while let Some(output) = arbiter.poll_typed() {
+        match output {
+            Output::Publish(_, Payload::FactTable { objects, .. }) => present.changes = objects,
+            Output::PublishFrame(words) => {
+                present.status = Frame::new(&words).map_err(Failure::fault)?.status()
+            }
+            _ => {}
+        }
+    }
+    Ok(present)
+}
+
+fn living_objects(world: &World, changes: &ObjectChanges) -> Vec<TypedName> {
+    let removed = BTreeSet::from_iter(changes.removed.iter().map(Name::new));
+    let kept = world.task.objects.iter().filter(|object| !removed.contains(&object.name)).cloned();
+    kept.chain(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type))).collect()
+}
+
+/// An executor's durative step has had its start effects, so that a robot in a move is at no place until its end.
+fn end_running_steps(present: &mut Present, world: &World, objects: &[TypedName]) -> Result<(), Failure> {
+    let Present { state, status, .. } = present;
+    let timed = TimedInterpreter::new(&world.task.domain, objects, &world.timing).map_err(Failure::fault)?;
+    for attempt in status.attempts.iter().filter(|attempt| status.stage(attempt) == Stage::Running) {
+        let act = GroundAct::new(attempt.act.action.as_str(), attempt.act.plain().args);
+        let action = timed.action(&act).map_err(Failure::fault)?;
+        if action.is_durative() {
+            timed.force(state, &action, Moment::End, attempt.duration).map_err(Failure::fault)?;
+        }
+    }
+    Ok(())
+}
+
+fn problem_text(world: &World, present: &Present, objects: &[TypedName], gone: &BTreeSet<Name>) -> String {
+    let Present { state, status, .. } = present;
+    let domain = &world.task.domain;
+    let is_derived = |predicate: &Name| domain.axioms.iter().any(|axiom| axiom.head.name == *predicate);
+    let facts = state.facts.iter().filter(|fact| !is_derived(&fact.predicate)).cloned().map(Init::Fact);
+    let values =
+        state.values.iter().map(|(term, value)| Init::Value(term.clone(), Decimal(value.to_string())));
+    let problem = Problem {
+        name: Name::new("present"),
+        domain: domain.name.clone(),
+        objects: objects.to_vec(),
+        init: facts.chain(values).collect(),
+        goal: Condition::TRUE,
+        metric: None,
+    };
+    let to_come = world.timing.literals.iter().filter(|literal| literal.time > status.time);
+    let to_come = to_come.filter(|literal| !literal.atom.args.iter().any(|object| gone.contains(object)));
+    let literals =
+        to_come.map(|literal| TimedLiteral { time: literal.time - status.time, ..literal.clone() });
+    let text = Timing::new(Vec::new(), literals.collect()).problem_text(&problem);
+
+    let rules = status.monitors.iter().filter_map(|rule| parse_constraint(rule.constraint.as_deref()?).ok());
+    let formulas = world.constraints.formulas.iter().cloned().chain(rules);
+    let constraints = Vec::from_iter(formulas.filter(|it| !it.hard().is_empty()).map(|it| it.to_string()));
+    let mut sections = Vec::from_iter(text.trim_end().strip_suffix(')').map(String::from));
+    if !constraints.is_empty() {
+        sections.push(format!("(:constraints (and {}))", constraints.join(" ")));
+    }
+    sections.extend(world.task.metric.iter().map(ToString::to_string));
+    sections.join("\n  ") + ")\n"
+}
+
+fn settings_text(stored: &[u8], gone: &BTreeSet<Name>) -> Result<String, Failure> {
+    let text = String::from_utf8_lossy(stored);
+    let mut settings: toml::Table = text.trim_start_matches('\u{feff}').parse().map_err(Failure::fault)?;
+    settings.retain(|key, _| PLANNING_SETTINGS.contains(&key));
+    if let Some(toml::Value::Table(names)) = settings.get_mut("names") {
+        names.retain(|name, _| !gone.contains(&Name::new(name)));
+    }
+    Ok(settings.to_string())
+}
