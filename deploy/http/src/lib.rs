@@ -1,1 +1,24 @@
-//! The HTTP interface of a standing team.
+//! The HTTP interface of a standing team: the requests of its control socket as routes, behind a token.
+//!
+//! It serves the `lamma` command. The interface for users is the one that `GET /openapi.json` describes.
+
+mod access;
+mod api;
+mod connections;
+mod events;
+mod input;
+mod limits;
+mod link;
+mod openapi;
+mod refusal;
+mod routes;
+mod server;
+
+/// For lamma's other crates; not a stable interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::access::AccessFile;
+    pub use crate::api::page_controls;
+    pub use crate::connections::{Clients, serve_plain};
+    pub use crate::server::{Server, check_port, check_tls};
+}

@@ -1,0 +1,118 @@
+//! `http.json` in a team's folder: the URL, and the tokens that open it.
+
+use std::fs::{self, OpenOptions};
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+use axum::http::{HeaderMap, Uri, header};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
+use lamma_team::error::Failure;
+use lamma_team::standing::TeamDir;
+use serde::{Deserialize, Serialize};
+use subtle::ConstantTimeEq;
+
+const FILE: &str = "http.json";
+const RANDOM_BYTES: usize = 32;
+/// A shorter token, which only an edit of the file can bring in, opens nothing.
+const MIN_TOKEN_BYTES: usize = 32;
+
+/// What a token allows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Access {
+    Read,
+    Full,
+}
+
+/// It has no `Debug`, so that it cannot get into a log.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Contents {
+    url: String,
+    token: String,
+    read_token: String,
+}
+
+/// A team's `http.json`. It is read for each request, so that a token which is changed there stops working at once.
+#[derive(Clone, Debug)]
+pub struct AccessFile(PathBuf);
+
+impl AccessFile {
+    /// That of a team, whether or not it exists.
+    pub fn of(team: &TeamDir) -> AccessFile {
+        AccessFile(team.path().join(FILE))
+    }
+
+    /// Where it is.
+    pub fn path(&self) -> &Path {
+        &self.0
+    }
+
+    fn read(&self) -> Option<Contents> {
+        serde_json::from_str(fs::read_to_string(&self.0).ok()?.trim_start_matches('\u{feff}')).ok()
+    }
+
+    /// The URL of the team's last start.
+    pub fn url(&self) -> Option<String> {
+        self.read().map(|contents| contents.url)
+    }
+
+    pub(crate) fn port(&self) -> Option<u16> {
+        self.url()?.parse::<Uri>().ok()?.port_u16()
+    }
+
+    /// Ends the tokens.
+    pub fn remove(&self) -> Result<(), Failure> {
+        remove_if_there(&self.0).map_err(|error| Failure::io("remove", &self.0, &error))
+    }
+
+    /// Writes the URL, with the tokens that are there or with new ones.
+    pub(crate) fn publish(&self, url: String) -> Result<(), Failure> {
+        let old = self.read().unwrap_or_default();
+        let contents =
+            Contents { url, token: kept_or_new(old.token)?, read_token: kept_or_new(old.read_token)? };
+        let new = self.0.with_extension("new");
+        let write = || {
+            remove_if_there(&new)?;
+            let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&new)?;
+            writeln!(file, "{}", serde_json::to_string_pretty(&contents)?)?;
+            file.sync_all()?;
+            fs::rename(&new, &self.0)
+        };
+        write().map_err(|error| Failure::io("write", &self.0, &error))
+    }
+
+    /// What the bearer token of a request allows, if anything.
+    pub(crate) fn access(&self, headers: &HeaderMap) -> Option<Access> {
+        let (scheme, given) = headers.get(header::AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+        let given = given.trim().as_bytes();
+        if !scheme.eq_ignore_ascii_case("bearer") || given.len() < MIN_TOKEN_BYTES {
+            return None;
+        }
+        let contents = self.read()?;
+        let [reads, writes] =
+            [contents.read_token, contents.token].map(|own| own.as_bytes().ct_eq(given).into());
+        match (reads, writes) {
+            (true, _) => Some(Access::Read),
+            (false, true) => Some(Access::Full),
+            (false, false) => None,
+        }
+    }
+}
+
+fn kept_or_new(token: String) -> Result<String, Failure> {
+    if token.len() >= MIN_TOKEN_BYTES {
+        return Ok(token);
+    }
+    let mut random = [0; RANDOM_BYTES];
+    getrandom::fill(&mut random).map_err(|error| Failure::fault(format!("cannot draw a token: {error}")))?;
+    // The prefix lets a scanner find a token that has leaked, and no token looks like a flag.
+    Ok(format!("lamma_{}", BASE64_URL_SAFE_NO_PAD.encode(random)))
+}
+
+fn remove_if_there(path: &Path) -> io::Result<()> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        removed => removed,
+    }
+}

@@ -1,0 +1,84 @@
+//! The server's connections to the control socket. However many clients it has, it takes a third of the socket's 256.
+
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use axum::body::Bytes;
+use lamma_team::standing::{Answer, Client, Request, TeamDir};
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep_until};
+
+use crate::refusal::Refusal;
+
+/// Connections for each kind of request, so that none waits behind another kind.
+const READS: usize = 4;
+const WRITES: usize = 16;
+const WAITS: usize = 64;
+
+/// After a listing, the team is left alone for so many times as long as that took, within a bound.
+const REST_FACTOR: u32 = 4;
+const LONGEST_REST: Duration = Duration::from_secs(1);
+
+pub struct Link {
+    team: TeamDir,
+    idle: Arc<Mutex<Vec<Client>>>,
+    reads: Arc<Semaphore>,
+    writes: Arc<Semaphore>,
+    waits: Arc<Semaphore>,
+}
+
+impl Link {
+    pub fn new(team: TeamDir) -> Link {
+        let [reads, writes, waits] = [READS, WRITES, WAITS].map(|count| Arc::new(Semaphore::new(count)));
+        Link { team, idle: Arc::default(), reads, writes, waits }
+    }
+
+    /// The team's answer. A coordinator that restarts meanwhile is asked again.
+    pub async fn call(&self, request: Request) -> Result<Answer, Refusal> {
+        let slots = match request {
+            Request::Status { .. } | Request::Rules | Request::Events { .. } => &self.reads,
+            Request::Wait { .. } => &self.waits,
+            _ => &self.writes,
+        };
+        let slot = slots.clone().acquire_owned().await.map_err(|_| Refusal::no_answer())?;
+        let (team, idle) = (self.team.clone(), self.idle.clone());
+        let call = tokio::task::spawn_blocking(move || {
+            let idle = || idle.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut client = idle().pop().unwrap_or_else(|| Client::new(team));
+            let answer = client.call(&request);
+            idle().push(client);
+            // Only now, even if the HTTP client has gone.
+            drop(slot);
+            answer
+        });
+        Ok(call.await.map_err(|_| Refusal::no_answer())??)
+    }
+}
+
+struct Taken {
+    began: Instant,
+    next: Instant,
+    body: Bytes,
+}
+
+/// An answer that costs the coordinator more the more missions it has. All clients that wait for it share one.
+#[derive(Default)]
+pub struct Listing(tokio::sync::Mutex<Option<Taken>>);
+
+impl Listing {
+    /// A body that was asked for after this call began, so that a client sees its own changes.
+    pub async fn get(&self, take: impl Future<Output = Result<Bytes, Refusal>>) -> Result<Bytes, Refusal> {
+        let asked = Instant::now();
+        let mut last = self.0.lock().await;
+        match &*last {
+            Some(taken) if taken.began > asked => return Ok(taken.body.clone()),
+            Some(taken) => sleep_until(taken.next).await,
+            None => {}
+        }
+        let began = Instant::now();
+        let body = take.await?;
+        let next = Instant::now() + (began.elapsed() * REST_FACTOR).min(LONGEST_REST);
+        *last = Some(Taken { began, next, body: body.clone() });
+        Ok(body)
+    }
+}
