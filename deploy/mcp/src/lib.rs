@@ -1,1 +1,19 @@
-//! An MCP server for worlds and standing teams.
+//! An MCP server on the standard streams: tools that describe a world, plan in it, and give a standing team missions.
+//!
+//! It serves the `lamma` command. The interface for users is the list of its tools.
+
+mod call;
+mod missions;
+mod plan;
+mod server;
+mod subject;
+mod tools;
+mod world;
+
+/// For lamma's other crates; not a stable interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::plan::solve;
+    pub use crate::server::serve;
+    pub use crate::subject::Subject;
+}

@@ -1,0 +1,132 @@
+//! `submit`, `status`, `answer` and `cancel`: requests of the control socket, with answers that say what to do next.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use lamma_coordinator::result::Reading;
+use lamma_team::error::Failure;
+use lamma_team::standing::internal::request_of;
+use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::call::{Call, Refusal, first};
+use crate::subject::Subject;
+
+const POLL: Duration = Duration::from_millis(50);
+/// As a rule, an instruction is read in this time, so that a question about it is in the first answer.
+const READING_MS: u64 = 2_000;
+/// Missions, robots and rules in the overview.
+const LISTED: usize = 20;
+/// Of the text and the reason of each of them.
+const MAX_LISTED_CHARS: usize = 200;
+
+#[derive(Deserialize, JsonSchema)]
+pub struct Waiting {
+    /// Wait up to this long for the mission's outcome.
+    #[schemars(range(max = 50_000))]
+    wait_ms: Option<u64>,
+}
+
+/// Sends the call as a request of this type, and gives the mission that it is about or else an overview.
+pub fn request(kind: &str, subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
+    let mut fields = call.arguments.clone();
+    fields.insert("type".into(), kind.into());
+    let request = request_of(fields)?;
+    let is_read = matches!(request, Request::Submit(_) | Request::Answer { .. });
+    let wait_ms = call.parse::<Waiting>()?.wait_ms.unwrap_or(if is_read { READING_MS } else { 0 });
+    let end = Instant::now() + Duration::from_millis(wait_ms);
+
+    let mut client = subject.client()?;
+    let mut answer = client.call(&request)?;
+    if request == (Request::Status { id: None }) {
+        return Ok(overview(&answer));
+    }
+    loop {
+        let mission =
+            answer.missions.pop().ok_or_else(|| Failure::fault("the team's answer names no mission"))?;
+        if mission.outcome.is_some() || Instant::now() >= end || (call.is_cancelled)() {
+            return Ok(in_full(&mission, &request));
+        }
+        std::thread::sleep(POLL);
+        answer = client.call(&Request::Status { id: Some(mission.submission.id) })?;
+    }
+}
+
+pub fn numbered(readings: &[Reading]) -> Value {
+    let one = |(number, reading): (usize, &Reading)| json!({"number": number, "text": reading.text, "goal": reading.goal});
+    (1..).zip(readings).map(one).collect()
+}
+
+fn in_full(mission: &MissionStatus, request: &Request) -> Value {
+    let mut answer = json!(mission);
+    answer["readings"] = numbered(&mission.readings);
+    let is_other = |request: &Request| match request {
+        Request::Submit(submission) => submission.objective != mission.submission.objective,
+        _ => false,
+    };
+    answer["next"] = json!(match mission.state {
+        _ if is_other(request) =>
+            Some("This id belongs to an earlier mission, so nothing new is started: use another."),
+        State::NeedsClarification => {
+            Some(
+                "`reason` is a question. Call `answer` with this id, and the number of a reading or the missing words.",
+            )
+        }
+        State::Blocked if mission.outcome.is_some() => {
+            Some("It stays open, and starts if the world or the team changes. Call `cancel` if it must not.")
+        }
+        state if state.is_final() => None,
+        _ => Some("Call `status` with this id and `wait_ms` to wait for its outcome."),
+    });
+    answer
+}
+
+fn beginning(text: &str) -> String {
+    text.char_indices()
+        .nth(MAX_LISTED_CHARS)
+        .map_or_else(|| text.into(), |(end, _)| format!("{}…", &text[..end]))
+}
+
+/// What needs attention comes first, since the lists are cut.
+fn overview(status: &Answer) -> Value {
+    let mut missions = Vec::from_iter(status.missions.iter().rev());
+    missions.sort_by_key(|mission| match mission.state {
+        State::Blocked => 0,
+        State::Running | State::Cancelling => 1,
+        State::Queued => 2,
+        _ => 3,
+    });
+    let mission = |it: &MissionStatus| {
+        let (text, reason) = (beginning(it.submission.objective.text()), it.reason.as_deref().map(beginning));
+        json!({"id": it.submission.id, "state": it.state, "text": text, "reason": reason})
+    };
+    let mut robots = Vec::from_iter(&status.robots);
+    robots.sort_by_key(|robot| {
+        (matches!(robot.state, RobotState::Idle | RobotState::Busy), robot.step.is_none())
+    });
+    let robots = robots.into_iter().map(|it| {
+        let reason = it.reason.as_deref().map(beginning);
+        json!({"name": it.name, "state": it.state, "step": it.step, "load": it.load, "reason": reason})
+    });
+    let rules = status.rules.iter().map(|rule| {
+        json!({"id": rule.id, "text": rule.instruction.as_deref().or(rule.constraint.as_deref()).map(beginning)})
+    });
+    json!({
+        "paused": status.paused,
+        "missions_by_state": counted(status.missions.iter().map(|mission| mission.state.to_string())),
+        "missions": first(missions.into_iter().map(mission).collect(), LISTED),
+        "robots_by_state": counted(status.robots.iter().map(|robot| robot.state.to_string())),
+        "robots": first(robots.collect(), LISTED),
+        "rules": first(rules.collect(), LISTED),
+    })
+}
+
+fn counted(states: impl Iterator<Item = String>) -> BTreeMap<String, usize> {
+    let mut counts = BTreeMap::new();
+    for state in states {
+        *counts.entry(state).or_default() += 1;
+    }
+    counts
+}

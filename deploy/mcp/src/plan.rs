@@ -1,0 +1,185 @@
+//! `plan`. A child process does what `lamma solve` does, so that a search can be ended at any moment.
+
+use std::fs::{self, File};
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use lamma_coordinator::internal::Choice;
+use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, RunResult};
+use lamma_team::Transport;
+use lamma_team::error::Failure;
+use lamma_team::launch::launch;
+use lamma_team::run::folder::RunDir;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::run::world::{Task, WorldSource};
+use lamma_team::standing::Rejection;
+use lamma_team::watch::Silent;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::call::{Call, Refusal, add_page, first};
+use crate::missions::numbered;
+use crate::subject::{Snapshot, Subject};
+
+const DEFAULT_TIME_LIMIT_MS: u64 = 20_000;
+/// A child that has not ended so long after its own limit is killed.
+const OVERTIME: Duration = Duration::from_secs(3);
+const MAX_TEXT_BYTES: usize = 16 << 10;
+/// Sub-goals in an answer.
+const NAMED: usize = 20;
+/// What the child leaves in its folder.
+const RESULT: &str = "result.json";
+const ERRORS: &str = "errors.txt";
+
+#[derive(Deserialize, JsonSchema)]
+pub struct Wanted {
+    /// A PDDL condition over the world's predicates and objects. Give either this or `instruction`.
+    goal: Option<String>,
+    /// What to do, in plain English.
+    instruction: Option<String>,
+    /// After a question about the same `instruction`: the number of the reading to plan.
+    #[schemars(range(min = 1, max = 3))]
+    reading: Option<usize>,
+    /// Give up after this time. The default is 20000.
+    #[schemars(range(min = 100, max = 300_000))]
+    time_limit_ms: Option<u64>,
+    /// The `next_offset` of the last answer, for more steps. The plan is made again.
+    offset: Option<usize>,
+}
+
+impl Wanted {
+    fn task(&self) -> Result<Task, Rejection> {
+        let refuse = |why: String| Err(Rejection::BadRequest(why));
+        let (text, task) = match (&self.goal, &self.instruction) {
+            (Some(_), None) if self.reading.is_some() => {
+                return refuse("`reading` needs an `instruction`".into());
+            }
+            (Some(goal), None) => (goal, Task::Condition(goal.clone())),
+            (None, Some(text)) => (text, Task::Instruction { text: text.trim().into(), assume: false }),
+            _ => return refuse("give either `goal` or `instruction`".into()),
+        };
+        if text.trim().is_empty() || text.len() > MAX_TEXT_BYTES {
+            return refuse(format!(
+                "a goal or instruction must not be empty or longer than {MAX_TEXT_BYTES} bytes"
+            ));
+        }
+        Ok(task)
+    }
+}
+
+pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
+    let wanted: Wanted = call.parse()?;
+    let task = wanted.task()?;
+    let snapshot = subject.snapshot()?;
+    let mut spec = snapshot.spec.clone();
+    match &mut spec.source {
+        WorldSource::Household(household) => household.task = task,
+        WorldSource::Pddl(files) => files.task = Some(task),
+        WorldSource::Factored(_) => {
+            return Err(Failure::bad_input("a factored task takes no other goal").into());
+        }
+    }
+    spec.time_limit_ms = wanted.time_limit_ms.unwrap_or(DEFAULT_TIME_LIMIT_MS);
+    spec.options.choice = wanted.reading.map(|number| Choice { number, text: None });
+    let result = in_child(&spec, snapshot.scratch(), call)?;
+    if result.outcome == OutcomeKind::Error {
+        return Err(Failure::bad_input(result.reason.as_deref().unwrap_or_default()).into());
+    }
+    Ok(answer(&result, &snapshot, wanted.offset.unwrap_or(0)))
+}
+
+fn in_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> Result<FullResult, Refusal> {
+    let limit = Duration::from_millis(spec.time_limit_ms) + OVERTIME;
+    let run = || {
+        fs::write(folder.join("run.json"), serde_json::to_vec(spec)?)?;
+        // This program, even if its file has been replaced since it started.
+        let mut command = Command::new("/proc/self/exe");
+        command.args(["mcp", "--solve"]).arg(folder).stdin(Stdio::null()).stdout(Stdio::null());
+        let (mut child, start) =
+            (command.stderr(File::create(folder.join(ERRORS))?).spawn()?, Instant::now());
+        while child.try_wait()?.is_none() {
+            if start.elapsed() > limit || (call.is_cancelled)() {
+                return child.kill().and_then(|()| child.wait()).map(|_| None);
+            }
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        child.wait().map(Some)
+    };
+    match run().map_err(|error| Failure::io("plan in", folder, &error))? {
+        None if (call.is_cancelled)() => Err(Refusal::Cancelled),
+        None => {
+            Ok(RunResult::unfinished(OutcomeKind::GaveUp, "no plan was found within the time limit").into())
+        }
+        Some(status) => {
+            let result =
+                fs::read(folder.join(RESULT)).ok().and_then(|json| serde_json::from_slice(&json).ok());
+            let errors = || fs::read_to_string(folder.join(ERRORS)).unwrap_or_default();
+            Ok(result
+                .ok_or_else(|| Failure::fault(format!("the planner has failed ({status}): {}", errors())))?)
+        }
+    }
+}
+
+/// The child's part: plans the run in `folder`, and writes the result there.
+pub fn solve(folder: &Path) -> Result<(), Failure> {
+    let planned = || -> Result<FullResult, Failure> {
+        let run = RunDir::create(Some(&folder.join("run"))).map_err(Failure::fault)?;
+        let asked = Arc::unwrap_or_clone(RunSpec::read(folder)?);
+        let spec = RunSpec { id: run.id().into(), solve_only: true, unrecorded: true, ..asked };
+        let world = Arc::new(spec.world()?);
+        Ok(launch(spec, world, Transport::Inproc, run.path(), &mut Silent)?.result)
+    };
+    let refused = |failure: Failure| RunResult::unfinished(OutcomeKind::Error, in_one_line(failure)).into();
+    let json = serde_json::to_vec(&planned().unwrap_or_else(refused)).map_err(Failure::fault)?;
+    fs::write(folder.join(RESULT), json).map_err(|error| Failure::io("write", folder, &error))
+}
+
+/// A diagnostic without its drawing of the source.
+fn in_one_line(failure: Failure) -> String {
+    let errors = failure.diagnostics.iter().filter(|finding| finding["severity"] == "error");
+    let parts = errors.flat_map(|error| [&error["message"], &error["help"]]).filter_map(Value::as_str);
+    Some(Vec::from_iter(parts).join("; ")).filter(|line| !line.is_empty()).unwrap_or(failure.text)
+}
+
+fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
+    let understood = &result.details.understood;
+    let goals = result.understood.subtasks.iter().flat_map(|subtask| &subtask.goal);
+    let mut answer = json!({
+        "outcome": result.outcome,
+        "reason": result.reason,
+        "planned_from": snapshot.state(),
+        "notes": snapshot.notes,
+        "read_back": understood.read_back,
+        "assumptions": result.understood.assumptions,
+        "ignored": understood.ignored,
+        "goal": first(goals.map(|goal| json!(goal)).collect(), NAMED),
+    });
+    answer["next"] = json!(match result.outcome {
+        OutcomeKind::Success => "Nothing has been carried out.",
+        OutcomeKind::NeedsClarification if understood.readings.is_empty() => {
+            "Reword the instruction with the names from `describe_world`, or give a `goal`."
+        }
+        OutcomeKind::NeedsClarification => {
+            answer["readings"] = numbered(&understood.readings);
+            "Call `plan` again with the same instruction and the number of a `reading`, or reword it."
+        }
+        OutcomeKind::Infeasible =>
+            "This is proved for that state, so more time does not help: change the goal.",
+        _ => "This is no proof that there is no plan: raise `time_limit_ms`, or plan a part of the goal.",
+    });
+    if result.outcome == OutcomeKind::Success {
+        answer["length"] = json!(result.plan.length);
+        answer["makespan"] = json!(result.plan.makespan);
+        // A team's metric includes what it has spent already.
+        answer["cost"] = json!(result.details.plan.cost.filter(|_| !snapshot.is_present));
+        add_page(&mut answer, "steps", result.plan.actions.iter().map(step).collect(), offset);
+    }
+    answer
+}
+
+fn step(ActionResult { start, robot, action, args, .. }: &ActionResult) -> String {
+    format!("{start}: {robot} {action} {}", args.join(" ")).trim_end().into()
+}

@@ -1,0 +1,99 @@
+//! The tools, as a model sees them.
+
+use lamma_team::standing::internal::{Arguments, request_types};
+use rmcp::model::ToolAnnotations;
+use serde_json::Value;
+
+use crate::call::{Call, Refusal};
+use crate::subject::Subject;
+use crate::{missions, plan, world};
+
+const DESCRIBE_WORLD: &str = "Describe the robots' world: the robots with their actions, the objects by type, the \
+    predicates from which goals are written, and examples of instructions. Call this first.";
+const SEARCH_WORLD: &str = "List the objects and the facts that have the given names, such as where an object is, or \
+    all objects of a type. A fact that is not listed does not hold.";
+const PLAN: &str = "Plan a PDDL goal or an English instruction without acting. The outcome is `success` with validated \
+    steps (`START: ROBOT ACTION ARGUMENTS`), `infeasible` with the reason, `needs_clarification` with a question, or \
+    `gave_up`.";
+const STATUS: &str = "With an `id`, give that mission; `wait_ms` follows it until its outcome. Without one, give an \
+    overview of the team's missions, robots and rules.";
+const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an English `instruction`. THE ROBOTS WILL ACT. \
+    The team makes its own plan. Choose an `id`, so that repeating the call starts nothing twice. This waits for \
+    `wait_ms`, by default 2000; check the `read_back` of an instruction.";
+const ANSWER: &str =
+    "Answer the question about a mission in the state `needs_clarification`. THE ROBOTS WILL ACT on it.";
+const CANCEL: &str = "Withdraw a mission. This is not an emergency stop: running steps end, a load that is being \
+    carried is taken back, and nothing else is undone.";
+
+/// What a tool does to the team.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Effect {
+    None,
+    /// A second call with the same arguments does no more.
+    Once,
+    EachTime,
+}
+
+#[derive(Clone, Copy)]
+enum Work {
+    Own(fn(&Subject, &Call<'_>) -> Result<Value, Refusal>),
+    /// The control socket's request of the same name.
+    Request,
+}
+
+pub struct Tool {
+    pub name: &'static str,
+    description: &'static str,
+    arguments: Arguments,
+    pub effect: Effect,
+    work: Work,
+}
+
+impl Tool {
+    pub fn run(&self, subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
+        self.arguments.check(&call.arguments)?;
+        match self.work {
+            Work::Own(work) => work(subject, call),
+            Work::Request => missions::request(self.name, subject, call),
+        }
+    }
+
+    pub fn listed(&self) -> rmcp::model::Tool {
+        let acts = self.effect != Effect::None;
+        let annotations = ToolAnnotations::new().read_only(!acts).destructive(acts).open_world(acts);
+        rmcp::model::Tool::new(self.name, self.description, self.arguments.schema())
+            .with_annotations(annotations.idempotent(self.effect != Effect::EachTime))
+    }
+}
+
+pub fn tools(subject: &Subject) -> Vec<Tool> {
+    let own = |name, description, arguments, work| Tool {
+        name,
+        description,
+        arguments,
+        effect: Effect::None,
+        work,
+    };
+    let mut tools = vec![
+        own("describe_world", DESCRIBE_WORLD, Arguments::default(), Work::Own(world::describe)),
+        own("search_world", SEARCH_WORLD, Arguments::of::<world::Search>(), Work::Own(world::search)),
+        own("plan", PLAN, Arguments::of::<plan::Wanted>(), Work::Own(plan::plan)),
+    ];
+    if matches!(subject, Subject::World(_)) {
+        return tools;
+    }
+    let types = request_types();
+    let request = |(name, description, effect)| {
+        let mut arguments = types.iter().find(|(kind, _)| kind == name)?.1.clone();
+        arguments.properties.extend(Arguments::of::<missions::Waiting>().properties);
+        Some(Tool { name, description, arguments, effect, work: Work::Request })
+    };
+    let requests = [
+        ("status", STATUS, Effect::None),
+        ("submit", SUBMIT, Effect::EachTime),
+        ("answer", ANSWER, Effect::EachTime),
+        ("cancel", CANCEL, Effect::Once),
+    ];
+    tools.extend(requests.into_iter().filter_map(request));
+    tools
+}
