@@ -23,12 +23,15 @@ const SCRIPT: &str = concat!(
     include_str!("page/suite.js"),
     include_str!("page/main.js"),
 );
+const CONTROLS: &str = include_str!("page/controls.js");
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Page {
     Run,
-    /// The only one that may ask its server for data.
+    /// It may ask its server for data.
     LiveRun,
+    /// The same, with the controls of a standing team.
+    ControlledRun,
     Suite,
 }
 
@@ -40,10 +43,14 @@ impl Page {
     /// What users wrote is in the page as JSON, where no `<` is left that could end the element.
     pub fn of_json(self, json: &str) -> String {
         let (id, title) = match self {
-            Page::Run | Page::LiveRun => ("record", "Report of a run"),
+            Page::Run | Page::LiveRun | Page::ControlledRun => ("record", "Report of a run"),
             Page::Suite => ("suite", "Report of many runs"),
         };
-        let connect = if self == Page::LiveRun { "; connect-src 'self'" } else { "" };
+        let connect = match self {
+            Page::LiveRun | Page::ControlledRun => "; connect-src 'self'; form-action 'none'",
+            Page::Run | Page::Suite => "",
+        };
+        let controls = if self == Page::ControlledRun { CONTROLS } else { "" };
         let data = json.replace('<', "\\u003c");
         format!(
             r#"<!doctype html>
@@ -60,7 +67,7 @@ impl Page {
 <main id="page"><p>This page draws itself with a script, which is switched off or has failed.</p></main>
 <script type="application/json" id="{id}">{data}</script>
 <script>
-{SCRIPT}</script>
+{SCRIPT}{controls}</script>
 </body>
 </html>
 "#

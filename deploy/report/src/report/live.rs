@@ -1,9 +1,8 @@
-//! The page of a run, served on loopback while its event log grows. The server only reads the run's folder, so
-//! nothing that a browser does reaches the team.
+//! The page of a run, served on loopback while its event log grows. The page only reads the run's folder. Its
+//! controls are routes of the team's HTTP interface, and need a token.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::Path;
-use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use axum::Router;
@@ -14,23 +13,16 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
-use hyper::server::conn::http1;
-use hyper_util::rt::TokioIo;
-use hyper_util::service::TowerToHyperService;
+use lamma_http::internal::{Clients, page_controls, serve_plain};
 use lamma_team::error::Failure;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
-use tokio::sync::{Semaphore, watch};
-use tokio::time::timeout;
+use lamma_team::standing::TeamDir;
+use tokio::sync::watch;
 
 use super::data::Data;
 use super::html::Page;
 use crate::replay::Replay;
 
-/// Connections that are served at once. Each carries one request.
-const MOST_CLIENTS: usize = 32;
-/// A connection that takes longer is closed, which frees its slot.
-const CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
+const CLIENTS: Clients = Clients { most: 32, lifetime: Some(Duration::from_secs(10)) };
 const LOG_POLL: Duration = Duration::from_millis(100);
 
 /// The page's data at one moment.
@@ -79,7 +71,8 @@ impl LiveReport {
             tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Failure::fault)?;
         runtime.block_on(async {
             let listener = tokio::net::TcpListener::from_std(listener).map_err(Failure::fault)?;
-            tokio::spawn(accept(listener, router(latest)));
+            let controls = TeamDir::at(&replay.folder).and_then(|team| page_controls(&team));
+            tokio::spawn(serve_plain(listener, router(latest, controls), CLIENTS));
             tokio::task::spawn_blocking(move || follow(replay, &sender)).await.map_err(Failure::fault)?
         })
     }
@@ -106,14 +99,14 @@ fn follow(mut replay: Replay, sender: &watch::Sender<Snapshot>) -> Result<(), Fa
     }
 }
 
-fn router(latest: Latest) -> Router {
-    let routes = Router::new().route("/", get(page)).route("/data/{known}", get(data));
-    routes.layer(middleware::from_fn(guard)).with_state(latest)
-}
-
-async fn page(State(latest): State<Latest>) -> Html<String> {
-    let json = latest.borrow().json.clone();
-    Html(Page::LiveRun.of_json(&String::from_utf8_lossy(&json)))
+fn router(latest: Latest, controls: Option<Router>) -> Router {
+    let kind = if controls.is_some() { Page::ControlledRun } else { Page::LiveRun };
+    let page = async move |State(latest): State<Latest>| {
+        let json = latest.borrow().json.clone();
+        Html(kind.of_json(&String::from_utf8_lossy(&json)))
+    };
+    let routes = Router::new().route("/", get(page)).route("/data/{known}", get(data)).with_state(latest);
+    routes.merge(controls.unwrap_or_default()).layer(middleware::from_fn(guard))
 }
 
 async fn data(State(latest): State<Latest>, UrlPath(known): UrlPath<u64>) -> Response {
@@ -125,49 +118,21 @@ async fn data(State(latest): State<Latest>, UrlPath(known): UrlPath<u64>) -> Res
 }
 
 /// Another site's page can reach this port under that site's own name (DNS rebinding), so the name is checked. The
-/// port is not: a tunnel may have another.
+/// port is not: a tunnel may have another. Such a page may neither send a request here nor show this one in a frame.
 async fn guard(request: Request, next: Next) -> Response {
     let host = request.headers().get(header::HOST).and_then(|host| Authority::try_from(host.as_bytes()).ok());
     let is_local =
-        |host: Authority| ["127.0.0.1", "localhost", "[::1]"].contains(&&*host.host().to_lowercase());
-    if !host.is_some_and(is_local) {
+        |host: &Authority| ["127.0.0.1", "localhost", "[::1]"].contains(&&*host.host().to_lowercase());
+    let Some(host) = host.filter(is_local) else {
         return (StatusCode::FORBIDDEN, "open this page as 127.0.0.1 or localhost\n").into_response();
+    };
+    if request.headers().get(header::ORIGIN).is_some_and(|origin| *origin != format!("http://{host}")) {
+        return (StatusCode::FORBIDDEN, "only the page itself may send requests here\n").into_response();
     }
     let mut response = next.run(request).await;
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.insert(header::X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
     response
-}
-
-/// `axum::serve` has neither a limit on connections nor a timeout.
-async fn accept(listener: tokio::net::TcpListener, router: Router) {
-    let slots = Arc::new(Semaphore::new(MOST_CLIENTS));
-    loop {
-        let Ok((stream, _)) = listener.accept().await else {
-            // Out of file descriptors, as a rule.
-            tokio::time::sleep(LOG_POLL).await;
-            continue;
-        };
-        let Ok(slot) = slots.clone().try_acquire_owned() else {
-            let _ = timeout(LOG_POLL, refuse(stream)).await;
-            continue;
-        };
-        let service = TowerToHyperService::new(router.clone());
-        let connection =
-            http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
-        tokio::spawn(async move {
-            // A browser that has gone is no error.
-            let _ = timeout(CONNECTION_TIMEOUT, connection).await;
-            drop(slot);
-        });
-    }
-}
-
-async fn refuse(mut stream: TcpStream) -> std::io::Result<()> {
-    // Closing with the request unread would reset the connection and lose the answer.
-    let _request = stream.read(&mut [0; 4096]).await?;
-    let head = "HTTP/1.1 503 Service Unavailable\r\nconnection: close\r\nretry-after: 1\r\n";
-    let answer = format!("{head}\r\nat most {MOST_CLIENTS} connections are served at once\n");
-    stream.write_all(answer.as_bytes()).await
 }
