@@ -10,6 +10,7 @@ mod export;
 mod fault;
 mod host;
 mod look;
+mod mcp;
 mod member;
 mod plan;
 mod report;
@@ -25,6 +26,7 @@ pub use export::*;
 pub use fault::{CampaignArgs, FaultArgs, FaultCommand, ReplayArgs, SimArgs, SuiteArgs};
 pub use host::*;
 pub use look::*;
+pub use mcp::McpArgs;
 pub use member::*;
 pub use plan::*;
 pub use report::ReportArgs;
@@ -57,6 +59,8 @@ pub enum Command {
     Up(UpArgs),
     #[command(flatten)]
     Client(ClientCommand),
+    /// Serve a world or a standing team to a language-model agent, by the Model Context Protocol.
+    Mcp(McpArgs),
     /// Solve one PDDL task and print the plan in the IPC format.
     Plan(PlanArgs),
     /// Validate a plan: exit 0 if valid, or 1 with the failing step and the missing fact.

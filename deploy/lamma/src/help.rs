@@ -12,7 +12,7 @@ const GROUPS: [(&str, &[&str]); 8] = [
         "Standing teams",
         &[
             "up", "submit", "answer", "status", "events", "cancel", "observe", "resolve", "rule", "add",
-            "remove", "leave", "join", "pause", "resume", "down",
+            "remove", "leave", "join", "pause", "resume", "down", "mcp",
         ],
     ),
     ("PDDL tools", &["plan", "validate", "explain"]),

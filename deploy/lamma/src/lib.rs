@@ -62,6 +62,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         Command::Solve(args) => commands::run::run(&args, true),
         Command::Up(args) => commands::up::up(args),
         Command::Client(command) => commands::client::client(command),
+        Command::Mcp(args) => commands::mcp::mcp(&args),
         Command::Plan(args) => commands::plan::plan(&args),
         Command::Validate(args) => commands::validate::validate(&args),
         Command::Bench(args) => commands::bench::bench(&args),

@@ -4,9 +4,9 @@
 """
 
 from ._executor import Executor, Failed, Step, Unknown
+from ._socket import LammaError
 from ._team import (
     Event,
-    LammaError,
     Metrics,
     Mission,
     Reading,

@@ -1,12 +1,10 @@
-"""A client of a standing team's control socket."""
+"""A client of a standing team."""
 
 from __future__ import annotations
 
-import fcntl
 import json
 import os
 import shutil
-import socket
 import subprocess
 import sysconfig
 import time
@@ -16,18 +14,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-# Seconds for a request, restarts of the coordinator included.
-_TIMEOUT = 30.0
+from ._http import Http
+from ._socket import LammaError, Socket
+
 # Seconds between two requests for new events.
 _EVENT_POLL = 0.1
-
-
-class LammaError(Exception):
-    """A request failed. `code` is bad_request, not_found, limit, storage, down, unreachable or command."""
-
-    def __init__(self, code: str, message: str) -> None:
-        super().__init__(message)
-        self.code = code
 
 
 @dataclass(frozen=True)
@@ -147,10 +138,22 @@ class Event:
 
 
 class Team:
-    """The team in a run folder. Threads may share it. Leaving a `with` block takes the team down."""
+    """The team in a run folder, or at a URL. Threads may share it. Leaving a `with` block takes the team down."""
 
-    def __init__(self, run_dir: str | os.PathLike[str]) -> None:
-        self.run_dir = Path(run_dir).absolute()
+    def __init__(
+        self,
+        run_dir: str | os.PathLike[str],
+        *,
+        token: str | None = None,
+        cafile: str | os.PathLike[str] | None = None,
+    ) -> None:
+        """A URL needs `token`, or `$LAMMA_TOKEN`. `cafile` replaces the system's certificate authorities."""
+        self._connection: Socket | Http
+        if isinstance(run_dir, str) and run_dir.lower().startswith(("http://", "https://")):
+            self._connection = Http(run_dir, token or os.environ.get("LAMMA_TOKEN", ""), cafile)
+        else:
+            self.run_dir = Path(run_dir).absolute()
+            self._connection = Socket(self.run_dir)
 
     @classmethod
     def up(
@@ -296,16 +299,14 @@ class Team:
 
     def down(self) -> None:
         """End the team's processes. Open missions go on when it is resumed."""
-        command("down", f"--run={self.run_dir}")
+        if isinstance(self._connection, Http):
+            self._connection.down()
+        else:
+            command("down", f"--run={self.run_dir}")
 
     def is_up(self) -> bool:
-        """Whether the team's supervisor lives."""
-        try:
-            with (self.run_dir / "standing.json").open() as manifest:
-                fcntl.flock(manifest, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        except OSError as error:
-            return isinstance(error, BlockingIOError)
-        return False
+        """Whether the team's supervisor lives. At a URL: whether it can be reached."""
+        return self._connection.is_up()
 
     def __enter__(self) -> Team:  # noqa: PYI034 (Python 3.10 has no Self)
         return self
@@ -315,12 +316,12 @@ class Team:
 
     def _call(self, kind: str, **fields: object) -> Status:
         answer = self._ask(kind, **fields)
-        missions = [{**mission, "team": self} for mission in answer["missions"]]
+        missions = [{**mission, "team": self} for mission in answer.get("missions", [])]
         for mission in missions:
             mission["readings"] = [Reading(**_known(reading, Reading)) for reading in mission.get("readings", [])]
         return Status(
             [Mission(**_known(mission, Mission)) for mission in missions],
-            [Robot(**_known(robot, Robot)) for robot in answer["robots"]],
+            [Robot(**_known(robot, Robot)) for robot in answer.get("robots", [])],
             answer.get("paused", False),
             [Rule(**_known(rule, Rule)) for rule in answer.get("rules", [])],
             _metrics(answer["metrics"]) if "metrics" in answer else None,
@@ -328,34 +329,7 @@ class Team:
         )
 
     def _ask(self, kind: str, **fields: object) -> Any:
-        request = json.dumps({"version": 1, "type": kind, **fields}).encode() + b"\n"
-        deadline = time.monotonic() + _TIMEOUT
-        while True:
-            try:
-                answer = self._exchange(request)
-                break
-            except (OSError, ValueError) as error:
-                if not self.is_up():
-                    raise LammaError("down", f"no team is up in {self.run_dir}") from error
-                if isinstance(error, PermissionError) or time.monotonic() > deadline:
-                    raise LammaError("unreachable", f"no answer from {self.run_dir}: {error}") from error
-                time.sleep(0.02)
-        if answer["type"] == "error":
-            raise LammaError(answer["code"], answer["message"])
-        return answer
-
-    def _exchange(self, request: bytes) -> Any:
-        with socket.socket(socket.AF_UNIX) as connection:
-            connection.settimeout(_TIMEOUT)
-            # A socket's address has at most 107 bytes, and the folder's path may be longer.
-            folder = os.open(self.run_dir, os.O_RDONLY)
-            try:
-                connection.connect(f"/proc/self/fd/{folder}/control.sock")
-            finally:
-                os.close(folder)
-            connection.sendall(request)
-            with connection.makefile("rb") as lines:
-                return json.loads(lines.readline())
+        return self._connection.ask(kind, fields)
 
 
 def _known(fields: dict[str, Any], kind: type) -> dict[str, Any]:

@@ -1,5 +1,8 @@
 //! Arguments of the commands of a standing team.
 
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::PathBuf;
+
 use clap::builder::Resettable;
 use clap::{Arg, Args, Subcommand, ValueEnum};
 
@@ -32,10 +35,37 @@ pub struct UpArgs {
     /// Folder of TLS certificates and keys from `lamma new --secure`, for a tls/ endpoint.
     #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "DIR", requires = "listen")]
-    pub identity: Option<std::path::PathBuf>,
+    pub identity: Option<PathBuf>,
     /// Resume from what is left of damaged or shortened journals, with every robot off duty.
     #[arg(long)]
     pub repair: bool,
+    /// Its HTTP interface.
+    #[command(flatten)]
+    pub http: HttpArgs,
+}
+
+#[derive(Debug, Args)]
+pub struct HttpArgs {
+    /// Serve the HTTP API, on loopback unless an IP address is given; port 0 picks one. The URL and the tokens are
+    /// written to http.json in the team's folder. A resumed team keeps them.
+    #[arg(long, value_name = "[ADDRESS:]PORT", value_parser = listen_address, help_heading = "HTTP")]
+    pub http: Option<SocketAddr>,
+    /// The server's certificate chain, as PEM. An address off loopback requires it.
+    #[arg(long, value_name = "FILE", requires_all = ["http", "http_key"], help_heading = "HTTP")]
+    pub http_cert: Option<PathBuf>,
+    /// The private key of that certificate, as PEM.
+    #[arg(long, value_name = "FILE", requires = "http_cert", help_heading = "HTTP")]
+    pub http_key: Option<PathBuf>,
+    /// Resume a team without its HTTP API, and delete its tokens.
+    #[arg(long, conflicts_with = "http", help_heading = "HTTP")]
+    pub no_http: bool,
+}
+
+fn listen_address(text: &str) -> Result<SocketAddr, &'static str> {
+    let text = text.trim().to_lowercase();
+    let port = text.strip_prefix("localhost:").unwrap_or(&text).parse::<u16>();
+    let address = port.map(|port| (Ipv4Addr::LOCALHOST, port).into()).or_else(|_| text.parse());
+    address.map_err(|_| "give a port, or an IP address and a port, such as 8080, 0.0.0.0:8443 or [::1]:8080")
 }
 
 /// Nothing is required, since a team that is resumed has it all in its folder.

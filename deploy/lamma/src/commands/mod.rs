@@ -16,8 +16,10 @@ pub mod export;
 pub mod fault;
 #[cfg(feature = "zenoh")]
 pub mod host;
+mod http;
 pub mod list;
 pub mod logs;
+pub mod mcp;
 pub mod member;
 pub mod new;
 mod phrases;

@@ -3,14 +3,18 @@
 use std::io::IsTerminal;
 
 use lamma_coordinator::Recovery;
+use lamma_http::internal::{AccessFile, Server};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::standing::internal::{Likeness, Resumption, likeness, missions_left, prepare};
-use lamma_team::standing::{TeamDir, start, supervise};
+use lamma_team::standing::internal::{
+    Likeness, Resumption, likeness, missions_left, prepare, supervise_beside,
+};
+use lamma_team::standing::{TeamDir, start};
 use lamma_team::text::plain;
 use serde_json::json;
 
+use super::http::{self, Wish};
 use crate::cli::{Format, RunArgs, UpArgs};
 use crate::out::say;
 use crate::request::run::{new_folder, spec_of};
@@ -22,6 +26,7 @@ const NAMED: usize = 5;
 
 /// Starts or resumes a standing team.
 pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
+    let http = Wish::of(&args.http)?;
     let asked = asked(&mut args.run)?;
     #[cfg(feature = "zenoh")]
     let asked = asked.map(|spec| super::host::place_robots(&args, spec)).transpose()?;
@@ -38,6 +43,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         common.run_dir.is_none() && std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
     let known = known.or_else(|| stopped_team(asked.as_ref()?, may_ask));
     let resumed = known.is_some();
+    http.check(known.as_ref())?;
     let team = match (known, &asked) {
         (Some(team), Some(spec)) => compare(&team, spec).map(|()| team)?,
         (Some(team), None) => team,
@@ -54,10 +60,11 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         }
         #[cfg(feature = "zenoh")]
         super::host::open_hub(&team, &args)?;
+        http.apply(&team)?;
     }
     if args.foreground {
         eprintln!("starting the team in {}; Ctrl-C or `lamma down` ends it", team.path().display());
-        return supervise(&team).map(|()| exit::SUCCESS);
+        return supervise_beside(&team, || start_http(&team)).map(|()| exit::SUCCESS);
     }
     let how = if team.is_up() {
         "is up already"
@@ -68,18 +75,32 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     };
     let status = start(&team, &std::env::current_exe().map_err(Failure::fault)?)?;
     let open = status.missions.iter().filter(|mission| !mission.state.is_final()).count();
+    let url = http::url(&team)?;
     match common.format {
-        Format::Json => {
-            say(
-                json!({"run_dir": team.path(), "socket": team.socket(), "resumed": resumed, "robots": status.robots}),
-            );
-        }
+        Format::Json => say(json!({
+            "run_dir": team.path(), "socket": team.socket(), "resumed": resumed, "robots": status.robots, "url": url,
+        })),
         Format::Text => {
             say(format_args!("the team {how} (robots: {}, open missions: {open})", status.robots.len()));
             say(format_args!("run folder {}", team.path().display()));
+            if let Some(url) = url {
+                say(where_to_connect(&team, &url));
+            }
         }
     }
     Ok(exit::SUCCESS)
+}
+
+fn start_http(team: &TeamDir) -> Result<Option<Server>, Failure> {
+    let server = Server::start(team)?;
+    if let Some(url) = http::url(team)? {
+        eprintln!("{}", where_to_connect(team, &url));
+    }
+    Ok(server)
+}
+
+fn where_to_connect(team: &TeamDir, url: &str) -> String {
+    format!("HTTP at {url}, with the tokens in {}", AccessFile::of(team).path().display())
 }
 
 /// The team that the arguments describe, if they name a world.

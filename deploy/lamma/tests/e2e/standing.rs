@@ -18,7 +18,7 @@ const ISOLATED: &[&str] = &[
 ];
 
 /// Runs `python -m ARGS` inside `wrapper`, if the package `needed` is installed.
-fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
+pub fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
     let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("../python");
     let own = package.join("../../target/readers/bin/python");
     let run = |flag: &str, args: &[&str]| {

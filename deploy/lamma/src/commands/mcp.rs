@@ -1,0 +1,31 @@
+//! `lamma mcp`.
+
+use std::io::IsTerminal;
+
+use lamma_mcp::internal::{Subject, serve, solve};
+use lamma_team::error::Failure;
+use lamma_team::exit;
+use lamma_team::run::user_world::UserWorld;
+use lamma_team::standing::TeamDir;
+
+use crate::cli::McpArgs;
+
+/// Serves an agent on the standard streams.
+pub fn mcp(args: &McpArgs) -> Result<u8, Failure> {
+    if let Some(folder) = &args.solve {
+        return solve(folder).map(|()| exit::SUCCESS);
+    }
+    let subject = match &args.world {
+        Some(folder) => {
+            let world = UserWorld::folder(folder)?.with_agent_types(&args.agent_type);
+            // Mistakes in the files show at the start.
+            world.load()?;
+            Subject::World(world)
+        }
+        None => Subject::Team(TeamDir::find(args.run.as_deref())?),
+    };
+    if std::io::stdin().is_terminal() {
+        eprintln!("this is an MCP server, which an agent starts and speaks to; Ctrl-C ends it");
+    }
+    serve(subject, args.read_only).map(|()| exit::SUCCESS)
+}

@@ -1,0 +1,70 @@
+"""A team on this host, through its control socket."""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import socket
+import time
+from pathlib import Path
+from typing import Any
+
+# Seconds for a request, restarts of the coordinator included.
+TIMEOUT = 30.0
+
+
+class LammaError(Exception):
+    """A request failed.
+
+    `code` is bad_request, not_found, limit, storage, down, unreachable, command, unauthorized or forbidden.
+    """
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(message)
+        self.code = code
+
+
+class Socket:
+    """The way to the team in a run folder."""
+
+    def __init__(self, run_dir: Path) -> None:
+        self.run_dir = run_dir
+
+    def is_up(self) -> bool:
+        try:
+            with (self.run_dir / "standing.json").open() as manifest:
+                fcntl.flock(manifest, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except OSError as error:
+            return isinstance(error, BlockingIOError)
+        return False
+
+    def ask(self, kind: str, fields: dict[str, object]) -> Any:
+        request = json.dumps({"version": 1, "type": kind, **fields}).encode() + b"\n"
+        deadline = time.monotonic() + TIMEOUT
+        while True:
+            try:
+                answer = self._exchange(request)
+                break
+            except (OSError, ValueError) as error:
+                if not self.is_up():
+                    raise LammaError("down", f"no team is up in {self.run_dir}") from error
+                if isinstance(error, PermissionError) or time.monotonic() > deadline:
+                    raise LammaError("unreachable", f"no answer from {self.run_dir}: {error}") from error
+                time.sleep(0.02)
+        if answer["type"] == "error":
+            raise LammaError(answer["code"], answer["message"])
+        return answer
+
+    def _exchange(self, request: bytes) -> Any:
+        with socket.socket(socket.AF_UNIX) as connection:
+            connection.settimeout(TIMEOUT)
+            # A socket's address has at most 107 bytes, and the folder's path may be longer.
+            folder = os.open(self.run_dir, os.O_RDONLY)
+            try:
+                connection.connect(f"/proc/self/fd/{folder}/control.sock")
+            finally:
+                os.close(folder)
+            connection.sendall(request)
+            with connection.makefile("rb") as lines:
+                return json.loads(lines.readline())

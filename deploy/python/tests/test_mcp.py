@@ -1,0 +1,181 @@
+"""`lamma mcp`, through the protocol's official Python client."""
+
+import asyncio
+import json
+import os
+import subprocess
+import threading
+from pathlib import Path
+from typing import Any
+
+from lamma._team import command
+from mcp import Client, MCPError, StdioServerParameters
+from mcp.types import TextContent
+from support import HANG, InFolder, eventually
+from yard import Yard, box_facts
+
+LAMMA = os.environ.get("LAMMA", "lamma")
+READING = {"describe_world", "search_world", "plan", "status"}
+
+
+class Agent:
+    def __init__(self, *options: str, mode: str = "auto") -> None:
+        self.client = Client(StdioServerParameters(command=LAMMA, args=["mcp", *options]), mode=mode)
+        self.longest = 0
+
+    async def _text(self, tool: str, arguments: dict[str, Any], is_error: bool) -> str:
+        result = await self.client.call_tool(tool, arguments, read_timeout_seconds=HANG)
+        [content] = result.content
+        assert isinstance(content, TextContent) and result.is_error == is_error, result
+        assert is_error or json.loads(content.text) == result.structured_content
+        self.longest = max(self.longest, len(content.text))
+        return str(content.text)
+
+    async def call(self, tool: str, **arguments: Any) -> Any:
+        return json.loads(await self._text(tool, arguments, False))
+
+    async def refusal(self, tool: str, **arguments: Any) -> str:
+        return await self._text(tool, arguments, True)
+
+    async def outcome(self, mission: Any) -> Any:
+        while "outcome" not in mission:
+            mission = await self.call("status", id=mission["id"], wait_ms=50_000)
+        return mission
+
+    async def tools(self) -> dict[str, bool | None]:
+        """Whether each is marked as read-only."""
+        return {it.name: it.annotations and it.annotations.read_only_hint for it in (await self.client.list_tools()).tools}
+
+
+class Tools(InFolder):
+    def test_an_agent_plans_and_completes_a_mission(self) -> None:
+        command("new", "--world=w", "--robots=2")
+        team = self.up("w")
+
+        async def act(agent: Agent, reader: Agent) -> None:
+            async with agent.client:
+                self.assertEqual(
+                    await agent.tools(), dict.fromkeys(READING, True) | dict.fromkeys(["submit", "answer", "cancel"], False)
+                )
+                world = await agent.call("describe_world")
+                self.assertIn("(tote-at ?t - tote ?b - bay)", world["predicates"])
+                plan = await agent.call("plan", instruction="Bring tote1 to bay3")
+                self.assertEqual((plan["outcome"], plan["goal"]), ("success", ["(tote-at tote1 bay3)"]))
+                self.assertRegex(plan["steps"][-1], r"r\d unload tote1 bay3")
+                self.assertEqual(list(team.events()), [], "planning acts on nothing")
+                self.assertNotIn("(tote-at tote1 bay3)", (await agent.call("search_world", query="tote1"))["matches"])
+
+                mission = await agent.outcome(await agent.call("submit", goal=plan["goal"][0], id="m", wait_ms=0))
+                self.assertEqual((mission["state"], team.mission("m").state), ("done", "done"))
+                self.assertIn("(tote-at tote1 bay3)", (await agent.call("search_world", query="tote1"))["matches"])
+                self.assertEqual((await agent.call("plan", goal=plan["goal"][0]))["length"], 0)
+                self.assertIn("earlier mission", (await agent.call("submit", goal="(empty r1)", id="m"))["next"])
+
+                asked = await agent.outcome(await agent.call("submit", instruction="Bring tote2 to bay1 and mop the floor"))
+                self.assertEqual((asked["state"], asked["readings"][0]["number"]), ("needs_clarification", 1))
+                answered = await agent.outcome(await agent.call("answer", id=asked["id"], answer=1))
+                self.assertEqual(answered["state"], "done")
+                await agent.call("submit", goal="(tote-at tote1 bay1)", id="later", after_ms=86_400_000, wait_ms=0)
+                self.assertEqual((await agent.call("cancel", id="later"))["state"], "cancelled")
+                self.assertIn("did you mean `bay3`", await agent.refusal("submit", goal="(tote-at tote1 bey3)"))
+                self.assertIn("the tool `status`", await agent.refusal("cancel", id="none"))
+            async with reader.client:
+                self.assertEqual((await reader.tools()).keys(), READING)
+                with self.assertRaisesRegex(MCPError, "no such tool"):
+                    await reader.call("submit", goal="(tote-at tote1 bay1)")
+                self.assertEqual((await reader.call("status"))["missions_by_state"], {"done": 2, "cancelled": 1})
+                team.down()
+                self.assertIn("the team is down", await reader.refusal("status"))
+
+        asyncio.run(act(Agent(f"--run={team.run_dir}"), Agent("--read-only", mode="legacy")))
+
+    def test_a_world_is_planned_in_and_refusals_say_what_to_do(self) -> None:
+        command("new", "--world=w", "--robots=2")
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                self.assertEqual((await agent.tools()).keys(), READING - {"status"})
+                cases: list[tuple[dict[str, Any], str]] = [
+                    ({}, "either `goal` or `instruction`"),
+                    ({"gaol": "(empty r1)"}, "did you mean `goal`"),
+                    ({"goal": "(tote-at tote1 bey3)"}, "did you mean `bay3`"),
+                    ({"goal": "(empty r1)", "time_limit_ms": 0}, "`time_limit_ms` must be an integer from 100"),
+                ]
+                for arguments, why in cases:
+                    self.assertIn(why, await agent.refusal("plan", **arguments))
+                self.assertIn("did you mean `tote-at`", await agent.refusal("search_world", query="tote_at"))
+                impossible = await agent.call("plan", goal="(next bay1 bay1)")
+                self.assertEqual(impossible["outcome"], "infeasible")
+                self.assertIn("(next bay1 bay1)", impossible["reason"])
+                instruction = "Bring tote2 to bay1 and mop the floor"
+                asked = await agent.call("plan", instruction=instruction)
+                chosen = await agent.call("plan", instruction=instruction, reading=asked["readings"][0]["number"])
+                self.assertEqual((chosen["outcome"], chosen["goal"]), ("success", asked["readings"][0]["goal"]))
+
+        asyncio.run(act(Agent("--world=w")))
+        self.assertEqual([path.name for path in Path().iterdir()], ["w"])
+
+    def test_a_plan_starts_from_a_team_that_has_changed_and_is_moving(self) -> None:
+        yard, may_end = Yard({"c1": "p0"}, {"b1": "p1", "b2": "p2"}), threading.Event()
+        yard.before = lambda _: may_end.wait(HANG)
+        yard.write(settings='[names]\nb2 = ["crate"]\n[positions]\nb2 = [0.0, 0.0]')
+        team = self.up("world", self.serve(yard.executor))
+        self.addCleanup(may_end.set)
+        team.remove("b2")
+        team.add("b3", "box", *box_facts("b3", "p1"))
+        team.add_rule(constraint="(always (not (at c1 p2)))")
+        team.submit(goal="(at c1 p1)")
+        eventually(lambda: yard.started("c1 move p0 p1"))
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                boxes = await agent.call("search_world", query="box")
+                self.assertEqual(boxes["matches"], ["b1 - box", "b3 - box"])
+                self.assertIn("(= (charge c1) 38)", (await agent.call("search_world", query="c1"))["matches"])
+                plan = await agent.call("plan", instruction="Bring b3 to p3")
+                self.assertEqual((plan["planned_from"], plan["steps"][0]), ("the team's present state", "0: c1 lift b3 p1"))
+                self.assertEqual([step.split()[-1] for step in plan["steps"][1:-1]], ["p0", "p5", "p4", "p3"])
+                self.assertIn("open missions (1)", plan["notes"][0])
+
+        asyncio.run(act(Agent(f"--run={team.run_dir}")))
+        self.assertEqual(len(yard.steps), 1)
+
+    def test_answers_stay_small_with_1000_objects(self) -> None:
+        Yard({"c1": "p0", "c2": "p3"}, {f"b{number}": f"p{number % 6}" for number in range(1000)}).write()
+        team = self.up("world")
+        for number in range(30):
+            team.submit(goal=f"(stored p0 b{number})" + " " * 2_000, after=86400)
+        everything = f"(and {' '.join(f'(stored p0 b{number})' for number in range(700))})"
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                world = await agent.call("describe_world")
+                self.assertIn(("box", 1000), [(kind["type"], kind["count"]) for kind in world["objects"]])
+                first = await agent.call("search_world", query="stored p1")
+                rest = await agent.call("search_world", query="stored p1", offset=first["next_offset"])
+                self.assertEqual((len({*first["matches"], *rest["matches"]}), "next_offset" in rest), (167, False))
+                self.assertEqual((await agent.call("plan", goal="(stored p2 b997)"))["outcome"], "success")
+                self.assertEqual((await agent.call("plan", goal=everything, time_limit_ms=100))["outcome"], "gave_up")
+                self.assertEqual((await agent.call("status"))["missions_by_state"], {"queued": 30})
+
+        agent = Agent(f"--run={team.run_dir}")
+        asyncio.run(act(agent))
+        print(f"the longest answer has {agent.longest} characters")
+        self.assertLess(agent.longest, 8_000)
+
+    def test_standard_output_has_only_the_protocol_and_the_server_ends_with_its_input(self) -> None:
+        command("new", "--world=w", "--robots=2")
+        hello = {"protocolVersion": "2025-06-18", "capabilities": {}, "clientInfo": {"name": "test", "version": "1"}}
+        messages: list[dict[str, object]] = [
+            {"id": 1, "method": "initialize", "params": hello},
+            {"method": "notifications/initialized"},
+            {"id": 2, "method": "tools/call", "params": {"name": "plan", "arguments": {"goal": "(tote-at tote1 bay3)"}}},
+        ]
+        pipe = subprocess.PIPE
+        with subprocess.Popen([LAMMA, "mcp", "--world=w", "-vv"], stdin=pipe, stdout=pipe, text=True) as server:
+            assert server.stdin and server.stdout
+            server.stdin.writelines(json.dumps({"jsonrpc": "2.0"} | message) + "\n" for message in messages)
+            server.stdin.flush()
+            answers = [json.loads(server.stdout.readline()) for _ in range(2)]
+            self.assertEqual((server.communicate(timeout=HANG)[0], server.returncode), ("", 0))
+        self.assertEqual(answers[1]["result"]["structuredContent"]["outcome"], "success")
