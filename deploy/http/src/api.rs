@@ -108,7 +108,7 @@ impl Api {
     }
 
     fn admit(&self, headers: &HeaderMap) -> Result<Access, Refusal> {
-        let why = "the token is missing or wrong: send `Authorization: Bearer TOKEN` with one from the team's http.json";
+        let why = "the token is missing or wrong: send `Authorization: Bearer TOKEN` with one from http.json";
         let access = self.tokens.access(headers).ok_or_else(|| Kind::Unauthorized.because(why))?;
         if !self.quota(access).rate.admits(Instant::now()) {
             let why = format!("a token may send {REQUESTS_PER_SECOND} requests a second: try again later");

@@ -27,7 +27,7 @@ pub async fn request(route: &Route, mut parts: Parts, body: Body) -> Result<Requ
     // A line of the control socket is taken as it is.
     fields.retain(|key, value| !(key == "type" && value == route.request || key == "version" && value == 1));
     let malformed = |rejection: Rejection| Kind::Malformed.because(rejection.to_string());
-    route.arguments.check(&fields).map_err(malformed)?;
+    route.arguments.check(&mut fields).map_err(malformed)?;
 
     // A client that reconnects repeats its first URL, so the header is the later cursor.
     let last_event =

@@ -86,7 +86,10 @@ fn body(arguments: &Arguments) -> Value {
         schema["properties"][key]["type"] = kinds.into();
     }
     if !arguments.alternatives.is_empty() {
-        let given = |key: &String| json!({"required": [key], "properties": {key: {"type": arguments.properties[key]["type"]}}});
+        let given = |key: &String| {
+            let kind = &arguments.properties[key]["type"];
+            json!({"required": [key], "properties": {key: {"type": kind}}})
+        };
         schema["oneOf"] = arguments.alternatives.iter().map(given).collect();
     }
     schema
@@ -112,7 +115,7 @@ fn success(view: View, types: &mut SchemaGenerator) -> (&'static str, Value) {
         View::Stream => json!({
             "description": "A stream that lasts until the team is down. Each message has an `Event` as its data, and \
                 its cursor as its id. One of the type `error` has a `Refusal` as its data, and is the last.",
-            "content": {"text/event-stream": {"schema": {"type": "string"}}},
+            "content": {"text/event-stream": {"schema": message(types)}},
         }),
         View::Nothing => return ("204", json!({"description": "It is done."})),
         View::Accepted => {
@@ -120,6 +123,14 @@ fn success(view: View, types: &mut SchemaGenerator) -> (&'static str, Value) {
         }
     };
     ("200", answer)
+}
+
+/// One message of the stream.
+fn message(types: &mut SchemaGenerator) -> Value {
+    let content = json!({"anyOf": [types.subschema_for::<Event>(), types.subschema_for::<Refusal>()]});
+    let data = json!({"type": "string", "contentMediaType": "application/json", "contentSchema": content});
+    let properties = json!({"data": data, "id": {"type": "string"}, "event": {"type": "string"}});
+    json!({"type": "object", "properties": properties, "required": ["data"]})
 }
 
 fn refusals(route: &Route) -> Vec<(Kind, &'static str)> {

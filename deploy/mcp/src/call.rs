@@ -10,7 +10,6 @@ pub const MAX_ITEMS: usize = 100;
 const MAX_CHARS: usize = 1_000;
 
 pub struct Call<'a> {
-    /// They have been checked against the tool's schema.
     pub arguments: Map<String, Value>,
     /// Whether the client has withdrawn the call, or has gone.
     pub is_cancelled: &'a dyn Fn() -> bool,

@@ -55,7 +55,7 @@ pub fn request(kind: &str, subject: &Subject, call: &Call<'_>) -> Result<Value, 
 }
 
 pub fn numbered(readings: &[Reading]) -> Value {
-    let one = |(number, reading): (usize, &Reading)| json!({"number": number, "text": reading.text, "goal": reading.goal});
+    let one = |(number, it): (usize, &Reading)| json!({"number": number, "text": it.text, "goal": it.goal});
     (1..).zip(readings).map(one).collect()
 }
 

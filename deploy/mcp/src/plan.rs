@@ -1,11 +1,13 @@
 //! `plan`. A child process does what `lamma solve` does, so that a search can be ended at any moment.
 
 use std::fs::{self, File};
+use std::io;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lamma_bus::process::tie_self_to_parent;
 use lamma_coordinator::internal::Choice;
 use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, RunResult};
 use lamma_team::Transport;
@@ -77,6 +79,10 @@ pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     let mut spec = snapshot.spec.clone();
     match &mut spec.source {
         WorldSource::Household(household) => household.task = task,
+        WorldSource::Pddl(files) if files.world.is_none() && wanted.instruction.is_some() => {
+            let why = "for a team of plain PDDL files, `plan` takes only a `goal`";
+            return Err(Failure::bad_input(why).into());
+        }
         WorldSource::Pddl(files) => files.task = Some(task),
         WorldSource::Factored(_) => {
             return Err(Failure::bad_input("a factored task takes no other goal").into());
@@ -88,43 +94,59 @@ pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     if result.outcome == OutcomeKind::Error {
         return Err(Failure::bad_input(result.reason.as_deref().unwrap_or_default()).into());
     }
-    Ok(answer(&result, &snapshot, wanted.offset.unwrap_or(0)))
+    let mut answer = answer(&result, &snapshot, wanted.offset.unwrap_or(0));
+    if let Some(present) = &snapshot.present
+        && let Some((forbidden, rule)) = present.forbidden_step(&result.plan.actions)?
+    {
+        answer["outcome"] = json!("breaks_rule");
+        answer["reason"] = json!(format!("the step `{}` breaks the team's rule: {rule}", step(forbidden)));
+        answer["next"] = json!(
+            "Plan an `instruction` that ends with the rule's words. The team itself keeps the rule: it would take \
+             another way, or block the mission."
+        );
+    }
+    Ok(answer)
 }
 
 fn in_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> Result<FullResult, Refusal> {
-    let limit = Duration::from_millis(spec.time_limit_ms) + OVERTIME;
-    let run = || {
-        fs::write(folder.join("run.json"), serde_json::to_vec(spec)?)?;
-        // This program, even if its file has been replaced since it started.
-        let mut command = Command::new("/proc/self/exe");
-        command.args(["mcp", "--solve"]).arg(folder).stdin(Stdio::null()).stdout(Stdio::null());
-        let (mut child, start) =
-            (command.stderr(File::create(folder.join(ERRORS))?).spawn()?, Instant::now());
-        while child.try_wait()?.is_none() {
-            if start.elapsed() > limit || (call.is_cancelled)() {
-                return child.kill().and_then(|()| child.wait()).map(|_| None);
-            }
-            std::thread::sleep(Duration::from_millis(10));
-        }
-        child.wait().map(Some)
-    };
-    match run().map_err(|error| Failure::io("plan in", folder, &error))? {
-        None if (call.is_cancelled)() => Err(Refusal::Cancelled),
-        None => {
-            Ok(RunResult::unfinished(OutcomeKind::GaveUp, "no plan was found within the time limit").into())
-        }
-        Some(status) => {
-            let result =
-                fs::read(folder.join(RESULT)).ok().and_then(|json| serde_json::from_slice(&json).ok());
-            let errors = || fs::read_to_string(folder.join(ERRORS)).unwrap_or_default();
-            Ok(result
-                .ok_or_else(|| Failure::fault(format!("the planner has failed ({status}): {}", errors())))?)
-        }
+    let ended = run_child(spec, folder, call).map_err(|error| Failure::io("plan in", folder, &error))?;
+    if (call.is_cancelled)() {
+        return Err(Refusal::Cancelled);
     }
+    let Some(status) = ended else {
+        let why = "no plan was found within the time limit";
+        return Ok(RunResult::unfinished(OutcomeKind::GaveUp, why).into());
+    };
+    let json = fs::read(folder.join(RESULT)).unwrap_or_default();
+    serde_json::from_slice(&json).map_err(|_| {
+        let errors = fs::read_to_string(folder.join(ERRORS)).unwrap_or_default();
+        Failure::fault(format!("the planner has failed ({status}): {errors}")).into()
+    })
+}
+
+/// `None` if the child had to be killed.
+fn run_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> io::Result<Option<ExitStatus>> {
+    fs::write(folder.join("run.json"), serde_json::to_vec(spec)?)?;
+    let deadline = Instant::now() + Duration::from_millis(spec.time_limit_ms) + OVERTIME;
+    // This program, even if its file has been replaced since it started.
+    let mut command = Command::new("/proc/self/exe");
+    command.args(["mcp", "--solve"]).arg(folder);
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(File::create(folder.join(ERRORS))?);
+    let mut child = command.spawn()?;
+    while Instant::now() < deadline && !(call.is_cancelled)() {
+        if let Some(status) = child.try_wait()? {
+            return Ok(Some(status));
+        }
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    child.kill()?;
+    child.wait().map(|_| None)
 }
 
 /// The child's part: plans the run in `folder`, and writes the result there.
 pub fn solve(folder: &Path) -> Result<(), Failure> {
+    // A server that is killed leaves no search running.
+    tie_self_to_parent().map_err(Failure::fault)?;
     let planned = || -> Result<FullResult, Failure> {
         let run = RunDir::create(Some(&folder.join("run"))).map_err(Failure::fault)?;
         let asked = Arc::unwrap_or_clone(RunSpec::read(folder)?);
@@ -174,7 +196,7 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
         answer["length"] = json!(result.plan.length);
         answer["makespan"] = json!(result.plan.makespan);
         // A team's metric includes what it has spent already.
-        answer["cost"] = json!(result.details.plan.cost.filter(|_| !snapshot.is_present));
+        answer["cost"] = json!(result.details.plan.cost.filter(|_| snapshot.present.is_none()));
         add_page(&mut answer, "steps", result.plan.actions.iter().map(step).collect(), offset);
     }
     answer

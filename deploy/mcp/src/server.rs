@@ -80,10 +80,8 @@ impl ServerHandler for Server {
         let answer = tokio::task::spawn_blocking(move || {
             let _slot = slot.map_err(|_| Refusal::Busy(MAX_CALLS))?;
             let is_cancelled = || context.ct.is_cancelled();
-            tool.run(
-                &subject,
-                &Call { arguments: request.arguments.unwrap_or_default(), is_cancelled: &is_cancelled },
-            )
+            let arguments = request.arguments.unwrap_or_default();
+            tool.run(&subject, Call { arguments, is_cancelled: &is_cancelled })
         });
         // A refusal is a result and no error of the protocol, so that the model reads it.
         let result = match answer.await.map_err(|error| ErrorData::internal_error(error.to_string(), None))? {

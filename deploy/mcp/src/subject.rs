@@ -1,5 +1,7 @@
 //! What a server is about, and the state from which its tools describe and plan.
 
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use lamma_pddl::ast::Condition;
@@ -7,11 +9,16 @@ use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::user_world::UserWorld;
 use lamma_team::run::world::{Task, WorldSource};
-use lamma_team::standing::internal::write_present_world;
+use lamma_team::standing::internal::{PresentWorld, write_present_world};
 use lamma_team::standing::{Answer, Client, ClientError, Request, RobotState, TeamDir};
 use tempfile::TempDir;
 
 use crate::call::Refusal;
+
+const NOT_PRESENT: &str = "This is not the team's present state, which is known only for a world folder: what the \
+    team has done and its rules are left out.";
+const SIMULATING: &str = "Simulated steps are running and have had only their start effects, so a goal may wrongly \
+    seem infeasible. Ask again when the robots are idle.";
 
 /// What a server is about.
 #[derive(Clone, Debug)]
@@ -26,8 +33,8 @@ pub enum Subject {
 pub struct Snapshot {
     /// A run in it that would act on nothing.
     pub spec: RunSpec,
-    /// Whether the state is a team's present one, or else the initial one.
-    pub is_present: bool,
+    /// `None` if the state is the initial one.
+    pub present: Option<PresentWorld>,
     /// How it differs from what the team would plan with.
     pub notes: Vec<String>,
     scratch: TempDir,
@@ -40,7 +47,7 @@ impl Snapshot {
     }
 
     pub fn state(&self) -> &'static str {
-        if self.is_present { "the team's present state" } else { "the world's initial state" }
+        if self.present.is_some() { "the team's present state" } else { "the world's initial state" }
     }
 }
 
@@ -58,32 +65,32 @@ impl Subject {
     }
 
     pub(crate) fn snapshot(&self) -> Result<Snapshot, Refusal> {
-        let scratch = tempfile::Builder::new().prefix("lamma-mcp-").tempdir();
+        let private = Permissions::from_mode(0o700);
+        let scratch = tempfile::Builder::new().prefix("lamma-mcp-").permissions(private).tempdir();
         let scratch = scratch.map_err(|error| Failure::io("write", &std::env::temp_dir(), &error))?;
         let team = match self {
             Subject::Team(team) => team,
             Subject::World(world) => {
                 let spec = RunSpec::new(source_of(world.clone())?);
-                return Ok(Snapshot { spec, is_present: false, notes: Vec::new(), scratch });
+                return Ok(Snapshot { spec, present: None, notes: Vec::new(), scratch });
             }
         };
         let own = RunSpec::read(team.path())?;
-        let present = write_present_world(team, &scratch.path().join("world"))?;
-        let is_present = present.is_some();
-        let spec = with_settings_of(&own, present.map_or_else(|| Ok(own.source.clone()), source_of)?);
-        let notes = match self.client()?.call(&Request::Status { id: None }) {
-            _ if !is_present => vec![
-                "This is not the team's present state, which is known only for a world folder: what the team has done \
-                 and its rules are left out."
-                    .into(),
-            ],
+        let Some(present) = write_present_world(team, &scratch.path().join("world"))? else {
+            let spec = with_settings_of(&own, own.source.clone());
+            return Ok(Snapshot { spec, present: None, notes: vec![NOT_PRESENT.into()], scratch });
+        };
+        let spec = with_settings_of(&own, source_of(present.world.clone())?);
+        let mut notes = match self.client()?.call(&Request::Status { id: None }) {
             Ok(status) => differences(&status, &spec)?,
-            Err(ClientError::Down(_)) => {
-                vec!["The team is down. This is its last state, without rules that forbid actions.".into()]
-            }
+            Err(ClientError::Down(_)) => vec!["The team is down, and this is its last state.".into()],
             Err(error) => return Err(error.into()),
         };
-        Ok(Snapshot { spec, is_present, notes, scratch })
+        notes.extend(listing(
+            "`plan` checks these rules, but finds no way around them",
+            present.prohibitions(),
+        ));
+        Ok(Snapshot { spec, present: Some(present), notes, scratch })
     }
 }
 
@@ -112,33 +119,22 @@ fn differences(status: &Answer, spec: &RunSpec) -> Result<Vec<String>, Failure> 
     }
     let is_simulating = status.robots.iter().any(|robot| robot.step.is_some() && robot.attempt.is_none());
     if is_simulating && !spec.timing()?.durative.is_empty() {
-        notes.push(
-            "Simulated steps are running and have had only their start effects, so a goal may wrongly seem \
-             infeasible. Ask again when the robots are idle."
-                .into(),
-        );
+        notes.push(SIMULATING.into());
     }
-    let mut note = |what: &str, names: Vec<&str>| {
-        if !names.is_empty() {
-            notes.push(format!("{what}: {}", names.join(", ")));
-        }
-    };
-    let forbidding = status.rules.iter().filter(|rule| !rule.forbids.is_empty());
-    note(
-        "`plan` ignores these rules, which the team keeps",
-        forbidding.map(|rule| rule.instruction.as_deref().unwrap_or(&rule.id)).collect(),
-    );
     let planned = spec.source.names();
-    let (with, without): (Vec<_>, Vec<_>) = status
-        .robots
-        .iter()
-        .partition(|robot| planned.iter().any(|name| name.eq_ignore_ascii_case(&robot.name)));
-    let unavailable =
-        with.into_iter().filter(|robot| !matches!(robot.state, RobotState::Idle | RobotState::Busy));
-    note(
-        "`plan` may use these robots, which get no work now",
-        unavailable.map(|it| it.name.as_str()).collect(),
-    );
-    note("`plan` does not use these added robots", without.into_iter().map(|it| it.name.as_str()).collect());
+    let (mut unavailable, mut unused) = (Vec::new(), Vec::new());
+    for robot in &status.robots {
+        if !planned.iter().any(|name| name.eq_ignore_ascii_case(&robot.name)) {
+            unused.push(robot.name.as_str());
+        } else if !matches!(robot.state, RobotState::Idle | RobotState::Busy) {
+            unavailable.push(robot.name.as_str());
+        }
+    }
+    notes.extend(listing("`plan` may use these robots, which get no work now", unavailable));
+    notes.extend(listing("`plan` does not use these added robots", unused));
     Ok(notes)
+}
+
+fn listing(what: &str, items: Vec<&str>) -> Option<String> {
+    (!items.is_empty()).then(|| format!("{what}: {}", items.join("; ")))
 }

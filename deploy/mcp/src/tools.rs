@@ -13,8 +13,8 @@ const DESCRIBE_WORLD: &str = "Describe the robots' world: the robots with their 
 const SEARCH_WORLD: &str = "List the objects and the facts that have the given names, such as where an object is, or \
     all objects of a type. A fact that is not listed does not hold.";
 const PLAN: &str = "Plan a PDDL goal or an English instruction without acting. The outcome is `success` with validated \
-    steps (`START: ROBOT ACTION ARGUMENTS`), `infeasible` with the reason, `needs_clarification` with a question, or \
-    `gave_up`.";
+    steps (`START: ROBOT ACTION ARGUMENTS`), `infeasible` with the reason, `needs_clarification` with a question, \
+    `breaks_rule`, or `gave_up`.";
 const STATUS: &str = "With an `id`, give that mission; `wait_ms` follows it until its outcome. Without one, give an \
     overview of the team's missions, robots and rules.";
 const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an English `instruction`. THE ROBOTS WILL ACT. \
@@ -50,11 +50,11 @@ pub struct Tool {
 }
 
 impl Tool {
-    pub fn run(&self, subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
-        self.arguments.check(&call.arguments)?;
+    pub fn run(&self, subject: &Subject, mut call: Call<'_>) -> Result<Value, Refusal> {
+        self.arguments.check(&mut call.arguments)?;
         match self.work {
-            Work::Own(work) => work(subject, call),
-            Work::Request => missions::request(self.name, subject, call),
+            Work::Own(work) => work(subject, &call),
+            Work::Request => missions::request(self.name, subject, &call),
         }
     }
 

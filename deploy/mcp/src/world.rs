@@ -99,8 +99,8 @@ fn type_of(object: &TypedName) -> &str {
     object.types.first().map_or("object", Name::as_str)
 }
 
-fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
-    items.into_iter().map(|item| item.to_string()).collect()
+fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<Value> {
+    items.into_iter().map(|item| item.to_string().into()).collect()
 }
 
 pub fn describe(subject: &Subject, _: &Call<'_>) -> Result<Value, Refusal> {
@@ -123,17 +123,17 @@ pub fn describe(subject: &Subject, _: &Call<'_>) -> Result<Value, Refusal> {
             Init::Value(..) => None,
         });
         answer["example_instructions"] = json!(vocabulary(&world)?.examples(&facts.collect()));
-        answer["constraints"] =
-            first(texts(&world.constraints.formulas).into_iter().map(Value::from).collect(), NAMED).into();
+        answer["constraints"] = json!(first(texts(&world.constraints.formulas), NAMED));
         let goals = world.task.goal.conjuncts().into_iter().filter(|goal| **goal != Condition::TRUE);
-        answer["problem_goal"] = first(goals.map(|goal| json!(goal.to_string())).collect(), NAMED).into();
+        answer["problem_goal"] = json!(first(texts(goals), NAMED));
     }
     Ok(answer)
 }
 
 #[derive(Deserialize, JsonSchema)]
 pub struct Search {
-    /// Names of objects, types, predicates or functions, separated by spaces. A match has all of them. Empty for everything.
+    /// Names of objects, types, predicates or functions, separated by spaces. A match has all of them.
+    /// Empty for everything.
     query: String,
     /// The `next_offset` of the last answer, for its next page.
     offset: Option<usize>,

@@ -46,6 +46,10 @@ class Http:
 
     def __init__(self, url: str, token: str, cafile: str | os.PathLike[str] | None) -> None:
         self._url = urlsplit(url)
+        try:
+            http.client.HTTPConnection(self._url.netloc)
+        except http.client.InvalidURL as error:
+            raise LammaError("bad_request", f"{url} is not a team's URL: {error}") from error
         self._token = token.strip()
         if not self._token or not (self._token.isascii() and self._token.isprintable()):
             raise LammaError("unauthorized", "a URL needs `token` or $LAMMA_TOKEN, from the team's http.json")

@@ -13,11 +13,20 @@ from lamma._team import command
 from support import processes
 from web import Web
 
+# The stream has no end. Names of the world let some requests get past the team's own checks.
+CONFIGURATION = """
+max-stream-events = 1
+generation.dictionaries.string = { dictionary = "world", probability = 0.3 }
+dictionaries.world.values = [
+    "r1", "tote", "(tote-at tote1 bay3)", "(tote-at tote2 bay5)", "(heavy tote1)", "(always (empty r2))",
+    "Bring tote1 to bay9", "Bring it to bay2", "No robot may enter bay7",
+]
+"""
+
 
 def fuzz(team: Team, *options: str) -> bool:
     web = Web(team)
-    # The stream has no end.
-    Path("schemathesis.toml").write_text("max-stream-events = 1\n")
+    Path("schemathesis.toml").write_text(CONFIGURATION)
     run = [sys.executable, "-m", "schemathesis.cli", "run", f"{web.url}/openapi.json", "--checks=all", "--no-color"]
     run += [f"--header=Authorization: Bearer {web.token}", "--request-timeout=30", *options]
     return subprocess.run(run, check=False).returncode == 0
@@ -34,7 +43,8 @@ def main() -> int:
         command("new", "--world=w", "--robots=2")
         with Team.up("w", options=["--http=0"]) as team:
             team.submit(goal="(tote-at tote1 bay3)").wait()
-            started = processes(team)
+            # Robots may be removed by a request.
+            started = {pid: role for pid, role in processes(team).items() if role != "robot"}
             options = [f"--max-examples={args.examples}", f"--phases={args.phases}", f"--seed={args.seed}"]
             is_clean = fuzz(team, "--exclude-operation-id=down", *options)
             # A crash would otherwise go unseen: the process is restarted, and the request repeated.

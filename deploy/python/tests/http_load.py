@@ -1,6 +1,6 @@
 """Requests a second over HTTP on loopback, beside a working team. Prints a JSON line for each offered rate.
 
-Of 20 requests, 16 look up a mission, and one each submits, lists events, lists rules and asks for the whole status.
+Of 20 requests, 16 look up a mission, and one each submits, lists new events, lists rules and asks for the whole status.
 """
 
 import argparse
@@ -22,7 +22,7 @@ TOTES = 40
 
 def client(web: Web, number: int, clients: int, rate: int, seconds: float) -> list[tuple[int, float]]:
     """Sends on a fixed schedule. Gives each status, and the time from when the request was due."""
-    results, start, mission = [], time.monotonic() + number / rate, "first"
+    results, start, mission, cursor = [], time.monotonic() + number / rate, "first", 0
     with contextlib.closing(web.connection()) as connection:
         for count in range(round(rate * seconds / clients)):
             due = start + count * clients / rate
@@ -33,10 +33,12 @@ def client(web: Web, number: int, clients: int, rate: int, seconds: float) -> li
                 goal = f"(tote-at tote{serial % TOTES + 1} bay{serial * 7 % 13 + 1})"
                 connection.request("POST", "/v1/missions", json.dumps({"id": mission, "goal": goal}), web.bearer())
             else:
-                path = {1: "events/page?after=0", 2: "rules", 3: "status"}.get(kind, f"missions/{mission}")
+                path = {1: f"events/page?after={cursor}", 2: "rules", 3: "status"}.get(kind, f"missions/{mission}")
                 connection.request("GET", f"/v1/{path}", headers=web.bearer())
             response = connection.getresponse()
-            response.read()
+            answer = response.read()
+            if kind == 1 and (events := json.loads(answer).get("events")):
+                cursor = events[-1]["cursor"]
             results.append((response.status, time.monotonic() - due))
     return results
 

@@ -45,7 +45,10 @@ class Tokens(Served):
         self.assertEqual(status, 200)
         self.assertNotRegex(json.dumps(document), f"secret|tote1|{team.run_dir.name}")
         requests = [
-            (f"{method.upper()} {re.sub('{.*}', 'secret', path.replace('{robot}', 'r1'))}", bodies.get(it["operationId"]))
+            (
+                f"{method.upper()} {re.sub('{.*}', 'secret', path.replace('{robot}', 'r1'))}",
+                bodies.get(it["operationId"]),
+            )
             for path, operations in document["paths"].items()
             for method, it in operations.items()
         ]
@@ -58,7 +61,12 @@ class Tokens(Served):
             return status.missions, status.robots, status.rules, status.paused, list(team.events()), journals
 
         before, answers = everything(), set()
-        for line, body in [*requests, ("GET /v1/missions/unknown", None), ("GET /run.json", None), ("PUT /v1/pause", None)]:
+        for line, body in [
+            *requests,
+            ("GET /v1/missions/unknown", None),
+            ("GET /run.json", None),
+            ("PUT /v1/pause", None),
+        ]:
             answers |= {json.dumps(web.call(line, body, headers)) for headers in wrong}
             answers.add(json.dumps(web.call(f"{line}?token={web.token}", body, {})))
         self.assertEqual([json.loads(answer)[0] for answer in answers], [401], "all get one and the same answer")
@@ -185,7 +193,7 @@ class Requests(Served):
             self.assertEqual(answer[0], status, (line, answer))
             self.assertRegex(answer[1]["message"], why)
         self.assertEqual(team.status().missions, [])
-        of_socket = {"version": 1, "type": "submit", "id": "m", "instruction": None, "after_ms": 99_000} | GOAL
+        of_socket = {"version": 1, "type": "submit", "id": "m", "instruction": None, "after_ms": 9e6} | GOAL
         status, mission = web.call("POST /v1/missions", f"\ufeff{json.dumps(of_socket)}\r\n".encode())
         self.assertEqual((status, mission["id"], mission["state"]), (200, "m", "queued"))
         self.assertEqual(web.call("GET /v1/missions"), (200, {"missions": [mission]}))
@@ -201,7 +209,9 @@ class Events(Served):
             left = set(ids)
             while True:
                 # As a browser does, it repeats its first URL.
-                for event in itertools.islice(web.events(seen[-1]["cursor"] if seen else None, "?after=0"), reconnect_after):
+                for event in itertools.islice(
+                    web.events(seen[-1]["cursor"] if seen else None, "?after=0"), reconnect_after
+                ):
                     seen.append(event)
                     left -= {event["id"]} if event["state"] in ("done", "failed") else set()
                     if not left:
@@ -226,18 +236,15 @@ class Events(Served):
     def test_a_cursor_that_is_too_old_is_an_error_and_a_stream_ends_with_the_team(self) -> None:
         team, web = self.served()
 
-        def toggle(_: object) -> None:
-            for _ in range(100):
-                team.pause()
-                team.resume()
+        def make_three_events(_: int) -> None:
+            team.cancel(team.submit(goal="(empty r1)", after=86400).id)
 
-        with ThreadPoolExecutor(4) as pool:
-            while web.call("GET /v1/events/page?after=5001")[0] != 200:
-                list(pool.map(toggle, range(4)))
+        with ThreadPoolExecutor(32) as pool:
+            list(pool.map(make_three_events, range(1_668)))
         status, refusal = web.call("GET /v1/events", None, web.bearer() | {"Last-Event-ID": "0"})
         self.assertEqual((status, "too old" in refusal["message"]), (404, True))
         stream = web.events()
-        self.assertEqual(list(itertools.islice(stream, 5000))[-1]["cursor"], list(team.events())[-1].cursor)
+        self.assertEqual(list(itertools.islice(stream, 5000))[-1]["cursor"], 5_004)
         team.down()
         self.assertEqual(list(stream), [])
 

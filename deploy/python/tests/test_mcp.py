@@ -44,7 +44,9 @@ class Agent:
 
     async def tools(self) -> dict[str, bool | None]:
         """Whether each is marked as read-only."""
-        return {it.name: it.annotations and it.annotations.read_only_hint for it in (await self.client.list_tools()).tools}
+        return {
+            it.name: it.annotations and it.annotations.read_only_hint for it in (await self.client.list_tools()).tools
+        }
 
 
 class Tools(InFolder):
@@ -55,7 +57,8 @@ class Tools(InFolder):
         async def act(agent: Agent, reader: Agent) -> None:
             async with agent.client:
                 self.assertEqual(
-                    await agent.tools(), dict.fromkeys(READING, True) | dict.fromkeys(["submit", "answer", "cancel"], False)
+                    await agent.tools(),
+                    dict.fromkeys(READING, True) | dict.fromkeys(["submit", "answer", "cancel"], False),
                 )
                 world = await agent.call("describe_world")
                 self.assertIn("(tote-at ?t - tote ?b - bay)", world["predicates"])
@@ -71,7 +74,9 @@ class Tools(InFolder):
                 self.assertEqual((await agent.call("plan", goal=plan["goal"][0]))["length"], 0)
                 self.assertIn("earlier mission", (await agent.call("submit", goal="(empty r1)", id="m"))["next"])
 
-                asked = await agent.outcome(await agent.call("submit", instruction="Bring tote2 to bay1 and mop the floor"))
+                asked = await agent.outcome(
+                    await agent.call("submit", instruction="Bring tote2 to bay1 and mop the floor")
+                )
                 self.assertEqual((asked["state"], asked["readings"][0]["number"]), ("needs_clarification", 1))
                 answered = await agent.outcome(await agent.call("answer", id=asked["id"], answer=1))
                 self.assertEqual(answered["state"], "done")
@@ -79,6 +84,13 @@ class Tools(InFolder):
                 self.assertEqual((await agent.call("cancel", id="later"))["state"], "cancelled")
                 self.assertIn("did you mean `bay3`", await agent.refusal("submit", goal="(tote-at tote1 bey3)"))
                 self.assertIn("the tool `status`", await agent.refusal("cancel", id="none"))
+
+                team.add_rule("No robot may enter bay2")
+                broken = await agent.call("plan", goal="(tote-at tote1 bay2)")
+                self.assertEqual(broken["outcome"], "breaks_rule")
+                self.assertRegex(broken["reason"], r"drive bay\d+ bay2` breaks .*: No robot may enter bay2")
+                around = await agent.call("plan", instruction="Bring tote1 to bay1. No robot may enter bay2.")
+                self.assertEqual(around["outcome"], "success")
             async with reader.client:
                 self.assertEqual((await reader.tools()).keys(), READING)
                 with self.assertRaisesRegex(MCPError, "no such tool"):
@@ -133,12 +145,26 @@ class Tools(InFolder):
                 self.assertEqual(boxes["matches"], ["b1 - box", "b3 - box"])
                 self.assertIn("(= (charge c1) 38)", (await agent.call("search_world", query="c1"))["matches"])
                 plan = await agent.call("plan", instruction="Bring b3 to p3")
-                self.assertEqual((plan["planned_from"], plan["steps"][0]), ("the team's present state", "0: c1 lift b3 p1"))
+                self.assertEqual(
+                    (plan["planned_from"], plan["steps"][0]), ("the team's present state", "0: c1 lift b3 p1")
+                )
                 self.assertEqual([step.split()[-1] for step in plan["steps"][1:-1]], ["p0", "p5", "p4", "p3"])
                 self.assertIn("open missions (1)", plan["notes"][0])
 
         asyncio.run(act(Agent(f"--run={team.run_dir}")))
         self.assertEqual(len(yard.steps), 1)
+
+    def test_other_teams_are_planned_from_their_initial_state_and_say_so(self) -> None:
+        command("new", "--world=w", "--robots=1")
+        team = self.up(None, "--pddl", "w/domain.pddl", "w/problem.pddl")
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                plan = await agent.call("plan", goal="(tote-at tote1 bay3)")
+                self.assertEqual((plan["outcome"], plan["planned_from"]), ("success", "the world's initial state"))
+                self.assertIn("only a `goal`", await agent.refusal("plan", instruction="Bring tote1 to bay3"))
+
+        asyncio.run(act(Agent(f"--run={team.run_dir}")))
 
     def test_answers_stay_small_with_1000_objects(self) -> None:
         Yard({"c1": "p0", "c2": "p3"}, {f"b{number}": f"p{number % 6}" for number in range(1000)}).write()
@@ -169,7 +195,11 @@ class Tools(InFolder):
         messages: list[dict[str, object]] = [
             {"id": 1, "method": "initialize", "params": hello},
             {"method": "notifications/initialized"},
-            {"id": 2, "method": "tools/call", "params": {"name": "plan", "arguments": {"goal": "(tote-at tote1 bay3)"}}},
+            {
+                "id": 2,
+                "method": "tools/call",
+                "params": {"name": "plan", "arguments": {"goal": "(tote-at tote1 bay3)"}},
+            },
         ]
         pipe = subprocess.PIPE
         with subprocess.Popen([LAMMA, "mcp", "--world=w", "-vv"], stdin=pipe, stdout=pipe, text=True) as server:

@@ -87,10 +87,15 @@ impl Arguments {
         ])
     }
 
-    /// Refuses unknown and missing keys, and values of a wrong type.
-    pub fn check(&self, given: &Map<String, Value>) -> Result<(), Rejection> {
+    /// Refuses unknown and missing keys, and values of a wrong type. A number such as 5.0 becomes the integer that it
+    /// is in JSON Schema.
+    pub fn check(&self, given: &mut Map<String, Value>) -> Result<(), Rejection> {
         let refuse = |why: String| Err(Rejection::BadRequest(why));
-        for (key, value) in given {
+        for (key, value) in given.iter_mut() {
+            if let Some(whole) = value.as_f64().filter(|number| value.is_f64() && number.fract() == 0.0) {
+                // One that is too large for this is out of every range.
+                *value = json!(whole as i64);
+            }
             let Some(schema) = self.properties.get(key) else { return refuse(self.unknown(key)) };
             if !value.is_null() && !types(schema).any(|kind| is_of_type(value, kind, schema)) {
                 let expected = Vec::from_iter(types(schema).map(|kind| in_words(kind, schema)));
@@ -161,15 +166,15 @@ fn in_words(kind: &str, schema: &Value) -> String {
 mod tests {
     use super::*;
 
-    fn refusal(kind: &str, given: Value) -> Option<String> {
+    fn refusal(kind: &str, mut given: Value) -> Option<String> {
         let (_, arguments) = request_types().into_iter().find(|(own, _)| own == kind).unwrap();
-        arguments.check(given.as_object().unwrap()).err().map(|rejection| rejection.to_string())
+        arguments.check(given.as_object_mut().unwrap()).err().map(|rejection| rejection.to_string())
     }
 
     #[test]
     fn a_refusal_names_the_key() {
         assert_eq!(refusal("submit", json!({"goal": "(a)", "instruction": null, "priority": -3})), None);
-        assert_eq!(refusal("answer", json!({"id": "m", "answer": 2})), None);
+        assert_eq!(refusal("answer", json!({"id": "m", "answer": 2.0})), None);
         for (kind, given, why) in [
             ("submit", json!({}), "give either `instruction` or `goal`"),
             ("submit", json!({"goal": "(a)", "instruction": "b"}), "give either"),

@@ -44,7 +44,7 @@ pub mod internal {
     pub use super::folder::{HttpSettings, Hub, TlsFiles};
     pub use super::http::{http_settings, keep_http_settings};
     pub use super::hub::{hub, keep_hosts, transport};
-    pub use super::present::write_present_world;
+    pub use super::present::{PresentWorld, write_present_world};
     pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
     #[cfg(feature = "zenoh")]
     pub use super::supervisor::coordinate_by_hand;

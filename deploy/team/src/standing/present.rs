@@ -5,14 +5,16 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use lamma_coordinator::result::ActionResult;
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::internal::parse_constraint;
 use lamma_pddl::{Name, TimedLiteral, Timing};
+use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::internal::{ObjectChanges, Output, Payload, Stage};
-use lamma_protocol::{Frame, Machine, Status};
+use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output, Payload, Stage};
+use lamma_protocol::{Act, Frame, Machine, Status};
 use lamma_world::World;
 
 use super::edits::arbiter;
@@ -27,15 +29,57 @@ use crate::team::integrity::{Integrity, JournalFile};
 const PLANNING_SETTINGS: [&str; 6] = ["version", "agent_types", "on_lost", "phrases", "names", "time_unit"];
 
 /// What the journal leads to.
-struct Present {
+struct Replayed {
     state: WorldState,
     status: Status,
     changes: ObjectChanges,
 }
 
+/// A team's world in its present state.
+#[derive(Debug)]
+pub struct PresentWorld {
+    /// Its files.
+    pub world: UserWorld,
+    /// The actions that they forbid are not in the files.
+    rules: Vec<MonitorRecord>,
+}
+
+impl PresentWorld {
+    /// The words or else the ids of the rules that forbid actions.
+    pub fn prohibitions(&self) -> Vec<&str> {
+        self.rules.iter().filter(|rule| !rule.prohibitions.is_empty()).map(in_words).collect()
+    }
+
+    /// The first step that one of them forbids, with that rule.
+    pub fn forbidden_step<'a>(
+        &self,
+        steps: &'a [ActionResult],
+    ) -> Result<Option<(&'a ActionResult, &str)>, Failure> {
+        if self.prohibitions().is_empty() {
+            return Ok(None);
+        }
+        let task = self.world.load()?.task;
+        let interpreter = Interpreter::new(&task.domain, &task.objects).map_err(Failure::fault)?;
+        let is_of_type =
+            |object: &str, kind: &str| interpreter.objects_of(&Name::new(kind)).any(|it| it == object);
+        let with_rule = |step: &'a ActionResult| {
+            let (action, args) = task.compiled_act(&step.robot, &step.action, &step.args);
+            let act = Act::new(action.as_str(), args.iter().map(Name::as_str));
+            let forbids =
+                |rule: &&MonitorRecord| rule.prohibitions.iter().any(|it| it.forbids(&act, is_of_type));
+            self.rules.iter().find(forbids).map(|rule| (step, in_words(rule)))
+        };
+        Ok(steps.iter().find_map(with_rule))
+    }
+}
+
+fn in_words(rule: &MonitorRecord) -> &str {
+    rule.source.as_deref().unwrap_or(&rule.id)
+}
+
 /// Writes the team's world into an empty folder, with the present objects, state and constraints as its problem.
 /// `None` if the team was not started from a user's world.
-pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<UserWorld>, Failure> {
+pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<PresentWorld>, Failure> {
     let spec = RunSpec::read(team.path())?;
     let (WorldSource::Pddl(files), Some(world)) = (&spec.source, spec.source.user_world()?) else {
         return Ok(None);
@@ -63,10 +107,11 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<UserW
     let mut copy = files.clone();
     stored_world::point_to(&mut copy, folder);
     let agent_types = Vec::from_iter(world.agent_types.iter().map(Name::to_string));
-    Ok(copy.world.map(|world| world.with_agent_types(&agent_types)))
+    let rules = present.status.monitors;
+    Ok(copy.world.map(|world| PresentWorld { world: world.with_agent_types(&agent_types), rules }))
 }
 
-fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Present, Failure> {
+fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {
     let journal = JournalFile { folder: team.path(), of: "simulator" };
     let records = journal.records();
     // Otherwise a damaged journal would pass for the initial state.
@@ -76,7 +121,7 @@ fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Present, Failure> {
     }
     let replayed = arbiter(spec, true)?.replay(records.iter().map(String::as_str));
     let mut arbiter = replayed.map_err(Failure::fault)?;
-    let mut present = Present {
+    let mut present = Replayed {
         state: arbiter.state().clone(),
         status: Status::default(),
         changes: ObjectChanges::default(),
@@ -100,8 +145,8 @@ fn living_objects(world: &World, changes: &ObjectChanges) -> Vec<TypedName> {
 }
 
 /// An executor's durative step has had its start effects, so that a robot in a move is at no place until its end.
-fn end_running_steps(present: &mut Present, world: &World, objects: &[TypedName]) -> Result<(), Failure> {
-    let Present { state, status, .. } = present;
+fn end_running_steps(present: &mut Replayed, world: &World, objects: &[TypedName]) -> Result<(), Failure> {
+    let Replayed { state, status, .. } = present;
     let timed = TimedInterpreter::new(&world.task.domain, objects, &world.timing).map_err(Failure::fault)?;
     for attempt in status.attempts.iter().filter(|attempt| status.stage(attempt) == Stage::Running) {
         let act = GroundAct::new(attempt.act.action.as_str(), attempt.act.plain().args);
@@ -113,8 +158,8 @@ fn end_running_steps(present: &mut Present, world: &World, objects: &[TypedName]
     Ok(())
 }
 
-fn problem_text(world: &World, present: &Present, objects: &[TypedName], gone: &BTreeSet<Name>) -> String {
-    let Present { state, status, .. } = present;
+fn problem_text(world: &World, present: &Replayed, objects: &[TypedName], gone: &BTreeSet<Name>) -> String {
+    let Replayed { state, status, .. } = present;
     let domain = &world.task.domain;
     let is_derived = |predicate: &Name| domain.axioms.iter().any(|axiom| axiom.head.name == *predicate);
     let facts = state.facts.iter().filter(|fact| !is_derived(&fact.predicate)).cloned().map(Init::Fact);

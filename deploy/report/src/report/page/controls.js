@@ -97,6 +97,8 @@ class Controls {
     this.isAsking = true;
     const status = await this.call('GET', 'status').catch(error => this.say(error.message, 'bad'));
     this.isAsking = false;
+    if (status && this.wasUnanswered) this.said.replaceChildren();
+    this.wasUnanswered = !status;
     if (status) this.show(status);
   }
 
