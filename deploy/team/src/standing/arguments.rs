@@ -136,7 +136,7 @@ fn normalised(mut schema: Value) -> Value {
     let format = keys.remove("format");
     if kinds.iter().any(|kind| kind == "integer") {
         let is_small = format.is_some_and(|format| format == "int32");
-        let (least, most) = if is_small { (i32::MIN.into(), i32::MAX.into()) } else { (0, MAX_INTEGER) };
+        let (least, most) = if is_small { (i32::MIN, i32::MAX.into()) } else { (0, MAX_INTEGER) };
         keys.entry("minimum").or_insert(json!(least));
         keys.entry("maximum").or_insert(json!(most));
     }
