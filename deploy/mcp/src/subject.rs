@@ -1,0 +1,140 @@
+//! What a server is about, and the state from which its tools describe and plan.
+
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+
+use lamma_pddl::ast::Condition;
+use lamma_team::error::Failure;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::run::user_world::UserWorld;
+use lamma_team::run::world::{Task, WorldSource};
+use lamma_team::standing::internal::{PresentWorld, write_present_world};
+use lamma_team::standing::{Answer, Client, ClientError, Request, RobotState, TeamDir};
+use tempfile::TempDir;
+
+use crate::call::Refusal;
+
+const NOT_PRESENT: &str = "This is not the team's present state, which is known only for a world folder: what the \
+    team has done and its rules are left out.";
+const SIMULATING: &str = "Simulated steps are running and have had only their start effects, so a goal may wrongly \
+    seem infeasible. Ask again when the robots are idle.";
+
+/// What a server is about.
+#[derive(Clone, Debug)]
+pub enum Subject {
+    /// A world's files, which are read for each call.
+    World(UserWorld),
+    /// A standing team.
+    Team(TeamDir),
+}
+
+/// A world in one state.
+pub struct Snapshot {
+    /// A run in it that would act on nothing.
+    pub spec: RunSpec,
+    /// `None` if the state is the initial one.
+    pub present: Option<PresentWorld>,
+    /// How it differs from what the team would plan with.
+    pub notes: Vec<String>,
+    scratch: TempDir,
+}
+
+impl Snapshot {
+    /// A folder that is removed with the snapshot.
+    pub fn scratch(&self) -> &Path {
+        self.scratch.path()
+    }
+
+    pub fn state(&self) -> &'static str {
+        if self.present.is_some() { "the team's present state" } else { "the world's initial state" }
+    }
+}
+
+/// With a task, so that no time goes into a choice among the problem's preferences.
+fn source_of(world: UserWorld) -> Result<WorldSource, Failure> {
+    WorldSource::of_world(world, Some(Task::Condition(Condition::TRUE.to_string())))
+}
+
+impl Subject {
+    pub(crate) fn client(&self) -> Result<Client, Refusal> {
+        match self {
+            Subject::World(_) => Err(Refusal::NoTeam),
+            Subject::Team(team) => Ok(Client::new(team.clone())),
+        }
+    }
+
+    pub(crate) fn snapshot(&self) -> Result<Snapshot, Refusal> {
+        let private = Permissions::from_mode(0o700);
+        let scratch = tempfile::Builder::new().prefix("lamma-mcp-").permissions(private).tempdir();
+        let scratch = scratch.map_err(|error| Failure::io("write", &std::env::temp_dir(), &error))?;
+        let team = match self {
+            Subject::Team(team) => team,
+            Subject::World(world) => {
+                let spec = RunSpec::new(source_of(world.clone())?);
+                return Ok(Snapshot { spec, present: None, notes: Vec::new(), scratch });
+            }
+        };
+        let own = RunSpec::read(team.path())?;
+        let Some(present) = write_present_world(team, &scratch.path().join("world"))? else {
+            let spec = with_settings_of(&own, own.source.clone());
+            return Ok(Snapshot { spec, present: None, notes: vec![NOT_PRESENT.into()], scratch });
+        };
+        let spec = with_settings_of(&own, source_of(present.world.clone())?);
+        let mut notes = match self.client()?.call(&Request::Status { id: None }) {
+            Ok(status) => differences(&status, &spec)?,
+            Err(ClientError::Down(_)) => vec!["The team is down, and this is its last state.".into()],
+            Err(error) => return Err(error.into()),
+        };
+        notes.extend(listing(
+            "`plan` checks these rules, but finds no way around them",
+            present.prohibitions(),
+        ));
+        Ok(Snapshot { spec, present: Some(present), notes, scratch })
+    }
+}
+
+/// Only how the team reads and plans: no executors, hosts or faults.
+fn with_settings_of(team: &RunSpec, source: WorldSource) -> RunSpec {
+    let mut spec = RunSpec::new(source);
+    spec.seed = team.seed;
+    spec.allocator = team.allocator;
+    spec.method = team.method;
+    spec.options.objective = team.options.objective;
+    spec.options.effort = team.options.effort;
+    spec.lm = team.lm.clone();
+    spec.lm.timeout_ms = None;
+    if spec.lm.spec.starts_with("record:") {
+        // The cassette is the team's.
+        spec.lm.spec = "openai".into();
+    }
+    spec
+}
+
+fn differences(status: &Answer, spec: &RunSpec) -> Result<Vec<String>, Failure> {
+    let mut notes = Vec::new();
+    let open = status.missions.iter().filter(|mission| !mission.state.is_final()).count();
+    if open > 0 {
+        notes.push(format!("The team's open missions ({open}) are left out, and will change this state."));
+    }
+    let is_simulating = status.robots.iter().any(|robot| robot.step.is_some() && robot.attempt.is_none());
+    if is_simulating && !spec.timing()?.durative.is_empty() {
+        notes.push(SIMULATING.into());
+    }
+    let planned = spec.source.names();
+    let (mut unavailable, mut unused) = (Vec::new(), Vec::new());
+    for robot in &status.robots {
+        if !planned.iter().any(|name| name.eq_ignore_ascii_case(&robot.name)) {
+            unused.push(robot.name.as_str());
+        } else if !matches!(robot.state, RobotState::Idle | RobotState::Busy) {
+            unavailable.push(robot.name.as_str());
+        }
+    }
+    notes.extend(listing("`plan` may use these robots, which get no work now", unavailable));
+    notes.extend(listing("`plan` does not use these added robots", unused));
+    Ok(notes)
+}
+
+fn listing(what: &str, items: Vec<&str>) -> Option<String> {
+    (!items.is_empty()).then(|| format!("{what}: {}", items.join("; ")))
+}
