@@ -1,1 +1,15 @@
-//! Master control for VDA 5050 vehicles.
+//! Master control for VDA 5050 vehicles, in the versions 2.0, 2.1 and 3.0. Internal to lamma, and no interface.
+//!
+//! `machine` is a state machine for one vehicle that does no I/O, and `mqtt` connects it to a broker. Both know nodes,
+//! edges and actions, and nothing of PDDL. See `docs/vehicles.md`.
+#![doc(hidden)]
+
+mod machine;
+mod message;
+mod mqtt;
+mod report;
+mod task;
+
+pub use mqtt::{Broker, Driver, EnvironmentError, Login, UrlError, survey};
+pub use report::{Failure, Reading, Report, Trouble};
+pub use task::{Action, Command, Drive, Node, Refill, Step, Task, Vehicle, Work};

@@ -1,0 +1,312 @@
+//! The exchange with one vehicle: finding it, asking for its state, and noticing when it is gone.
+//!
+//! Messages may be lost, but each direction keeps their order. So the answer to a `stateRequest` shows the effect of all
+//! that was sent before the request and will ever arrive. Such a state is called *current*.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::{Duration, UNIX_EPOCH};
+
+use super::directory::{Address, Directory, Topic};
+use crate::message::{Header, Limits, OrderMessage, Publication, State, Version, excerpt, instant_actions};
+use crate::report::Trouble;
+use crate::task::Vehicle;
+
+/// How long the broker's retained messages are collected before a vehicle is chosen.
+const DISCOVERY: Duration = Duration::from_millis(200);
+/// The pause between two requests grows from the first of these to the second.
+const REQUEST_PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(10));
+/// A vehicle with open steps is asked for its state after so long without one.
+const BUSY_SILENCE: Duration = Duration::from_secs(10);
+/// The standard asks for a state every 30 s.
+const IDLE_SILENCE: Duration = Duration::from_secs(35);
+/// How long a vehicle that has answered requests before may take.
+const ANSWER: Duration = Duration::from_secs(10);
+const STOP_CHARGING_PAUSE: Duration = Duration::from_secs(3);
+/// In 3.0, finished instant actions stay in the state until they are cleared.
+const MOST_INSTANT_ACTIONS: usize = 16;
+
+/// What happens on the connection to the broker.
+#[derive(Clone, Debug)]
+pub(crate) enum Input {
+    Connected,
+    Disconnected(String),
+    Message { publication: Publication, is_retained: bool },
+}
+
+/// What is to be done on that connection.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Output {
+    Subscribe(String),
+    Publish(Publication),
+}
+
+/// What a process starts with.
+#[derive(Clone, Debug)]
+pub(crate) struct Setup {
+    /// The first level of the topics, or `+`.
+    pub interface: String,
+    /// Differs for each start, so that the ids of instant actions do.
+    pub session: u32,
+    /// The Unix time at the time zero.
+    pub epoch: Duration,
+}
+
+/// State requests that have no answer yet.
+#[derive(Clone, Copy, Debug)]
+struct Question {
+    first_number: u32,
+    first_at: Duration,
+    next_at: Duration,
+}
+
+#[derive(Debug)]
+pub(super) struct Contact {
+    setup: Setup,
+    serial: String,
+    directory: Directory,
+    connected_at: Option<Duration>,
+    address: Option<Address>,
+    state: Result<Arc<State>, Trouble>,
+    heard_at: Duration,
+    is_current: bool,
+    question: Option<Question>,
+    /// Whether the vehicle has ever listed one of the instant actions.
+    echoes: bool,
+    instant_actions: u32,
+    /// Each topic has a counter of its own.
+    order_headers: u32,
+    instant_headers: u32,
+    next_stop_charging: Duration,
+    pub limits: Limits,
+    pub outputs: VecDeque<Output>,
+}
+
+impl Contact {
+    pub fn new(vehicle: &Vehicle, setup: Setup) -> Contact {
+        Contact {
+            setup,
+            serial: vehicle.serial.clone(),
+            directory: Directory::new(vehicle),
+            connected_at: None,
+            address: None,
+            state: Err(Trouble::NoBroker("it does not answer".into())),
+            heard_at: Duration::ZERO,
+            is_current: false,
+            question: None,
+            echoes: false,
+            instant_actions: 0,
+            order_headers: 0,
+            instant_headers: 0,
+            next_stop_charging: Duration::ZERO,
+            limits: Limits::default(),
+            outputs: VecDeque::new(),
+        }
+    }
+
+    /// The last state, while the vehicle is in contact.
+    pub fn state(&self) -> Result<Arc<State>, Trouble> {
+        self.state.clone()
+    }
+
+    pub fn handle(&mut self, now: Duration, input: &Input) {
+        match input {
+            Input::Connected => {
+                self.connected_at = Some(now);
+                self.lose(Trouble::Silent);
+                let interface = &self.setup.interface;
+                self.outputs.push_back(Output::Subscribe(format!("{interface}/+/+/+/connection")));
+                // A broker that was restarted may have lost the retained `connection`.
+                self.outputs.push_back(Output::Subscribe(format!("{interface}/+/+/{}/state", self.serial)));
+                if let Some(address) = self.address.clone() {
+                    self.subscribe(&address);
+                }
+            }
+            Input::Disconnected(why) => {
+                self.connected_at = None;
+                self.outputs.clear();
+                self.lose(Trouble::NoBroker(why.clone()));
+            }
+            Input::Message { publication, is_retained } => self.receive(now, publication, *is_retained),
+        }
+    }
+
+    fn subscribe(&mut self, Address { prefix, serial, .. }: &Address) {
+        self.outputs.push_back(Output::Subscribe(format!("{prefix}/factsheet")));
+        // The vehicle may write its serial number in another letter case.
+        if *serial != self.serial {
+            self.outputs.push_back(Output::Subscribe(format!("{prefix}/state")));
+        }
+    }
+
+    fn lose(&mut self, trouble: Trouble) {
+        self.state = Err(trouble);
+        self.outdate();
+    }
+
+    /// The last state no longer counts as current, and neither do the answers to earlier requests.
+    pub fn outdate(&mut self) {
+        self.is_current = false;
+        self.question = None;
+    }
+
+    fn receive(&mut self, now: Duration, publication: &Publication, is_retained: bool) {
+        let Publication { topic, payload } = publication;
+        let Some(topic) = Topic::parse(topic) else { return };
+        let is_own = self.address.as_ref().is_some_and(|address| address.prefix == topic.prefix);
+        match topic.kind {
+            "connection" => match self.directory.note(&topic, payload) {
+                Some(false) if is_own => self.lose(Trouble::Offline),
+                Some(true) if is_own && self.state.is_err() => self.lose(Trouble::Silent),
+                _ => {}
+            },
+            // A retained state may be of any age.
+            "state" if is_retained => {}
+            "state" if is_own => self.receive_state(now, payload),
+            "state" => drop(self.directory.note(&topic, payload)),
+            "factsheet" if is_own => self.limits = Limits::parse(payload),
+            _ => {}
+        }
+    }
+
+    fn receive_state(&mut self, now: Duration, payload: &[u8]) {
+        let mut state: State = match serde_json::from_slice(payload) {
+            Ok(state) => state,
+            Err(error) => {
+                self.state = Err(Trouble::Unreadable(excerpt(&error.to_string())));
+                self.is_current = false;
+                return;
+            }
+        };
+        let prefix = self.action_prefix();
+        let numbers =
+            state.actions().filter_map(|it| it.action_id.strip_prefix(&prefix)?.parse::<u32>().ok());
+        let echoed = numbers.max();
+        self.echoes |= echoed.is_some();
+        state.ignore_actions(|id| id.starts_with(&prefix));
+        let is_answer = |question: &mut Question| match self.echoes {
+            true => echoed >= Some(question.first_number),
+            false => now >= question.first_at + REQUEST_PAUSES.0,
+        };
+        self.is_current |= self.question.take_if(is_answer).is_some();
+        self.state = Ok(Arc::new(state));
+        self.heard_at = now;
+    }
+
+    /// Looks for the vehicle, and watches over its silence.
+    pub fn tick(&mut self, now: Duration, has_steps: bool) {
+        let Some(connected_at) = self.connected_at else { return };
+        if self.state.is_err() && now >= connected_at + DISCOVERY {
+            self.discover();
+        }
+        let Ok(state) = &self.state else { return self.ask(now) };
+        if !state.is_automatic() {
+            // No instant action may be sent in the other modes.
+            self.question = None;
+            return;
+        }
+        let patience = if self.echoes { ANSWER } else { IDLE_SILENCE };
+        let silent_since = self.question.map(|question| question.first_at.max(self.heard_at));
+        if silent_since.is_some_and(|since| now >= since + patience) {
+            self.lose(Trouble::Silent);
+        } else if now >= self.heard_at + if has_steps { BUSY_SILENCE } else { IDLE_SILENCE } {
+            self.ask(now);
+        }
+    }
+
+    fn discover(&mut self) {
+        match self.directory.find() {
+            Ok(address) if self.address.as_ref() != Some(&address) => {
+                self.subscribe(&address);
+                self.address = Some(address);
+                self.lose(Trouble::Silent);
+            }
+            Err(trouble) if self.address.is_none() => self.state = Err(trouble),
+            Ok(_) | Err(_) => {}
+        }
+    }
+
+    /// Whether the last state is current. If not, one is asked for.
+    pub fn require_current(&mut self, now: Duration) -> bool {
+        if !self.is_current {
+            self.ask(now);
+        }
+        self.is_current
+    }
+
+    fn ask(&mut self, now: Duration) {
+        let may_send =
+            self.address.is_some() && !self.state.as_ref().is_ok_and(|state| !state.is_automatic());
+        if !may_send || self.question.is_some_and(|question| now < question.next_at) {
+            return;
+        }
+        let first = Question { first_number: self.instant_actions + 1, first_at: now, next_at: now };
+        let question = self.question.get_or_insert(first);
+        question.next_at = now + ((now - question.first_at) / 4).clamp(REQUEST_PAUSES.0, REQUEST_PAUSES.1);
+        let listed = self.state.as_ref().map_or(0, |state| state.instant_action_states.len());
+        let can_clear = self.address.as_ref().is_some_and(|address| address.version == Version::V3_0);
+        match can_clear && listed >= MOST_INSTANT_ACTIONS {
+            true => self.send_instant(now, &["clearInstantActions", "stateRequest"]),
+            false => self.send_instant(now, &["stateRequest"]),
+        }
+    }
+
+    /// May be called until the state shows the effect.
+    pub fn stop_charging(&mut self, now: Duration) {
+        if now >= self.next_stop_charging {
+            self.next_stop_charging = now + STOP_CHARGING_PAUSE;
+            self.send_instant(now, &["stopCharging"]);
+        }
+    }
+
+    fn action_prefix(&self) -> String {
+        format!("lamma-{:08x}.", self.setup.session)
+    }
+
+    fn send_instant(&mut self, now: Duration, action_types: &[&str]) {
+        let mut actions = Vec::new();
+        for action_type in action_types {
+            self.instant_actions += 1;
+            actions.push((format!("{}{}", self.action_prefix(), self.instant_actions), *action_type));
+        }
+        let Some((header, prefix)) = self.header(now, self.instant_headers) else { return };
+        let payload = instant_actions(&header, &actions);
+        self.outputs
+            .push_back(Output::Publish(Publication { topic: format!("{prefix}/instantActions"), payload }));
+        self.instant_headers = self.instant_headers.wrapping_add(1);
+    }
+
+    /// Gives the message, which may be sent again.
+    pub fn send_order(
+        &mut self,
+        now: Duration,
+        order: &OrderMessage<'_>,
+        state: &State,
+    ) -> Option<Publication> {
+        let (header, prefix) = self.header(now, self.order_headers)?;
+        let publication =
+            Publication { topic: format!("{prefix}/order"), payload: order.encode(&header, state) };
+        self.order_headers = self.order_headers.wrapping_add(1);
+        self.send(publication.clone());
+        Some(publication)
+    }
+
+    pub fn send(&mut self, order: Publication) {
+        self.outputs.push_back(Output::Publish(order));
+        self.outdate();
+    }
+
+    /// With the prefix of the vehicle's topics.
+    fn header(&self, now: Duration, id: u32) -> Option<(Header<'_>, &str)> {
+        let address = self.address.as_ref()?;
+        let header = Header {
+            id,
+            timestamp: humantime::format_rfc3339_millis(UNIX_EPOCH + self.setup.epoch + now).to_string(),
+            version: address.version,
+            version_text: &address.version_text,
+            manufacturer: &address.manufacturer,
+            serial: &address.serial,
+        };
+        Some((header, &address.prefix))
+    }
+}

@@ -1,0 +1,262 @@
+//! One story for each thing that vehicles do.
+
+use serde_json::json;
+
+use super::{Bench, drive, step, work};
+use crate::machine::Input;
+use crate::message::Publication;
+use crate::task::Command;
+
+/// The vehicle is found and observed.
+fn ready(version: &'static str) -> Bench {
+    let mut bench = Bench::new(version, 0);
+    bench.run(2.0);
+    assert_eq!(bench.said(), ["at p0"]);
+    bench
+}
+
+#[test]
+fn the_base_grows_with_each_step_and_work_is_an_order_of_its_own() {
+    for version in ["2.0.0", "2.1.0", "3.0.0"] {
+        let mut bench = ready(version);
+        bench.start("a", None, drive(0, 1));
+        bench.start("b", Some("a"), drive(1, 2));
+        bench.start("c", Some("b"), work("pick", 2));
+        bench.run(3.0);
+        assert_eq!(bench.said(), ["a done", "b done", "c done"]);
+        let shown = bench.orders.iter().map(|order| {
+            let nodes =
+                order["nodes"].as_array().unwrap().iter().map(|it| json!([it["nodeId"], it["sequenceId"]]));
+            json!([order["orderId"], order["orderUpdateId"], Vec::from_iter(nodes)])
+        });
+        let expected = [
+            json!(["lamma-a", 0, [["n0", 0], ["n1", 2]]]),
+            json!(["lamma-a", 1, [["n1", 2], ["n2", 4]]]),
+            json!(["lamma-c", 0, [["n2", 0], ["n2", 2]]]),
+        ];
+        assert_eq!(Vec::from_iter(shown), expected);
+        assert_eq!(bench.orders[0]["nodes"][1]["nodePosition"], json!({"x": 2.0, "y": 0.0, "mapId": "hall"}));
+        assert_eq!(bench.orders[0]["serialNumber"], "R1");
+    }
+}
+
+#[test]
+fn the_last_sequence_id_of_the_order_before_ends_no_move() {
+    let mut bench = ready("2.0.0");
+    for [there, back] in [["a", "b"], ["c", "d"]] {
+        bench.model.entered.clear();
+        bench.master.next_order_at = bench.now + super::TICK;
+        bench.start(there, None, drive(0, 1));
+        bench.start(back, Some(there), drive(1, 0));
+        while bench.reports.len() < 2 {
+            bench.tick();
+        }
+        assert_eq!(bench.said(), [format!("{there} done"), format!("{back} done")]);
+        assert_eq!(bench.model.entered, ["e01", "e10"]);
+    }
+}
+
+#[test]
+fn a_lost_order_is_repeated_unchanged() {
+    for lists_requests in [true, false] {
+        let mut bench = Bench::new("2.1.0", 0);
+        bench.model.lists_requests = lists_requests;
+        bench.run(2.0);
+        bench.loss = 100;
+        bench.start("a", None, drive(0, 1));
+        bench.run(1.0);
+        bench.loss = 0;
+        bench.run(4.0);
+        assert_eq!(bench.said(), ["at p0", "a done"]);
+        assert!(bench.orders.len() == 2 && bench.orders[0] == bench.orders[1]);
+    }
+}
+
+#[test]
+fn a_vehicle_that_is_elsewhere_gets_no_order() {
+    let mut bench = ready("2.0.0");
+    bench.start("a", None, drive(3, 4));
+    bench.start("b", Some("a"), drive(0, 1));
+    bench.run(1.0);
+    assert_eq!(
+        bench.said(),
+        ["a failed: the vehicle stands at p0", "b failed: the step before it has not ended as ordered"]
+    );
+    assert!(bench.orders.is_empty());
+}
+
+#[test]
+fn a_rejected_update_fails_when_the_base_has_run_out() {
+    let mut bench = ready("2.0.0");
+    bench.start("a", None, drive(0, 1));
+    bench.run(0.2);
+    bench.model.rejects = Some("noRouteError");
+    bench.start("b", Some("a"), drive(1, 2));
+    bench.run(2.0);
+    assert_eq!(bench.said(), ["a done", "b failed: the vehicle has rejected the order: noRouteError"]);
+}
+
+#[test]
+fn a_failed_action_fails_its_step_and_a_stopped_one_is_not_sent() {
+    let mut bench = ready("3.0.0");
+    bench.model.fails_actions = true;
+    bench.start("a", None, work("pick", 0));
+    bench.run(2.0);
+    assert_eq!(bench.said(), ["a failed: the vehicle's action has failed: it gives no reason"]);
+    bench.start("b", None, drive(0, 1));
+    bench.start("c", Some("b"), work("pick", 1));
+    ["b", "c"].into_iter().for_each(|id| bench.master.command(bench.now, Command::Stop(id.into())));
+    bench.run(2.0);
+    assert_eq!(bench.said(), ["b done", "c failed: the step was stopped before it was sent"]);
+}
+
+#[test]
+fn charging_is_one_step_until_the_level_is_reached() {
+    let mut bench = ready("2.0.0");
+    bench.start("a", None, work("startCharging", 0));
+    bench.run(3.0);
+    assert!(bench.said().is_empty() && bench.model.is_charging);
+    bench.run(4.0);
+    assert_eq!(bench.said(), ["a done"]);
+    assert!(bench.model.battery == 100.0 && !bench.model.is_charging);
+}
+
+#[test]
+fn manual_mode_keeps_steps_in_doubt_until_the_vehicle_is_back_at_a_node() {
+    let mut bench = ready("3.0.0");
+    bench.start("a", None, drive(0, 1));
+    bench.run(0.3);
+    bench.model.clear_order();
+    bench.model.mode = "MANUAL";
+    bench.publish_state();
+    bench.run(60.0);
+    assert_eq!(bench.said(), ["the vehicle is in the operating mode MANUAL", "a unknown"]);
+    bench.model.mode = "AUTOMATIC";
+    bench.model.at = "n77".into();
+    bench.publish_state();
+    bench.run(2.0);
+    assert!(bench.said()[0].starts_with("the vehicle stands at no node of this world (last node `n77`"));
+    bench.model.at = "n4".into();
+    bench.publish_state();
+    bench.run(2.0);
+    assert_eq!(bench.said(), ["a failed: the vehicle stands at p4", "available", "at p4"]);
+}
+
+#[test]
+fn only_errors_that_stop_the_vehicle_take_it_off_duty() {
+    let mut bench = ready("3.0.0");
+    for (level, expected) in
+        [("URGENT", None), ("CRITICAL", None), ("FATAL", Some("the vehicle reports jam"))]
+    {
+        bench.model.errors = vec![json!({"errorType": "jam", "errorLevel": level})];
+        bench.publish_state();
+        bench.run(0.2);
+        assert_eq!(bench.said().first().map(String::as_str), expected);
+    }
+}
+
+#[test]
+fn a_last_will_or_silence_is_doubt_and_never_failure() {
+    for has_will in [true, false] {
+        let mut bench = ready("2.1.0");
+        bench.start("a", None, drive(0, 1));
+        bench.run(0.2);
+        bench.loss = 100;
+        if has_will {
+            bench.announce("CONNECTIONBROKEN");
+        }
+        bench.run(if has_will { 1.0 } else { 25.0 });
+        assert_eq!(bench.said()[1..], ["a unknown"]);
+        bench.loss = 0;
+        bench.run(11.0);
+        assert_eq!(bench.said(), ["a done", "available", "at p1"]);
+    }
+}
+
+#[test]
+fn a_new_master_control_settles_steps_by_the_state_and_sends_no_order() {
+    for (ticks, expected) in [(0, "b failed: the step before it has not ended as ordered"), (30, "b done")] {
+        let mut bench = ready("2.0.0");
+        bench.start("z", None, work("beep", 0));
+        bench.run(2.0);
+        let steps = [
+            step("a", None, drive(0, 1)),
+            step("b", Some("a"), drive(1, 2)),
+            step("c", Some("b"), work("pick", 2)),
+        ];
+        steps.iter().for_each(|step| bench.master.command(bench.now, Command::Start(step.clone())));
+        (0..ticks).for_each(|_| bench.tick());
+        bench.restart_master();
+        bench.orders.clear();
+        bench.reports.clear();
+        steps.into_iter().for_each(|step| bench.master.command(bench.now, Command::Recover(step)));
+        bench.run(3.0);
+        let last = if ticks == 0 { "c failed: the vehicle has not taken the order" } else { "c done" };
+        assert_eq!(bench.said()[1..3], [expected, last]);
+        assert!(bench.orders.is_empty());
+    }
+}
+
+#[test]
+fn after_a_restart_of_the_vehicle_only_its_load_shows_a_pick() {
+    for (reports_loads, expected) in [(true, "a done"), (false, "a unknown")] {
+        let mut bench = Bench::new("2.1.0", 0);
+        bench.model.reports_loads = reports_loads;
+        bench.run(2.0);
+        bench.start("a", None, work("pick", 0));
+        bench.tick();
+        bench.to_master.clear();
+        while bench.model.loads == 0 {
+            bench.model.tick();
+        }
+        bench.model.restart();
+        bench.run(40.0);
+        assert_eq!(bench.said()[1], expected);
+        assert_eq!(bench.model.begun, ["a"]);
+    }
+}
+
+#[test]
+fn a_missing_unknown_or_ambiguous_vehicle_is_named() {
+    let online = |version| json!({"version": version, "connectionState": "ONLINE"});
+    for (topics, version, expected) in [
+        (vec!["uagv/v2/maker/r2"], "2.0.0", "the broker knows no vehicle `r1` (it knows maker/r2)"),
+        (vec!["uagv/v1/maker/r1"], "1.1.0", "the vehicle speaks VDA 5050 in the version `1.1.0`"),
+        (vec!["uagv/v2/a/r1", "uagv/v2/b/r1"], "2.0.0", "the vehicles uagv/v2/a/r1 and uagv/v2/b/r1 have"),
+    ] {
+        let mut bench = Bench::new("2.0.0", 0);
+        bench.to_master.clear();
+        topics.iter().for_each(|topic| bench.publish(format!("{topic}/connection"), &online(version)));
+        bench.run(6.0);
+        let said = bench.said();
+        assert!(said.len() == 1 && said[0].starts_with(expected), "{said:?}");
+    }
+}
+
+#[test]
+fn a_retained_state_is_ignored_and_an_unreadable_one_is_reported() {
+    let mut bench = ready("2.0.0");
+    let publication =
+        Publication { topic: bench.model.topic("state"), payload: b"{\"driving\": 7}".to_vec() };
+    for is_retained in [true, false] {
+        bench.master.handle(bench.now, &Input::Message { publication: publication.clone(), is_retained });
+        assert_eq!(bench.master.poll_report().is_none(), is_retained);
+    }
+}
+
+#[test]
+fn the_factsheet_limits_the_base_and_the_rate_of_orders() {
+    let mut bench = ready("2.1.0");
+    let limits =
+        json!({"maxArrayLens": {"order.nodes": 2, "order.edges": 0}, "timing": {"minOrderInterval": 2}});
+    bench.publish(bench.model.topic("factsheet"), &json!({"protocolLimits": limits}));
+    bench.tick();
+    bench.start("a", None, drive(0, 1));
+    bench.start("b", Some("a"), drive(1, 2));
+    bench.start("c", Some("b"), drive(2, 3));
+    bench.run(1.9);
+    assert_eq!(bench.orders.len(), 1);
+    bench.run(4.0);
+    assert_eq!(bench.said(), ["a done", "b done", "c done"]);
+    assert_eq!(bench.orders.len(), 3);
+}

@@ -1,0 +1,234 @@
+//! A vehicle's state in any version, as far as it is needed.
+//!
+//! What says whether an order is done is required. Other keys may be missing or `null`, and unknown ones are ignored.
+
+use std::fmt;
+
+use serde::{Deserialize, Deserializer};
+
+use super::excerpt;
+use crate::task::Node;
+
+/// So far from a node a vehicle still stands at it, in metres.
+pub(super) const TOLERANCE: f64 = 0.5;
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct State {
+    /// Empty after a restart.
+    #[serde(default, deserialize_with = "or_default")]
+    pub order_id: String,
+    #[serde(default, deserialize_with = "or_default")]
+    pub order_update_id: u64,
+    #[serde(default, deserialize_with = "or_default")]
+    last_node_id: String,
+    #[serde(default, deserialize_with = "or_default")]
+    last_node_sequence_id: u64,
+    node_states: Vec<Element>,
+    edge_states: Vec<Element>,
+    action_states: Vec<ActionState>,
+    #[serde(default, deserialize_with = "or_default")]
+    pub instant_action_states: Vec<ActionState>,
+    pub driving: bool,
+    #[serde(default, deserialize_with = "or_default")]
+    pub paused: bool,
+    pub operating_mode: String,
+    #[serde(default, rename = "agvPosition", alias = "mobileRobotPosition")]
+    pose: Option<Pose>,
+    #[serde(default, rename = "batteryState", alias = "powerSupply", deserialize_with = "or_default")]
+    pub battery: Battery,
+    /// `None` if the vehicle cannot tell.
+    #[serde(default)]
+    loads: Option<Vec<serde::de::IgnoredAny>>,
+    #[serde(default, deserialize_with = "or_default")]
+    pub errors: Vec<VehicleError>,
+    #[serde(default, rename = "safetyState", deserialize_with = "or_default")]
+    pub safety: Safety,
+}
+
+/// A node or an edge that is still to be traversed.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Element {
+    sequence_id: u64,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ActionState {
+    pub action_id: String,
+    pub action_status: ActionStatus,
+    #[serde(default, alias = "actionResult")]
+    result_description: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
+#[serde(rename_all = "UPPERCASE")]
+pub(crate) enum ActionStatus {
+    Finished,
+    Failed,
+    #[serde(other)]
+    Open,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Pose {
+    x: Option<f64>,
+    y: Option<f64>,
+    #[serde(default, deserialize_with = "or_default")]
+    map_id: String,
+    #[serde(default, alias = "localized")]
+    position_initialized: Option<bool>,
+}
+
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Battery {
+    #[serde(rename = "batteryCharge", alias = "stateOfCharge")]
+    pub percent: Option<f64>,
+    #[serde(deserialize_with = "or_default")]
+    pub charging: bool,
+}
+
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(crate) struct Safety {
+    #[serde(alias = "activeEmergencyStop")]
+    e_stop: Option<String>,
+    #[serde(deserialize_with = "or_default")]
+    pub field_violation: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(crate) struct VehicleError {
+    pub error_type: String,
+    error_level: String,
+    error_description: Option<String>,
+    #[serde(deserialize_with = "or_default")]
+    error_references: Vec<Reference>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Reference {
+    reference_key: String,
+    reference_value: serde_json::Value,
+}
+
+fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(from: D) -> Result<T, D::Error> {
+    Ok(Option::deserialize(from)?.unwrap_or_default())
+}
+
+impl State {
+    pub fn is_automatic(&self) -> bool {
+        matches!(self.operating_mode.as_str(), "AUTOMATIC" | "SEMIAUTOMATIC")
+    }
+
+    pub fn is_emergency_stopped(&self) -> bool {
+        self.safety.e_stop.as_ref().is_some_and(|kind| kind != "NONE")
+    }
+
+    /// Whether nothing is left of its order.
+    pub fn is_idle(&self) -> bool {
+        self.node_states.is_empty()
+            && self.edge_states.is_empty()
+            && self.action_states.iter().all(|action| action.action_status != ActionStatus::Open)
+    }
+
+    /// Whether it stays where it is until it gets an order.
+    pub fn stands(&self) -> bool {
+        self.is_idle() && !self.driving
+    }
+
+    /// An error that keeps it from going on. After a critical one it still takes new orders.
+    pub fn blocking_error(&self) -> Option<&VehicleError> {
+        let blocks = |level: &str| level == "FATAL" || level == "CRITICAL" && !self.is_idle();
+        self.errors.iter().find(|error| blocks(&error.error_level))
+    }
+
+    /// The actions of its order, and the instant ones.
+    pub fn actions(&self) -> impl Iterator<Item = &ActionState> {
+        self.action_states.iter().chain(&self.instant_action_states)
+    }
+
+    /// Forgets the actions with these ids. Before 3.0, instant actions are listed among those of the order.
+    pub fn ignore_actions(&mut self, is_ignored: impl Fn(&str) -> bool) {
+        self.action_states.retain(|action| !is_ignored(&action.action_id));
+    }
+
+    /// What it says about an action that has failed.
+    pub fn explain(&self, action: &ActionState) -> String {
+        let is_about =
+            |error: &&VehicleError| error.reference("actionId").as_ref() == Some(&action.action_id);
+        let error = self.errors.iter().find(is_about).map(ToString::to_string);
+        let result = || action.result_description.as_deref().map(excerpt);
+        error.or_else(result).unwrap_or("it gives no reason".into())
+    }
+
+    pub fn load_count(&self) -> Option<usize> {
+        self.loads.as_ref().map(Vec::len)
+    }
+
+    /// Whether this node of its order is the last that it has traversed.
+    ///
+    /// A vehicle that has just taken an order still shows the last sequence id of the order before.
+    pub fn has_just_passed(&self, node: &Node, sequence: u64) -> bool {
+        self.last_node_sequence_id == sequence
+            && self.last_node_id == node.id
+            && self.node_states.iter().all(|ahead| ahead.sequence_id > sequence)
+    }
+
+    pub fn map(&self) -> Option<&str> {
+        self.pose.as_ref().map(|pose| pose.map_id.as_str()).filter(|map| !map.is_empty())
+    }
+
+    /// `None` for a vehicle that knows only nodes, or is not localised.
+    fn position(&self) -> Option<[f64; 2]> {
+        let pose = self.pose.as_ref().filter(|pose| pose.position_initialized != Some(false))?;
+        Some([pose.x?, pose.y?])
+    }
+
+    pub fn distance_to(&self, node: &Node) -> Option<f64> {
+        let ([x, y], [node_x, node_y]) = (self.position()?, node.position?);
+        Some((x - node_x).hypot(y - node_y))
+    }
+
+    /// The node at which it is: its last one, unless its position says otherwise.
+    pub fn locate<'a>(&self, nodes: impl Iterator<Item = &'a Node> + Clone) -> Option<&'a Node> {
+        let on_map = nodes.filter(|node| node.map.as_deref().zip(self.map()).is_none_or(|(a, b)| a == b));
+        let is_last = |node: &&Node| {
+            node.id == self.last_node_id && self.distance_to(node).is_none_or(|far| far <= TOLERANCE)
+        };
+        on_map.clone().find(is_last).or_else(|| {
+            let near = on_map.filter_map(|node| Some((node, self.distance_to(node)?)));
+            Some(near.filter(|(_, far)| *far <= TOLERANCE).min_by(|a, b| a.1.total_cmp(&b.1))?.0)
+        })
+    }
+
+    /// Where it says that it is, for people.
+    pub fn whereabouts(&self) -> String {
+        let last = format!("last node `{}`", excerpt(&self.last_node_id));
+        match self.position() {
+            Some([x, y]) => format!("{last}, at {x:.1} {y:.1} on `{}`", excerpt(self.map().unwrap_or(""))),
+            None => last,
+        }
+    }
+}
+
+impl VehicleError {
+    pub fn reference(&self, key: &str) -> Option<String> {
+        let value = &self.error_references.iter().find(|it| it.reference_key == key)?.reference_value;
+        Some(value.as_str().map_or_else(|| value.to_string(), String::from))
+    }
+}
+
+impl fmt::Display for VehicleError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&excerpt(&self.error_type))?;
+        let details =
+            [self.error_description.clone(), self.reference("actionType"), self.reference("actionParameter")];
+        details.iter().flatten().try_for_each(|detail| write!(f, ", {}", excerpt(detail)))
+    }
+}

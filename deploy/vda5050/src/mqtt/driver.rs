@@ -1,0 +1,96 @@
+//! Runs state machines on a connection. All of it needs a tokio runtime.
+
+use std::hash::{BuildHasher, RandomState};
+use std::time::{Duration, Instant, UNIX_EPOCH};
+
+use tokio::time::timeout;
+
+use super::login::Login;
+use super::session::Session;
+use crate::machine::{Input, Master, STARTUP, Setup};
+use crate::report::{Report, Trouble};
+use crate::task::{Command, Vehicle};
+
+/// The master control of one vehicle.
+pub struct Driver {
+    master: Master,
+    session: Session,
+    start: Instant,
+}
+
+impl Driver {
+    /// Begins to connect.
+    pub fn new(login: Login, vehicle: &Vehicle) -> Driver {
+        let master = Master::new(vehicle, setup(&login));
+        // A broker closes the connection that had the same id, so no order of a dead process arrives after this one's.
+        let names = [login.broker.interface.as_ref(), vehicle.manufacturer.as_ref(), Some(&vehicle.serial)];
+        let client_id =
+            names.into_iter().flatten().fold("lamma".to_owned(), |id, name| format!("{id}-{name}"));
+        Driver { master, session: Session::open(login, client_id, 1), start: Instant::now() }
+    }
+
+    /// It takes effect in [`Driver::report`].
+    pub fn command(&mut self, command: Command) {
+        self.master.command(self.start.elapsed(), command);
+    }
+
+    /// Works until there is something to report. It may be cancelled without loss.
+    pub async fn report(&mut self) -> Report {
+        loop {
+            while let Some(output) = self.master.poll_output() {
+                self.session.send(output);
+            }
+            if let Some(report) = self.master.poll_report() {
+                return report;
+            }
+            match timeout(self.master.pause(self.start.elapsed()), self.session.receive()).await {
+                Ok(input) => self.master.handle(self.start.elapsed(), &input),
+                Err(_) => self.master.tick(self.start.elapsed()),
+            }
+        }
+    }
+}
+
+/// Asks each vehicle for the place at which it stands; `None` if it is still driving. No order is sent.
+pub async fn survey(login: Login, vehicles: &[Vehicle]) -> Vec<Result<Option<String>, Trouble>> {
+    let setup = setup(&login);
+    let mut masters = Vec::from_iter(vehicles.iter().map(|vehicle| Master::new(vehicle, setup.clone())));
+    let mut session = Session::open(login, format!("lamma-{:08x}", setup.session), vehicles.len());
+    let is_awaited = |master: &Master| {
+        matches!(
+            master.standing(),
+            Ok(None) | Err(Trouble::NoBroker(_) | Trouble::NotFound { .. } | Trouble::Silent)
+        )
+    };
+    let start = Instant::now();
+    while start.elapsed() < STARTUP && masters.iter().any(is_awaited) {
+        let input = timeout(Duration::from_millis(50), session.receive()).await;
+        let mut outputs = Vec::new();
+        for master in &mut masters {
+            match &input {
+                Ok(input) => master.handle(start.elapsed(), input),
+                Err(_) => master.tick(start.elapsed()),
+            }
+            // Each subscription to all vehicles' connections would bring all of them again.
+            while let Some(output) = master.poll_output() {
+                if !outputs.contains(&output) {
+                    outputs.push(output);
+                }
+            }
+        }
+        outputs.into_iter().for_each(|output| session.send(output));
+        if matches!(input, Ok(Input::Disconnected(_))) {
+            break;
+        }
+    }
+    masters.iter().map(|master| Ok(master.standing()?.map(|node| node.place.clone()))).collect()
+}
+
+fn setup(login: &Login) -> Setup {
+    Setup {
+        interface: login.broker.interface.clone().unwrap_or("+".into()),
+        // The standard library seeds its hashers from the operating system's randomness.
+        session: RandomState::new().hash_one(0) as u32,
+        epoch: UNIX_EPOCH.elapsed().unwrap_or_default(),
+    }
+}

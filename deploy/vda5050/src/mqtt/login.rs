@@ -1,0 +1,78 @@
+//! Credentials and certificates, which come from the environment and are never written anywhere.
+
+use std::path::{Path, PathBuf};
+
+use rumqttc::{MqttOptions, TlsConfiguration, Transport};
+use thiserror::Error;
+
+use super::broker::Broker;
+
+const USERNAME: &str = "LAMMA_MQTT_USERNAME";
+const PASSWORD: &str = "LAMMA_MQTT_PASSWORD";
+const AUTHORITY: &str = "LAMMA_MQTT_CA";
+const CERTIFICATE: &str = "LAMMA_MQTT_CERT";
+const KEY: &str = "LAMMA_MQTT_KEY";
+
+const KEEP_ALIVE_S: u16 = 5;
+/// Factsheets with outlines are far larger than the client's default.
+const MOST_PACKET_BYTES: usize = 4 << 20;
+
+/// Variables that cannot be used.
+#[derive(Debug, Error)]
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum EnvironmentError {
+    #[error("{0} is set, and needs {1} too")]
+    Incomplete(&'static str, &'static str),
+    #[error("{0} is set, but the broker's URL has no TLS: write mqtts://")]
+    WithoutTls(&'static str),
+    #[error("{}: cannot read {}: {}", .0, .1.display(), .2)]
+    Unreadable(&'static str, PathBuf, std::io::Error),
+    #[error("the system's certificates cannot be used ({0}); name the broker's authority in {AUTHORITY}")]
+    SystemRoots(String),
+}
+
+/// All that is needed to connect to a broker. It has no `Debug`, so that it cannot reach a log.
+#[derive(Clone)]
+pub struct Login {
+    pub(super) broker: Broker,
+    credentials: Option<(String, String)>,
+    transport: Transport,
+}
+
+impl Login {
+    /// Files are relative to `directory`.
+    pub fn from_environment(broker: &Broker, directory: &Path) -> Result<Login, EnvironmentError> {
+        let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+        for (name, needed) in [(PASSWORD, USERNAME), (CERTIFICATE, KEY), (KEY, CERTIFICATE), (KEY, AUTHORITY)]
+        {
+            if variable(name).is_some() && variable(needed).is_none() {
+                return Err(EnvironmentError::Incomplete(name, needed));
+            }
+        }
+        let file = |name| {
+            let Some(path) = variable(name).map(|path| directory.join(path)) else { return Ok(None) };
+            std::fs::read(&path).map(Some).map_err(|error| EnvironmentError::Unreadable(name, path, error))
+        };
+        let transport = match (broker.is_tls, file(AUTHORITY)?) {
+            (false, None) => Transport::tcp(),
+            (false, Some(_)) => return Err(EnvironmentError::WithoutTls(AUTHORITY)),
+            (true, Some(authority)) => Transport::tls(authority, file(CERTIFICATE)?.zip(file(KEY)?), None),
+            (true, None) => Transport::tls_with_config(
+                TlsConfiguration::try_default_rustls()
+                    .map_err(|error| EnvironmentError::SystemRoots(error.to_string()))?,
+            ),
+        };
+        let credentials = variable(USERNAME).map(|name| (name, variable(PASSWORD).unwrap_or_default()));
+        Ok(Login { broker: broker.clone(), credentials, transport })
+    }
+
+    pub(super) fn options(&self, client_id: &str) -> MqttOptions {
+        let mut options = MqttOptions::new(client_id, (self.broker.host.as_str(), self.broker.port));
+        options.set_transport(self.transport.clone());
+        options.set_keep_alive(KEEP_ALIVE_S).set_max_packet_size(MOST_PACKET_BYTES, MOST_PACKET_BYTES);
+        if let Some((username, password)) = self.credentials.clone() {
+            options.set_credentials(username, password);
+        }
+        options
+    }
+}

@@ -1,0 +1,111 @@
+//! What is said about a vehicle and its steps.
+
+use thiserror::Error;
+
+/// The answers of `docs/executors.md`.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Report {
+    /// A step is over.
+    Ended {
+        /// Its id.
+        id: String,
+        /// Why it had no effect.
+        failure: Option<Failure>,
+        /// What is so afterwards.
+        reading: Reading,
+    },
+    /// The vehicle still has the step with this id, which was in doubt.
+    Running(String),
+    /// The outcome of the step with this id is not known.
+    Unknown(String, Trouble),
+    /// What is so now.
+    Observed(Reading),
+    /// The vehicle takes steps, unless it has this trouble.
+    Available(Option<Trouble>),
+}
+
+/// What a vehicle has said of itself.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Reading {
+    /// The place at which it stands.
+    pub place: Option<String>,
+    /// The place at which it was taken to be, if that is known and another.
+    pub left: Option<String>,
+    /// Its battery, in percent.
+    pub battery: Option<f64>,
+}
+
+/// Why a vehicle takes no steps, or why the outcome of one is not known.
+#[derive(Clone, Debug, PartialEq, Error)]
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum Trouble {
+    #[error("no connection to the broker: {0}")]
+    NoBroker(String),
+    #[error("the broker knows no vehicle `{wanted}` ({}); start it, or name it under [vehicles] in world.toml", listed(.known))]
+    NotFound { wanted: String, known: Vec<String> },
+    #[error("the vehicles {0} and {1} have the same serial number; name one under [vehicles] in world.toml")]
+    Ambiguous(String, String),
+    #[error("the vehicle speaks VDA 5050 in the version `{0}`; lamma knows 2.0, 2.1 and 3.0")]
+    UnknownVersion(String),
+    #[error("the vehicle is not connected to the broker")]
+    Offline,
+    #[error("the vehicle sends no state")]
+    Silent,
+    #[error("the vehicle's state cannot be read: {0}")]
+    Unreadable(String),
+    #[error("the vehicle is in the operating mode {0}")]
+    Mode(String),
+    #[error("the vehicle reports {0}")]
+    Error(String),
+    #[error("the vehicle's emergency stop is active")]
+    EmergencyStop,
+    #[error("the vehicle is paused")]
+    Paused,
+    #[error("the vehicle has the order `{0}` of another master control; cancel that")]
+    ForeignOrder(String),
+    #[error("the vehicle stands at no node of this world ({0}); drive it to one")]
+    NotAtNode(String),
+    #[error("the vehicle no longer knows the action; look at its load, and use `lamma resolve`")]
+    Forgotten,
+}
+
+impl Trouble {
+    /// Whether the command line or `world.toml` is likely to be wrong, rather than a vehicle out of service.
+    pub fn is_of_configuration(&self) -> bool {
+        matches!(
+            self,
+            Trouble::NoBroker(_)
+                | Trouble::NotFound { .. }
+                | Trouble::Ambiguous(..)
+                | Trouble::UnknownVersion(_)
+        )
+    }
+}
+
+fn listed(known: &[String]) -> String {
+    if known.is_empty() { "it knows none".into() } else { format!("it knows {}", known.join(", ")) }
+}
+
+/// Why a step had no effect.
+#[derive(Clone, Debug, PartialEq, Error)]
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum Failure {
+    #[error("the vehicle has rejected the order: {0}")]
+    Rejected(String),
+    #[error("the vehicle's action has failed: {0}")]
+    Action(String),
+    #[error("the vehicle stands at {0}")]
+    Elsewhere(String),
+    #[error("the vehicle has not taken the order")]
+    NotTaken,
+    #[error("the vehicle has not come to a stand, or does not stop charging")]
+    NotReady,
+    #[error("the vehicle has not charged beyond {0:.0} %")]
+    NotCharged(f64),
+    #[error("the step was stopped before it was sent")]
+    Stopped,
+    #[error("the step before it has not ended as ordered")]
+    Predecessor,
+    #[error(transparent)]
+    Unavailable(Trouble),
+}

@@ -1,0 +1,135 @@
+//! What a vehicle is asked to do.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// Which vehicle is meant, and where it can be.
+#[derive(Clone, Debug)]
+pub struct Vehicle {
+    /// Without one, the serial number must be unique on the broker.
+    pub manufacturer: Option<String>,
+    /// Its letter case does not matter.
+    pub serial: String,
+    /// The site's nodes.
+    pub nodes: Arc<[Node]>,
+}
+
+/// A place as vehicles know it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Node {
+    /// Its name in reports.
+    pub place: String,
+    /// Its name in orders.
+    pub id: String,
+    /// Without one, it is on the map that the vehicle is on.
+    pub map: Option<String>,
+    /// In metres.
+    pub position: Option<[f64; 2]>,
+}
+
+/// An action of the standard or of the manufacturer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Action {
+    /// Its `actionType`.
+    pub action_type: String,
+    /// Its `actionParameters`.
+    pub parameters: BTreeMap<String, Value>,
+}
+
+impl Action {
+    /// Takes a load.
+    pub const PICK: &str = "pick";
+    /// Puts a load down.
+    pub const DROP: &str = "drop";
+    /// A step with this action lasts until the battery is charged.
+    pub const CHARGE: &str = "startCharging";
+}
+
+/// A move along one edge.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Drive {
+    /// The origin.
+    pub from: Node,
+    /// The target.
+    pub to: Node,
+    /// The edge's id.
+    pub edge: String,
+    /// In metres a second.
+    pub max_speed: Option<f64>,
+    /// What the vehicle does before it enters the edge.
+    pub action: Option<Action>,
+}
+
+/// An action for which the vehicle stands still.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Work {
+    /// Without a node, it is done wherever the vehicle stands.
+    pub at: Option<Node>,
+    /// What is done.
+    pub action: Action,
+    /// Only [`Action::CHARGE`] has use for it.
+    pub refill: Refill,
+}
+
+/// The battery's level after charging, in percent: a constant plus a factor of the level before.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Refill {
+    /// In percent.
+    pub constant: f64,
+    /// Of the level before.
+    pub factor: f64,
+}
+
+impl Refill {
+    /// To 100 %.
+    pub const FULL: Refill = Refill { constant: 100.0, factor: 0.0 };
+
+    pub(crate) fn target(self, level: f64) -> f64 {
+        (self.constant + self.factor * level).min(100.0)
+    }
+}
+
+/// The content of a step.
+#[derive(Clone, Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "a vehicle has a few steps at a time")]
+pub enum Task {
+    /// A move.
+    Drive(Drive),
+    /// Anything else.
+    Work(Work),
+}
+
+impl Task {
+    /// Where the vehicle must be when it begins.
+    pub(crate) fn origin(&self) -> Option<&Node> {
+        match self {
+            Task::Drive(drive) => Some(&drive.from),
+            Task::Work(work) => work.at.as_ref(),
+        }
+    }
+}
+
+/// One attempt at a task.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Step {
+    /// Never used twice. The ids of orders and actions are made of it.
+    pub id: String,
+    /// The open move that must succeed first. Nothing follows work that is still open.
+    pub after: Option<String>,
+    /// What is to be done.
+    pub task: Task,
+}
+
+/// The requests of `docs/executors.md`.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Command {
+    /// Carry this out.
+    Start(Step),
+    /// Say what became of this, and do not start it.
+    Recover(Step),
+    /// End the step with this id early, if that is possible.
+    Stop(String),
+}
