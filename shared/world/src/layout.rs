@@ -1,10 +1,13 @@
 //! `[layout]` in `world.toml`: what vehicles call the world's places, lanes and actions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::Name;
 use serde::{Deserialize, Serialize};
 
-/// The site's own names. Whatever is not listed goes by its PDDL name.
+use crate::error::unknown;
+
+/// The site's own names. Places and lanes that are not listed go by their PDDL names.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Layout {
@@ -54,4 +57,83 @@ pub struct LayoutAction {
     /// Sent with it unchanged.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub parameters: BTreeMap<String, serde_json::Value>,
+}
+
+impl Layout {
+    /// Checks that every name is one of the world's, and that every value can go into an order.
+    pub(crate) fn check(&self, objects: &BTreeSet<&Name>, actions: &BTreeSet<&Name>) -> Result<(), String> {
+        let known = |table: &str, name: &str, kind: &str, all: &BTreeSet<&Name>| match all
+            .contains(&Name::new(name))
+        {
+            true => Ok(()),
+            false => Err(unknown(table, name, kind, all.iter().copied())),
+        };
+        for (name, node) in &self.places {
+            known("[layout.places]", name, "object", objects)?;
+            if node.id.is_empty() || !node.position.iter().flatten().all(|value| value.is_finite()) {
+                return Err(format!(
+                    "[layout.places] {name}: write an id, and a position of two finite numbers or none"
+                ));
+            }
+        }
+        for (key, edge) in &self.lanes {
+            let [from, to] = key.split_whitespace().collect::<Vec<_>>()[..] else {
+                return Err(format!("[layout.lanes] \"{key}\": write two places, as \"FROM TO\""));
+            };
+            known("[layout.lanes]", from, "object", objects)?;
+            known("[layout.lanes]", to, "object", objects)?;
+            if edge.id.is_empty() || edge.max_speed.is_some_and(|speed| !speed.is_finite() || speed <= 0.0) {
+                return Err(format!(
+                    "[layout.lanes] \"{key}\": write an id, and a positive max_speed or none"
+                ));
+            }
+        }
+        for (key, action) in &self.actions {
+            let words: Vec<&str> = key.split_whitespace().collect();
+            if !(1..=2).contains(&words.len()) || action.action_type.is_empty() {
+                return Err(format!(
+                    "[layout.actions] \"{key}\": write \"ACTION\" or \"ACTION PLACE\", with a type"
+                ));
+            }
+            known("[layout.actions]", words[0], "action", actions)?;
+            words[1..].iter().try_for_each(|place| known("[layout.actions]", place, "object", objects))?;
+        }
+        Ok(())
+    }
+}
+
+/// Checks `[vehicles]`: each key is a robot, and no two robots have one vehicle.
+pub(crate) fn check_vehicles(
+    vehicles: &BTreeMap<String, String>,
+    robots: &BTreeSet<&Name>,
+) -> Result<(), String> {
+    let is_level = |level: &str| {
+        !level.trim().is_empty() && !level.contains(['+', '#']) && !level.contains(char::is_control)
+    };
+    for (robot, vehicle) in vehicles {
+        if !robots.contains(&Name::new(robot)) {
+            return Err(unknown("[vehicles]", robot, "robot", robots.iter().copied()));
+        }
+        if vehicle.split('/').count() > 2 || !vehicle.split('/').all(is_level) {
+            return Err(format!(
+                "[vehicles] {robot}: write \"MANUFACTURER/SERIAL\" or \"SERIAL\", without + or #"
+            ));
+        }
+    }
+    let named: BTreeMap<Name, &str> =
+        vehicles.iter().map(|(robot, it)| (Name::new(robot), it.as_str())).collect();
+    let mut by_serial: BTreeMap<String, Vec<(Option<&str>, &Name)>> = BTreeMap::new();
+    for &robot in robots {
+        let vehicle = named.get(robot).copied().unwrap_or(robot.as_str());
+        let (maker, serial) =
+            vehicle.split_once('/').map_or((None, vehicle), |(maker, serial)| (Some(maker), serial));
+        let rivals = by_serial.entry(serial.to_lowercase()).or_default();
+        let may_be_same =
+            |other: Option<&str>| maker.zip(other).is_none_or(|(a, b)| a.eq_ignore_ascii_case(b));
+        if let Some((_, other)) = rivals.iter().find(|(other, _)| may_be_same(*other)) {
+            return Err(format!("[vehicles]: {other} and {robot} would both be the vehicle `{serial}`"));
+        }
+        rivals.push((maker, robot));
+    }
+    Ok(())
 }

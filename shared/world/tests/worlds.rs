@@ -70,6 +70,16 @@ fn mistakes_name_the_file_and_the_remedy() {
         ("world.toml", "time_unit = 1", "such as \"1s\""),
         ("world.toml", "time_unit = \"0s\"", "positive"),
         ("world.toml", "[idle]\ngoal = \"(at ?r nowhere)\"", "[idle] goal"),
+        ("world.toml", "[vehicles]\nc3 = \"maker/7\"", "`c3` is no robot"),
+        ("world.toml", "[vehicles]\nc1 = \"maker/#\"", "MANUFACTURER/SERIAL"),
+        ("world.toml", "[vehicles]\nc1 = \"maker/C2\"", "c1 and c2 would both be"),
+        ("world.toml", "[layout.places]\nkitchen = { id = \"K\" }", "`kitchen` is no object"),
+        ("world.toml", "[layout.places]\na = { id = \"\" }", "write an id"),
+        ("world.toml", "[layout.lanes]\na = { id = \"L\" }", "FROM TO"),
+        ("world.toml", "[layout.lanes]\n\"a c\" = { id = \"L\" }", "`c` is no object"),
+        ("world.toml", "[layout.lanes]\n\"a b\" = { id = \"L\", max_speed = 0 }", "positive"),
+        ("world.toml", "[layout.actions]\nbeeep = { type = \"horn\" }", "did you mean `beep`"),
+        ("world.toml", "[layout.actions]\n\"go c\" = { type = \"horn\" }", "`c` is no object"),
         ("robots/drones.pddl", DRONE, "did you mean `drone`"),
     ] {
         let error = load(&[(file, text)]).unwrap_err().to_string();
