@@ -162,8 +162,9 @@ pub struct CommonArgs {
     /// Number of worker processes that host the robots [default: one per robot].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024), help_heading = "Execution")]
     pub workers: Option<u16>,
-    /// Program that executes steps instead of the simulator: a shell command, started once for each robot, or
-    /// `unix:PATH` of a program that listens there. `ROBOT[,ROBOT]=` in front limits it to these robots. Repeatable.
+    /// Program that executes steps instead of the simulator: a shell command, started once for each robot;
+    /// `unix:PATH` of a program that listens there; or `vda5050:mqtt://HOST:PORT` for the vehicles at that broker.
+    /// `ROBOT[,ROBOT]=` in front limits it to these robots. Repeatable.
     #[arg(long, value_name = "[ROBOT=]COMMAND", help_heading = "Execution")]
     pub executor: Vec<String>,
     /// Wall-clock milliseconds per simulated time step.

@@ -14,6 +14,7 @@ use lamma_team::run::account::Account;
 use lamma_team::run::events;
 use lamma_team::run::plan_file::plan_text;
 use lamma_team::run::spec::RunSpec;
+use lamma_team::run::vehicles::check_vehicles;
 use lamma_team::run::world::{World, WorldSource};
 
 use super::answer;
@@ -37,6 +38,7 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     if let Some(note) = lamma_team::standing::internal::clock_note(&spec) {
         eprintln!("note: {note}");
     }
+    check_vehicles(&spec)?.iter().for_each(|note| eprintln!("note: {note}"));
     let (source, seed) = (spec.source.clone(), spec.seed);
     let goals = match &*world {
         World::Team(task) => task.goal.conjuncts().len(),

@@ -4,6 +4,7 @@ use std::io;
 use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
+use std::sync::Arc;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
@@ -18,6 +19,7 @@ use tokio::time::{sleep, timeout};
 
 use super::endpoint::Endpoint;
 use super::group::Group;
+use super::vehicles::{Site, VehicleLink};
 
 /// The longest line of an executor, in bytes.
 const MAX_LINE: u64 = 64 << 10;
@@ -61,11 +63,41 @@ pub(super) struct Connection {
 
 impl Connection {
     /// Keeps the link up until the robot drops the receiver of the notices.
-    pub async fn maintain(self, endpoint: Endpoint) {
+    pub async fn maintain(self, endpoint: Endpoint, site: Result<Arc<Site>, String>) {
         match endpoint {
             Endpoint::Command { line, directory } => self.supervise(&line, &directory).await,
             Endpoint::Socket(path) => self.reconnect(&path).await,
+            Endpoint::Vehicle { url, directory } => {
+                while !self.notices.is_closed() {
+                    match site.clone().and_then(|site| VehicleLink::open(&self.robot, site, &url, &directory))
+                    {
+                        Ok(link) => self.control(link).await,
+                        Err(why) => return self.tell(Notice::Event(LinkEvent::Unavailable(why))).await,
+                    }
+                }
+            }
         }
+    }
+
+    /// Passes messages on until the robot drops the queue. The link itself reconnects to its broker.
+    async fn control(&self, mut link: VehicleLink) {
+        let (commands, mut queue) = mpsc::channel(QUEUE);
+        self.tell(Notice::Connected(commands)).await;
+        let mut answer = Some(link.hello());
+        loop {
+            if let Some(message) = answer {
+                self.tell(Notice::Event(LinkEvent::Message(message))).await;
+            }
+            answer = tokio::select! {
+                biased;
+                command = queue.recv() => match command {
+                    Some(command) => link.command(command),
+                    None => break,
+                },
+                message = link.message() => Some(message),
+            };
+        }
+        self.tell(Notice::Event(LinkEvent::Closed("the vehicle's link has fallen behind".into()))).await;
     }
 
     async fn reconnect(&self, path: &Path) {

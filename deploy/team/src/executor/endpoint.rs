@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::os::unix::net::SocketAddr;
 use std::path::PathBuf;
 
+use lamma_vda5050::{Broker, UrlError};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -20,6 +21,14 @@ pub enum Endpoint {
     },
     /// A Unix socket on which a program listens.
     Socket(PathBuf),
+    /// A vehicle that speaks VDA 5050.
+    #[non_exhaustive]
+    Vehicle {
+        /// Its MQTT broker.
+        url: String,
+        /// What the paths of certificates are relative to.
+        directory: PathBuf,
+    },
 }
 
 /// A value of `--executor` that cannot be used.
@@ -27,7 +36,7 @@ pub enum Endpoint {
 #[non_exhaustive]
 pub enum EndpointError {
     /// Nothing follows the robots.
-    #[error("--executor needs a command or unix:PATH")]
+    #[error("--executor needs a command, unix:PATH or vda5050:URL")]
     Empty,
     /// The name is not on the team.
     #[error(
@@ -40,6 +49,9 @@ pub enum EndpointError {
     /// The path is unusable.
     #[error("--executor {0}: {1}")]
     Path(String, std::io::Error),
+    /// The broker's URL is unusable.
+    #[error("--executor: {0}")]
+    Broker(UrlError),
 }
 
 /// The values of `--executor`, with the directory in which they were given.
@@ -50,7 +62,8 @@ pub struct Executors {
 }
 
 impl Executors {
-    /// Each value is `[ROBOT[,ROBOT]=]COMMAND` or `[ROBOT[,ROBOT]=]unix:PATH`, relative to the current directory.
+    /// Each value is `COMMAND`, `unix:PATH` or `vda5050:URL`, optionally after `ROBOT[,ROBOT]=`. Paths are relative to the
+    /// current directory.
     pub fn new(values: Vec<String>) -> Self {
         Executors { values, directory: std::env::current_dir().unwrap_or_default() }
     }
@@ -88,6 +101,15 @@ impl Executors {
 
     fn endpoint(&self, text: &str) -> Result<Endpoint, EndpointError> {
         let text = text.trim();
+        let (scheme, url) = text.split_once(':').unwrap_or_default();
+        match scheme.to_ascii_lowercase().as_str() {
+            "vda5050" => {
+                url.parse::<Broker>().map_err(EndpointError::Broker)?;
+                return Ok(Endpoint::Vehicle { url: url.into(), directory: self.directory.clone() });
+            }
+            "mqtt" | "mqtts" => return Err(EndpointError::Broker(UrlError::Form)),
+            _ => {}
+        }
         let unusable = |error| EndpointError::Path(text.into(), error);
         match text.strip_prefix("unix:") {
             Some(path) => {

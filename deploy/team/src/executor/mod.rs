@@ -5,8 +5,10 @@ mod endpoint;
 mod group;
 mod ledger;
 mod port;
+mod vehicles;
 
 pub use endpoint::{Endpoint, EndpointError, Executors};
 #[doc(hidden)]
 pub use ledger::reserve_ledgers;
 pub use port::drive_robots;
+pub(crate) use vehicles::Site;

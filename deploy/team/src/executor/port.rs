@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::task::Waker;
 
@@ -18,6 +19,7 @@ use tokio::task::JoinSet;
 
 use super::connection::{Connection, Notice, QUEUE};
 use super::endpoint::Endpoint;
+use super::vehicles::Site;
 use crate::manifest::is_standing;
 
 /// The robot's end of a [`Connection`].
@@ -66,13 +68,15 @@ pub fn drive_robots(
 ) -> Result<End, DriverError> {
     let (mut machines, mut channels, mut connections) = (Vec::new(), Channels(BTreeMap::new()), Vec::new());
     let is_standing = is_standing(folder);
+    // Only a team with vehicles has the file, and only they need it.
+    let site = Site::read(folder).map(Arc::new);
     for (node, name, robot) in robots {
         let session = executors.get(&name).map(|endpoint| {
             let (sender, notices) = mpsc::channel(QUEUE);
             channels.0.insert(node, Channel { notices, commands: None, congested: false });
             let ledger = super::ledger::path(folder, &name);
             let connection = Connection { robot: name, ledger, notices: sender, waker: bus.waker() };
-            connections.push(connection.maintain(endpoint.clone()));
+            connections.push(connection.maintain(endpoint.clone(), site.clone()));
             // The standard library seeds its hashers from the operating system's randomness.
             Session(RandomState::new().hash_one(node))
         });

@@ -11,4 +11,6 @@ pub mod plan_file;
 pub(crate) mod reading;
 pub mod spec;
 pub mod user_world;
+#[doc(hidden)]
+pub mod vehicles;
 pub mod world;

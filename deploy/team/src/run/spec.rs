@@ -16,7 +16,7 @@ use lamma_protocol::AgentId;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
-use crate::executor::{Endpoint, Executors};
+use crate::executor::{Endpoint, Executors, Site};
 use crate::fault::capability;
 use crate::fault::grammar::Fault;
 use crate::fault::partition::bus_plan;
@@ -212,6 +212,31 @@ impl RunSpec {
         Ok(if self.solve_only { BTreeMap::new() } else { endpoints })
     }
 
+    /// The world as vehicles know it, if a robot is one.
+    pub(crate) fn site(&self) -> Result<Option<Site>, Failure> {
+        let mut vehicles = self.endpoints()?;
+        vehicles.retain(|_, endpoint| matches!(endpoint, Endpoint::Vehicle { .. }));
+        if vehicles.is_empty() {
+            return Ok(None);
+        }
+        let unfit = |why: &dyn std::fmt::Display| Failure::bad_input(format!("--executor vda5050: {why}"));
+        let world = self.source.user_world()?.ok_or_else(|| unfit(&"vehicles need a --world"))?;
+        Site::of(&world, |robot| vehicles.contains_key(robot)).map(Some).map_err(|why| unfit(&why))
+    }
+
+    /// Brings the file up to date in which robots find what their vehicles know of the world.
+    #[doc(hidden)]
+    pub fn write_site(&self, folder: &Path) -> Result<(), Failure> {
+        let Some(site) = self.site()? else { return Ok(()) };
+        let path = Site::file(folder);
+        let json = serde_json::to_vec(&site).map_err(Failure::fault)?;
+        // A team must resume on a full disk too.
+        if fs::read(&path).is_ok_and(|stored| stored == json) {
+            return Ok(());
+        }
+        fs::write(&path, json).map_err(|e| Failure::io("write", &path, &e))
+    }
+
     /// How many robots share a process.
     pub fn per_seat(&self) -> u16 {
         self.workers.map_or(1, |workers| self.first_slots().div_ceil(workers.max(1)).max(1))
@@ -268,6 +293,7 @@ impl RunSpec {
             |path: PathBuf, text: String| fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e));
         let json = serde_json::to_string_pretty(self).map_err(|e| Failure::fault(e.to_string()))?;
         write(folder.join("run.json"), json)?;
+        self.write_site(folder)?;
         match (&self.source, world) {
             (_, World::Household(setup)) => {
                 for member in &setup.members {

@@ -1,0 +1,83 @@
+//! The executor protocol in terms of one vehicle.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, ToExecutor};
+use lamma_vda5050::{Broker, Command, Driver, Login, Report, Step};
+
+use super::site::Site;
+
+const UNKNOWN_ACTION: &str = "the declared robots disagree on what this action means; declare this robot too";
+
+pub(in crate::executor) struct VehicleLink {
+    robot: String,
+    site: Arc<Site>,
+    driver: Driver,
+    ahead: u8,
+}
+
+impl VehicleLink {
+    /// Begins to connect. Certificates are relative to `directory`.
+    pub fn open(robot: &str, site: Arc<Site>, url: &str, directory: &Path) -> Result<VehicleLink, String> {
+        let broker = url.parse::<Broker>().map_err(|error| error.to_string())?;
+        let login = Login::from_environment(&broker, directory).map_err(|error| error.to_string())?;
+        let driver = Driver::new(login, &site.vehicle(robot, site.nodes()));
+        Ok(VehicleLink { robot: robot.into(), site, driver, ahead: broker.ahead() })
+    }
+
+    pub fn hello(&self) -> FromExecutor {
+        let mut hello = Hello::default();
+        hello.stop = true;
+        hello.recover = true;
+        hello.ahead = Some(self.ahead.into());
+        FromExecutor::Hello(hello)
+    }
+
+    /// Gives an answer at once if the step cannot be passed on.
+    pub fn command(&mut self, command: ToExecutor) -> Option<FromExecutor> {
+        let step = |Assignment { id, action, args, after, .. }: Assignment| match self.site.task(
+            &self.robot,
+            &action,
+            &args,
+        ) {
+            Some(task) => Ok(Step { id, after, task }),
+            None => Err(id),
+        };
+        let command = match command {
+            ToExecutor::Start(assignment) => step(assignment).map(Command::Start),
+            ToExecutor::Recover(assignment) => step(assignment).map(Command::Recover),
+            ToExecutor::Stop { id } => Ok(Command::Stop(id)),
+            _ => return None,
+        };
+        let id = command.map(|command| self.driver.command(command)).err()?;
+        Some(FromExecutor::End {
+            id,
+            ok: false,
+            reason: Some(UNKNOWN_ACTION.into()),
+            observations: Vec::new(),
+        })
+    }
+
+    /// It may be cancelled without loss.
+    pub async fn message(&mut self) -> FromExecutor {
+        match self.driver.report().await {
+            Report::Ended { id, failure, reading } => FromExecutor::End {
+                id,
+                ok: failure.is_none(),
+                reason: failure.map(|failure| failure.to_string()),
+                observations: self.site.observations(&self.robot, &reading),
+            },
+            Report::Running(id) => FromExecutor::Progress { id, text: None, fraction: None },
+            Report::Unknown(id, trouble) => FromExecutor::Unknown { id, reason: Some(trouble.to_string()) },
+            Report::Observed(reading) => match self.site.observations(&self.robot, &reading) {
+                // The world has no battery.
+                observations if observations.is_empty() => FromExecutor::Heartbeat,
+                observations => FromExecutor::Observe { observations },
+            },
+            Report::Available(trouble) => {
+                FromExecutor::Available { ok: trouble.is_none(), reason: trouble.map(|it| it.to_string()) }
+            }
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! Finds places, moves, loads and batteries in a world, by what its actions read and write and never by their names.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term};
+use lamma_pddl::multi_agent::own_name;
+use lamma_planner::Interpreter;
+use lamma_structure::actions::{conjuncts, destinations, effects, has_actor, own_changes};
+use lamma_structure::{Battery, DomainStructure, Roles, Structure, World, fillers, written};
+use lamma_vda5050::{Action as VehicleAction, Node, Refill};
+use lamma_world::Settings;
+use lamma_world::internal::{layout, positions, vehicles};
+use thiserror::Error;
+
+use super::site::{Argument, Gauge, Place, Robot, Site, Skill};
+use super::zones::zones;
+
+/// Why vehicles cannot carry out the steps of a world.
+#[derive(Debug, Error)]
+pub(crate) enum Unfit {
+    #[error("the domain is not valid")]
+    Invalid,
+    #[error("no action moves a robot: a move deletes a fact such as (at ?r ?from) and adds (at ?r ?to)")]
+    NoMoves,
+    #[error("`{0}` says where a robot is, and must have two arguments: the robot and one place")]
+    CompoundPlace(Name),
+    #[error("the move `{0}` needs one origin and one target among its parameters")]
+    VagueMove(String),
+    #[error("`{0}` moves another robot too, whose vehicle would get no order")]
+    JointMove(String),
+}
+
+/// What is known of the domain as a whole.
+struct Recogniser<'a> {
+    world: &'a World<'a>,
+    roles: Roles,
+    carrying: BTreeSet<Name>,
+}
+
+impl Site {
+    /// `is_vehicle` says which robots' actions must be fit for a vehicle.
+    pub fn of(world: &lamma_world::World, is_vehicle: impl Fn(&str) -> bool) -> Result<Site, Unfit> {
+        let task = &world.task;
+        let interpreter = Interpreter::new(&task.domain, &task.objects).map_err(|_| Unfit::Invalid)?;
+        let state = interpreter.initial(&task.init).map_err(|_| Unfit::Invalid)?;
+        let robots = task.agents.iter().map(|agent| lamma_structure::Robot {
+            name: agent.name.clone(),
+            skills: agent.actions.iter().cloned().collect(),
+        });
+        let read = |analysed: &World<'_>| Recogniser::new(analysed)?.site(&world.settings, &is_vehicle);
+        World::at_start(&task.domain, &world.timing, &task.objects, &state, robots.collect(), read)
+            .unwrap_or(Err(Unfit::Invalid))
+    }
+}
+
+impl<'a> Recogniser<'a> {
+    fn new(world: &'a World<'a>) -> Result<Self, Unfit> {
+        let mut roles = Roles::new(world, &BTreeSet::new());
+        if roles.positions.is_empty() {
+            // No action only moves its robot. A vehicle can still drive one that does more.
+            let moved = world.domain.actions.iter().find_map(|action| {
+                let to = *destinations(action).first()?;
+                let at = to.args.iter().position(|term| has_actor(action, std::slice::from_ref(term)))?;
+                Some((to.predicate.clone(), at))
+            });
+            roles.positions.extend([moved.ok_or(Unfit::NoMoves)?]);
+        }
+        Ok(Recogniser { world, roles, carrying: DomainStructure::of(world.domain).carrying })
+    }
+
+    fn site(&self, settings: &Settings, is_vehicle: &dyn Fn(&str) -> bool) -> Result<Site, Unfit> {
+        let places = self.places(settings)?;
+        let names = by_key(vehicles(settings));
+        let map = Structure::at_start(self.world).unwrap_or_default().map;
+        let mut robots = BTreeMap::new();
+        for (index, robot) in
+            self.world.robots.iter().enumerate().filter(|(_, it)| is_vehicle(it.name.as_str()))
+        {
+            let battery = map.graph_of.get(index).and_then(|graph| map.graphs.get(*graph)?.battery.as_ref());
+            let mut skills = BTreeMap::new();
+            for action in robot.skills.iter().filter_map(|name| self.world.action(name)) {
+                let name = own_name(action.name.as_str(), robot.name.as_str());
+                skills.insert(key(name), self.skill(action, battery)?);
+            }
+            let start = self.world.state.facts.iter().find(|fact| self.roles.locates(fact, &robot.name));
+            let start = start.and_then(|fact| fact.args.iter().find(|arg| **arg != robot.name)).map(key);
+            let vehicle = names.get(&key(&robot.name)).cloned();
+            robots
+                .insert(key(&robot.name), Robot { vehicle, start, battery: battery.and_then(gauge), skills });
+        }
+        let layout = layout(settings);
+        Ok(Site {
+            places,
+            map: layout.map.clone(),
+            lanes: by_key(&layout.lanes),
+            actions: by_key(&layout.actions),
+            robots,
+            zones: zones(self.world, &map),
+        })
+    }
+
+    fn places(&self, settings: &Settings) -> Result<BTreeMap<String, Place>, Unfit> {
+        let layout = layout(settings);
+        let listed = by_key(&layout.places);
+        let positions = by_key(positions(settings));
+        let mut places = BTreeMap::new();
+        for predicate in &self.world.domain.predicates {
+            let Some(&robot_at) = self.roles.positions.get(&predicate.name) else { continue };
+            if predicate.params.len() != 2 {
+                return Err(Unfit::CompoundPlace(predicate.name.clone()));
+            }
+            for name in fillers(self.world.interpreter, &predicate.params[1 - robot_at]) {
+                let listed = listed.get(&key(&name));
+                let node = Node {
+                    place: key(&name),
+                    id: listed.map_or_else(|| name.to_string(), |node| node.id.clone()),
+                    map: listed.and_then(|node| node.map.clone()).or(layout.map.clone()),
+                    position: listed.and_then(|node| node.position).or(positions.get(&key(&name)).copied()),
+                };
+                let place =
+                    Place { node, predicate: predicate.name.to_string(), is_robot_first: robot_at == 0 };
+                places.entry(key(&name)).or_insert(place);
+            }
+        }
+        Ok(places)
+    }
+
+    /// The place, if the atom says where the actor is.
+    fn own_place<'t>(&self, action: &Action, atom: &'t Atom) -> Option<&'t Term> {
+        let at = *self.roles.positions.get(&atom.predicate)?;
+        has_actor(action, atom.args.get(at..=at)?).then(|| atom.args.get(1 - at))?
+    }
+
+    fn moves_another_robot(&self, action: &Action) -> bool {
+        let is_robot = |name: &Name| self.world.robots.iter().any(|robot| robot.name == *name);
+        let partners = action.params.iter().skip(1).filter(|param| {
+            let objects = fillers(self.world.interpreter, param);
+            !objects.is_empty() && objects.iter().all(is_robot)
+        });
+        let partners = Vec::from_iter(partners.map(|param| Term::Variable(param.name.clone())));
+        effects(&action.effect).into_iter().any(|effect| {
+            let Effect::Add(atom) = effect else { return false };
+            let mover = self.roles.positions.get(&atom.predicate).and_then(|at| atom.args.get(*at));
+            mover.is_some_and(|mover| partners.contains(mover))
+        })
+    }
+
+    fn skill(&self, action: &Action, battery: Option<&Battery>) -> Result<Skill, Unfit> {
+        let name = written(&action.name).to_owned();
+        if self.moves_another_robot(action) {
+            return Err(Unfit::JointMove(name));
+        }
+        let (deleted, added) = own_changes(action);
+        let required =
+            Vec::from_iter(conjuncts(&action.precondition).into_iter().filter_map(|part| match part {
+                Condition::Atom(atom) => Some(atom),
+                _ => None,
+            }));
+        let places = |atoms: &[&Atom]| -> BTreeSet<Term> {
+            atoms.iter().filter_map(|atom| self.own_place(action, atom)).cloned().collect()
+        };
+        let argument = |terms: &BTreeSet<Term>| match terms.first().filter(|_| terms.len() == 1)? {
+            Term::Constant(place) => Some(Argument::Constant(place.to_string())),
+            Term::Variable(name) => {
+                action.params.iter().skip(1).position(|it| it.name == *name).map(Argument::Position)
+            }
+        };
+        // A durative action may take its robot's place at its start, and give it back at its end.
+        let targets = &places(&added) - &places(&required);
+        if !targets.is_empty() {
+            let way = argument(&(&places(&deleted) - &targets)).zip(argument(&targets));
+            return way.map(|(from, to)| Skill::Move { from, to }).ok_or(Unfit::VagueMove(name));
+        }
+        let has_load = |atoms: &[&Atom]| atoms.iter().any(|atom| self.carrying.contains(&atom.predicate));
+        let action_type = match (has_load(&added), has_load(&deleted)) {
+            _ if self.roles.refills.contains(&action.name) => VehicleAction::CHARGE.into(),
+            (true, false) => VehicleAction::PICK.into(),
+            (false, true) => VehicleAction::DROP.into(),
+            _ => name,
+        };
+        let refill = battery.and_then(|battery| refill(battery, &action.name)).unwrap_or(Refill::FULL);
+        Ok(Skill::Work { at: argument(&places(&required)), action_type, refill })
+    }
+}
+
+/// A name, or several, as a key of a [`Site`].
+fn key(names: impl AsRef<str>) -> String {
+    Vec::from_iter(names.as_ref().split_whitespace()).join(" ").to_lowercase()
+}
+
+fn by_key<T: Clone>(table: &BTreeMap<String, T>) -> BTreeMap<String, T> {
+    table.iter().map(|(name, value)| (key(name), value.clone())).collect()
+}
+
+/// The levels at 0 and at 100 %. Unless an action fills the battery to a fixed level, the function counts percent.
+fn levels(battery: &Battery) -> Option<(f64, f64)> {
+    let filled = battery.refills.iter().filter(|refill| refill.level.1 == 0.0).map(|refill| refill.level.0);
+    let (empty, full) = match battery.sign > 0.0 {
+        true => (0.0, filled.reduce(f64::max).unwrap_or(100.0)),
+        false => (battery.floor, 0.0),
+    };
+    (full > empty && (full - empty).is_finite()).then_some((empty, full))
+}
+
+fn gauge(battery: &Battery) -> Option<Gauge> {
+    let (empty, full) = levels(battery)?;
+    let term = [&battery.function.predicate].into_iter().chain(&battery.function.args);
+    Some(Gauge {
+        term: term.map(Name::to_string).collect(),
+        empty: battery.sign * empty,
+        full: battery.sign * full,
+    })
+}
+
+/// What an action does to the battery, in percent.
+fn refill(battery: &Battery, action: &Name) -> Option<Refill> {
+    let (empty, full) = levels(battery)?;
+    let (constant, factor) = battery.refills.iter().find(|refill| refill.act.action == *action)?.level;
+    Some(Refill { constant: 100.0 * (constant + factor * empty - empty) / (full - empty), factor })
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_vda5050::{Reading, Task};
+
+    use super::*;
+
+    /// Nothing has its usual name or place, the robot is not the first parameter, and the battery counts what is used.
+    const DOMAIN: &str = "(define (domain d) (:requirements :typing :numeric-fluents)
+      (:types cart box spot) (:constants dock - spot)
+      (:predicates (holds ?s - spot ?c - cart) (lies ?b - box ?s - spot) (on ?b - box ?c - cart) (seen ?s - spot))
+      (:functions (used ?c - cart))
+      (:action Roll :parameters (?b ?a - spot ?c - cart) :precondition (and (holds ?a ?c) (<= (used ?c) 190))
+        :effect (and (not (holds ?a ?c)) (holds ?b ?c) (increase (used ?c) 10)))
+      (:action up :parameters (?s - spot ?c - cart ?b - box) :precondition (and (holds ?s ?c) (lies ?b ?s))
+        :effect (and (not (lies ?b ?s)) (on ?b ?c)))
+      (:action down :parameters (?s - spot ?c - cart ?b - box) :precondition (and (holds ?s ?c) (on ?b ?c))
+        :effect (and (lies ?b ?s) (not (on ?b ?c))))
+      (:action look :parameters (?c - cart ?s - spot) :precondition (holds ?s ?c) :effect (seen ?s))
+      (:action rest :parameters (?c - cart) :precondition (holds dock ?c) :effect (assign (used ?c) 0)))";
+    const PROBLEM: &str =
+        "(define (problem p) (:domain d) (:objects c1 c2 - cart b1 - box North south - spot)
+      (:init (holds north c1) (holds dock c2) (lies b1 south) (= (used c1) 0) (= (used c2) 0)))";
+    const SETTINGS: &str = r#"agent_types = ["cart"]
+        positions = { north = [0, 4], south = [0, -4] }
+        vehicles = { C2 = "maker/0042" }
+        [layout]
+        map = "hall"
+        places.SOUTH = { id = "Point 7" }
+        lanes."north  South" = { id = "Path 1", max_speed = 0.5 }
+        actions."up south" = { type = "lift", parameters = { height = 2 } }"#;
+
+    fn site(domain: &str) -> Result<Site, Unfit> {
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in [("domain.pddl", domain), ("problem.pddl", PROBLEM), ("world.toml", SETTINGS)] {
+            std::fs::write(folder.path().join(name), text).unwrap();
+        }
+        Site::of(&lamma_world::World::load(folder.path()).unwrap(), |_| true)
+    }
+
+    #[test]
+    fn steps_and_readings_are_translated_whatever_the_names() {
+        let site = site(DOMAIN).unwrap();
+        let told = |robot: &str, step: &str| {
+            let words = Vec::from_iter(step.split(' ').map(String::from));
+            match site.task(robot, &words[0], &words[1..]).unwrap() {
+                Task::Drive(it) => {
+                    format!("{} to {} on {} at {:?}", it.from.id, it.to.id, it.edge, it.max_speed)
+                }
+                Task::Work(it) => format!("{} at {}", it.action.action_type, it.at.unwrap().id),
+            }
+        };
+        assert_eq!(told("c1", "roll south north"), "North to Point 7 on Path 1 at Some(0.5)");
+        assert_eq!(told("added", "ROLL north dock"), "dock to North on dock-North at None");
+        assert_eq!(told("c1", "up south b1"), "lift at Point 7");
+        assert_eq!(told("c1", "up north b1"), "pick at North");
+        assert_eq!(told("c1", "down north b1"), "drop at North");
+        assert_eq!(told("c1", "look north"), "look at North");
+        assert_eq!(told("c1", "rest"), "startCharging at dock");
+        let reading = Reading { place: Some("south".into()), left: None, battery: Some(75.2) };
+        assert_eq!(site.observations("c1", &reading), ["(holds south c1)", "(= (used c1) 50)"]);
+        let vehicle = site.vehicle("c2", site.nodes());
+        assert_eq!((vehicle.manufacturer.as_deref(), vehicle.serial.as_str()), (Some("maker"), "0042"));
+        assert_eq!(site.start("c1"), Some("north"));
+    }
+
+    #[test]
+    fn moves_that_no_order_can_express_are_refused() {
+        for (action, expected) in [
+            (":parameters (?c - cart ?s - spot) :effect (holds ?s ?c)", "one origin"),
+            (
+                ":parameters (?c ?d - cart ?a ?b - spot) :precondition (and (holds ?a ?c) (holds ?a ?d))
+                 :effect (and (not (holds ?a ?c)) (not (holds ?a ?d)) (holds ?b ?c) (holds ?b ?d))",
+                "another robot",
+            ),
+        ] {
+            let domain = DOMAIN.replace("(:action look", &format!("(:action odd {action}) (:action look"));
+            let error = site(&domain).unwrap_err().to_string();
+            assert!(error.contains("`odd`") && error.contains(expected), "{error}");
+        }
+    }
+}

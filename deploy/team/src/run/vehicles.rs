@@ -1,0 +1,57 @@
+//! Asks a new team's vehicles where they are, so that a mistake shows before anything is started.
+
+use std::collections::BTreeMap;
+
+use lamma_vda5050::{Broker, Login, Trouble, survey};
+
+use super::spec::RunSpec;
+use crate::error::Failure;
+use crate::executor::Endpoint;
+
+/// So many vehicles with a mistake are named.
+const NAMED: usize = 5;
+
+/// Refuses a team whose broker or vehicles cannot be found, and gives notes on vehicles that are not as expected.
+pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
+    let Some(site) = spec.site()? else { return Ok(Vec::new()) };
+    let endpoints = spec.endpoints()?;
+    let mut fleets: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    // This host need not reach the brokers of other hosts' robots.
+    let is_here = |agent: u16| !spec.away.values().any(|robots| robots.contains(&agent));
+    for (_, robot) in spec.agents().filter(|(agent, _)| is_here(agent.0)) {
+        if let Some(Endpoint::Vehicle { url, directory }) = endpoints.get(robot) {
+            fleets.entry((url, directory)).or_default().push(robot);
+        }
+    }
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Failure::fault)?;
+    let nodes = site.nodes();
+    let mut notes = Vec::new();
+    let mut mistakes = Vec::new();
+    for ((url, directory), robots) in fleets {
+        let broker: Broker = url.parse().map_err(Failure::bad_input)?;
+        let login = Login::from_environment(&broker, directory).map_err(Failure::bad_input)?;
+        let vehicles = Vec::from_iter(robots.iter().map(|robot| site.vehicle(robot, nodes.clone())));
+        for (robot, place) in robots.into_iter().zip(runtime.block_on(survey(login, &vehicles))) {
+            match place {
+                Ok(Some(place)) => match site.start(robot) {
+                    Some(start) if start == place => {}
+                    Some(start) if site.vacated(start, &place).next().is_some() => mistakes.push(format!(
+                        "{robot}: the vehicle stands at {place}, and the problem has it at {start}, where it holds a \
+                         zone; correct the problem, or drive the vehicle there"
+                    )),
+                    _ => notes.push(format!("{robot} starts at {place}, where its vehicle stands")),
+                },
+                Ok(None) => mistakes.push(format!("{robot}: the vehicle is still busy with an order; wait until it stands")),
+                Err(trouble @ Trouble::NoBroker(_)) => return Err(Failure::bad_input(trouble)),
+                Err(trouble) if trouble.is_of_configuration() => mistakes.push(format!("{robot}: {trouble}")),
+                Err(trouble) => notes.push(format!("{robot} is off duty: {trouble}")),
+            }
+        }
+    }
+    if mistakes.len() > NAMED {
+        let more = mistakes.drain(NAMED..).count();
+        mistakes.push(format!("and so for {more} more"));
+    }
+    if mistakes.is_empty() { Ok(notes) } else { Err(Failure::bad_input(mistakes.join("\n"))) }
+}
