@@ -1,0 +1,53 @@
+//! `--executor vda5050:…` with Mosquitto and virtual vehicles. The scripts are in `tests/vehicles`, and `.ci/vehicles`
+//! installs what they need.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::tools::{HANG, finish, missing, workspace_data};
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+/// What a script prints; `None` if it cannot be run here.
+fn script(args: &[&str]) -> Option<String> {
+    if !root().join("target/vehicles/node_modules/vda-5050-lib").exists() {
+        missing("there are no virtual vehicles; run .ci/vehicles");
+        return None;
+    }
+    let mut command = Command::new("python3");
+    command.args(args).current_dir(root().join("tests/vehicles")).env("LAMMA", env!("CARGO_BIN_EXE_lamma"));
+    let out = finish(command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap(), HANG);
+    let printed = String::from_utf8_lossy(&[out.stdout, out.stderr].concat()).into_owned();
+    assert!(out.status.success(), "{printed}");
+    Some(printed)
+}
+
+fn completes(missions: &str, args: &[&str]) {
+    if let Some(printed) = script(&[&["missions.py", "--missions", missions], args].concat()) {
+        assert!(printed.contains(&format!("missions done: {missions}\n")), "{printed}");
+    }
+}
+
+#[test]
+fn four_vehicles_complete_twenty_missions_on_the_demo_layout_of_opentcs() {
+    let Some(data) = workspace_data() else { return eprintln!("skipped: there is no shared data") };
+    let map = data.join("layouts/Demo-01.xml");
+    completes("20", &["--map", map.to_str().unwrap(), "--vehicles", "4", "--time-lapse", "200"]);
+}
+
+#[test]
+fn missions_survive_kills_of_the_team_the_broker_and_a_vehicle() {
+    completes("8", &["--map", "hall.lif.json", "--vehicles", "3", "--kills", "3"]);
+}
+
+#[test]
+fn vehicles_of_3_0_misplaced_ones_and_rejected_orders() {
+    script(&["test_cases.py", "Teams"]);
+}
+
+#[test]
+fn mistakes_are_told_at_the_start_and_tls_is_verified() {
+    script(&["test_cases.py", "Mistakes", "Tls"]);
+}

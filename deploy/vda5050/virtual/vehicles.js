@@ -1,0 +1,28 @@
+// Virtual vehicles of vda-5050-lib (VDA 5050 2.0). fleet.py starts this with its settings in JSON.
+// It prints a line when they are connected, and ends when its input closes.
+"use strict";
+const vda = require("vda-5050-lib");
+
+async function start(settings, Controller = vda.AgvController, Adapter = vda.VirtualAgvAdapter) {
+  const vehicles = settings.vehicles.map((vehicle) => new Controller(
+    { manufacturer: vehicle.manufacturer, serialNumber: vehicle.serial },
+    { interfaceName: "uagv", vdaVersion: "2.0.0", transport: { brokerUrl: settings.broker } },
+    { agvAdapterType: Adapter, publishVisualizationInterval: 0 },
+    {
+      initialPosition: { mapId: vehicle.map, x: vehicle.x, y: vehicle.y, theta: 0, lastNodeId: vehicle.node },
+      vehicleSpeed: 1.5,
+      tickRate: 50,
+      timeLapse: settings.time_lapse,
+      ...settings.adapter,
+    },
+  ));
+  await Promise.all(vehicles.map((vehicle) => vehicle.start()));
+  console.log("connected");
+  process.stdin.on("end", () => process.exit()).resume();
+}
+
+module.exports = { start };
+
+if (require.main === module) {
+  start(JSON.parse(process.argv[2]));
+}

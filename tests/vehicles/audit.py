@@ -1,0 +1,85 @@
+"""Compares what lamma has said with what the vehicles have logged themselves."""
+
+import math
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+Log = Sequence[dict[str, Any]]
+
+
+@dataclass(frozen=True)
+class Handling:
+    """A pick or a drop that a vehicle has finished."""
+
+    time: float
+    vehicle: str
+    type: str
+    action: str
+    node: str
+
+
+def handlings(vehicle: str, log: Log) -> Iterator[Handling]:
+    node = ""
+    for entry in log:
+        node = entry.get("node", node)
+        if entry.get("status") == "FINISHED" and entry["type"] in ("pick", "drop"):
+            yield Handling(entry["t"], vehicle, entry["type"], entry["action"], node)
+
+
+def repeated_picks(logs: Mapping[str, Log], stock: Counter[str]) -> list[str]:
+    """Picks that were begun twice, by a loaded vehicle, or at a node whose loads were all taken."""
+    wrong = []
+    for log in logs.values():
+        begun = Counter(entry["action"] for entry in log if entry.get("status") == "RUNNING" and entry["type"] == "pick")
+        wrong += [f"{action} was begun {count} times" for action, count in begun.items() if count > 1]
+        wrong += [f"{entry['action']} has failed" for entry in log if entry.get("status") == "FAILED" and entry["type"] == "pick"]
+    stock = stock.copy()
+    loaded = set()
+    for handling in sorted((it for item in logs.items() for it in handlings(*item)), key=lambda it: it.time):
+        if handling.type == "drop":
+            stock[handling.node] += 1
+            loaded.discard(handling.vehicle)
+            continue
+        if handling.vehicle in loaded or stock[handling.node] <= 0:
+            wrong.append(f"{handling} takes a load once too often")
+        stock[handling.node] -= 1
+        loaded.add(handling.vehicle)
+    return wrong
+
+
+def false_missions(logs: Mapping[str, Log], done: Sequence[tuple[float, str]]) -> list[str]:
+    """`done` has the time at which each mission was seen to be done, and its destination. Each needs a drop before."""
+    drops = [it for item in logs.items() for it in handlings(*item) if it.type == "drop"]
+    wrong = []
+    claimed: Counter[str] = Counter()
+    for time, node in sorted(done):
+        claimed[node] += 1
+        if claimed[node] > sum(drop.node == node and drop.time <= time for drop in drops):
+            wrong.append(f"delivery {claimed[node]} to {node} was not made when it was called done")
+    return wrong
+
+
+def false_moves(logs: Mapping[str, Log], moves: Mapping[str, Sequence[str]]) -> list[str]:
+    """`moves` has the targets of each vehicle's moves that were called done. It must have reached them in that order."""
+    wrong = []
+    for vehicle, targets in moves.items():
+        reached = (entry["node"] for entry in logs[vehicle] if "node" in entry)
+        missed = next((target for target in targets if target not in reached), None)
+        if missed is not None:
+            wrong.append(f"{vehicle} has not reached {missed}")
+    return wrong
+
+
+def least_distance(logs: Mapping[str, Log]) -> tuple[float, str]:
+    """Between any two vehicles at any time, each at the position that it has logged last; and who they were."""
+    samples = [(entry["t"], vehicle, (entry["x"], entry["y"])) for vehicle, log in logs.items() for entry in log if "x" in entry]
+    positions: dict[str, tuple[float, float]] = {}
+    least = (math.inf, "")
+    for _, vehicle, position in sorted(samples, key=lambda sample: sample[0]):
+        positions[vehicle] = position
+        for other, there in positions.items():
+            if other != vehicle and math.dist(position, there) < least[0]:
+                least = (math.dist(position, there), f"{vehicle} and {other} near {position[0]:.1f} {position[1]:.1f}")
+    return least

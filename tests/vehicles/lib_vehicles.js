@@ -1,0 +1,60 @@
+// The shipped vehicles, each with a log of its positions and actions. With `acceleration` they brake.
+"use strict";
+const fs = require("fs");
+const vda = require("vda-5050-lib");
+const { start } = require("../../deploy/vda5050/virtual/vehicles.js");
+
+const settings = JSON.parse(process.argv[2]);
+
+class Logging extends vda.AgvController {
+  onStateChanged(changes) {
+    const file = `${settings.logs}/${this.agvId.serialNumber}.jsonl`;
+    const log = (entry) => fs.appendFileSync(file, JSON.stringify({ t: Date.now() / 1000, ...entry }) + "\n");
+    this.statuses ??= new Map();
+    if (changes.agvPosition) log({ x: changes.agvPosition.x, y: changes.agvPosition.y });
+    if (changes.lastNodeId) log({ node: changes.lastNodeId });
+    for (const { actionId, actionType, actionStatus } of changes.actionStates ?? []) {
+      if (actionType !== "stateRequest" && this.statuses.get(actionId) !== actionStatus) {
+        this.statuses.set(actionId, actionStatus);
+        log({ action: actionId, type: actionType, status: actionStatus });
+      }
+    }
+  }
+}
+
+// A restart takes no load off a vehicle.
+class Loaded extends vda.VirtualAgvAdapter {
+  attach(context) {
+    super.attach(context);
+    this.controller.updatePartialState(this._loadAdded());
+  }
+}
+
+// It can always stop at the end of its base, and slows down for nothing else.
+class Braking extends vda.VirtualAgvAdapter {
+  speed = 0;
+
+  _advanceTraverse(seconds) {
+    const edge = this._traverseContext;
+    if (!edge) {
+      this.speed = 0;
+      return;
+    }
+    const { position, velocity } = this._vehicleState;
+    const ahead = this.controller.currentState.nodeStates.map((node) => node.nodePosition);
+    const released = ahead.reduce((sum, to, i) => {
+      const from = ahead[i - 1] ?? position;
+      return sum + Math.hypot(to.x - from.x, to.y - from.y);
+    }, 0);
+    const top = this.getTargetSpeed(false, released, edge.edge.maxSpeed);
+    const safe = Math.sqrt(2 * settings.acceleration * released);
+    this.speed = Math.min(this.speed + settings.acceleration * seconds, top, safe);
+    if (!this._vehicleState.isDriving) this.startDriving(0, 0, true);
+    const heading = Math.atan2(edge.endNode.nodePosition.y - position.y, edge.endNode.nodePosition.x - position.x);
+    velocity.vx = this.speed * Math.cos(heading);
+    velocity.vy = this.speed * Math.sin(heading);
+    super._advanceTraverse(seconds);
+  }
+}
+
+start(settings, Logging, settings.acceleration ? Braking : settings.loaded ? Loaded : vda.VirtualAgvAdapter);

@@ -1,0 +1,147 @@
+"""`--executor vda5050:…` on a small world: the version 3.0, vehicles that are not as expected, mistakes, and TLS."""
+
+import shutil
+import subprocess
+import unittest
+
+from mock import Mock
+from rig import HERE, Rig, eventually, fleet, free_port
+
+PASSWORD = "correct-horse-7"
+
+
+class Case(unittest.TestCase):
+    def rig(self, *settings):
+        rig = self.enterContext(Rig(*settings))
+        shutil.copytree(HERE / "site", rig.world)
+        return rig
+
+
+def mocks(rig, charge=100):
+    return Mock(rig, "maker/C1", "siding1", -3, 2, charge), Mock(rig, "maker/0042", "siding2", -3, -2)
+
+
+def put(mock, node, x, y, **more):
+    mock.update(lastNodeId=node, mobileRobotPosition=mock.state["mobileRobotPosition"] | {"x": x, "y": y}, **more)
+
+
+def observed(rig, key):
+    return [fact for entry in rig.record() if entry["kind"] == "observed" for fact in entry.get(key, [])]
+
+
+class Teams(Case):
+    def test_a_vehicle_of_3_0_delivers_charges_and_is_moved_by_hand(self):
+        rig = self.rig()
+        c1, c2 = mocks(rig, charge=40)
+        team = rig.up()
+
+        def achieve(goal):
+            self.assertEqual(team.submit(goal=goal).wait(120).state, "done")
+
+        def robot(index):
+            return team.status().robots[index]
+
+        c2.update(operatingMode="MANUAL")
+        eventually("manual mode", lambda: "MANUAL" in (robot(1).reason or "") and robot(1).state == "off_duty")
+        achieve("(lies crate1 south)")
+        self.assertEqual(c1.did, ["siding1-Gate 1", "Main lane", "pick", "N-bay", "bay-dock", "dock-south", "drop"])
+        achieve("(> (energy c1) 400)")
+        self.assertEqual(c1.did[-2:], ["startCharging", "stopCharging"])
+
+        put(c2, "bay", 8, 0.4)
+        eventually("a taken zone", lambda: "(corner-taken)" in observed(rig, "added"))
+        put(c2, "", 2, -1, operatingMode="AUTOMATIC")
+        eventually("no node", lambda: "at no node" in (robot(1).reason or ""))
+        put(c2, "", 4.2, -2)
+        eventually("a vacant zone", lambda: "(corner-taken)" in observed(rig, "deleted") and robot(1).state == "idle")
+        put(c2, "south", 4.2, -2)
+        achieve("(stands c2 siding2)")
+        self.assertEqual(c2.did, ["south-Gate 1", "Gate 1-siding2"])
+        self.assertEqual(set(rig.check_messages()), {"order 3.0.0", "instantActions 3.0.0"})
+
+    def test_a_run_begins_where_the_vehicles_stand_and_may_mix_them_with_simulated_robots(self):
+        rig = self.rig()
+        c1 = Mock(rig, "maker/c1", "south", 4, -2)
+        printed = rig.lamma("run", "--world", rig.world, "--goal", "(has c1 crate1)", "--executor", f"c1={rig.url}/vda5050")
+        self.assertIn("c1 starts at south", printed)
+        self.assertEqual(c1.did, ["south-Gate 1", "Main lane", "pick"])
+
+    def test_an_action_that_the_vehicle_lacks_ends_the_run_with_its_words(self):
+        rig = self.rig()
+        settings = rig.world / "world.toml"
+        settings.write_text(settings.read_text().replace('"pick"', '"hoist"'))
+        rig.start_vehicles(fleet.vehicles_of(rig.world), time_lapse=100)
+        printed = rig.lamma("run", "--world", rig.world, "--executor", rig.url, code=11)
+        self.assertIn("order action is not executable: not supported, hoist", printed)
+
+
+class Mistakes(Case):
+    def test_they_are_told_before_anything_starts(self):
+        rig = self.rig()
+        Mock(rig, "maker/c1", "siding1", -3, 2)
+        other = Mock(rig, "maker/42", "siding2", -3, -2)
+        other.client.publish("uagv/v1/maker/0042/connection", '{"version": "1.1.0", "connectionState": "ONLINE"}', retain=True)
+        for url, expected in [
+            (f"vda5050:mqtt://127.0.0.1:{free_port()}", "no connection to the broker"),
+            (f"vda5050:mqtt://user:{PASSWORD}@127.0.0.1:{rig.port}", "LAMMA_MQTT_PASSWORD"),
+            (f"mqtt://127.0.0.1:{rig.port}", "vda5050:mqtt://HOST:PORT"),
+            (rig.url, "c2: the vehicle speaks VDA 5050 in the version `1.1.0`"),
+            (f"{rig.url}/vda5050", "c2: the broker knows no vehicle `maker/0042` (it knows maker/42, maker/c1)"),
+        ]:
+            printed = rig.lamma("up", "--world", rig.world, "--run-dir", rig.run, "--executor", url, code=20)
+            self.assertIn(expected, printed)
+            self.assertNotIn(PASSWORD, printed)
+            self.assertFalse(rig.run.exists())
+        printed = rig.lamma("run", "Open the fridge", "--scene", "FloorPlan6", "--team", "robot1", "--executor", rig.url, code=20)
+        self.assertIn("vehicles need a --world", printed)
+
+
+class Tls(Case):
+    def settings(self, folder):
+        """A second listener, with a certificate for 127.0.0.1 and a password."""
+
+        def certificate(name, *more):
+            key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", f"{name}.key"]
+            command = ["openssl", "req", "-x509", *key, "-subj", f"/CN={name}", "-out", f"{name}.pem", *more]
+            subprocess.run(command, cwd=folder, check=True, capture_output=True)
+
+        certificate("ca")
+        signed = ["-CA", "ca.pem", "-CAkey", "ca.key", "-addext", "basicConstraints=CA:FALSE"]
+        certificate("broker", *signed, "-addext", "subjectAltName=IP:127.0.0.1")
+        certificate("client", *signed)
+        subprocess.run(["mosquitto_passwd", "-b", "-c", folder / "users", "master", PASSWORD], check=True, capture_output=True)
+        # Started by root, Mosquitto reads them as another user.
+        folder.chmod(0o755)
+        for name in ("users", "broker.key"):
+            (folder / name).chmod(0o644)
+        self.port, self.mutual_port = free_port(), free_port()
+        tls = f"certfile {folder}/broker.pem\nkeyfile {folder}/broker.key\ncafile {folder}/ca.pem"
+        return (
+            f"allow_anonymous true\npassword_file {folder}/users\nlistener {self.port} 127.0.0.1\n{tls}\n"
+            f"listener {self.mutual_port} 127.0.0.1\n{tls}\nrequire_certificate true"
+        )
+
+    def test_the_broker_is_verified_and_the_password_reaches_no_file(self):
+        rig = self.rig(self.settings)
+        c1, _ = mocks(rig)
+        login = {"LAMMA_MQTT_USERNAME": "master", "LAMMA_MQTT_PASSWORD": PASSWORD}
+        authority = {"LAMMA_MQTT_CA": "ca.pem"}
+
+        def run(port, env, code):
+            flags = ["--run-dir", rig.run, "--goal", "(stands c1 gate)", "--executor", f"vda5050:mqtts://127.0.0.1:{port}"]
+            return rig.lamma("-vv", "run", "--world", rig.world, *flags, env=env, code=code)
+
+        system = {"SSL_CERT_FILE": str(rig.folder / "client.pem"), "SSL_CERT_DIR": str(rig.logs)}
+        self.assertIn("UnknownIssuer", run(self.port, login | system, 20))
+        system["SSL_CERT_FILE"] = str(rig.folder / "ca.pem")
+        self.assertIn("refuses the login", run(self.port, login | system | {"LAMMA_MQTT_PASSWORD": "wrong"}, 20))
+        self.assertIn("no connection", run(self.mutual_port, login | authority, 20))
+        own = {"LAMMA_MQTT_CERT": "client.pem", "LAMMA_MQTT_KEY": "client.key"}
+        self.assertNotIn(PASSWORD, run(self.mutual_port, login | authority | own, 0))
+        self.assertEqual(c1.did, ["siding1-Gate 1"])
+        for file in filter(lambda path: path.is_file(), rig.run.rglob("*")):
+            self.assertNotIn(PASSWORD.encode(), file.read_bytes(), file)
+
+
+if __name__ == "__main__":
+    unittest.main()
