@@ -8,12 +8,13 @@ import random
 import re
 import time
 from collections import Counter
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
 import audit
 import tomllib
-from rig import ROOT, Rig, Team, fleet
+from rig import ROOT, Rig, Team, eventually, fleet
 
 DEMO = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")) / "layouts/Demo-01.xml"
 VICTIMS = ("lamma", "the broker", "a vehicle")
@@ -48,6 +49,14 @@ class Shift:
         self.done: dict[str, float] = {}
         self.kills: Counter[str] = Counter()
         self.resolved = 0
+
+    def wait_for_moment(self, in_action: bool) -> None:
+        """A random one, or one in which the vehicle that is killed picks or drops, if that comes soon."""
+        if not in_action:
+            time.sleep(self.random.random() / 2)
+            return
+        with suppress(TimeoutError):
+            eventually("an action", lambda: self.rig.log(self.victim.serial)[-1].get("status") == "RUNNING", 10)
 
     def kill(self, victim: str) -> None:
         self.kills[victim] += 1
@@ -101,8 +110,9 @@ class Shift:
                 raise SystemExit(self.rig.lamma("status", "--run", self.rig.run))
             if kills_at and len(self.done) >= kills_at[0]:
                 kills_at.pop(0)
-                time.sleep(self.random.random() / 2)
-                self.kill(VICTIMS[self.kills.total() % len(VICTIMS)])
+                turn, victim = divmod(self.kills.total(), len(VICTIMS))
+                self.wait_for_moment(in_action=turn % 2 == 1)
+                self.kill(VICTIMS[victim])
             if self.kills["a vehicle"]:
                 self.resolve()
 

@@ -28,10 +28,10 @@ os.environ["NODE_PATH"] = str(TOOLS / "node_modules")
 if "LAMMA" in os.environ:
     os.environ["LAMMA"] = os.path.abspath(os.environ["LAMMA"])
 
-import fleet  # noqa: E402
-import jsonschema  # noqa: E402
-import paho.mqtt.client as mqtt  # noqa: E402
-from lamma import Team  # noqa: E402
+import fleet
+import jsonschema
+import paho.mqtt.client as mqtt
+from lamma import Team
 
 __all__ = ["HERE", "ROOT", "Rig", "Team", "client", "eventually", "fleet", "free_port", "schema"]
 

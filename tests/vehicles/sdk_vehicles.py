@@ -10,6 +10,7 @@ from typing import Any
 
 from vda5050 import VehicleClient, VehicleConfig
 from vda5050.client.agv.executor import OrderExecutor
+from vda5050.model.enums import ConnectionState
 
 SETTINGS = json.loads(sys.argv[1])
 SPEED = 1.0 * SETTINGS["time_lapse"]
@@ -53,7 +54,7 @@ async def connected(client: Any) -> None:
         except Exception:  # noqa: BLE001 (the SDK passes on its MQTT client's errors)
             await asyncio.sleep(0.5)
         else:
-            client.publisher.request_publish()
+            await client._publish_connection(ConnectionState.ONLINE)
             return
 
 

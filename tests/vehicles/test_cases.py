@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import unittest
 
-from mock import Mock
+from mock_vehicle import Mock
 from rig import HERE, Rig, eventually, fleet, free_port
 
 PASSWORD = "correct-horse-7"

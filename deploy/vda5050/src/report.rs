@@ -92,7 +92,7 @@ fn listed(known: &[String]) -> String {
 pub enum Failure {
     #[error("the vehicle has rejected the order: {0}")]
     Rejected(String),
-    #[error("the vehicle's action has failed: {0}")]
+    #[error("the vehicle says: {0}")]
     Action(String),
     #[error("the vehicle stands at {0}")]
     Elsewhere(String),

@@ -191,6 +191,9 @@ impl Contact {
         self.is_current |= self.question.take_if(is_answer).is_some();
         self.state = Ok(Arc::new(state));
         self.heard_at = now;
+        if let Some(address) = &self.address {
+            self.directory.confirm(address);
+        }
     }
 
     /// Looks for the vehicle, and watches over its silence.
@@ -218,8 +221,12 @@ impl Contact {
         match self.directory.find() {
             Ok(address) if self.address.as_ref() != Some(&address) => {
                 self.subscribe(&address);
+                self.lose(if self.directory.is_online(&address) {
+                    Trouble::Silent
+                } else {
+                    Trouble::Offline
+                });
                 self.address = Some(address);
-                self.lose(Trouble::Silent);
             }
             Err(trouble) if self.address.is_none() => self.state = Err(trouble),
             Ok(_) | Err(_) => {}

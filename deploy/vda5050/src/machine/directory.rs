@@ -99,10 +99,22 @@ impl Directory {
         Some(is_online)
     }
 
-    /// The one vehicle that fits and is online. From then on, no other manufacturer's fits.
-    pub fn find(&mut self) -> Result<Address, Trouble> {
+    /// The vehicle has answered. From now on no other manufacturer's fits.
+    pub fn confirm(&mut self, address: &Address) {
+        self.manufacturer.get_or_insert_with(|| address.manufacturer.clone());
+        self.candidates.retain(|_, entry| entry.manufacturer == address.manufacturer);
+    }
+
+    /// Whether the last word of the vehicle with this address was that it is online.
+    pub fn is_online(&self, address: &Address) -> bool {
+        self.candidates.get(&address.prefix).is_some_and(|entry| entry.is_online)
+    }
+
+    /// The one vehicle that fits and is online, or else the only one that fits: some do not say when they are back.
+    pub fn find(&self) -> Result<Address, Trouble> {
+        let only = self.candidates.first_key_value().filter(|_| self.candidates.len() == 1);
         let mut online = self.candidates.iter().filter(|(_, entry)| entry.is_online);
-        let (prefix, entry) = match (online.next(), online.next()) {
+        let (prefix, entry) = match (online.next().or(only), online.next()) {
             (Some(only), None) => only,
             (Some(one), Some(other)) => return Err(Trouble::Ambiguous(excerpt(one.0), excerpt(other.0))),
             (None, _) if !self.candidates.is_empty() => return Err(Trouble::Offline),
@@ -113,15 +125,12 @@ impl Directory {
             }
         };
         let version = Version::parse(&entry.version);
-        let address = Address {
+        Ok(Address {
             prefix: prefix.clone(),
             manufacturer: entry.manufacturer.clone(),
             serial: entry.serial.clone(),
             version: version.ok_or_else(|| Trouble::UnknownVersion(entry.version.clone()))?,
             version_text: entry.version.clone(),
-        };
-        self.manufacturer = Some(address.manufacturer.clone());
-        self.candidates.retain(|_, entry| entry.manufacturer == address.manufacturer);
-        Ok(address)
+        })
     }
 }

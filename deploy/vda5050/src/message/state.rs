@@ -164,7 +164,7 @@ impl State {
             |error: &&VehicleError| error.reference("actionId").as_ref() == Some(&action.action_id);
         let error = self.errors.iter().find(is_about).map(ToString::to_string);
         let result = || action.result_description.as_deref().map(excerpt);
-        error.or_else(result).unwrap_or("it gives no reason".into())
+        error.or_else(result).unwrap_or("FAILED".into())
     }
 
     pub fn load_count(&self) -> Option<usize> {

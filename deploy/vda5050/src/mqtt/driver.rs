@@ -57,10 +57,8 @@ pub async fn survey(login: Login, vehicles: &[Vehicle]) -> Vec<Result<Option<Str
     let mut masters = Vec::from_iter(vehicles.iter().map(|vehicle| Master::new(vehicle, setup.clone())));
     let mut session = Session::open(login, format!("lamma-{:08x}", setup.session), vehicles.len());
     let is_awaited = |master: &Master| {
-        matches!(
-            master.standing(),
-            Ok(None) | Err(Trouble::NoBroker(_) | Trouble::NotFound { .. } | Trouble::Silent)
-        )
+        use Trouble::{NoBroker, NotFound, Offline, Silent};
+        matches!(master.standing(), Ok(None) | Err(NoBroker(_) | NotFound { .. } | Offline | Silent))
     };
     let start = Instant::now();
     while start.elapsed() < STARTUP && masters.iter().any(is_awaited) {

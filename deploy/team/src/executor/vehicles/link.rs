@@ -36,27 +36,31 @@ impl VehicleLink {
 
     /// Gives an answer at once if the step cannot be passed on.
     pub fn command(&mut self, command: ToExecutor) -> Option<FromExecutor> {
-        let step = |Assignment { id, action, args, after, .. }: Assignment| match self.site.task(
-            &self.robot,
-            &action,
-            &args,
-        ) {
-            Some(task) => Ok(Step { id, after, task }),
-            None => Err(id),
-        };
+        let reason = || Some(UNKNOWN_ACTION.to_owned());
         let command = match command {
-            ToExecutor::Start(assignment) => step(assignment).map(Command::Start),
-            ToExecutor::Recover(assignment) => step(assignment).map(Command::Recover),
-            ToExecutor::Stop { id } => Ok(Command::Stop(id)),
+            ToExecutor::Start(assignment) => match self.step(assignment) {
+                Ok(step) => Command::Start(step),
+                Err(id) => {
+                    return Some(FromExecutor::End { id, ok: false, reason: reason(), observations: vec![] });
+                }
+            },
+            ToExecutor::Recover(assignment) => match self.step(assignment) {
+                Ok(step) => Command::Recover(step),
+                Err(id) => return Some(FromExecutor::Unknown { id, reason: reason() }),
+            },
+            ToExecutor::Stop { id } => Command::Stop(id),
             _ => return None,
         };
-        let id = command.map(|command| self.driver.command(command)).err()?;
-        Some(FromExecutor::End {
-            id,
-            ok: false,
-            reason: Some(UNKNOWN_ACTION.into()),
-            observations: Vec::new(),
-        })
+        self.driver.command(command);
+        None
+    }
+
+    /// The step, or else its id.
+    fn step(&self, Assignment { id, action, args, after, .. }: Assignment) -> Result<Step, String> {
+        match self.site.task(&self.robot, &action, &args) {
+            Some(task) => Ok(Step { id, after, task }),
+            None => Err(id),
+        }
     }
 
     /// It may be cancelled without loss.

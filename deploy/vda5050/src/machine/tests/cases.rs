@@ -102,7 +102,7 @@ fn a_failed_action_fails_its_step_and_a_stopped_one_is_not_sent() {
     bench.model.fails_actions = true;
     bench.start("a", None, work("pick", 0));
     bench.run(2.0);
-    assert_eq!(bench.said(), ["a failed: the vehicle's action has failed: it gives no reason"]);
+    assert_eq!(bench.said(), ["a failed: the vehicle says: FAILED"]);
     bench.start("b", None, drive(0, 1));
     bench.start("c", Some("b"), work("pick", 1));
     ["b", "c"].into_iter().for_each(|id| bench.master.command(bench.now, Command::Stop(id.into())));
@@ -231,6 +231,14 @@ fn a_missing_unknown_or_ambiguous_vehicle_is_named() {
         let said = bench.said();
         assert!(said.len() == 1 && said[0].starts_with(expected), "{said:?}");
     }
+}
+
+#[test]
+fn a_vehicle_is_asked_though_its_last_will_is_retained() {
+    let mut bench = Bench::new("2.0.0", 0);
+    bench.announce("CONNECTIONBROKEN");
+    bench.run(1.0);
+    assert_eq!(bench.said(), ["at p0"]);
 }
 
 #[test]
