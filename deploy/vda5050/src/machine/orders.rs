@@ -1,10 +1,10 @@
 //! Sends steps as orders and updates, and repeats a message until the vehicle has taken or rejected it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
 use super::{Master, Open, Stage};
-use crate::message::{OrderMessage, Publication, State, VehicleError};
+use crate::message::{Limits, OrderMessage, Publication, State, VehicleError};
 use crate::report::Failure;
 use crate::task::{Node, Step, Task};
 
@@ -148,10 +148,8 @@ impl Master {
         let Some(last) = sent.checked_sub(1).map(|last| &self.steps[last]) else {
             return Some((self.stands_at(state)?.clone(), 0));
         };
-        match (&last.step.task, &last.stage) {
-            (Task::Drive(drive), Stage::Sent(end)) => Some((drive.to.clone(), *end)),
-            _ => None,
-        }
+        let (Task::Drive(drive), Stage::Sent(end)) = (&last.step.task, &last.stage) else { return None };
+        Some((drive.to.clone(), *end))
     }
 
     fn send_from(&mut self, now: Duration, sent: usize, state: &State) {
@@ -161,10 +159,9 @@ impl Master {
             Some(order) => (order.id.clone(), order.update + 1),
             None => (order_id(&next.id), 0),
         };
-        let room = self.contact.limits.edges.unwrap_or(usize::MAX).saturating_sub(sent);
         let legs = match &next.task {
             Task::Work(_) if sent == 0 => vec![next],
-            _ => route(&first, self.steps.range(sent..).take(room)),
+            _ => route(&self.steps, sent, &first, self.contact.limits),
         };
         if legs.is_empty() {
             return;
@@ -197,19 +194,23 @@ impl Master {
     }
 }
 
-/// The waiting moves that lead on from a node. Some vehicles reject a message that has an edge twice.
-fn route<'a>(first: &'a Node, steps: impl Iterator<Item = &'a Open>) -> Vec<&'a Step> {
+/// The waiting moves that follow the sent ones and lead on from a node.
+///
+/// The base gets no loop. A vehicle that is restarted or stopped at its beginning would seem to be at its end.
+fn route<'a>(steps: &'a VecDeque<Open>, sent: usize, first: &'a Node, limits: Limits) -> Vec<&'a Step> {
+    let origins = steps.range(..sent).filter_map(|open| open.step.task.origin());
+    let mut left = BTreeSet::from_iter(origins.map(|node| &node.place));
+    let base = steps.iter().take(limits.edges.unwrap_or(usize::MAX));
     let mut route = Vec::new();
-    let mut edges = BTreeSet::new();
     let mut end = first;
-    for Open { step, .. } in steps.take_while(|open| open.stage == Stage::Waiting) {
-        match &step.task {
-            Task::Drive(drive) if drive.from.place == end.place && edges.insert(&drive.edge) => {
-                end = &drive.to
-            }
-            _ => break,
+    for open in base.skip(sent).take_while(|open| open.stage == Stage::Waiting) {
+        let Task::Drive(drive) = &open.step.task else { break };
+        if drive.from.place != end.place || left.contains(&drive.to.place) {
+            break;
         }
-        route.push(step);
+        left.insert(&drive.from.place);
+        route.push(&open.step);
+        end = &drive.to;
     }
     route
 }

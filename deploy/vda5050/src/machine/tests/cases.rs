@@ -41,19 +41,17 @@ fn the_base_grows_with_each_step_and_work_is_an_order_of_its_own() {
 }
 
 #[test]
-fn the_last_sequence_id_of_the_order_before_ends_no_move() {
+fn the_way_back_is_sent_only_when_the_way_there_is_done() {
     let mut bench = ready("2.0.0");
-    for [there, back] in [["a", "b"], ["c", "d"]] {
-        bench.model.entered.clear();
-        bench.master.next_order_at = bench.now + super::TICK;
-        bench.start(there, None, drive(0, 1));
-        bench.start(back, Some(there), drive(1, 0));
-        while bench.reports.len() < 2 {
-            bench.tick();
-        }
-        assert_eq!(bench.said(), [format!("{there} done"), format!("{back} done")]);
-        assert_eq!(bench.model.entered, ["e01", "e10"]);
+    bench.start("a", None, drive(0, 1));
+    bench.start("b", Some("a"), drive(1, 0));
+    while bench.reports.is_empty() {
+        assert!(bench.orders.len() <= 1);
+        bench.tick();
     }
+    bench.run(1.0);
+    assert_eq!(bench.said(), ["a done", "b done"]);
+    assert_eq!(bench.model.entered, ["e01", "e10"]);
 }
 
 #[test]

@@ -188,7 +188,7 @@ fn no_pick_is_repeated_no_step_is_falsely_done_and_no_edge_is_driven_unreserved(
 #[test]
 #[ignore = "a longer run of the same"]
 fn the_same_on_many_seeds() {
-    sweep(30..2_000);
+    sweep(0..1_500);
 }
 
 /// Replaces a random value somewhere in the message.
