@@ -1,4 +1,4 @@
-// The shipped vehicles, each with a log of its positions and actions. With `acceleration` they brake.
+// vda-5050-lib's own vehicles, each with a log of its positions and actions. With `acceleration` they brake.
 "use strict";
 const fs = require("fs");
 const vda = require("vda-5050-lib");

@@ -1,11 +1,13 @@
 """`--executor vda5050:…` on a small world: the version 3.0, vehicles that are not as expected, mistakes, and TLS."""
 
+import shlex
 import shutil
 import subprocess
 import unittest
+import urllib.request
 
 from mock_vehicle import Mock
-from rig import HERE, Rig, eventually, fleet, free_port
+from rig import HERE, ROOT, Rig, Team, eventually, fleet, free_port
 
 PASSWORD = "correct-horse-7"
 
@@ -73,6 +75,30 @@ class Teams(Case):
         rig.start_vehicles(fleet.vehicles_of(rig.world), time_lapse=100)
         printed = rig.lamma("run", "--world", rig.world, "--executor", rig.url, code=11)
         self.assertIn("order action is not executable: not supported, hoist", printed)
+
+
+class Tutorial(Case):
+    def test_its_five_commands_deliver_the_totes_and_serve_the_page(self):
+        rig = self.enterContext(Rig())
+        rig.run = rig.folder / "shift"
+        for name in ("deploy", "tests"):
+            (rig.folder / name).symlink_to(ROOT / name)
+        block = (ROOT / "docs/vehicles-tutorial.md").read_text().split("```sh elsewhere\n")[2].split("```")[0]
+        new, vehicles, up, submit, report = map(shlex.split, block.replace("1884", str(free_port())).splitlines())
+
+        def first_line(command):
+            process = self.enterContext(subprocess.Popen(command, cwd=rig.folder, stdout=subprocess.PIPE, text=True))
+            self.addCleanup(process.terminate)
+            return process.stdout.readline()
+
+        rig.lamma(*new[1:])
+        self.assertIn("4 vehicles wait for", first_line([*vehicles[:-1], "--time-lapse", "100"]))
+        self.addCleanup(rig.end_team)
+        rig.lamma(*up[1:])
+        rig.lamma(*submit[1:])
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(first_line([fleet.LAMMA, *report[1:]]).strip()) as page:
+            self.assertEqual(page.status, 200)
+        self.assertEqual(Team(rig.run).status().missions[0].wait(120).state, "done")
 
 
 class Mistakes(Case):

@@ -3,7 +3,23 @@
 "use strict";
 const vda = require("vda-5050-lib");
 
-async function start(settings, Controller = vda.AgvController, Adapter = vda.VirtualAgvAdapter) {
+// The library's vehicle takes only its own few actions and parameters, and stays on one map. This one fits any layout.
+class Obliging extends vda.VirtualAgvAdapter {
+  isActionExecutable() {
+    return [];
+  }
+
+  _getActionDefinition(action, scope) {
+    return super._getActionDefinition(action, scope) ?? super._getActionDefinition({ actionType: "noop" }, scope);
+  }
+
+  traverseEdge(context) {
+    this.vehicleState.position.mapId = context.endNode.nodePosition.mapId;
+    super.traverseEdge(context);
+  }
+}
+
+async function start(settings, Controller = vda.AgvController, Adapter = Obliging) {
   const vehicles = settings.vehicles.map((vehicle) => new Controller(
     { manufacturer: vehicle.manufacturer, serialNumber: vehicle.serial },
     { interfaceName: "uagv", vdaVersion: "2.0.0", transport: { brokerUrl: settings.broker } },

@@ -48,6 +48,11 @@ fn vehicles_of_3_0_misplaced_ones_and_rejected_orders() {
 }
 
 #[test]
+fn the_tutorial_works() {
+    script(&["test_cases.py", "Tutorial"]);
+}
+
+#[test]
 fn mistakes_are_told_at_the_start_and_tls_is_verified() {
     script(&["test_cases.py", "Mistakes", "Tls"]);
 }

@@ -11,6 +11,9 @@ use crate::machine::{Input, Master, STARTUP, Setup};
 use crate::report::{Report, Trouble};
 use crate::task::{Command, Vehicle};
 
+/// A survey tries the broker for so long, since a script may have started it just before.
+const BROKER_START: Duration = Duration::from_secs(1);
+
 /// The master control of one vehicle.
 pub struct Driver {
     master: Master,
@@ -77,7 +80,7 @@ pub async fn survey(login: Login, vehicles: &[Vehicle]) -> Vec<Result<Option<Str
             }
         }
         outputs.into_iter().for_each(|output| session.send(output));
-        if matches!(input, Ok(Input::Disconnected(_))) {
+        if matches!(input, Ok(Input::Disconnected(_))) && start.elapsed() >= BROKER_START {
             break;
         }
     }
