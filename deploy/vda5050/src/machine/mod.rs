@@ -12,6 +12,7 @@ mod outcomes;
 mod tests;
 
 use std::collections::VecDeque;
+use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -59,8 +60,9 @@ struct Open {
 #[derive(Debug, Default)]
 struct Told {
     trouble: Option<Trouble>,
-    /// The step that is in doubt.
+    /// The step that is in doubt, and why. One that is to be recovered is so already.
     doubt: Option<String>,
+    cause: Option<Discriminant<Trouble>>,
     reading: Reading,
 }
 
@@ -304,7 +306,8 @@ impl Master {
         let Some(id) = self.steps.front().map(|open| open.step.id.clone()) else { return };
         let is_told = self.told.doubt.as_ref() == Some(&id);
         match doubt {
-            Some(trouble) if !is_told => {
+            Some(trouble) if !is_told || self.told.cause != Some(discriminant(&trouble)) => {
+                self.told.cause = Some(discriminant(&trouble));
                 self.told.doubt = Some(id.clone());
                 self.reports.push_back(Report::Unknown(id, trouble));
             }

@@ -24,6 +24,8 @@ pub(crate) struct State {
     last_node_id: String,
     #[serde(default, deserialize_with = "or_default")]
     last_node_sequence_id: u64,
+    #[serde(default)]
+    distance_since_last_node: Option<f64>,
     node_states: Vec<Element>,
     edge_states: Vec<Element>,
     action_states: Vec<ActionState>,
@@ -199,7 +201,8 @@ impl State {
     pub fn locate<'a>(&self, nodes: impl Iterator<Item = &'a Node> + Clone) -> Option<&'a Node> {
         let on_map = nodes.filter(|node| node.map.as_deref().zip(self.map()).is_none_or(|(a, b)| a == b));
         let is_last = |node: &&Node| {
-            node.id == self.last_node_id && self.distance_to(node).is_none_or(|far| far <= TOLERANCE)
+            let distance = || self.distance_to(node).or(self.distance_since_last_node);
+            node.id == self.last_node_id && distance().is_none_or(|far| far <= TOLERANCE)
         };
         on_map.clone().find(is_last).or_else(|| {
             let near = on_map.filter_map(|node| Some((node, self.distance_to(node)?)));

@@ -73,7 +73,10 @@ impl VehicleLink {
                 observations: self.site.observations(&self.robot, &reading),
             },
             Report::Running(id) => FromExecutor::Progress { id, text: None, fraction: None },
-            Report::Unknown(id, trouble) => FromExecutor::Unknown { id, reason: Some(trouble.to_string()) },
+            Report::Unknown(id, trouble) => {
+                tracing::warn!("{id} is in doubt: {trouble}");
+                FromExecutor::Unknown { id, reason: Some(trouble.to_string()) }
+            }
             Report::Observed(reading) => match self.site.observations(&self.robot, &reading) {
                 // The world has no battery.
                 observations if observations.is_empty() => FromExecutor::Heartbeat,

@@ -133,11 +133,27 @@ fn manual_mode_keeps_steps_in_doubt_until_the_vehicle_is_back_at_a_node() {
     bench.model.at = "n77".into();
     bench.publish_state();
     bench.run(2.0);
-    assert!(bench.said()[0].starts_with("the vehicle stands at no node of this world (last node `n77`"));
+    let said = bench.said();
+    assert!(said[0].starts_with("the vehicle stands at no node of this world (last node `n77`"));
+    assert_eq!(said[1..], ["a unknown"]);
     bench.model.at = "n4".into();
     bench.publish_state();
     bench.run(2.0);
     assert_eq!(bench.said(), ["a failed: the vehicle stands at p4", "available", "at p4"]);
+}
+
+#[test]
+fn a_vehicle_without_a_position_is_at_its_last_node_unless_it_has_driven_on() {
+    for (distance, expected) in [(0.1, "at p3"), (1.5, "the vehicle stands at no node")] {
+        let mut bench = ready("2.0.0");
+        let mut state = bench.model.state();
+        state["agvPosition"] = json!(null);
+        state["lastNodeId"] = json!("n3");
+        state["distanceSinceLastNode"] = json!(distance);
+        bench.publish(bench.model.topic("state"), &state);
+        bench.tick();
+        assert!(bench.said()[0].starts_with(expected));
+    }
 }
 
 #[test]
