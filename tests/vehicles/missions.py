@@ -22,6 +22,11 @@ VICTIMS = ("lamma", "the broker", "a vehicle")
 STALL_S = 180
 
 
+def cause(reason: str) -> str:
+    """Why a step has failed, without the particulars."""
+    return re.split(r":| `| at ", reason.removeprefix("the action has failed: "))[0]
+
+
 class Shift:
     """One run, with the operator's part: restarting what was killed, and looking at a vehicle's load when asked to."""
 
@@ -139,7 +144,7 @@ class Shift:
             "kills": self.kills,
             "moves": sum(map(len, moves.values())),
             "picks": sum(it.type == "pick" for item in logs.items() for it in audit.handlings(*item)),
-            "failed steps": Counter(re.sub(r"at \S+$", "at …", it["reason"]) for it in record if it["kind"] == "aborted"),
+            "failed steps": Counter(cause(it["reason"]) for it in record if it["kind"] == "aborted"),
             "steps settled by hand": self.resolved,
             "repeated picks": len(repeated),
             'false "done"': len(false),

@@ -5,7 +5,9 @@ import shutil
 import subprocess
 import unittest
 import urllib.request
+from collections import Counter
 
+import audit
 from mock_vehicle import Mock
 from rig import HERE, ROOT, Rig, Team, eventually, fleet, free_port
 
@@ -120,6 +122,21 @@ class Mistakes(Case):
             self.assertFalse(rig.run.exists())
         printed = rig.lamma("run", "Open the fridge", "--scene", "FloorPlan6", "--team", "robot1", "--executor", rig.url, code=20)
         self.assertIn("vehicles need a --world", printed)
+
+
+class Audit(unittest.TestCase):
+    def test_it_finds_what_it_looks_for(self):
+        def pick(time, action):
+            return {"t": time, "action": action, "type": "pick", "status": "FINISHED"}
+
+        logs = {
+            "a": [{"t": 0, "x": 0, "y": 0}, {"t": 0, "node": "A"}, pick(1, "one"), pick(2, "two")],
+            "b": [{"t": 0, "x": 3, "y": 0}, {"t": 1, "x": 0.5, "y": 0}, {"t": 2, "x": 3, "y": 0}],
+        }
+        self.assertEqual(len(audit.repeated_picks(logs, Counter(A=2))), 1)
+        self.assertEqual(len(audit.false_missions(logs, [(3, "A")])), 1)
+        self.assertEqual(audit.false_moves(logs, {"a": ["A", "B"]}), ["a has not reached B"])
+        self.assertEqual(audit.least_distance(logs)[0], 0.5)
 
 
 class Tls(Case):

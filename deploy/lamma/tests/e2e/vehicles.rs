@@ -39,6 +39,7 @@ fn four_vehicles_complete_twenty_missions_on_the_demo_layout_of_opentcs() {
 
 #[test]
 fn missions_survive_kills_of_the_team_the_broker_and_a_vehicle() {
+    script(&["test_cases.py", "Audit"]);
     completes("8", &["--map", "hall.lif.json", "--vehicles", "3", "--kills", "3"]);
 }
 
