@@ -17,8 +17,6 @@ use crate::call::Refusal;
 
 const NOT_PRESENT: &str = "This is not the team's present state, which is known only for a world folder: what the \
     team has done and its rules are left out.";
-const SIMULATING: &str = "Simulated steps are running and have had only their start effects, so a goal may wrongly \
-    seem infeasible. Ask again when the robots are idle.";
 
 /// What a server is about.
 #[derive(Clone, Debug)]
@@ -82,7 +80,7 @@ impl Subject {
         };
         let spec = with_settings_of(&own, source_of(present.world.clone())?);
         let mut notes = match self.client()?.call(&Request::Status { id: None }) {
-            Ok(status) => differences(&status, &spec)?,
+            Ok(status) => differences(&status, &spec),
             Err(ClientError::Down(_)) => vec!["The team is down, and this is its last state.".into()],
             Err(error) => return Err(error.into()),
         };
@@ -111,15 +109,11 @@ fn with_settings_of(team: &RunSpec, source: WorldSource) -> RunSpec {
     spec
 }
 
-fn differences(status: &Answer, spec: &RunSpec) -> Result<Vec<String>, Failure> {
+fn differences(status: &Answer, spec: &RunSpec) -> Vec<String> {
     let mut notes = Vec::new();
     let open = status.missions.iter().filter(|mission| !mission.state.is_final()).count();
     if open > 0 {
         notes.push(format!("The team's open missions ({open}) are left out, and will change this state."));
-    }
-    let is_simulating = status.robots.iter().any(|robot| robot.step.is_some() && robot.attempt.is_none());
-    if is_simulating && !spec.timing()?.durative.is_empty() {
-        notes.push(SIMULATING.into());
     }
     let planned = spec.source.names();
     let (mut unavailable, mut unused) = (Vec::new(), Vec::new());
@@ -132,7 +126,7 @@ fn differences(status: &Answer, spec: &RunSpec) -> Result<Vec<String>, Failure> 
     }
     notes.extend(listing("`plan` may use these robots, which get no work now", unavailable));
     notes.extend(listing("`plan` does not use these added robots", unused));
-    Ok(notes)
+    notes
 }
 
 fn listing(what: &str, items: Vec<&str>) -> Option<String> {

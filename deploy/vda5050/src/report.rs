@@ -29,8 +29,6 @@ pub enum Report {
 pub struct Reading {
     /// The place at which it stands.
     pub place: Option<String>,
-    /// The place at which it was taken to be, if that is known and another.
-    pub left: Option<String>,
     /// Its battery, in percent.
     pub battery: Option<f64>,
 }

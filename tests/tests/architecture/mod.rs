@@ -20,6 +20,8 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-network", &[]),
     ("lamma-lm", &["lamma-pddl", "lamma-domains", "lamma-network"]),
     ("lamma-world", &["lamma-pddl"]),
+    ("lamma-layout", &["lamma-world"]),
+    ("lamma-vda5050", &[]),
     (
         "lamma-bidding",
         &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-structure", "lamma-timeline"],
@@ -61,6 +63,7 @@ const MACHINES: &[&str] = &[
     "shared/dispatch/src",
     "shared/timeline/src",
     "shared/traffic/src",
+    "deploy/vda5050/src/machine",
 ];
 
 /// The only names at the top.

@@ -10,17 +10,19 @@ use lamma_team::standing::internal::{HttpSettings, TlsFiles, http_settings, keep
 use crate::cli::HttpArgs;
 
 /// What the arguments say about HTTP.
-pub enum Wish {
+pub enum HttpChange {
     /// As the team last had it.
     Keep,
     Serve(HttpSettings),
     Off,
 }
 
-impl Wish {
+impl HttpChange {
     /// Refuses an open address without TLS, and unusable certificates.
-    pub fn of(args: &HttpArgs) -> Result<Wish, Failure> {
-        let Some(listen) = args.http else { return Ok(if args.no_http { Wish::Off } else { Wish::Keep }) };
+    pub fn of(args: &HttpArgs) -> Result<HttpChange, Failure> {
+        let Some(listen) = args.http else {
+            return Ok(if args.no_http { HttpChange::Off } else { HttpChange::Keep });
+        };
         let absolute =
             |path: &Path| std::path::absolute(path).map_err(|error| Failure::unreadable(path, &error));
         let tls = match (&args.http_cert, &args.http_key) {
@@ -31,15 +33,15 @@ impl Wish {
         };
         let settings = HttpSettings { listen, tls };
         check_tls(&settings)?;
-        Ok(Wish::Serve(settings))
+        Ok(HttpChange::Serve(settings))
     }
 
     /// Refuses what cannot be had, before a team is created or changed.
     pub fn check(&self, team: Option<&TeamDir>) -> Result<(), Failure> {
         let wanted = match self {
-            Wish::Keep => return Ok(()),
-            Wish::Serve(settings) => Some(settings),
-            Wish::Off => None,
+            HttpChange::Keep => return Ok(()),
+            HttpChange::Serve(settings) => Some(settings),
+            HttpChange::Off => None,
         };
         match team.filter(|team| team.is_up()) {
             Some(team) if http_settings(team)?.as_ref() == wanted => Ok(()),
@@ -54,11 +56,11 @@ impl Wish {
     pub fn apply(self, team: &TeamDir) -> Result<(), Failure> {
         match self {
             // Its port may have been taken since, or its certificate removed.
-            Wish::Keep => {
+            HttpChange::Keep => {
                 http_settings(team)?.map_or(Ok(()), |kept| check_tls(&kept).and_then(|()| check_port(&kept)))
             }
-            Wish::Serve(settings) => keep_http_settings(team, Some(settings)),
-            Wish::Off => AccessFile::of(team).remove().and_then(|()| keep_http_settings(team, None)),
+            HttpChange::Serve(settings) => keep_http_settings(team, Some(settings)),
+            HttpChange::Off => AccessFile::of(team).remove().and_then(|()| keep_http_settings(team, None)),
         }
     }
 }

@@ -7,6 +7,7 @@ use lamma_http::internal::{AccessFile, Server};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
+use lamma_team::run::vehicles::check_vehicles;
 use lamma_team::standing::internal::{
     Likeness, Resumption, likeness, missions_left, prepare, supervise_beside,
 };
@@ -14,7 +15,7 @@ use lamma_team::standing::{TeamDir, start};
 use lamma_team::text::plain;
 use serde_json::json;
 
-use super::http::{self, Wish};
+use super::http::{self, HttpChange};
 use crate::cli::{Format, RunArgs, UpArgs};
 use crate::out::say;
 use crate::request::run::{new_folder, spec_of};
@@ -26,7 +27,7 @@ const NAMED: usize = 5;
 
 /// Starts or resumes a standing team.
 pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
-    let http = Wish::of(&args.http)?;
+    let http = HttpChange::of(&args.http)?;
     let asked = asked(&mut args.run)?;
     #[cfg(feature = "zenoh")]
     let asked = asked.map(|spec| super::host::place_robots(&args, spec)).transpose()?;
@@ -47,7 +48,10 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     let team = match (known, &asked) {
         (Some(team), Some(spec)) => compare(&team, spec).map(|()| team)?,
         (Some(team), None) => team,
-        (None, Some(spec)) => TeamDir::create(&new_folder(common)?, spec.clone(), common.bus)?,
+        (None, Some(spec)) => {
+            check_vehicles(spec)?.iter().for_each(|note| eprintln!("note: {note}"));
+            TeamDir::create(&new_folder(common)?, spec.clone(), common.bus)?
+        }
         (None, None) => {
             return Err(Failure::bad_input(
                 "there is no team to resume: give --world, --scene with --team, or --pddl",
@@ -58,6 +62,7 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         for note in prepare(&team, Resumption { repair: args.repair, asked: asked.as_ref() })? {
             eprintln!("note: {note}");
         }
+        RunSpec::read(team.path())?.write_site(team.path())?;
         #[cfg(feature = "zenoh")]
         super::host::open_hub(&team, &args)?;
         http.apply(&team)?;

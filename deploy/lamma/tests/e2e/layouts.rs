@@ -43,7 +43,7 @@ fn count(steps: &[Value], action: &str) -> usize {
 
 /// How close two robots come if they drive in straight lines. One that rides a lift counts as in its lobby.
 fn least_distance(folder: &Folder, steps: &[Value]) -> f64 {
-    let world = World::load(&folder.0.join("site")).unwrap();
+    let world = World::load(folder.0.join("site")).unwrap();
     let position = |place: &str| positions(&world.settings)[place];
     let problem = fs::read_to_string(folder.0.join("site/problem.pddl")).unwrap();
     let starts = problem.split("(robot-at ").skip(1).map(|rest| rest.split(')').next().unwrap());

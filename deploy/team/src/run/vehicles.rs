@@ -10,6 +10,7 @@ use crate::executor::Endpoint;
 
 /// So many vehicles with a mistake are named.
 const NAMED: usize = 5;
+const STILL_BUSY: &str = "the vehicle is still busy with an order; wait until it stands";
 
 /// Refuses a team whose broker or vehicles cannot be found, and gives notes on vehicles that are not as expected.
 pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
@@ -34,15 +35,9 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
         let vehicles = Vec::from_iter(robots.iter().map(|robot| site.vehicle(robot, nodes.clone())));
         for (robot, place) in robots.into_iter().zip(runtime.block_on(survey(login, &vehicles))) {
             match place {
-                Ok(Some(place)) => match site.start(robot) {
-                    Some(start) if start == place => {}
-                    Some(start) if site.vacated(start, &place).next().is_some() => mistakes.push(format!(
-                        "{robot}: the vehicle stands at {place}, and the problem has it at {start}, where it holds a \
-                         zone; correct the problem, or drive the vehicle there"
-                    )),
-                    _ => notes.push(format!("{robot} starts at {place}, where its vehicle stands")),
-                },
-                Ok(None) => mistakes.push(format!("{robot}: the vehicle is still busy with an order; wait until it stands")),
+                Ok(Some(place)) if site.start(robot) == Some(&place) => {}
+                Ok(Some(place)) => notes.push(format!("{robot} starts at {place}, where its vehicle stands")),
+                Ok(None) => mistakes.push(format!("{robot}: {STILL_BUSY}")),
                 Err(trouble @ Trouble::NoBroker(_)) => return Err(Failure::bad_input(trouble)),
                 Err(trouble) if trouble.is_of_configuration() => mistakes.push(format!("{robot}: {trouble}")),
                 Err(trouble) => notes.push(format!("{robot} is off duty: {trouble}")),

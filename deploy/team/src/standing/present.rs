@@ -7,14 +7,13 @@ use std::path::Path;
 
 use lamma_coordinator::result::ActionResult;
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem, TypedName};
-use lamma_pddl::durative::Moment;
 use lamma_pddl::internal::parse_constraint;
 use lamma_pddl::{Name, TimedLiteral, Timing};
+use lamma_planner::WorldState;
 use lamma_planner::interpreter::Interpreter;
-use lamma_planner::timed::TimedInterpreter;
-use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output, Payload, Stage};
+use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output, Payload};
 use lamma_protocol::{Act, Frame, Machine, Status};
+use lamma_simulator::internal::state_after_open_steps;
 use lamma_world::World;
 
 use super::edits::arbiter;
@@ -30,6 +29,7 @@ const PLANNING_SETTINGS: [&str; 6] = ["version", "agent_types", "on_lost", "phra
 
 /// What the journal leads to.
 struct Replayed {
+    /// Once the open steps have ended, since a robot in a move is at no place.
     state: WorldState,
     status: Status,
     changes: ObjectChanges,
@@ -84,9 +84,8 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<Prese
     let (WorldSource::Pddl(files), Some(world)) = (&spec.source, spec.source.user_world()?) else {
         return Ok(None);
     };
-    let mut present = replay(team, &spec)?;
+    let present = replay(team, &spec)?;
     let objects = living_objects(&world, &present.changes);
-    end_running_steps(&mut present, &world, &objects)?;
     let mut gone = BTreeSet::from_iter(present.changes.removed.iter().map(Name::new));
     gone.retain(|name| objects.iter().all(|object| object.name != *name));
 
@@ -122,7 +121,7 @@ fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {
     let replayed = arbiter(spec, true)?.replay(records.iter().map(String::as_str));
     let mut arbiter = replayed.map_err(Failure::fault)?;
     let mut present = Replayed {
-        state: arbiter.state().clone(),
+        state: state_after_open_steps(&arbiter),
         status: Status::default(),
         changes: ObjectChanges::default(),
     };
@@ -142,20 +141,6 @@ fn living_objects(world: &World, changes: &ObjectChanges) -> Vec<TypedName> {
     let removed = BTreeSet::from_iter(changes.removed.iter().map(Name::new));
     let kept = world.task.objects.iter().filter(|object| !removed.contains(&object.name)).cloned();
     kept.chain(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type))).collect()
-}
-
-/// An executor's durative step has had its start effects, so that a robot in a move is at no place until its end.
-fn end_running_steps(present: &mut Replayed, world: &World, objects: &[TypedName]) -> Result<(), Failure> {
-    let Replayed { state, status, .. } = present;
-    let timed = TimedInterpreter::new(&world.task.domain, objects, &world.timing).map_err(Failure::fault)?;
-    for attempt in status.attempts.iter().filter(|attempt| status.stage(attempt) == Stage::Running) {
-        let act = GroundAct::new(attempt.act.action.as_str(), attempt.act.plain().args);
-        let action = timed.action(&act).map_err(Failure::fault)?;
-        if action.is_durative() {
-            timed.force(state, &action, Moment::End, attempt.duration).map_err(Failure::fault)?;
-        }
-    }
-    Ok(())
 }
 
 fn problem_text(world: &World, present: &Replayed, objects: &[TypedName], gone: &BTreeSet<Name>) -> String {

@@ -280,8 +280,7 @@ impl Master {
         let told = &mut self.told.reading;
         let is_news = |level: &f64| told.battery.is_none_or(|old| (level - old).abs() >= BATTERY_STEP);
         let place = place.filter(|place| told.place.as_ref() != Some(place));
-        let left = told.place.clone().filter(|_| place.is_some());
-        let news = Reading { place, left, battery: state.battery.percent.filter(is_news) };
+        let news = Reading { place, battery: state.battery.percent.filter(is_news) };
         if news != Reading::default() {
             told.place = news.place.clone().or(told.place.take());
             told.battery = news.battery.or(told.battery);

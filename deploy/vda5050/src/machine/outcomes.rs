@@ -38,15 +38,10 @@ impl Master {
             let battery = state.battery.percent;
             match outcome {
                 Outcome::Open => return,
-                Outcome::Done => self.end(now, None, Reading { battery, ..Reading::default() }),
+                Outcome::Done => self.end(now, None, Reading { place: None, battery }),
                 Outcome::Failed(failure) => {
                     let place = self.stands_at(state).map(|node| node.place.clone());
-                    let step = &self.steps[0].step;
-                    let origin = step.task.origin().filter(|_| !self.follows_failure(step));
-                    let left = origin
-                        .map(|node| node.place.clone())
-                        .filter(|left| place.as_ref().is_some_and(|it| it != left));
-                    self.end(now, Some(failure), Reading { place, left, battery });
+                    self.end(now, Some(failure), Reading { place, battery });
                 }
                 Outcome::Unknown => {
                     let forgotten =

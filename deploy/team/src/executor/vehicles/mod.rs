@@ -3,7 +3,6 @@
 mod link;
 mod recognition;
 mod site;
-mod zones;
 
 pub(super) use link::VehicleLink;
 pub(crate) use site::Site;

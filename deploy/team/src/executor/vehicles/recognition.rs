@@ -14,7 +14,6 @@ use lamma_world::internal::{layout, positions, vehicles};
 use thiserror::Error;
 
 use super::site::{Argument, Gauge, Place, Robot, Site, Skill};
-use super::zones::zones;
 
 /// Why vehicles cannot carry out the steps of a world.
 #[derive(Debug, Error)]
@@ -96,7 +95,6 @@ impl<'a> Recogniser<'a> {
             lanes: by_key(&layout.lanes),
             actions: by_key(&layout.actions),
             robots,
-            zones: zones(self.world, &map),
         })
     }
 
@@ -278,7 +276,7 @@ mod tests {
         assert_eq!(told("c1", "down north b1"), "drop at North");
         assert_eq!(told("c1", "look north"), "look at North");
         assert_eq!(told("c1", "rest"), "startCharging at dock");
-        let reading = Reading { place: Some("south".into()), left: None, battery: Some(75.2) };
+        let reading = Reading { place: Some("south".into()), battery: Some(75.2) };
         assert_eq!(site.observations("c1", &reading), ["(holds south c1)", "(= (used c1) 50)"]);
         let vehicle = site.vehicle("c2", site.nodes());
         assert_eq!((vehicle.manufacturer.as_deref(), vehicle.serial.as_str()), (Some("maker"), "0042"));

@@ -1,6 +1,6 @@
 //! A world as vehicles know it. The launcher writes it into the run's folder, so that a robot needs no world's files.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -19,16 +19,6 @@ pub(crate) struct Site {
     /// By `ACTION` or `ACTION PLACE`.
     pub(super) actions: BTreeMap<String, LayoutAction>,
     pub(super) robots: BTreeMap<String, Robot>,
-    pub(super) zones: Vec<Zone>,
-}
-
-/// Places that hold one robot together.
-#[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Zone {
-    pub places: BTreeSet<String>,
-    /// The literals that hold while a robot is in it, and while none is.
-    pub taken: String,
-    pub vacant: String,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -103,12 +93,6 @@ impl Site {
         self.robot(robot)?.start.as_deref()
     }
 
-    /// The literals that follow from a robot's leaving a place for another, other than by a step.
-    pub fn vacated(&self, left: &str, place: &str) -> impl Iterator<Item = &String> {
-        let is_left = move |zone: &&Zone| zone.places.contains(left) && !zone.places.contains(place);
-        self.zones.iter().filter(is_left).map(|zone| &zone.vacant)
-    }
-
     fn robot(&self, name: &str) -> Option<&Robot> {
         self.robots.get(&name.to_lowercase())
     }
@@ -171,27 +155,22 @@ impl Site {
 
     /// A reading in PDDL.
     pub(super) fn observations(&self, robot: &str, reading: &Reading) -> Vec<String> {
-        let place =
-            reading.place.as_ref().and_then(|place| self.whereabouts(robot, place, reading.left.as_deref()));
+        let place = reading.place.as_ref().and_then(|place| self.whereabouts(robot, place));
         let gauge = self.own(robot, |robot| robot.battery.as_ref());
         let battery = gauge.zip(reading.battery).map(|(Gauge { term, empty, full }, percent)| {
             let term = Vec::from_iter(term.iter().map(|word| if word.is_empty() { robot } else { word }));
             let value = empty + (full - empty) * percent.clamp(0.0, 100.0).round() / 100.0;
             format!("(= ({}) {value})", term.join(" "))
         });
-        place.into_iter().flatten().chain(battery).collect()
+        place.into_iter().chain(battery).collect()
     }
 
-    /// The arbiter infers which places are free, but not which zones.
-    fn whereabouts(&self, robot: &str, place: &str, left: Option<&str>) -> Option<Vec<String>> {
+    fn whereabouts(&self, robot: &str, place: &str) -> Option<String> {
         let Place { predicate, is_robot_first, .. } =
             self.places.get(place).or(self.places.values().next())?;
-        let position = match is_robot_first {
+        Some(match is_robot_first {
             true => format!("({predicate} {robot} {place})"),
             false => format!("({predicate} {place} {robot})"),
-        };
-        let taken = self.zones.iter().filter(|zone| zone.places.contains(place)).map(|zone| &zone.taken);
-        let vacated = left.into_iter().flat_map(|left| self.vacated(left, place));
-        Some([&position].into_iter().chain(taken).chain(vacated).cloned().collect())
+        })
     }
 }
