@@ -49,6 +49,19 @@ def repeated_picks(logs: Mapping[str, Log], stock: Counter[str]) -> list[str]:
     return wrong
 
 
+def denied_actions(logs: Mapping[str, Log], record: Log) -> list[str]:
+    """Picks and drops that a vehicle has finished, and that lamma's record has as failed."""
+    finished = {handling.action for item in logs.items() for handling in handlings(*item)}
+    attempts: dict[str, str] = {}
+    wrong = []
+    for entry in record:
+        if entry["kind"] == "begun":
+            attempts[entry["robot"]] = entry["attempt"]
+        elif entry["kind"] == "aborted" and attempts.pop(entry["robot"], None) in finished:
+            wrong.append(f"{entry} was carried out")
+    return wrong
+
+
 def false_missions(logs: Mapping[str, Log], done: Sequence[tuple[float, str]]) -> list[str]:
     """`done` has the time at which each mission was seen to be done, and its destination. Each needs a drop before."""
     drops = [it for item in logs.items() for it in handlings(*item) if it.type == "drop"]

@@ -133,7 +133,8 @@ class Shift:
         for entry in record:
             if entry["kind"] == "applied" and entry["action"].startswith("drive"):
                 moves[entry["robot"]].append([self.nodes[arg] for arg in entry["args"] if arg in self.nodes][1])
-        repeated = audit.repeated_picks(logs, self.stock)
+        loaded = Counter(it["args"][0] for it in record if it["kind"] == "applied" and it["action"] == "load")
+        repeated = audit.repeated_picks(logs, self.stock) + audit.denied_actions(logs, record)
         false = audit.false_missions(logs, [(at, self.nodes[self.goals[tote]]) for tote, at in self.done.items()])
         false += audit.false_moves(logs, moves)
         distance, pair = audit.least_distance(logs)
@@ -144,6 +145,7 @@ class Shift:
             "kills": self.kills,
             "moves": sum(map(len, moves.values())),
             "picks": sum(it.type == "pick" for item in logs.items() for it in audit.handlings(*item)),
+            "of them after lamma had a load put down on the way": loaded.total() - len(loaded),
             "failed steps": Counter(cause(it["reason"]) for it in record if it["kind"] == "aborted"),
             "steps settled by hand": self.resolved,
             "repeated picks": len(repeated),

@@ -134,6 +134,8 @@ class Audit(unittest.TestCase):
             "b": [{"t": 0, "x": 3, "y": 0}, {"t": 1, "x": 0.5, "y": 0}, {"t": 2, "x": 3, "y": 0}],
         }
         self.assertEqual(len(audit.repeated_picks(logs, Counter(A=2))), 1)
+        record = [{"kind": "begun", "robot": "a", "attempt": "one"}, {"kind": "aborted", "robot": "a"}]
+        self.assertEqual(len(audit.denied_actions(logs, record)), 1)
         self.assertEqual(len(audit.false_missions(logs, [(3, "A")])), 1)
         self.assertEqual(audit.false_moves(logs, {"a": ["A", "B"]}), ["a has not reached B"])
         self.assertEqual(audit.least_distance(logs)[0], 0.5)
