@@ -248,6 +248,20 @@ fn a_step_follows_one_of_an_earlier_epoch_and_is_refused_if_that_fails() {
 }
 
 #[test]
+fn a_doubt_shows_its_latest_reason_also_after_a_restart() {
+    let [mut run, _] = Run::both();
+    assert!(run.ask(R, "go a b") && run.ask(R, "go b c"));
+    for reason in ["cut off", "between two nodes"] {
+        let attempt = Some((run.ids(R).remove(0), AttemptState::InDoubt(reason.into())));
+        let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };
+        run.send(Payload::ExecutorReport { agent: R, report, step: None, after: None, readiness: None });
+    }
+    run.restart();
+    let reasons = Vec::from_iter(run.arbiter.attempts().map(|attempt| attempt.doubt.as_deref()));
+    assert_eq!(reasons, [Some("between two nodes"); 2]);
+}
+
+#[test]
 fn a_rule_holds_wherever_a_robot_stops_in_its_queue() {
     for mut run in Run::both() {
         run.add_rule("apart", "(always (not (and (on r c) (on s y))))");

@@ -83,9 +83,9 @@ impl Arbiter {
         }
         let Some((id, state)) = report.attempt else { return };
         let Some(attempt) = self.attempts().find(|a| a.agent == agent).filter(|a| a.id == id) else { return };
-        let is_new = match state {
+        let is_new = match &state {
             AttemptState::Running => attempt.doubt.is_some() && !self.lost.contains(&agent),
-            AttemptState::InDoubt(_) => attempt.doubt.is_none(),
+            AttemptState::InDoubt(reason) => attempt.doubt.as_ref() != Some(reason),
             AttemptState::Ended(_) => true,
         };
         if is_new {
@@ -130,7 +130,14 @@ impl Arbiter {
                 (Ok(index), AttemptState::Running) => {
                     self.attempts_mut(self.open[index].begun.agent).for_each(|attempt| attempt.doubt = None);
                 }
-                (Ok(index), AttemptState::InDoubt(reason)) => self.doubt(index, reason),
+                (Ok(index), AttemptState::InDoubt(reason)) => {
+                    // The latest reason says what an operator has to do now.
+                    let attempts = self.attempts_mut(self.open[index].begun.agent);
+                    for known in attempts.filter_map(|attempt| attempt.doubt.as_mut()) {
+                        known.clone_from(&reason);
+                    }
+                    self.doubt(index, reason);
+                }
                 (Ok(index), AttemptState::Ended(ending)) => self.conclude(index, ending),
                 (Err(_), _) => {}
             },
