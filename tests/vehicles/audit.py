@@ -74,6 +74,12 @@ def false_missions(logs: Mapping[str, Log], done: Sequence[tuple[float, str]]) -
     return wrong
 
 
+def false_handlings(logs: Mapping[str, Log], claimed: Counter[tuple[str, str]]) -> list[str]:
+    """`claimed` counts the picks and drops that were called done, by vehicle and type. As many must have been finished."""
+    finished = Counter((it.vehicle, it.type) for item in logs.items() for it in handlings(*item))
+    return [f"{vehicle} has not made {count} of its {kind}s" for (vehicle, kind), count in (claimed - finished).items()]
+
+
 def false_moves(logs: Mapping[str, Log], moves: Mapping[str, Sequence[str]]) -> list[str]:
     """`moves` has the targets of each vehicle's moves that were called done. It must have reached them in that order."""
     wrong = []

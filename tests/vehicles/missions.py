@@ -18,6 +18,7 @@ from rig import ROOT, Rig, Team, eventually, fleet
 
 DEMO = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")) / "layouts/Demo-01.xml"
 VICTIMS = ("lamma", "the broker", "a vehicle")
+HANDLINGS = {"load": "pick", "unload": "drop"}
 # The run is given up after so long without a finished mission.
 STALL_S = 180
 
@@ -133,11 +134,20 @@ class Shift:
         for entry in record:
             if entry["kind"] == "applied" and entry["action"].startswith("drive"):
                 moves[entry["robot"]].append([self.nodes[arg] for arg in entry["args"] if arg in self.nodes][1])
-        loaded = Counter(it["args"][0] for it in record if it["kind"] == "applied" and it["action"] == "load")
+        handled = [it for it in record if it["kind"] == "applied" and it["action"] in HANDLINGS]
+        loaded = Counter(it["args"][0] for it in handled if it["action"] == "load")
         repeated = audit.repeated_picks(logs, self.stock) + audit.denied_actions(logs, record)
         false = audit.false_missions(logs, [(at, self.nodes[self.goals[tote]]) for tote, at in self.done.items()])
         false += audit.false_moves(logs, moves)
+        false += audit.false_handlings(logs, Counter((it["robot"], HANDLINGS[it["action"]]) for it in handled))
         distance, pair = audit.least_distance(logs)
+        evidence = {
+            "moves": any(moves.values()),
+            "picks or drops": handled,
+            "positions": pair or len(logs) == 1,
+            "orders": any(topic == "order" for topic, _ in self.rig.sent),
+        }
+        unchecked = [f"there were no {name} to check" for name, found in evidence.items() if not found]
         figures = {
             "vehicles": len(self.vehicles),
             "missions done": len(self.done),
@@ -155,7 +165,7 @@ class Shift:
         }
         for name, figure in figures.items():
             print(f"{name}: {json.dumps(figure, ensure_ascii=False)}")
-        return repeated + false + [f"{pair} were too close"] * (distance < self.args.size)
+        return unchecked + repeated + false + [f"{pair} were too close"] * (distance < self.args.size)
 
 
 def main() -> None:

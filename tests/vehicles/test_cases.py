@@ -137,6 +137,10 @@ class Audit(unittest.TestCase):
         record = [{"kind": "begun", "robot": "a", "attempt": "one"}, {"kind": "aborted", "robot": "a"}]
         self.assertEqual(len(audit.denied_actions(logs, record)), 1)
         self.assertEqual(len(audit.false_missions(logs, [(3, "A")])), 1)
+        claimed = Counter({("a", "pick"): 2, ("b", "pick"): 1})
+        self.assertEqual(audit.false_handlings(logs, claimed), ["b has not made 1 of its picks"])
+        begun = {"a": [pick(time, "one") | {"status": "RUNNING"} for time in (1, 2)]}
+        self.assertEqual(audit.repeated_picks(begun, Counter()), ["one was begun 2 times"])
         self.assertEqual(audit.false_moves(logs, {"a": ["A", "B"]}), ["a has not reached B"])
         self.assertEqual(audit.least_distance(logs)[0], 0.5)
 
