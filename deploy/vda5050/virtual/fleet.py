@@ -43,6 +43,8 @@ def lower_keys(table: dict[str, Any]) -> dict[str, Any]:
 
 def vehicles_of(world: Path) -> list[Vehicle]:
     """A vehicle for each robot, at the place with a position that an initial fact ties it to."""
+    if shutil.which(LAMMA) is None:
+        raise SystemExit(f"the command `{LAMMA}` is missing: put it on the PATH, or name it in LAMMA")
     shown = subprocess.run([LAMMA, "show", "--world", world, "--format", "json"], stdout=subprocess.PIPE, check=False)
     if shown.returncode != 0:
         raise SystemExit(shown.returncode)
