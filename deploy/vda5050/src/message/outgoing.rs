@@ -56,12 +56,14 @@ impl OrderMessage<'_> {
         let version = header.version;
         let mut first = node(self.first, self.sequence, state);
         if self.update == 0 && state.distance_to(self.first).is_some_and(|far| far > EXACT) {
-            let (key, deviation) = match version {
-                Version::V2_0 => ("allowedDeviationXy", json!(TOLERANCE)),
-                Version::V2_1 => ("allowedDeviationXY", json!(TOLERANCE)),
-                Version::V3_0 => ("allowedDeviationXY", json!({"a": TOLERANCE, "b": TOLERANCE, "theta": 0})),
+            first["nodePosition"]["allowedDeviationXY"] = match version {
+                Version::V2_0 | Version::V2_1 => json!(TOLERANCE),
+                Version::V3_0 => json!({"a": TOLERANCE, "b": TOLERANCE, "theta": 0}),
             };
-            first["nodePosition"][key] = deviation;
+            if version == Version::V2_0 {
+                // The schema of 2.0 has this name, and its text the other.
+                first["nodePosition"]["allowedDeviationXy"] = json!(TOLERANCE);
+            }
         }
         let mut nodes = vec![first];
         let mut edges = Vec::new();

@@ -41,6 +41,20 @@ fn the_base_grows_with_each_step_and_work_is_an_order_of_its_own() {
 }
 
 #[test]
+fn a_vehicle_of_2_0_beside_its_node_is_allowed_the_deviation_in_both_spellings() {
+    let mut bench = ready("2.0.0");
+    let mut state = bench.model.state();
+    state["agvPosition"]["x"] = json!(0.2);
+    bench.publish(bench.model.topic("state"), &state);
+    bench.tick();
+    bench.start("a", None, drive(0, 1));
+    bench.tick();
+    let position = &bench.orders[0]["nodes"][0]["nodePosition"];
+    assert_eq!(position["allowedDeviationXY"], json!(0.5));
+    assert_eq!(position["allowedDeviationXy"], json!(0.5));
+}
+
+#[test]
 fn the_way_back_is_sent_only_when_the_way_there_is_done() {
     let mut bench = ready("2.0.0");
     bench.start("a", None, drive(0, 1));
