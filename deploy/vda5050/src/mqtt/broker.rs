@@ -33,7 +33,7 @@ pub enum UrlError {
     #[error("the broker's port is a number from 1 to 65535")]
     Port,
     #[error(
-        "the path of the broker's URL is the beginning of the vehicles' topics, such as /uagv, without + or #"
+        "the path of the broker's URL is the vehicles' topic before the version, such as /uagv, without + or #"
     )]
     Interface,
     #[error("the only option of the broker's URL is ?ahead=N, from 1 to {MOST_AHEAD}")]
@@ -67,7 +67,8 @@ impl FromStr for Broker {
         let ahead = ahead.filter(|ahead| (1..=MOST_AHEAD).contains(ahead)).ok_or(UrlError::Option)?;
         let (authority, path) = rest.split_once('/').unwrap_or((rest, ""));
         let interface = Some(path.trim_end_matches('/')).filter(|path| !path.is_empty());
-        if path.contains(['+', '#']) || path.contains(char::is_control) {
+        let has_version = path.split('/').skip(1).any(|level| matches!(level, "v2" | "v3"));
+        if has_version || path.contains(['+', '#']) || path.contains(char::is_control) {
             return Err(UrlError::Interface);
         }
         let (host, port) = match authority.rsplit_once(':').filter(|_| !authority.ends_with(']')) {
@@ -118,6 +119,7 @@ mod tests {
             ("mqtt://user:secret@localhost", UrlError::Credentials),
             ("mqtt://localhost:65536", UrlError::Port),
             ("mqtt://localhost/#", UrlError::Interface),
+            ("mqtt://localhost/uagv/v2", UrlError::Interface),
             ("mqtt://localhost?ahead=0", UrlError::Option),
             ("mqtt://localhost?password=secret", UrlError::Option),
         ] {
