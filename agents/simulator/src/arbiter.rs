@@ -25,7 +25,9 @@ use std::sync::OnceLock;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom};
+use lamma_pddl::internal::Tracked;
 use lamma_planner::GroundAct;
+use lamma_planner::internal::Snapshot;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::internal::{Input, ObjectChanges, Output, Payload, Readiness, Stage, released_methods};
@@ -170,13 +172,17 @@ pub struct Arbiter {
     outputs: VecDeque<Output<()>>,
 }
 
-/// The state once the open steps have ended.
-pub fn state_after_open_steps(arbiter: &Arbiter) -> WorldState {
+/// The state once the open steps have ended, and what is left of the hard constraints then. Their times count from now.
+pub fn after_open_steps(arbiter: &Arbiter) -> Result<(WorldState, Vec<Tracked>), InterpretError> {
+    let (interpreter, time) = (&arbiter.interpreter, arbiter.constraint_time(arbiter.time()));
     let mut trial = Trial::new(arbiter.state.clone());
+    let mut monitors = arbiter.watched.monitors.clone();
     for open in arbiter.open.iter().filter(|open| open.begun.stage != Stage::Void) {
         trial.finish(&arbiter.timed, open);
+        monitors.reread(Snapshot { interpreter, state: trial.state(), time })?;
     }
-    trial.state().clone()
+    let left = monitors.tracked(Snapshot { interpreter, state: trial.state(), time });
+    Ok((trial.state().clone(), left.iter().map(|tracked| tracked.delayed(-time)).collect()))
 }
 
 impl Arbiter {

@@ -46,7 +46,7 @@ pub use events::{Event, Happening};
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::arbiter::after_open_steps;
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
-    pub use crate::arbiter::state_after_open_steps;
     pub use crate::config::{Site, with_constraints, with_site, with_time_unit};
 }

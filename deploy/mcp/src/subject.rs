@@ -88,6 +88,10 @@ impl Subject {
             "`plan` checks these rules, but finds no way around them",
             present.prohibitions(),
         ));
+        notes.extend(listing(
+            "`plan` may differ from the team on these constraints, which are broken or wait for something",
+            present.unsettled.iter().map(String::as_str).collect(),
+        ));
         Ok(Snapshot { spec, present: Some(present), notes, scratch })
     }
 }

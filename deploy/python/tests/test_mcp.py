@@ -12,7 +12,7 @@ from lamma._team import command
 from mcp import Client, MCPError, StdioServerParameters
 from mcp.types import TextContent
 from support import HANG, InFolder, eventually
-from yard import Yard, box_facts
+from yard import Yard, box_facts, edit
 
 LAMMA = os.environ.get("LAMMA", "lamma")
 READING = {"describe_world", "search_world", "plan", "status"}
@@ -153,6 +153,31 @@ class Tools(InFolder):
 
         asyncio.run(act(Agent(f"--run={team.run_dir}")))
         self.assertEqual(len(yard.steps), 1)
+
+    def test_a_plan_goes_on_from_what_the_constraints_have_seen(self) -> None:
+        command("new", "--world=w", "--robots=1")
+        before = "(forall (?r - robot ?t - tote) (sometime-before (carries ?r ?t) (empty ?r)))"
+        edit("w/domain.pddl", "(:action drive", f"(:constraints {before}) (:action drive")
+        team = self.up("w")
+        self.assertEqual(team.submit(goal="(tote-at tote1 bay1)").wait(HANG).state, "done")
+        team.add_rule(constraint="(at-most-once (tote-at tote1 bay1))")
+        team.add_rule(constraint="(sometime-before (tote-at tote1 bay3) (tote-at tote1 bay2))")
+        team.add_rule(constraint="(always (next bay1 bay2))")
+        for bay in "bay2", "bay3":
+            self.assertEqual(team.submit(goal=f"(tote-at tote1 {bay})").wait(HANG).state, "done")
+        self.assertEqual(team.submit(goal="(carries r1 tote1)").wait(HANG).state, "done")
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                plan = await agent.call("plan", goal="(tote-at tote1 bay3)")
+                self.assertEqual(plan.get("steps"), ["0: r1 unload tote1 bay3"], plan)
+                self.assertEqual((await agent.call("plan", goal="(tote-at tote1 bay1)"))["outcome"], "infeasible")
+                team.observe("(not (next bay1 bay2))")
+                plan = await agent.call("plan", goal="(tote-at tote1 bay3)")
+                self.assertEqual(plan["outcome"], "success")
+                self.assertIn("(always (next bay1 bay2))", plan["notes"][0])
+
+        asyncio.run(act(Agent(f"--run={team.run_dir}")))
 
     def test_other_teams_are_planned_from_their_initial_state_and_say_so(self) -> None:
         command("new", "--world=w", "--robots=1")

@@ -46,6 +46,7 @@ pub mod internal {
     };
     pub use crate::parse::{
         parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
+        without_constraints,
     };
 }
 

@@ -76,7 +76,7 @@ impl Watched {
 
 impl Arbiter {
     /// The time that constraints speak of: without durations, the number of steps.
-    fn constraint_time(&self, time: Time) -> f64 {
+    pub(super) fn constraint_time(&self, time: Time) -> f64 {
         if self.temporal { time.units() } else { self.applied as f64 }
     }
 

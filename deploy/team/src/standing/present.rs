@@ -7,13 +7,13 @@ use std::path::Path;
 
 use lamma_coordinator::result::ActionResult;
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem, TypedName};
-use lamma_pddl::internal::parse_constraint;
-use lamma_pddl::{Name, TimedLiteral, Timing};
+use lamma_pddl::internal::{Constraint, Phase, Tracked, without_constraints};
+use lamma_pddl::{Name, Source, TimedLiteral, Timing};
 use lamma_planner::WorldState;
 use lamma_planner::interpreter::Interpreter;
 use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output, Payload};
 use lamma_protocol::{Act, Frame, Machine, Status};
-use lamma_simulator::internal::state_after_open_steps;
+use lamma_simulator::internal::after_open_steps;
 use lamma_world::World;
 
 use super::edits::arbiter;
@@ -31,6 +31,7 @@ const PLANNING_SETTINGS: [&str; 6] = ["version", "agent_types", "on_lost", "phra
 struct Replayed {
     /// Once the open steps have ended, since a robot in a move is at no place.
     state: WorldState,
+    constraints: Vec<Tracked>,
     status: Status,
     changes: ObjectChanges,
 }
@@ -40,6 +41,8 @@ struct Replayed {
 pub struct PresentWorld {
     /// Its files.
     pub world: UserWorld,
+    /// The constraints that are broken or wait for something, which a problem cannot say.
+    pub unsettled: Vec<String>,
     /// The actions that they forbid are not in the files.
     rules: Vec<MonitorRecord>,
 }
@@ -96,7 +99,8 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<Prese
             "problem.pddl" => problem_text(&world, &present, &objects, &gone).into_bytes(),
             "world.toml" => settings_text(&bytes, &gone)?.into_bytes(),
             path if path.starts_with("robots/") && gone.contains(&owner) => continue,
-            _ => bytes,
+            // A domain. What is left of its constraints is in the problem.
+            path => without_constraints(&Source::from_bytes(path, &bytes)).into_bytes(),
         };
         let path = folder.join(name);
         let written =
@@ -107,7 +111,10 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<Prese
     stored_world::point_to(&mut copy, folder);
     let agent_types = Vec::from_iter(world.agent_types.iter().map(Name::to_string));
     let rules = present.status.monitors;
-    Ok(copy.world.map(|world| PresentWorld { world: world.with_agent_types(&agent_types), rules }))
+    let is_unsettled = |tracked: &&Tracked| matches!(tracked.phase, Phase::Broken | Phase::Pending(_));
+    let unsettled =
+        present.constraints.iter().filter(is_unsettled).map(|it| it.constraint.to_string()).collect();
+    Ok(copy.world.map(|world| PresentWorld { world: world.with_agent_types(&agent_types), unsettled, rules }))
 }
 
 fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {
@@ -120,11 +127,9 @@ fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {
     }
     let replayed = arbiter(spec, true)?.replay(records.iter().map(String::as_str));
     let mut arbiter = replayed.map_err(Failure::fault)?;
-    let mut present = Replayed {
-        state: state_after_open_steps(&arbiter),
-        status: Status::default(),
-        changes: ObjectChanges::default(),
-    };
+    let (state, constraints) = after_open_steps(&arbiter).map_err(Failure::fault)?;
+    let mut present =
+        Replayed { state, constraints, status: Status::default(), changes: ObjectChanges::default() };
     while let Some(output) = arbiter.poll_typed() {
         match output {
             Output::Publish(_, Payload::FactTable { objects, .. }) => present.changes = objects,
@@ -164,15 +169,30 @@ fn problem_text(world: &World, present: &Replayed, objects: &[TypedName], gone: 
         to_come.map(|literal| TimedLiteral { time: literal.time - status.time, ..literal.clone() });
     let text = Timing::new(Vec::new(), literals.collect()).problem_text(&problem);
 
-    let rules = status.monitors.iter().filter_map(|rule| parse_constraint(rule.constraint.as_deref()?).ok());
-    let formulas = world.constraints.formulas.iter().cloned().chain(rules);
-    let constraints = Vec::from_iter(formulas.filter(|it| !it.hard().is_empty()).map(|it| it.to_string()));
+    let constraints =
+        Vec::from_iter(present.constraints.iter().filter_map(restated).map(|it| it.to_string()));
     let mut sections = Vec::from_iter(text.trim_end().strip_suffix(')').map(String::from));
     if !constraints.is_empty() {
         sections.push(format!("(:constraints (and {}))", constraints.join(" ")));
     }
     sections.extend(world.task.metric.iter().map(ToString::to_string));
     sections.join("\n  ") + ")\n"
+}
+
+/// What a constraint still asks for, as one whose history begins with the present state.
+fn restated(tracked: &Tracked) -> Option<Constraint> {
+    match (tracked.constraint.clone(), tracked.phase) {
+        // A team goes on with a broken constraint, but a problem that begins with one has no plan.
+        (_, Phase::Met | Phase::Broken) => None,
+        (Constraint::AtMostOnce(seen), Phase::Ended) => {
+            Some(Constraint::Always(Condition::Not(Box::new(seen))))
+        }
+        (Constraint::HoldDuring(from, until, held), _) => {
+            (until > 0.0).then_some(Constraint::HoldDuring(from.max(0.0), until, held))
+        }
+        (Constraint::HoldAfter(from, held), _) => Some(Constraint::HoldAfter(from.max(0.0), held)),
+        (unchanged, _) => Some(unchanged),
+    }
 }
 
 fn settings_text(stored: &[u8], gone: &BTreeSet<Name>) -> Result<String, Failure> {

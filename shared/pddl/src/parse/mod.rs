@@ -97,6 +97,17 @@ pub fn parse_constraint(text: &str) -> Result<Formula, Report> {
     parsed.map(|parsed| parsed.value)
 }
 
+/// The text of a domain or problem without its `:constraints`.
+pub fn without_constraints(source: &Source) -> String {
+    let top = sexpr::read(source, &mut Report::new(source)).unwrap_or_default();
+    let sections = top.iter().filter_map(Sexpr::as_list).flat_map(List::rest).filter_map(Sexpr::as_list);
+    let mut text = source.text.to_string();
+    for section in sections.filter(|section| section.head_is(":constraints")).rev() {
+        text.replace_range(section.span.start as usize..section.span.end as usize, "");
+    }
+    text
+}
+
 /// Reads a problem without timed initial literals.
 pub fn parse_problem(source: &Source) -> Result<Parsed<Problem>, Report> {
     parse(source, |parser, top| parser.problem_file(top))
