@@ -69,6 +69,11 @@ fn in_full(mission: &MissionStatus, request: &Request) -> Value {
     answer["next"] = json!(match mission.state {
         _ if is_other(request) =>
             Some("This id belongs to an earlier mission, so nothing new is started: use another."),
+        State::NeedsClarification if matches!(request, Request::Cancel { .. }) => {
+            Some(
+                "It is not cancelled, since it waits for an answer. To withdraw it, call `answer` with `no`.",
+            )
+        }
         State::NeedsClarification => {
             Some(
                 "`reason` is a question. Call `answer` with this id, and the number of a reading or the missing words.",

@@ -78,6 +78,7 @@ class Tools(InFolder):
                     await agent.call("submit", instruction="Bring tote2 to bay1 and mop the floor")
                 )
                 self.assertEqual((asked["state"], asked["readings"][0]["number"]), ("needs_clarification", 1))
+                self.assertIn("not cancelled", (await agent.call("cancel", id=asked["id"]))["next"])
                 answered = await agent.outcome(await agent.call("answer", id=asked["id"], answer=1))
                 self.assertEqual(answered["state"], "done")
                 await agent.call("submit", goal="(tote-at tote1 bay1)", id="later", after_ms=86_400_000, wait_ms=0)
