@@ -149,7 +149,8 @@ pub fn search(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
 
     let domain = &contents.domain;
     let signatures = domain.predicates.iter().chain(&domain.functions).map(|signature| &signature.name);
-    let types = domain.types.iter().flat_map(|kind| kind.types.iter().chain([&kind.name]));
+    let root = Name::new("object");
+    let types = domain.types.iter().flat_map(|kind| kind.types.iter().chain([&kind.name])).chain([&root]);
     let known =
         BTreeSet::from_iter(signatures.chain(types).chain(contents.objects.iter().map(|it| &it.name)));
     if let Some(unknown) = wanted.iter().find(|name| !known.contains(name)) {
@@ -160,7 +161,7 @@ pub fn search(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     let mut matches = Vec::new();
     for object in &contents.objects {
         let types = contents.lineage(object);
-        if wanted.iter().all(|name| *name == object.name || types.contains(name)) {
+        if wanted.iter().all(|name| *name == object.name || *name == root || types.contains(name)) {
             matches.push(format!("{} - {}", object.name, type_of(object)));
         }
     }

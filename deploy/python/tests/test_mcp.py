@@ -117,6 +117,7 @@ class Tools(InFolder):
                 for arguments, why in cases:
                     self.assertIn(why, await agent.refusal("plan", **arguments))
                 self.assertIn("did you mean `tote-at`", await agent.refusal("search_world", query="tote_at"))
+                self.assertIn("r1 - robot", (await agent.call("search_world", query="object"))["matches"])
                 impossible = await agent.call("plan", goal="(next bay1 bay1)")
                 self.assertEqual(impossible["outcome"], "infeasible")
                 self.assertIn("(next bay1 bay1)", impossible["reason"])
