@@ -7,11 +7,12 @@ import http.client
 import ipaddress
 import json
 import os
+import re
 import socket
 import ssl
 import time
 from typing import Any
-from urllib.parse import quote, urlencode, urlsplit
+from urllib.parse import SplitResult, quote, urlencode, urlsplit
 
 from ._socket import TIMEOUT, LammaError
 
@@ -45,17 +46,16 @@ class Http:
     """The way to the team at a URL. It follows no redirect and uses no proxy, so the token goes nowhere else."""
 
     def __init__(self, url: str, token: str, cafile: str | os.PathLike[str] | None) -> None:
-        self._url = urlsplit(url)
-        try:
-            http.client.HTTPConnection(self._url.netloc)
-        except http.client.InvalidURL as error:
-            raise LammaError("bad_request", f"{url} is not a team's URL: {error}") from error
+        self._url = _split(url)
         self._token = token.strip()
         if not self._token or not (self._token.isascii() and self._token.isprintable()):
             raise LammaError("unauthorized", "a URL needs `token` or $LAMMA_TOKEN, from the team's http.json")
         if self._url.scheme == "http" and not _is_loopback(self._url.hostname or ""):
             raise LammaError("bad_request", f"{url} would get the token unencrypted: use https")
-        self._tls = ssl.create_default_context(cafile=cafile) if self._url.scheme == "https" else None
+        try:
+            self._tls = ssl.create_default_context(cafile=cafile) if self._url.scheme == "https" else None
+        except OSError as error:
+            raise LammaError("bad_request", f"cannot read certificates from {cafile}: {error}") from error
 
     def is_up(self) -> bool:
         try:
@@ -105,6 +105,8 @@ class Http:
                 if (is_lasting and not has_broken) or time.monotonic() > deadline:
                     raise LammaError("unreachable", f"no answer from {self._url.geturl()}: {error}") from error
                 time.sleep(_RETRY)
+        if status in (414, 431):
+            raise LammaError("bad_request", "the id, name or token is too long for a request")
         with contextlib.suppress(ValueError, KeyError, TypeError):
             decoded = json.loads(answer or b"{}")
             if 200 <= status < 300:
@@ -122,6 +124,16 @@ class Http:
             connection.request(method, target, body, headers)
             response = connection.getresponse()
             return response.status, response.read()
+
+
+def _split(url: str) -> SplitResult:
+    """A refusal does not repeat the URL, which may hold a token."""
+    with contextlib.suppress(ValueError):
+        parts = urlsplit(url.strip())
+        has_more = "@" in parts.netloc or parts.query or parts.fragment
+        if parts.hostname and parts.port != 0 and not has_more and re.fullmatch("[!-~]+", parts.geturl()):
+            return parts
+    raise LammaError("bad_request", "a team's URL is like https://HOST:PORT, in ASCII: give the token as `token`")
 
 
 def _is_loopback(host: str) -> bool:

@@ -172,6 +172,13 @@ class Requests(Served):
 
     def test_bad_input_is_told_where_and_what(self) -> None:
         team, web = self.served()
+        for url in "https://", "http://[::1", f"{web.url}x", f"{web.url}/a b", f"{web.url}?token={web.token}":
+            with self.assertRaisesRegex(LammaError, "^a team's URL is like"):
+                Team(url, token=web.token)
+        with self.assertRaisesRegex(LammaError, "certificates from none.pem"):
+            Team(web.url.replace("http", "https"), token=web.token, cafile="none.pem")
+        with self.assertRaisesRegex(LammaError, "too long"):
+            Team(web.url, token=web.token).mission("x" * 20_000)
         for line, body, status, why in [
             ("POST /v1/missions", b'{"goal": ', 400, "not JSON.*column"),
             ("POST /v1/missions", [GOAL], 400, "a JSON object"),
