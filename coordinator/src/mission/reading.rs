@@ -1,9 +1,10 @@
 //! The readings that a question offers, and the user's choice among them.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// One way to read an instruction.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Reading {
     /// The mission in English.

@@ -254,22 +254,10 @@ pub struct MissionStatus {
     pub read_back: Option<String>,
     /// What an answer may choose from.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(with = "Vec<ReadingSchema>")]
     pub readings: Vec<Reading>,
     /// The last answers to questions about it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answers: Vec<String>,
-}
-
-/// One way to read an instruction.
-#[derive(JsonSchema)]
-#[schemars(rename = "Reading")]
-#[expect(dead_code, reason = "only its schema is used")]
-struct ReadingSchema {
-    /// The mission in English.
-    text: String,
-    /// Its sub-goals in PDDL, in their order.
-    goal: Vec<String>,
 }
 
 /// What a robot is doing.
