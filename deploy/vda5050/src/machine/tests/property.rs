@@ -176,7 +176,6 @@ fn sweep(seeds: std::ops::Range<u64>) {
         sums = std::array::from_fn(|at| sums[at] + counts[at]);
     }
     let [done, failed, resolved] = sums;
-    println!("{done} steps done, {failed} failed, {resolved} left to a person");
     assert!(done > 2 * failed && failed > 0 && resolved > 0, "{sums:?}");
 }
 
