@@ -98,6 +98,10 @@ struct StepState {
     refused: Vec<(AgentId, Refusal)>,
     #[serde(default)]
     readiness: BTreeMap<AgentId, Readiness>,
+    /// An executor has observed two values of a variable, such as two robots at one place. From then on, a step
+    /// frees only what nothing else holds.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_contradiction: bool,
 }
 
 /// A world that cannot be.

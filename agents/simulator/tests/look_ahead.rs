@@ -262,6 +262,23 @@ fn a_doubt_shows_its_latest_reason_also_after_a_restart() {
 }
 
 #[test]
+fn a_place_at_which_two_robots_were_observed_is_free_only_when_both_have_left() {
+    for mut run in Run::both() {
+        let observations = vec![(1, vec!["(on s a)".into()])];
+        let report = ExecutorReport { session: Session(7), attempt: None, observations };
+        run.send(Payload::ExecutorReport { agent: S, report, step: None, after: None, readiness: None });
+        let is_free =
+            |run: &Run| run.arbiter.state().facts.iter().any(|fact| fact.to_string() == "(clear a)");
+        assert!(run.ask(R, "go a b"));
+        run.end(R, true);
+        assert!(!is_free(&run));
+        assert!(run.ask(S, "go a c"));
+        run.end(S, true);
+        assert!(is_free(&run));
+    }
+}
+
+#[test]
 fn a_rule_holds_wherever_a_robot_stops_in_its_queue() {
     for mut run in Run::both() {
         run.add_rule("apart", "(always (not (and (on r c) (on s y))))");

@@ -79,6 +79,7 @@ impl Arbiter {
         if self.completes_observations
             && let Err(conflict) = self.variables().complete(&mut observation, &self.state.facts)
         {
+            self.steps.has_contradiction = true;
             self.write(Entry::Fault { text: format!("{name} has observed {}", conflict.applied_anyway()) });
         }
         let change = self.impose(&observation);

@@ -231,7 +231,7 @@ impl Arbiter {
                 None => self.complete(agent, end.units()),
             }
         }
-        if begun.is_disturbed {
+        if begun.is_disturbed || self.steps.has_contradiction {
             self.prefer_effects(agent, &change);
         }
         self.observed_by(agent, &begun.observed);
