@@ -154,7 +154,9 @@ impl Master {
         if status == ActionStatus::Open {
             return Outcome::Open;
         }
-        if is_reached || first.has_charged && missing <= LEVEL_MARGIN {
+        // It may have charged while nobody watched.
+        let may_have_charged = first.has_charged || first.stage == Stage::Untracked;
+        if is_reached || may_have_charged && missing <= LEVEL_MARGIN {
             return Outcome::Done;
         }
         match first.has_charged || now >= *first.waits_since.get_or_insert(now) + CHARGER {

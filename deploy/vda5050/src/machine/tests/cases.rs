@@ -123,6 +123,20 @@ fn a_failed_action_fails_its_step_and_a_stopped_one_is_not_sent() {
 }
 
 #[test]
+fn a_vehicle_that_has_stopped_charging_just_short_during_a_restart_is_charged() {
+    let mut bench = ready("2.0.0");
+    bench.start("a", None, work("startCharging", 0));
+    bench.run(3.0);
+    bench.model.is_charging = false;
+    bench.model.battery = 97.0;
+    bench.restart_master();
+    bench.master.command(bench.now, Command::Recover(step("a", None, work("startCharging", 0))));
+    bench.run(15.0);
+    let said = bench.said();
+    assert!(said.contains(&"a done".to_owned()), "{said:?}");
+}
+
+#[test]
 fn charging_is_one_step_until_the_level_is_reached() {
     let mut bench = ready("2.0.0");
     bench.start("a", None, work("startCharging", 0));
