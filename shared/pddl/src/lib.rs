@@ -20,6 +20,7 @@ mod constraints;
 pub mod diagnostic;
 pub mod durative;
 mod formula;
+mod hidden;
 mod layout;
 pub mod multi_agent;
 pub mod name;
@@ -44,6 +45,7 @@ pub mod internal {
     pub use crate::formula::{
         Objects, State, all, any, ground, normalised, not, reads, substitute, terms, with_object,
     };
+    pub use crate::hidden::{Assumption, Hidden, HiddenPredicate, Prior, marked, marker};
     pub use crate::parse::{
         parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
         without_constraints,

@@ -3,7 +3,7 @@
 //! | What | Where |
 //! |---|---|
 //! | a time slot, and what a step waits for | JSON in trailing arguments of an [`Act`] |
-//! | a failed step | a refusal whose reason begins with [`FAILED`] |
+//! | a failed step, or one that meets hidden state | a refusal whose reason begins with [`FAILED`], or the like |
 //! | a further kind of record entry | [`Entry::Started`] with the role of no process |
 //!
 //! Trailing JSON follows a `;`, which starts a comment in PDDL and so no name. Journals store acts and refusals in this
@@ -23,6 +23,9 @@ use crate::waits::Waits;
 
 /// The role of no process.
 const CARRIER: &str = ";extension";
+/// What the reasons of two causes begin with.
+const ASSUMPTION: &str = "an assumption was wrong";
+const UNSEEN: &str = "nobody has seen this yet";
 
 pub(crate) fn json(value: &impl Serialize) -> String {
     // Names and numbers do encode.
@@ -37,13 +40,20 @@ impl Cause {
             RefusalKind::TooEarly => Cause::TooEarly,
             RefusalKind::NotAllowed => Cause::NotAllowed,
             RefusalKind::Precondition if refusal.is_failure() => Cause::Failed,
+            RefusalKind::Precondition if refusal.reason.starts_with(ASSUMPTION) => Cause::Assumption,
+            RefusalKind::Precondition if refusal.reason.starts_with(UNSEEN) => Cause::Unseen,
             RefusalKind::Precondition => Cause::Precondition,
         }
     }
 
     /// The reason in words, given the details.
     pub fn reason(self, details: &str) -> String {
-        if self == Cause::Failed { format!("{FAILED}: {details}") } else { details.to_owned() }
+        match self {
+            Cause::Failed => format!("{FAILED}: {details}"),
+            Cause::Assumption => format!("{ASSUMPTION}: {details}"),
+            Cause::Unseen => format!("{UNSEEN}: {details}"),
+            _ => details.to_owned(),
+        }
     }
 
     /// The refusal of a step for this cause.
@@ -61,7 +71,9 @@ impl Cause {
             Cause::StaleEpoch => RefusalKind::StaleEpoch,
             Cause::TooEarly => RefusalKind::TooEarly,
             Cause::NotAllowed => RefusalKind::NotAllowed,
-            Cause::Precondition | Cause::Failed => RefusalKind::Precondition,
+            Cause::Precondition | Cause::Failed | Cause::Assumption | Cause::Unseen => {
+                RefusalKind::Precondition
+            }
         }
     }
 }
@@ -169,8 +181,8 @@ mod tests {
 
     #[test]
     fn a_refusal_keeps_its_cause() {
-        use Cause::{Failed, NotAllowed, Precondition, StaleEpoch, TooEarly};
-        for cause in [StaleEpoch, TooEarly, NotAllowed, Precondition, Failed] {
+        use Cause::{Assumption, Failed, NotAllowed, Precondition, StaleEpoch, TooEarly, Unseen};
+        for cause in [StaleEpoch, TooEarly, NotAllowed, Precondition, Failed, Assumption, Unseen] {
             assert_eq!(Cause::of(&cause.refusal(&request(), "why")), cause);
         }
     }

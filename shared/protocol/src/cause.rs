@@ -16,4 +16,8 @@ pub enum Cause {
     Precondition,
     /// The step was applicable, and failed when it was tried.
     Failed,
+    /// A hidden fact is not as the plan has assumed.
+    Assumption,
+    /// It depends on a hidden fact that nobody has seen.
+    Unseen,
 }

@@ -25,10 +25,13 @@ pub struct Readiness {
     pub ahead: usize,
     /// Why it takes none for now.
     pub unavailable: Option<String>,
+    /// It reports the hidden facts that it sees, so one that it does not report is absent.
+    #[serde(default)]
+    pub senses: bool,
 }
 
 impl Default for Readiness {
     fn default() -> Self {
-        Readiness { ahead: 1, unavailable: None }
+        Readiness { ahead: 1, unavailable: None, senses: false }
     }
 }

@@ -155,6 +155,8 @@ pub enum OperatorInput {
         /// Its id.
         id: String,
     },
+    /// The run is over, and is judged on the truth: nothing is hidden any more.
+    Reveal,
 }
 
 /// An object that the world's files do not declare.

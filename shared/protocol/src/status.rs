@@ -77,6 +77,12 @@ pub struct Status {
     /// Of the executors that take other than one step at a time.
     #[doc(hidden)]
     pub readiness: BTreeMap<AgentId, Readiness>,
+    /// How often the team has learned something of hidden state.
+    #[doc(hidden)]
+    pub discoveries: u64,
+    /// The groups of hidden facts that have no candidate left.
+    #[doc(hidden)]
+    pub not_found: Vec<String>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.
@@ -141,7 +147,7 @@ mod tests {
         let own = Status {
             attempts: vec![attempt(1, 0), attempt(1, 1)],
             observed: vec![(AgentId(1), Session(7), 3)],
-            readiness: [(AgentId(1), Readiness { ahead: 2, unavailable: None })].into(),
+            readiness: [(AgentId(1), Readiness { ahead: 2, ..Readiness::default() })].into(),
             ..Status::default()
         };
         let mut all = Status { handled: 5, ..own.clone() };

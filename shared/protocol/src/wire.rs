@@ -125,10 +125,10 @@ impl HasWireForm for Refusal {
     type Form = RefusalForm;
 
     fn into_form(self) -> RefusalForm {
-        let (cause, details) = match (Cause::of(&self), self.reason.strip_prefix(&Cause::Failed.reason(""))) {
-            (Cause::Failed, Some(details)) => (Cause::Failed, details.to_owned()),
-            (Cause::Failed, None) => (Cause::Precondition, self.reason),
-            (cause, _) => (cause, self.reason),
+        let cause = Cause::of(&self);
+        let (cause, details) = match self.reason.strip_prefix(&cause.reason("")) {
+            Some(details) => (cause, details.to_owned()),
+            None => (Cause::Precondition, self.reason),
         };
         RefusalForm { step: self.step, act: self.act, cause, details }
     }

@@ -12,6 +12,7 @@ use lamma_bus::faulty::Plan;
 use lamma_coordinator::decompose::Instruction;
 use lamma_coordinator::{Method, Options, Patience};
 use lamma_lm::Wording;
+use lamma_pddl::internal::Hidden;
 use lamma_protocol::AgentId;
 use serde::{Deserialize, Serialize};
 
@@ -194,6 +195,12 @@ impl RunSpec {
         let mut timing = self.source.timing()?;
         capability::guard_durative(&mut timing, &self.injected()?);
         Ok(timing)
+    }
+
+    /// What the team does not see of [`RunSpec::world`].
+    #[doc(hidden)]
+    pub fn hidden(&self) -> Result<Hidden, Failure> {
+        Ok(self.source.user_world()?.map(|world| world.hidden).unwrap_or_default())
     }
 
     /// How many robots the team has.
