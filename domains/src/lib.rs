@@ -19,6 +19,7 @@ pub mod generate;
 pub mod goal;
 pub mod goal_error;
 mod goal_fact;
+mod hidden;
 mod house_rules;
 pub mod inventory;
 pub mod kinds;
@@ -40,6 +41,12 @@ mod thing;
 pub mod view;
 pub mod ways;
 pub mod world;
+
+/// For lamma's other crates.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::hidden::hidden;
+}
 
 pub use condition::{Goal, GoalFact, GoalGroup, Reached, condition};
 pub use error::HouseError;

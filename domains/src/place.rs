@@ -46,6 +46,18 @@ pub fn place(
     places
 }
 
+/// The weight with which a thing of the type is expected there, if the receptacle takes it. Measured scenes and tasks put
+/// things where [`place`] would not, so those places come last: first the usual ones, then the rest.
+pub(crate) fn prior(receptacle: &str, kind: &str) -> Option<f64> {
+    let kinds = Kinds::get();
+    let weight = match chance(receptacle, kind, false) {
+        0 if kinds.usual(receptacle, kind) => 100,
+        0 => 10,
+        chance => chance,
+    };
+    kinds.accepts(receptacle, kind).then_some(weight as f64)
+}
+
 /// How likely a thing of the type is found there, relative to other places.
 fn chance(receptacle: &str, kind: &str, asked_for: bool) -> usize {
     let kinds = Kinds::get();

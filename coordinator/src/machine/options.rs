@@ -36,6 +36,10 @@ pub struct Options {
     /// How much work goes into a plan.
     #[serde(skip_serializing_if = "is_normal")]
     pub effort: Effort,
+    /// Whether the places of a household's items are unknown until a robot sees them.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub hide: bool,
 }
 
 fn is_normal(effort: &Effort) -> bool {
@@ -73,6 +77,7 @@ impl Default for Options {
             choice_ms: None,
             choice: None,
             objective: Objective::Metric,
+            hide: false,
             effort: Effort::Normal,
         }
     }

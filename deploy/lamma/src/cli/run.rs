@@ -174,6 +174,9 @@ pub struct CommonArgs {
     /// Navigation takes one time step per 0.25 m instead of one in total.
     #[arg(long, help_heading = "Task")]
     pub travel: bool,
+    /// Where a scene's items are is unknown until a robot sees them; the team searches the likely places first.
+    #[arg(long, help_heading = "Task")]
+    pub hide: bool,
     /// Script of exogenous events (JSON Lines): `{"robot": "robot1", "before_step": 3, "fail": true}`, or instead
     /// of `fail`: `"move": "Apple_1", "to": "DiningTable_1"`, or `"close": "Fridge_1"`.
     #[arg(long, value_name = "FILE", help_heading = "Faults and recovery")]

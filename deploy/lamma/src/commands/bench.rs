@@ -273,6 +273,7 @@ fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
     }
     let options = [
         (args.goals_given, "--goals-given"),
+        (args.common.hide, "--hide"),
         (args.fall_back, "--fall-back"),
         (args.common.assume, "--assume"),
         (args.common.allocator == Allocator::Lm, "--allocator lm"),

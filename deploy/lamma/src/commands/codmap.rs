@@ -26,11 +26,14 @@ use serde_json::{Value, json};
 use crate::cli::{BenchArgs, Format};
 use crate::out::say;
 use crate::request::bench::{open_log, variants};
-use crate::request::run::spec_from;
+use crate::request::run::{HIDE_NEEDS_A_SCENE, spec_from};
 
 /// Runs the set; 0 if every task could be run and no plan was wrong, whatever else came of it.
 pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
     variants(args)?;
+    if args.common.hide {
+        return Err(Failure::bad_input(HIDE_NEEDS_A_SCENE));
+    }
     if args.common.travel {
         return Err(Failure::bad_input(
             "--travel is for household scenes: PDDL files state their own durations",

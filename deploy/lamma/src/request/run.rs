@@ -42,12 +42,18 @@ pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     Ok(spec)
 }
 
+/// Why `--hide` is refused for PDDL files.
+pub const HIDE_NEEDS_A_SCENE: &str = "--hide is for a scene: a --world says what is unknown in the [hidden.PREDICATE] tables of its world.toml";
+
 /// What the run is about.
 fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
     if args.common.travel && args.scene.is_none() {
         return Err(Failure::bad_input(
             "--travel is for a scene: PDDL files state their own durations (:durative-action)",
         ));
+    }
+    if args.common.hide && args.scene.is_none() {
+        return Err(Failure::bad_input(HIDE_NEEDS_A_SCENE));
     }
     let task = match (&args.instruction, &args.goal) {
         (Some(text), _) => Some(Task::Instruction { text: instruction(text)?, assume: args.common.assume }),
@@ -105,6 +111,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     let mut options = Options::default();
     (options.improve, options.best_effort, options.recovery) =
         (!common.no_improve, common.best_effort, common.recovery);
+    options.hide = common.hide;
     options.objective = common.objective;
     options.effort = common.effort.unwrap_or_default();
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;

@@ -200,6 +200,11 @@ impl RunSpec {
     /// What the team does not see of [`RunSpec::world`].
     #[doc(hidden)]
     pub fn hidden(&self) -> Result<Hidden, Failure> {
+        if self.options.hide
+            && let World::Household(setup) = self.world()?
+        {
+            return Ok(lamma_domains::internal::hidden(&setup));
+        }
         Ok(self.source.user_world()?.map(|world| world.hidden).unwrap_or_default())
     }
 
