@@ -6,6 +6,7 @@
 pub(crate) mod edits;
 mod epochs;
 mod frames;
+mod hidden;
 mod injection;
 mod journal;
 mod look_ahead;
@@ -40,6 +41,7 @@ use lamma_structure::actions::destinations;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use crate::belief::Belief;
 use crate::clock::LogicalClock;
 use crate::config::{AgentSpec, WorldConfig, WorldOptions};
 use crate::events::{Events, Happening};
@@ -47,6 +49,7 @@ use crate::numbers::Numbers;
 use crate::observation::Observable;
 use crate::open_step::OpenStep;
 use crate::record;
+use crate::sight::Sight;
 use crate::trial::Trial;
 use crate::variables::Variables;
 use crate::vocabulary::FactTable;
@@ -102,6 +105,8 @@ struct StepState {
     /// frees only what nothing else holds.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_contradiction: bool,
+    #[serde(default)]
+    discoveries: u64,
 }
 
 /// A world that cannot be.
@@ -127,7 +132,10 @@ pub struct Arbiter {
     variables: OnceLock<Variables>,
     /// False only while the journal of a release is replayed that took observations literally.
     completes_observations: bool,
+    /// The truth.
     state: WorldState,
+    belief: Belief,
+    sight: Sight,
     watched: Watched,
     numbers: Numbers,
     /// Steps that have begun, or are granted ahead, and have not ended.
@@ -176,7 +184,7 @@ pub struct Arbiter {
     outputs: VecDeque<Output<()>>,
 }
 
-/// The state once the open steps have ended, and what is left of the hard constraints then. Their times count from now.
+/// The state once the open steps have ended, as the team believes it, and what is left of the hard constraints then. Their times count from now.
 pub fn after_open_steps(arbiter: &Arbiter) -> Result<(WorldState, Vec<Tracked>), InterpretError> {
     let (interpreter, time) = (&arbiter.interpreter, arbiter.constraint_time(arbiter.time()));
     let mut trial = Trial::new(arbiter.state.clone());
@@ -186,7 +194,7 @@ pub fn after_open_steps(arbiter: &Arbiter) -> Result<(WorldState, Vec<Tracked>),
         monitors.reread(Snapshot { interpreter, state: trial.state(), time })?;
     }
     let left = monitors.tracked(Snapshot { interpreter, state: trial.state(), time });
-    Ok((trial.state().clone(), left.iter().map(|tracked| tracked.delayed(-time)).collect()))
+    Ok((arbiter.believed(trial.state().clone()), left.iter().map(|tracked| tracked.delayed(-time)).collect()))
 }
 
 impl Arbiter {
@@ -231,6 +239,8 @@ impl Arbiter {
             executors: options.executors,
             reported_at: BTreeMap::new(),
             state,
+            belief: Belief::new(options.hidden),
+            sight: Sight::default(),
             agents: config.agents,
             on_lost: config.on_lost,
             reset_on_return: options.reset_on_return,
@@ -265,6 +275,7 @@ impl Arbiter {
         for entry in arbiter.start.tell_timing(&arbiter.state, arbiter.timed.literals()) {
             arbiter.write_step(&entry);
         }
+        arbiter.hide();
         arbiter.watch_problem().map_err(invalid)?;
         arbiter.say_vocabulary();
         arbiter.changed();
@@ -346,10 +357,12 @@ impl Arbiter {
         self.write(record::happened(act.to_string(), before, &done));
         match done {
             Ok(change) => {
-                if self.on_lost.as_ref() == Some(&act.action) {
+                // The team knows what a lost robot lets go of.
+                let is_loss = self.on_lost.as_ref() == Some(&act.action);
+                if is_loss {
                     self.excuse(self.time(), &change);
                 }
-                self.follow(self.time(), self.time(), &change);
+                self.follow_as(self.time(), self.time(), &change, is_loss);
                 self.changed();
             }
             Err(why) => self.outputs.push_back(Output::Log(format!("{act} did not happen: {why}"))),
@@ -366,7 +379,14 @@ impl Arbiter {
 
     /// Updates what is derived from the state, which has changed between two logical times.
     fn follow(&mut self, from: Time, to: Time, change: &Change) {
-        self.vocabulary_owed |= self.facts.change(change);
+        self.follow_as(from, to, change, true);
+    }
+
+    /// The same. Unless the team `is_told`, it learns of a change of hidden facts only when it sees them.
+    fn follow_as(&mut self, from: Time, to: Time, change: &Change, is_told: bool) {
+        let visible = self.hides().then(|| self.follow_hidden(change, is_told));
+        self.vocabulary_owed |= self.facts.change(visible.as_ref().unwrap_or(change));
+        self.publish_belief();
         self.watch(to, change);
         for sample in self.numbers.change(from, to, &change.values) {
             self.write_step(&sample);
@@ -386,6 +406,7 @@ impl Arbiter {
 
     /// The world or its counters have changed: a new version, and a frame that shows it.
     fn changed(&mut self) {
+        self.look();
         self.tell_new_words();
         self.version += 1;
         self.events.changed(self.now);
@@ -425,6 +446,8 @@ impl Arbiter {
         status.rejected = self.steps.rejected.clone();
         status.observed = self.steps.observed.clone();
         status.disturbances = self.steps.disturbances;
+        status.discoveries = self.steps.discoveries;
+        status.not_found = record::texts(self.belief.not_found());
         status.refused.clone_from(&self.steps.refused);
         status.generation = self.objects.generation;
         status.numbering = self.facts.numbering();

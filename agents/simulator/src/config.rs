@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Domain, Init, TypedName};
-use lamma_pddl::internal::Formula;
+use lamma_pddl::internal::{Formula, Hidden};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::Travel;
 use lamma_protocol::AgentId;
@@ -52,6 +52,7 @@ pub struct WorldOptions {
     pub(crate) site: Option<Site>,
     pub(crate) time_unit_us: Option<u64>,
     pub(crate) constraints: Vec<Formula>,
+    pub(crate) hidden: Hidden,
 }
 
 /// What the arbiter needs to add and remove objects.
@@ -74,6 +75,11 @@ pub fn with_site(options: WorldOptions, site: Site) -> WorldOptions {
 /// Lets the arbiter watch the constraints and preferences of the task.
 pub fn with_constraints(options: WorldOptions, constraints: Vec<Formula>) -> WorldOptions {
     WorldOptions { constraints, ..options }
+}
+
+/// Keeps the truth about hidden predicates from the team.
+pub fn with_hidden(options: WorldOptions, hidden: Hidden) -> WorldOptions {
+    WorldOptions { hidden, ..options }
 }
 
 /// Lets timed literals follow the wall clock, if there are executors.

@@ -25,6 +25,8 @@
 //! ```
 
 mod arbiter;
+mod belief;
+mod candidates;
 mod clock;
 mod complements;
 mod config;
@@ -33,6 +35,7 @@ mod numbers;
 mod observation;
 mod open_step;
 mod record;
+mod sight;
 mod trial;
 mod variables;
 mod vocabulary;
@@ -48,5 +51,5 @@ pub use events::{Event, Happening};
 pub mod internal {
     pub use crate::arbiter::after_open_steps;
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
-    pub use crate::config::{Site, with_constraints, with_site, with_time_unit};
+    pub use crate::config::{Site, with_constraints, with_hidden, with_site, with_time_unit};
 }

@@ -73,7 +73,7 @@ impl Start {
     }
 }
 
-fn texts<'a>(facts: impl IntoIterator<Item = &'a GroundAtom>) -> Vec<String> {
+pub(crate) fn texts<'a>(facts: impl IntoIterator<Item = &'a GroundAtom>) -> Vec<String> {
     facts.into_iter().map(ToString::to_string).collect()
 }
 

@@ -10,6 +10,8 @@ use crate::objective::Objective;
 
 /// What a tick counts for where the objective does not care about time.
 const TIE_BREAK: f64 = 1e-9;
+/// What passing a preferred place saves at most, in ticks. It only decides between ways that are equally good.
+const PREFERENCE: f64 = 1e-3;
 const NO_EDGE: u32 = u32::MAX;
 
 /// The sums along a way. It is small, since there is one for each place and target.
@@ -36,6 +38,8 @@ struct Arc {
 pub struct Paths<'a> {
     map: &'a Map,
     per_tick: f64,
+    /// By place, how much it is preferred; empty if none is.
+    preferences: Vec<f64>,
     /// By graph and place: the edges that end there.
     incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
     /// By graph and target: the way from each place.
@@ -48,9 +52,20 @@ impl<'a> Paths<'a> {
         Paths {
             map,
             per_tick: objective.per_tick(map.clock).max(TIE_BREAK),
+            preferences: Vec::new(),
             incoming: BTreeMap::new(),
             trees: BTreeMap::new(),
         }
+    }
+
+    /// Of equally good ways, those are taken whose places have most of these values, which count up to 1 each.
+    #[must_use]
+    pub fn preferring(mut self, values: &BTreeMap<Place, f64>) -> Self {
+        for (place, value) in values {
+            self.preferences.resize(self.map.places.len(), 0.0);
+            self.preferences[*place] = value.min(1.0);
+        }
+        self
     }
 
     /// For each place: the way to the target, if there is one.
@@ -82,6 +97,7 @@ impl<'a> Paths<'a> {
             let mut ways =
                 vec![Way { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
             let mut weights = vec![f64::INFINITY; ways.len()];
+            let mut passed = vec![0.0; self.preferences.len()];
             ways[target].time = 0;
             weights[target] = 0.0;
             // The bits of floats that are not negative are ordered as their values.
@@ -91,15 +107,21 @@ impl<'a> Paths<'a> {
                     continue;
                 }
                 let rest = ways[place];
+                let preferred = passed.get(place.0).map_or(0.0, |later| later + self.preferences[place]);
                 for arc in &incoming[place] {
                     let from = Place(arc.from as usize);
                     let time = arc.time + Time::from(rest.time);
                     let cost = arc.cost + f64::from(rest.cost);
-                    let weight = cost + per_tick * time as f64;
+                    let weight = cost + per_tick * (time as f64 - PREFERENCE * preferred);
+                    // A move that takes no time must not make a way better.
+                    let weight = weight.max(weights[place]);
                     if weight < weights[from] && time < Time::from(u32::MAX) {
                         let energy = edges[arc.edge as usize].energy as f32 + rest.energy;
                         ways[from] = Way { time: time as u32, cost: cost as f32, energy, first: arc.edge };
                         weights[from] = weight;
+                        if let Some(passed) = passed.get_mut(from.0) {
+                            *passed = preferred;
+                        }
                         open.push(Reverse((weight.to_bits(), from)));
                     }
                 }

@@ -274,6 +274,7 @@ impl Link {
             }
             FromExecutor::Hello(hello) => {
                 connection.readiness.ahead = hello.ahead.unwrap_or(1).clamp(1, MAX_AHEAD as u64) as usize;
+                connection.readiness.senses = hello.senses;
                 connection.hello = hello;
             }
             FromExecutor::Available { ok, reason } => {

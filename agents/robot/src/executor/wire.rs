@@ -55,6 +55,8 @@ pub struct Hello {
     pub heartbeat: Option<f64>,
     /// How many open steps it takes at once; one if it does not say.
     pub ahead: Option<u64>,
+    /// With each `end` it reports the hidden facts that have come into view and hold.
+    pub senses: bool,
 }
 
 /// From an executor to its robot.

@@ -96,6 +96,8 @@ impl Arbiter {
             self.run_until(Some(self.time().max(ahead.unwrap_or_default()) + Time::from_units(SEPARATION)));
         }
         (self.steps.planned, self.paces.paused_at) = (None, None);
+        self.look();
+        self.paces.has_discovery = false;
         self.steps.time = self.wall_time().unwrap_or(self.steps.time);
         (self.steps.next_rank, self.steps.horizon, self.steps.halted) = (0, None, false);
         self.clock.new_epoch();

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::internal::{marked, marker};
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
 use lamma_planner::timed::Footprint;
@@ -15,6 +16,7 @@ use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
+use super::hidden::StoredHidden;
 use super::outside::Outside;
 use super::{Arbiter, ArbiterError, StepState};
 use crate::clock::ClockMemory;
@@ -97,6 +99,8 @@ struct Whole {
     objects: ObjectChanges,
     #[serde(default)]
     monitors: Option<Vec<MonitorRecord>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    hidden: Option<StoredHidden>,
 }
 
 impl Arbiter {
@@ -232,6 +236,7 @@ impl Arbiter {
             open: self.open.iter().map(|open| open.begun.clone()).collect(),
             objects: self.objects.clone(),
             monitors: Some(self.monitor_records()),
+            hidden: self.stored_hidden(),
         }
     }
 
@@ -254,7 +259,15 @@ impl Arbiter {
         whole.values = bits_of(state);
         whole.objects = objects;
         whole.monitors = Some(self.carried_records(before));
+        whole.hidden = whole.hidden.map(|stored| stored.with_truth(state, &before.belief.hidden));
         self.become_whole(whole)?;
+        if self.hides() {
+            let objects = state.facts.iter().chain(state.values.keys()).flat_map(|atom| &atom.args);
+            self.hide_new_objects(
+                &objects.filter(|name| !before.interpreter.has_object(name)).cloned().collect(),
+            );
+            self.facts = FactTable::again(Vec::new(), self.facts.numbering(), &self.published_state());
+        }
         self.snapshot()
     }
 
@@ -279,14 +292,25 @@ impl Arbiter {
             return Err(format!("it is of another team than this one of {agents}"));
         }
         let atom = |text: &String| parse_ground_atom(text).map_err(|e| e.to_string());
-        let facts = whole.facts.iter().map(atom).collect::<Result<Vec<_>, String>>()?;
+        let entry = |text: &String| marked(text).map_or_else(|| atom(text), |fact| Ok(marker(&fact)));
+        let facts = whole.facts.iter().map(entry).collect::<Result<Vec<_>, String>>()?;
+        let is_fact = |bit: usize| marked(&whole.facts[bit]).is_none();
         let holds = |bit: usize| whole.words.get(bit / 64).is_some_and(|word| word >> (bit % 64) & 1 == 1);
         let values = whole.values.iter().map(|(function, bits)| Ok((atom(function)?, f64::from_bits(*bits))));
         self.state = WorldState {
-            facts: facts.iter().enumerate().filter(|(bit, _)| holds(*bit)).map(|(_, f)| f.clone()).collect(),
+            facts: facts
+                .iter()
+                .enumerate()
+                .filter(|(bit, _)| holds(*bit) && is_fact(*bit))
+                .map(|(_, f)| f.clone())
+                .collect(),
             values: values.collect::<Result<_, String>>()?,
         };
-        self.facts = FactTable::again(facts, whole.numbering, &self.state);
+        if let Some(hidden) = &whole.hidden {
+            hidden.correct(&mut self.state.facts)?;
+        }
+        self.restore_belief(whole.hidden.as_ref())?;
+        self.facts = FactTable::again(facts, whole.numbering, &self.published_state());
         (self.now, self.version, self.epoch, self.lost) = (whole.at, whole.version, whole.epoch, whole.lost);
         (self.progress, self.closed) = (whole.progress, whole.closed);
         (self.requested, self.applied) = (whole.requested, whole.applied);

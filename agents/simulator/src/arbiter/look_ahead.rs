@@ -100,6 +100,9 @@ impl Arbiter {
         let last = self.steps_of(agent).next_back()?;
         self.steps_of(agent).for_each(|open| trial.finish(&self.timed, open));
         let action = self.timed.action(&ground_act(&request.act)).ok()?;
+        if self.unseen_fact(trial.state(), &action).is_some() {
+            return None;
+        }
         let reserved = footprint(&self.timed, trial.state(), &action);
         let robots = self.robot_names_in(&request.act);
         let clashes = |open: &OpenStep| open.involves(&robots) || open.conflicts_with(&reserved);

@@ -45,6 +45,8 @@ pub(super) enum RuleError {
     Broken(Box<Breach>),
     #[error("the running step {0} would break it: add it when that step has ended")]
     Running(Act),
+    #[error("it reads `{0}`, which is hidden: a rule can only be about what the team knows")]
+    Hidden(Name),
 }
 
 /// The monitors, and what is needed to store them.
@@ -258,6 +260,11 @@ impl Arbiter {
         }
         let formula =
             parse_constraint(constraint).map_err(|report| RuleError::Unreadable(report.to_string()))?;
+        let text = formula.to_string();
+        let mut heads = text.split('(').filter_map(|rest| rest.split([' ', ')']).next()).map(Name::new);
+        if let Some(predicate) = heads.find(|head| self.belief.hidden.0.contains_key(head)) {
+            return Err(RuleError::Hidden(predicate));
+        }
         let formulas = [formula];
         match self.watched.monitors.iter().find(|monitor| monitor.id() == id) {
             Some(known) if known.formulas() == formulas && self.prohibitions_of(id) == prohibitions => {

@@ -186,7 +186,8 @@ impl Arbiter {
         changes.added.push(object);
         changes.robots.extend(robot);
         self.adopt(changes);
-        let change = self.impose(&stated);
+        let change = self.impose_as(&stated, false);
+        self.hide_new_objects(&[name].into());
         self.watch_anew();
         self.objects_changed(&change);
         Ok(())
@@ -254,6 +255,7 @@ impl Arbiter {
         self.state.facts.retain(|fact| !fact.args.contains(&name));
         self.state.values.retain(|term, _| !term.args.contains(&name));
         self.numbers.forget(&name);
+        self.hide_new_objects(&BTreeSet::new());
         self.watch_anew();
         self.objects_changed(&Change { deleted, ..Change::default() });
         // The table holds nothing of objects that are gone.
@@ -315,7 +317,9 @@ impl Arbiter {
 
     fn objects_changed(&mut self, change: &Change) {
         self.objects.generation += 1;
-        self.facts.change(change);
+        let deleted = change.deleted.clone();
+        self.facts.change(&Change { deleted, ..Change::default() });
+        self.publish_belief();
         self.steps.disturbances += 1;
         self.vocabulary_owed = true;
         // A client waits for the new table.

@@ -26,7 +26,7 @@ fn values_of(change: &Change) -> impl Iterator<Item = GroundAtom> {
 
 impl Arbiter {
     /// Most runs have no observation, and need no analysis. Zones need the whole initial state, and cannot wait.
-    fn variables(&self) -> &Variables {
+    pub(super) fn variables(&self) -> &Variables {
         self.variables.get_or_init(|| Variables::of(&self.domain, &self.start.facts, Zones::default()))
     }
 
@@ -74,6 +74,8 @@ impl Arbiter {
         while let Some(index) = self.settled_by(source, &observation) {
             self.conclude(index, Ending::default());
         }
+        let stated = BTreeSet::from_iter(observation.facts.keys().cloned());
+        self.exclude_rivals(&mut observation);
         let name = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
         // An executor cannot be asked for more, and its robot is where it says: what can be told is applied.
         if self.completes_observations
@@ -82,7 +84,7 @@ impl Arbiter {
             self.steps.has_contradiction = true;
             self.write(Entry::Fault { text: format!("{name} has observed {}", conflict.applied_anyway()) });
         }
-        let change = self.impose(&observation);
+        let change = self.impose_observed(&observation, &stated);
         if change == Change::default() {
             return Ok(());
         }
@@ -217,11 +219,16 @@ impl Arbiter {
 
     /// Sets facts and numbers. Aborting a step does not take that back.
     pub(super) fn impose(&mut self, observation: &Observation) -> Change {
+        self.impose_as(observation, true)
+    }
+
+    /// See [`Arbiter::follow_as`].
+    pub(super) fn impose_as(&mut self, observation: &Observation, is_told: bool) -> Change {
         for atom in observation.facts.keys().chain(observation.values.keys()) {
             self.keep_on_abort(atom);
         }
         let change = observation.apply(&mut self.state);
-        self.follow(self.time(), self.time(), &change);
+        self.follow_as(self.time(), self.time(), &change, is_told);
         change
     }
 }

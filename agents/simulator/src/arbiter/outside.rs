@@ -198,6 +198,7 @@ impl Arbiter {
                 self.disturbed(None);
             }
             OperatorInput::GoOn(from) => self.paces.go_on(from),
+            OperatorInput::Reveal => self.reveal(),
             _ => return Err(Rejection::Unsupported),
         }
         Ok(())

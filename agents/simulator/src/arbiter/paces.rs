@@ -19,6 +19,8 @@ pub(super) struct Paces {
     pub paused_at: Option<Time>,
     /// The coordinator has considered the paces that were known by then.
     considered: Time,
+    /// The team has seen something that the coordinator has not considered.
+    pub has_discovery: bool,
 }
 
 impl Paces {
@@ -42,6 +44,7 @@ impl Paces {
     pub fn go_on(&mut self, from: Time) {
         if self.paused_at.take_if(|at| *at == from).is_some() {
             self.considered = from;
+            self.has_discovery = false;
         }
     }
 }
@@ -53,8 +56,8 @@ impl Arbiter {
         self.paces.injected.insert(agent, factor);
     }
 
-    /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by then. They
-    /// do until the coordinator goes on or opens an epoch, so that a repair takes no logical time.
+    /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by then, or
+    /// the team has made a discovery. They do until the coordinator goes on or opens an epoch, so that a repair takes no logical time.
     #[doc(hidden)]
     pub fn pauses_at(&mut self, time: f64) -> bool {
         let (time, paces) = (Time::from_units(time), &mut self.paces);
@@ -64,7 +67,7 @@ impl Arbiter {
                 && paces.considered < pace.known_at
                 && pace.known_at <= time
         };
-        if paces.paused_at.is_none() && paces.changes.iter().any(is_news) {
+        if paces.paused_at.is_none() && (paces.has_discovery || paces.changes.iter().any(is_news)) {
             paces.paused_at = Some(time);
             self.changed();
         }

@@ -8,6 +8,7 @@ use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Revision, Tick};
 
 use super::Arbiter;
+use super::steps::BeginError;
 use crate::open_step::{Begun, OpenStep, footprint, ground_act};
 use crate::record;
 
@@ -174,7 +175,12 @@ impl Arbiter {
         } else if let Some(reason) = self.objection(agent, request, session) {
             self.refuse(agent, request, Cause::NotAllowed, &reason);
         } else if let Err(error) = self.begin(agent, request, session) {
-            self.refuse(agent, request, Cause::Precondition, &error.to_string());
+            let cause = match error {
+                BeginError::Unseen(_) => Cause::Unseen,
+                _ if self.reveal_conditions(&ground_act(&request.act)) => Cause::Assumption,
+                _ => Cause::Precondition,
+            };
+            self.refuse(agent, request, cause, &error.to_string());
         }
         self.changed();
         self.keep_judged(agent, request, session);

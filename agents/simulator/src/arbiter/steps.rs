@@ -1,5 +1,6 @@
 //! The life of a step: it begins, and then ends or is aborted. Durative actions and executors share it.
 
+use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_planner::internal::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
@@ -30,6 +31,8 @@ pub(super) enum BeginError {
     Invariant(Violation),
     #[error("with it, {0}")]
     Constraint(#[from] Box<Breach>),
+    #[error("{0}")]
+    Unseen(GroundAtom),
 }
 
 impl Arbiter {
@@ -51,6 +54,9 @@ impl Arbiter {
             None => self.bring_about(&request.act.waits().begin),
         }
         let action = self.timed.action(&ground_act(&request.act))?;
+        if let Some(fact) = self.unseen_fact(&self.state, &action) {
+            return Err(BeginError::Unseen(fact));
+        }
         let planned = self.planned_duration(&self.state, request)?;
         let duration = self.paces.duration(agent, planned);
         let reserved = footprint(&self.timed, &self.state, &action);
@@ -92,6 +98,7 @@ impl Arbiter {
             self.write_begun(&begun, &change);
         }
         self.follow(start, start, &change);
+        self.learn_effects(action.half(Moment::Start).filter(|_| action.is_durative()));
         self.steps.failed.retain(|(failed, _)| failed.agent != agent);
         if !begun.awaited {
             self.complete(agent, start.units());
@@ -163,6 +170,11 @@ impl Arbiter {
     /// A simulated classical step has nothing between begin and end, so it needs no reservation and no copy of the state.
     fn apply_at_once(&mut self, agent: AgentId, request: &Request) -> Result<(), BeginError> {
         let action = self.interpreter.instantiate(&ground_act(&request.act))?;
+        if let Some(fact) =
+            self.partial(&self.state).and_then(|known| known.deciding(&action).into_iter().next())
+        {
+            return Err(BeginError::Unseen(fact));
+        }
         let duration = self.paces.duration(agent, self.interpreter.duration(&self.state, &action)?);
         if !self.watched.monitors.is_empty() {
             let mut after = self.state.clone();
@@ -173,6 +185,7 @@ impl Arbiter {
         let start = self.clock.start(agent, &request.gates);
         self.paces.note(agent, request, Time::from_units(start), Time::from_units(start + duration));
         self.commit(agent, request, (start, start + duration), &change);
+        self.learn_effects(Some(&action));
         self.complete(agent, start + duration);
         Ok(())
     }
@@ -223,8 +236,9 @@ impl Arbiter {
             Ok(change) => change,
             Err(broken) => return self.abort(index, Cause::Precondition, &broken.to_string()),
         };
-        let begun = self.open.remove(index).begun;
+        let OpenStep { begun, action, .. } = self.open.remove(index);
         self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
+        self.learn_effects(action.half(moment));
         if begun.awaited {
             match self.open.iter_mut().find(|open| open.is_running_for(Some(agent))) {
                 Some(earlier) => earlier.begun.awaited = true,
@@ -234,7 +248,9 @@ impl Arbiter {
         if begun.is_disturbed || self.steps.has_contradiction {
             self.prefer_effects(agent, &change);
         }
-        self.observed_by(agent, &begun.observed);
+        let absences = self.absences(agent, &change, &begun.observed);
+        self.observed_by(agent, &[absences, begun.observed].concat());
+        self.look();
         self.begin_next(agent);
     }
 

@@ -4,7 +4,7 @@ use lamma_coordinator::house::reset_on_return;
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_simulator::WorldOptions;
-use lamma_simulator::internal::{Site, with_constraints, with_site, with_time_unit};
+use lamma_simulator::internal::{Site, with_constraints, with_hidden, with_site, with_time_unit};
 use lamma_world::internal::time_unit;
 
 use crate::error::Failure;
@@ -17,6 +17,7 @@ pub(crate) fn world_options(spec: &RunSpec, world: &World, standing: bool) -> Re
     let real = spec.agents().filter(|(_, name)| endpoints.contains_key(*name)).map(|(agent, _)| agent);
     let options = WorldOptions::default().with_timing(spec.timing()?).with_executors(real);
     let options = with_constraints(options, spec.source.task_constraints()?.formulas);
+    let options = with_hidden(options, spec.hidden()?);
     match world {
         World::Household(_) => Ok(options.with_reset_on_return(reset_on_return())),
         World::Team(task) if standing => Ok(with_site(options, site(spec, task)?)),
