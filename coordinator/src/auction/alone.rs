@@ -9,6 +9,7 @@ use lamma_planner::{MakespanLimits, WorldState};
 
 use super::delays;
 use super::exchange::{Exchange, Round};
+use super::search::without_false_proofs;
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};
@@ -18,8 +19,9 @@ use crate::team::Team;
 /// A whole auction, with every bid computed here.
 pub(crate) fn plan_alone(request: Request, cancel: &AtomicBool) -> Result<Box<Planned>, NoAllocation> {
     let exchange = Exchange::default();
-    with_local_bids(delays::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel)
-        .map(Box::new)
+    let planned =
+        with_local_bids(delays::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel);
+    without_false_proofs(planned, &request, cancel).map(Box::new)
 }
 
 /// Runs a part of an auction to its end, and answers its calls in this process.

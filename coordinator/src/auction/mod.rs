@@ -24,6 +24,7 @@ mod offers;
 mod pipeline;
 pub mod reach;
 mod sale;
+mod search;
 mod survey;
 mod tender;
 
@@ -68,7 +69,7 @@ impl<'a> Auction<'a> {
     ) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();
-        let course = async move { constrained::plan(request, &inner, &cancel).await.map(Box::new) };
+        let course = async move { search::plan(request, &inner, &cancel).await.map(Box::new) };
         Auction { exchange, course: Mutex::new(Box::pin(course)) }
     }
 }

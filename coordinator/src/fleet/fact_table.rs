@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::internal::marked;
 use lamma_pddl::parse_ground_atom;
 
 #[derive(Debug, Default)]
@@ -11,18 +12,27 @@ pub(super) struct FactTable {
     /// By bit, each with its text as the arbiter has written it.
     entries: Vec<(String, Entry)>,
     holding: BTreeSet<GroundAtom>,
+    /// The hidden facts that nobody has seen.
+    unknown: BTreeSet<GroundAtom>,
 }
 
 #[derive(Debug, Default)]
 struct Entry {
     fact: Option<GroundAtom>,
-    /// Whether it is in the set of those that hold.
+    /// Its bit says that the fact is unknown.
+    is_marker: bool,
+    /// Whether its bit is set.
     holds: bool,
 }
 
 impl Entry {
     fn new(text: &str) -> Entry {
-        Entry { fact: parse_ground_atom(text).ok(), holds: false }
+        let unknown = marked(text);
+        Entry {
+            is_marker: unknown.is_some(),
+            fact: unknown.or_else(|| parse_ground_atom(text).ok()),
+            holds: false,
+        }
     }
 }
 
@@ -33,6 +43,10 @@ impl FactTable {
 
     pub fn holding(&self) -> &BTreeSet<GroundAtom> {
         &self.holding
+    }
+
+    pub fn unknown(&self) -> &BTreeSet<GroundAtom> {
+        &self.unknown
     }
 
     /// Takes the facts from the bit `first` on, unless that would leave a gap.
@@ -52,8 +66,11 @@ impl FactTable {
             };
             self.entries.push((text, entry));
         }
-        for fact in old.iter().filter(|(_, gone)| gone.holds).filter_map(|(_, gone)| gone.fact.as_ref()) {
-            self.holding.remove(fact);
+        for (_, gone) in old.iter().filter(|(_, gone)| gone.holds) {
+            let facts = if gone.is_marker { &mut self.unknown } else { &mut self.holding };
+            if let Some(fact) = &gone.fact {
+                facts.remove(fact);
+            }
         }
     }
 
@@ -63,9 +80,10 @@ impl FactTable {
         for (bit, (_, entry)) in (0..).zip(&mut self.entries) {
             let holds = bits.next_if_eq(&bit).is_some();
             let held = std::mem::replace(&mut entry.holds, holds);
+            let facts = if entry.is_marker { &mut self.unknown } else { &mut self.holding };
             match &entry.fact {
-                Some(fact) if holds && !held => drop(self.holding.insert(fact.clone())),
-                Some(fact) if held && !holds => drop(self.holding.remove(fact)),
+                Some(fact) if holds && !held => drop(facts.insert(fact.clone())),
+                Some(fact) if held && !holds => drop(facts.remove(fact)),
                 _ => {}
             }
         }

@@ -56,6 +56,12 @@ pub(crate) struct Fleet {
     pub told_doubts: BTreeSet<String>,
     /// The count of disturbances against which the plan was last checked.
     pub disturbances: u64,
+    /// The count of discoveries and disturbances when hidden state last led to a new plan.
+    pub news_at_replan: u64,
+    /// How many such plans in a row have not raised it.
+    pub fruitless_plans: u32,
+    /// A step was refused because nobody had seen what it needs, so robots do not see everything in passing.
+    pub needs_searches: bool,
     /// Input for the arbiter that it has not acknowledged.
     pub interventions: Vec<(u64, OperatorInput)>,
 }
@@ -81,6 +87,9 @@ impl Fleet {
             active_at: Tick(0),
             told_doubts: BTreeSet::new(),
             disturbances: 0,
+            news_at_replan: 0,
+            fruitless_plans: 0,
+            needs_searches: false,
             interventions: Vec::new(),
         }
     }

@@ -107,6 +107,11 @@ impl WorldView {
         self.table.holding()
     }
 
+    /// The hidden facts that nobody had seen then. Those of them that hold are only assumed to.
+    pub fn unknown(&self) -> &BTreeSet<GroundAtom> {
+        self.table.unknown()
+    }
+
     /// Facts and numbers, once the vocabulary covers the frame. Numbers that never changed come from `team`.
     pub fn world_state(&self, team: &Team) -> Option<WorldState> {
         let mut state = team.state(self.state()?);

@@ -9,6 +9,8 @@ use crate::mission::result::OutcomeKind;
 /// How long the arbiter may take to open an epoch. One whose process has died is told of by the supervisor, at once:
 /// this is for one that hangs, and a host that is busy with something else must not look like that.
 const GRANT_MS: u64 = 30_000;
+/// A robot that is there reports at least every two seconds.
+const SILENT_MS: u64 = 2_500;
 
 impl Coordinator {
     /// When the mission's time is up. In a standing team only planning is limited.
@@ -83,6 +85,18 @@ impl Coordinator {
         }
     }
 
+    /// Under hidden state, simulated steps happen in the order of logical time, so one silent robot holds up all.
+    fn silent_or_all(&self, stuck: Vec<AgentId>) -> Vec<AgentId> {
+        let Some(latest) = stuck.iter().filter_map(|agent| self.fleet.heard_at.get(agent)).max() else {
+            return stuck;
+        };
+        let is_silent = |agent: &AgentId| {
+            self.fleet.heard_at.get(agent).is_none_or(|heard| heard.after_ms(SILENT_MS) < *latest)
+        };
+        let silent = Vec::from_iter(stuck.iter().copied().filter(is_silent));
+        if self.has_hidden_state() && !silent.is_empty() { silent } else { stuck }
+    }
+
     pub(crate) fn overdue(&mut self) {
         let late: Vec<AgentId> = match &self.phase {
             Phase::Waiting => return self.give_up_absent(),
@@ -104,7 +118,7 @@ impl Coordinator {
             Phase::Executing(_) if self.fleet.view.has_open_attempts() => {
                 return self.finish(OutcomeKind::GaveUp, self.doubt(|_| true));
             }
-            Phase::Executing(following) => self.stuck(&following.plan.steps),
+            Phase::Executing(following) => self.silent_or_all(self.stuck(&following.plan.steps)),
             Phase::Dispatching(handed_out) => self.stuck(&handed_out.steps),
             Phase::Decomposing(_)
             | Phase::Combining(..)

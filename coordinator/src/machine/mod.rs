@@ -9,6 +9,7 @@ mod attempts;
 mod constraints;
 mod deadline;
 mod delays;
+mod discoveries;
 mod drive;
 mod loss;
 mod memory;
@@ -28,7 +29,7 @@ use std::sync::{Arc, OnceLock};
 
 use lamma_pddl::Timing;
 use lamma_pddl::ast::Metric;
-use lamma_pddl::internal::TaskConstraints;
+use lamma_pddl::internal::{Hidden, TaskConstraints};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
@@ -95,6 +96,7 @@ pub struct Coordinator {
     timed: OnceLock<Option<TimedInterpreter>>,
     metric: Option<Metric>,
     constraints: Arc<TaskConstraints>,
+    hidden: Arc<Hidden>,
     fleet: Fleet,
     mission: MissionState,
     phase: Phase,
@@ -123,6 +125,7 @@ impl Coordinator {
             timed: OnceLock::new(),
             metric: None,
             constraints: Arc::default(),
+            hidden: Arc::default(),
             fleet: Fleet::new(members),
             mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::internal::Formula;
 use lamma_planner::WorldState;
 use lamma_protocol::message::Act;
@@ -104,6 +105,12 @@ pub(crate) struct MissionState {
     /// No plan was found with the preferences, so none is planned for.
     #[serde(default)]
     pub ignores_preferences: bool,
+    /// The candidates of the hidden things that the goal is about, when the plan was made.
+    #[serde(skip)]
+    pub sought: Vec<GroundAtom>,
+    /// The number of the input that asks the arbiter for the truth.
+    #[serde(skip)]
+    pub reveal: Option<u64>,
     /// The plan of the epoch that is being closed.
     #[serde(skip)]
     pub closing: Option<TeamPlan>,
@@ -139,6 +146,8 @@ impl MissionState {
             planned_state: None,
             planned_constraints: None,
             ignores_preferences: false,
+            sought: Vec::new(),
+            reveal: None,
             closing: None,
         }
     }

@@ -34,6 +34,10 @@ pub(crate) struct Analysis<'a> {
     pub relevant: BTreeSet<Name>,
     /// The actions that bids leave to the coordinator.
     pub omitted: Vec<Name>,
+    /// Under hidden state: how much of what is sought can be expected at each place.
+    pub finds: BTreeMap<Place, f64>,
+    /// Discoveries move jobs, so those that are kept may change their robots.
+    pub has_hidden_state: bool,
 }
 
 /// A lot without the final places of robots.
@@ -162,6 +166,8 @@ impl<'a> Analysis<'a> {
             owners: BTreeMap::new(),
             relevant: model.premises.clone(),
             omitted: Vec::new(),
+            finds: super::searching::expected_finds(request, model, map),
+            has_hidden_state: request.uncertainty.is_some(),
             model,
             world,
             structure,

@@ -1,16 +1,18 @@
 //! From the jobs to a valid sequence of steps: scheduled, routed, and replayed on the real state.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_pddl::Name;
 use lamma_planner::{Countdown, GroundAct, WorldState};
 use lamma_schedule::{Effort, OperationId, Schedule};
-use lamma_structure::{JobId, Place, RobotId, Time, margins, requirements};
+use lamma_structure::{JobId, Paths, Place, RobotId, Time, margins, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
 use super::problem::{Frame, Settings, Translation, translate};
 use super::sandbox::instances;
+use super::searching::send_searchers;
 use super::stops::{Doing, Start, Stop, on_best_ways, stops};
 use super::traffic::Traffic;
 use super::trips::trips;
@@ -72,7 +74,8 @@ pub(crate) fn solve(
         .iter()
         .filter_map(|graph| graph.battery.as_ref())
         .any(|b| !b.refills.is_empty());
-    let mut settings = Settings { keeps_routes: has_kept, keeps_reserve: has_chargers, interleaves: true };
+    let keeps_routes = has_kept && !catalogue.analysis.has_hidden_state;
+    let mut settings = Settings { keeps_routes, keeps_reserve: has_chargers, interleaves: true };
     let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
     let is_worth_it =
         catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0 && !budget.is_online;
@@ -137,6 +140,7 @@ fn attempt(
     let stops = stops(analysis, recipes, translation, schedule);
     let left_out =
         schedule.left_out.iter().copied().map(JobId).filter(|&job| !recipes[job].is_empty()).collect();
+    let frame = &with_searchers(frame, analysis, paths, &stops);
     let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
     if !analysis.map.has_traffic() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
@@ -156,6 +160,32 @@ fn attempt(
         }
     }
     routed
+}
+
+/// The frame in which the robots without work end where something hidden may be found. A battery is not spent on that.
+fn with_searchers(
+    frame: &Frame,
+    analysis: &Analysis<'_>,
+    paths: &mut Paths<'_>,
+    stops: &[Vec<Stop>],
+) -> Frame {
+    let map = &analysis.map;
+    let is_spare = |&robot: &RobotId| {
+        stops[robot].is_empty() && frame.ends[robot].is_none() && map.graph(robot).battery.is_none()
+    };
+    let spare = Vec::from_iter(analysis.all_robots().filter(is_spare));
+    let visited = BTreeSet::from_iter(stops.iter().flatten().filter_map(|stop| stop.place));
+    let is_open = |place: &Place| !visited.contains(place) && !frame.ends.contains(&Some(*place));
+    let finds = analysis
+        .finds
+        .iter()
+        .map(|(place, expected)| (*place, *expected))
+        .filter(|(place, _)| is_open(place));
+    let mut frame = frame.clone();
+    for (robot, place) in send_searchers(map, paths, finds, &spare) {
+        frame.ends[robot] = Some(place);
+    }
+    frame
 }
 
 /// A schedule that is still to be routed.

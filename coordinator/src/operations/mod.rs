@@ -17,6 +17,7 @@ mod problem;
 mod reserve;
 mod resources;
 mod sandbox;
+mod searching;
 mod stops;
 mod survey;
 mod traffic;

@@ -30,6 +30,7 @@ pub(super) struct Settings {
 }
 
 /// What the robots are to do beside the jobs.
+#[derive(Clone)]
 pub(crate) struct Frame {
     /// For each robot: when it can begin, and where it must end.
     pub ready: Vec<Time>,

@@ -29,6 +29,7 @@ pub(super) struct Reserve {
 }
 
 /// What is asked of all batteries.
+#[derive(Clone)]
 pub(crate) struct Reserves {
     pub(super) robots: Vec<Reserve>,
 }

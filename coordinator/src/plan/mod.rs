@@ -24,6 +24,7 @@ pub(crate) mod team_plan;
 pub(crate) mod timed;
 pub(crate) mod timelines;
 pub(crate) mod trace;
+pub(crate) mod uncertainty;
 
 use std::collections::BTreeSet;
 

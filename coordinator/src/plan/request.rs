@@ -19,6 +19,7 @@ use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
 use crate::plan::team_plan::TeamPlan;
+use crate::plan::uncertainty::Uncertainty;
 use crate::team::Team;
 
 /// What is to be planned.
@@ -33,6 +34,8 @@ pub(crate) struct Request {
     /// Where the plan starts, and at which logical time.
     pub state: WorldState,
     pub now: f64,
+    /// In a world with hidden state: what that state only assumes.
+    pub uncertainty: Option<Arc<Uncertainty>>,
     pub subgoals: Vec<Subgoal>,
     pub bans: Vec<Ban>,
     pub constraints: ActiveConstraints,
@@ -75,6 +78,7 @@ impl Request {
             timing: Arc::default(),
             knowledge: Arc::default(),
             now: 0.0,
+            uncertainty: None,
             subgoals: Vec::new(),
             bans: Vec::new(),
             constraints: ActiveConstraints::default(),

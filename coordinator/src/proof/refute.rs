@@ -24,7 +24,7 @@ const MOST_LOTS: usize = 40;
 
 /// Why the final goal of a request is unreachable, if that can be proved. No robot is asked.
 pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
-    let mut request = request.written().clone().with_invariants_monitored().ok()?;
+    let mut request = super::optimism::best_case(request.written())?.with_invariants_monitored().ok()?;
     if !request.constraints.monitors.is_empty() {
         request = request.with_hints(Hints::Necessary).ok()?;
     }

@@ -45,7 +45,9 @@ impl Coordinator {
         let left =
             Duration::from_micros(self.mission.began.after_ms(self.config.time_limit_ms).since_us(self.now));
         // A standing team keeps its plans as they are, and a language model would not see the improved one.
+        // Under hidden state the next discovery replaces it.
         let improve = self.options.improve
+            && self.fleet.view.unknown().is_empty()
             && !(self.fleet.standing || self.is_written() || self.config.method.model_combines);
         let ma_pddl = !matches!(self.config.mission, Mission::Divide(_));
         self.start_auction(Request {
@@ -53,6 +55,7 @@ impl Coordinator {
             knowledge: self.fleet.knowledge.clone(),
             available: self.fleet.roster.available(),
             now: self.fleet.view.time(),
+            uncertainty: self.uncertainty(),
             subgoals,
             bans: self.prohibitions().cloned().chain(failing).collect(),
             constraints: self.active_constraints(&state),
@@ -71,9 +74,14 @@ impl Coordinator {
 
     fn scope(&self) -> Scope {
         let recovering = self.mission.first_plan.is_some();
+        // Every policy plans again for discoveries.
+        let follows_fault = !self.has_hidden_state() || !self.mission.faults.is_empty();
         if self.fleet.standing || self.is_written() {
             Scope::Everything
-        } else if recovering && matches!(self.options.recovery, Recovery::None | Recovery::Retry) {
+        } else if recovering
+            && follows_fault
+            && matches!(self.options.recovery, Recovery::None | Recovery::Retry)
+        {
             Scope::KeptOnly
         } else if recovering
             || self.plans_for_preferences()
@@ -164,6 +172,7 @@ impl Coordinator {
             let job = self.spawn(job);
             return self.enter(Phase::Combining(job, allocation));
         }
+        self.note_search(&end);
         self.carry_out(plan, &allocation, end, allocation.lower_bound);
     }
 

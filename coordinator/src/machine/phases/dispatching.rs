@@ -18,7 +18,14 @@ impl Coordinator {
         self.mission.understanding.as_ref().map_or(Condition::TRUE, |u| u.final_goal())
     }
 
+    /// Whether the goal holds in the present state, and not just by assumption.
     pub(crate) fn reaches(&self, state: &WorldState, goal: &Condition) -> bool {
+        let ground = self.interpreter.ground_condition(goal);
+        ground.is_ok_and(|ground| self.is_certain(state, &ground))
+    }
+
+    /// Whether it holds in a state that a plan leads to.
+    pub(crate) fn would_reach(&self, state: &WorldState, goal: &Condition) -> bool {
         let ground = self.interpreter.ground_condition(goal);
         ground.is_ok_and(|ground| self.interpreter.holds(state, &ground))
     }
@@ -49,7 +56,9 @@ impl Coordinator {
     /// Hands the plan out, or ends with it where that is all that is wanted. `end` holds when it is done; no plan
     /// from here is shorter than `bound`.
     pub(crate) fn carry_out(&mut self, plan: TeamPlan, allocation: &Allocation, end: WorldState, bound: f64) {
-        if self.mission.first_plan.is_none() && !self.keeps_deadlines(&plan, bound) {
+        // A plan on assumptions may be late where the run is not.
+        let is_foreseeable = self.fleet.view.unknown().is_empty();
+        if self.mission.first_plan.is_none() && is_foreseeable && !self.keeps_deadlines(&plan, bound) {
             return;
         }
         if self.mission.first_plan.is_none() {

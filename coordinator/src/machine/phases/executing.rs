@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
+use lamma_protocol::internal::Cause;
 use lamma_protocol::message::{EventKind, Refusal, Step};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::requirements;
@@ -38,11 +39,14 @@ impl Coordinator {
         }
         if let Some((agent, refusal)) = refusal {
             self.step_refused(agent, refusal);
+        } else if broken && self.has_hidden_state() {
+            self.replan_on_discovery("the team has seen something that changes the plan");
         } else if broken {
             self.replan("the world has changed and the plan no longer works");
         } else if let Some(why) = held_up {
             self.let_pass(why);
-        } else {
+        } else if !self.has_hidden_state() || self.fleet.disturbances == self.fleet.view.status().disturbances
+        {
             self.go_on();
         }
     }
@@ -56,8 +60,13 @@ impl Coordinator {
     }
 
     pub(crate) fn step_refused(&mut self, agent: AgentId, refusal: Refusal) {
-        let name = self.name_of(agent);
-        self.fault(format!("{name}: {} was refused: {}", refusal.act, refusal.reason));
+        let text = format!("{}: {} was refused: {}", self.name_of(agent), refusal.act, refusal.reason);
+        let cause = Cause::of(&refusal);
+        if matches!(cause, Cause::Assumption | Cause::Unseen) {
+            self.fleet.needs_searches |= cause == Cause::Unseen;
+            return self.replan_on_discovery(&text);
+        }
+        self.fault(text);
         self.outbox.refused = Some((self.fleet.epoch, agent, refusal));
         self.replan("a step was refused");
     }
@@ -70,12 +79,17 @@ impl Coordinator {
         }
         let Some(mut state) = self.expected_state() else { return false };
         self.fleet.disturbances = disturbances;
+        if self.can_search_better(following) {
+            return true;
+        }
         if following.plan.steps.iter().flatten().any(|step| step.act.slot().is_some()) {
-            return self.lacks_for_good(&state, following);
+            return self.has_hidden_state() && self.lacks_hidden_fact(&state, following)
+                || self.lacks_for_good(&state, following);
         }
         let mut rest =
             following.plan.timeline.iter().filter(|step| step.index >= following.told[step.member]);
-        !(rest.all(|step| self.simulate(&mut state, &step.act)) && self.reaches(&state, &self.final_goal()))
+        !(rest.all(|step| self.simulate(&mut state, &step.act))
+            && self.would_reach(&state, &self.final_goal()))
     }
 
     /// A temporal plan cannot be replayed as a sequence. It fails for certain if a step that has not begun requires what is
@@ -139,8 +153,17 @@ impl Coordinator {
         let Some(state) = self.fleet.view.world_state(&self.config.team) else { return };
         let reached = self.reaches(&state, &self.final_goal())
             && (self.fleet.standing || self.constraint_outcome().unmet.is_none());
-        if reached && self.mission.left_out.is_empty() || self.is_written() {
-            return self.finish(OutcomeKind::Success, None);
+        if reached && self.mission.left_out.is_empty() || self.is_written() || self.mission.reveal.is_some() {
+            if !self.awaits_truth() {
+                self.finish(OutcomeKind::Success, None);
+            }
+            return;
+        }
+        // What is left out may be within reach after what the steps have shown.
+        let has_acted =
+            matches!(&self.phase, Phase::Executing(following) if !following.plan.timeline.is_empty());
+        if self.has_hidden_state() && (has_acted || self.mission.left_out.is_empty()) {
+            return self.replan_on_discovery("the steps are done, and the goal is still open");
         }
         if !self.mission.left_out.is_empty() && self.facts_reached(&state) >= self.mission.expected {
             return self.finish_in_part();

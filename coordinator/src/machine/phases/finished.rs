@@ -122,10 +122,7 @@ impl Coordinator {
     }
 
     pub(crate) fn judge(&self, score: &ScoreGoal, state: &WorldState) -> (GoalResult, bool) {
-        let result = score.judge(|condition| {
-            let ground = self.interpreter.ground_condition(condition);
-            ground.is_ok_and(|g| self.interpreter.holds(state, &g))
-        });
+        let result = score.judge(|condition| self.reaches(state, condition));
         let reached = result.missing.is_empty();
         (result, reached)
     }
@@ -161,7 +158,9 @@ impl Coordinator {
     fn reference(&self) -> Option<(Reference, (f64, f64))> {
         let known = self.config.reference.map(|known| (Reference::BestKnown, known));
         // Where nothing had to be done there is nothing to measure.
-        let own = self.mission.first_plan.filter(|first| first.0 > 0.0).and_then(|first| {
+        // A plan on assumptions is no measure either.
+        let first_plan = self.mission.first_plan.filter(|_| !self.has_hidden_state());
+        let own = first_plan.filter(|first| first.0 > 0.0).and_then(|first| {
             let proved = self.mission.lower_bound.is_some_and(|bound| first.0 <= bound);
             match () {
                 () if proved => Some((Reference::ProvedShortest, first)),

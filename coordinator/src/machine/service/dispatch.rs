@@ -50,6 +50,8 @@ impl Service {
             && matches!(core.config.mission, Mission::Divide(_));
         if is_constrained {
             Some("a constraint is in force")
+        } else if core.fleet.needs_searches && !self.view().unknown().is_empty() {
+            Some("robots have to look for hidden facts")
         } else if !core.timing.literals.is_empty() {
             Some("the world has timed literals")
         } else {

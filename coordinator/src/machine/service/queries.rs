@@ -137,7 +137,7 @@ impl Service {
             let mut own = attempts.iter().filter(|attempt| attempt.agent == agent);
             own.all(|attempt| !self.core.conclude(&mut after, attempt) || interpreter.holds(&after, &goal))
         };
-        interpreter.holds(state, &goal)
+        self.core.is_certain(state, &goal)
             && attempts.iter().filter(may_undo).map(|attempt| attempt.agent).all(keeps)
     }
 
@@ -243,6 +243,7 @@ impl Service {
             constraints: core.active_constraints(&state),
             busy_for: self.running_attempts().filter_map(|attempt| left(attempt.agent)).collect(),
             timing: core.timing.clone(),
+            uncertainty: core.uncertainty(),
             available: self.roster().available(),
             now: status.time + since_frame.unwrap_or(0.0),
             subgoals,

@@ -22,6 +22,7 @@ use super::schedule;
 use crate::error::Failure;
 use crate::fault::grammar::{Fault, Trigger};
 use crate::fault::internal::{Slowdown, slowdowns};
+use crate::manifest::is_standing;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 
@@ -76,6 +77,12 @@ pub fn configure(
         all.extend(slow.map(|(agent, _)| TimedFault(Timed::Slowdown(agent, slowdown.clone()))));
     }
     Ok(all)
+}
+
+/// Whether a run is sequenced for its hidden state: otherwise a robot whose process is quick would act on what another
+/// sees later in logical time. Executors and standing teams keep to the wall clock instead.
+pub(crate) fn orders_discoveries(spec: &RunSpec, folder: &Path) -> Result<bool, Failure> {
+    Ok(spec.executors.is_empty() && !spec.solve_only && !is_standing(folder) && !spec.hidden()?.is_empty())
 }
 
 /// The arbiter, behind the run's logical-time faults. Without any it forwards everything.
@@ -140,6 +147,14 @@ impl Sequencer {
         };
         sequencer.inject(|fault| fault.time == 0.0 && matches!(fault.happening, Some(Happening::Act(_))));
         Ok(sequencer)
+    }
+
+    /// Sequences the steps also if there is no fault.
+    pub(crate) fn keep_order(&mut self) -> Result<(), Failure> {
+        if self.board.is_none() {
+            self.board = Some(Board::of(&self.folder).map_err(|e| Failure::io("create", &self.folder, &e))?);
+        }
+        Ok(())
     }
 
     /// Injects the faults that are due, up to the first kill.

@@ -31,12 +31,13 @@ pub fn staged<B: Bus>(
 ) -> Result<Result<ScheduleTap<StagedBus<B>>, B>, Failure> {
     let always = spec.faults()?;
     let faults = spec.injected()?;
-    if spec.inject.is_empty() && always.is_none() {
+    let hides = bus.node() == Node::Coordinator && super::sequencer::orders_discoveries(spec, folder)?;
+    if spec.inject.is_empty() && always.is_none() && !hides {
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
     let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
-    let sequenced = slowed || faults.iter().any(|fault| fault.time().is_some());
+    let sequenced = hides || slowed || faults.iter().any(|fault| fault.time().is_some());
     let traps = traps(spec, &faults, bus.node());
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
     let tell = move |landing: &Landing| {

@@ -141,7 +141,10 @@ pub fn arbiter_parts(
         Some(kept) => arbiter.replay(kept.lines()),
         None => Ok(arbiter),
     });
-    let machine = Sequencer::new(machine.map_err(Failure::fault)?.with_batched_frames(), timed, folder)?;
+    let mut machine = Sequencer::new(machine.map_err(Failure::fault)?.with_batched_frames(), timed, folder)?;
+    if sequencer::orders_discoveries(spec, folder)? {
+        machine.keep_order()?;
+    }
     Ok(Parts { machine, workers: Vec::new() })
 }
 
@@ -295,7 +298,7 @@ pub fn coordinator_parts(
         None => Coordinator::new(config),
     };
     let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone()).with_metric(metric);
-    let machine = machine.with_read_back(read_back_of_goal(&spec.source));
+    let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
     let machine = Responsive(match spec.source {
         // The agents tell theirs.
         WorldSource::Factored(_) => machine,
