@@ -1,5 +1,6 @@
 //! The files of a world, each parsed and checked by itself.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lamma_pddl::check::internal::repair_domain;
@@ -8,6 +9,7 @@ use lamma_pddl::{Name, Source, TimedDomain};
 
 use crate::error::{WorldError, checked};
 use crate::goal::with_goal;
+use crate::hidden::{Observations, Uncertain};
 use crate::settings::Settings;
 
 const NO_FOLDER: &str = "there is no such folder; a world is a folder with a domain.pddl and a problem.pddl, and \
@@ -20,11 +22,14 @@ pub(crate) struct DomainFile {
     pub source: Source,
     pub timed: TimedDomain,
     pub constraints: TaskConstraints,
+    /// Of each predicate that its actions observe, the one that says so.
+    pub observed: BTreeMap<Name, Name>,
 }
 
 pub(crate) struct Files {
     pub domains: Vec<DomainFile>,
     pub problem: Source,
+    pub uncertain: Uncertain,
     pub settings: Settings,
     /// What a message about the settings names.
     pub settings_path: PathBuf,
@@ -42,27 +47,32 @@ impl Files {
             )
         };
         let problem = read(named("problem.pddl").ok_or_else(|| missing("a problem.pddl"))?)?;
-        let mut domains =
-            Vec::from_iter(named("domain.pddl").map(|path| domain(path, None, &problem)).transpose()?);
+        let mut domains = Vec::from_iter(
+            named("domain.pddl").map(|path| read(path)).transpose()?.map(|source| (None, source)),
+        );
         for path in named("robots").map(|robots| self::entries(robots)).transpose()?.unwrap_or_default() {
             let stem = path.file_stem().unwrap_or_default().to_string_lossy();
             if !stem.starts_with('.') && path.extension().is_some_and(|e| e.eq_ignore_ascii_case("pddl")) {
-                domains.push(domain(&path, Some(Name::new(stem)), &problem)?);
+                domains.push((Some(Name::new(stem)), read(&path)?));
             }
         }
         if domains.is_empty() {
             return Err(missing("a domain.pddl, or domains in robots/NAME.pddl"));
         }
+        let uncertain = Uncertain::read(&problem)?;
+        let domains = parsed(&domains, &uncertain.plain)?;
         let settings = named("world.toml").map(|path| Settings::read(path)).transpose()?.unwrap_or_default();
         let settings_path = named("world.toml").map_or(folder, PathBuf::as_path).to_owned();
-        Ok(Files { domains, problem, settings, settings_path })
+        Ok(Files { domains, problem, uncertain, settings, settings_path })
     }
 
     pub fn of_task(domain_path: &Path, problem: &Path) -> Result<Self, WorldError> {
         let problem = read(problem)?;
+        let uncertain = Uncertain::read(&problem)?;
         Ok(Files {
-            domains: vec![domain(domain_path, None, &problem)?],
+            domains: parsed(&[(None, read(domain_path)?)], &uncertain.plain)?,
             problem,
+            uncertain,
             settings: Settings::default(),
             settings_path: domain_path.to_owned(),
         })
@@ -81,11 +91,23 @@ fn read(path: &Path) -> Result<Source, WorldError> {
     Source::read(path).map_err(WorldError::io(path))
 }
 
-fn domain(path: &Path, owner: Option<Name>, problem: &Source) -> Result<DomainFile, WorldError> {
-    let source = read(path)?;
-    let mut read = parse_constrained_domain(&source)?.value;
+/// The domains, each given with its owner.
+fn parsed(domains: &[(Option<Name>, Source)], problem: &Source) -> Result<Vec<DomainFile>, WorldError> {
+    let prefix = Observations::fresh_prefix(domains.iter().map(|(_, source)| source));
+    domains.iter().map(|(owner, source)| domain(source.clone(), owner.clone(), problem, &prefix)).collect()
+}
+
+fn domain(
+    source: Source,
+    owner: Option<Name>,
+    problem: &Source,
+    seen_prefix: &str,
+) -> Result<DomainFile, WorldError> {
+    let observations = Observations::read(&source)?;
+    let mut read = parse_constrained_domain(&observations.plain)?.value;
+    let observed = observations.add_to(&mut read.timed.domain, seen_prefix)?;
     repair_domain(&mut read.timed, &source, &with_goal(problem));
     checked(read.check(&source))?;
     let ConstrainedDomain { timed, constraints } = read;
-    Ok(DomainFile { owner, source, timed, constraints })
+    Ok(DomainFile { owner, source, timed, constraints, observed })
 }

@@ -7,18 +7,27 @@ use crate::error::{WorldError, checked};
 
 /// Reads a PDDL goal and checks it against a domain and its objects.
 pub fn parse_goal(text: &str, domain: &Domain, objects: &[TypedName]) -> Result<Condition, WorldError> {
+    check_condition(parse_condition(text)?, &Source::new("<goal>", text), domain, objects)
+}
+
+/// The closed condition that was read from `source`, if its names and types are right.
+pub(crate) fn check_condition(
+    condition: Condition,
+    source: &Source,
+    domain: &Domain,
+    objects: &[TypedName],
+) -> Result<Condition, WorldError> {
     let problem = Problem {
         name: domain.name.clone(),
         domain: domain.name.clone(),
         objects: objects.to_vec(),
         init: Vec::new(),
-        goal: parse_condition(text)?,
+        goal: condition,
         metric: None,
     };
-    let source = Source::new("<goal>", text);
     // Warnings may be about the objects, whose places are in another text.
-    let mut errors = lamma_pddl::Report::new(&source);
-    check_problem(domain, &problem, &source).errors().for_each(|error| errors.push(error.clone()));
+    let mut errors = lamma_pddl::Report::new(source);
+    check_problem(domain, &problem, source).errors().for_each(|error| errors.push(error.clone()));
     checked(errors)?;
     Ok(problem.goal)
 }

@@ -50,6 +50,9 @@ pub struct FaultArgs {
     #[arg(long, value_name = "TYPES", value_delimiter = ',', conflicts_with_all = ["scene", "codmap", "tasks"])]
     #[arg(help_heading = "Task")]
     pub agent_type: Vec<String>,
+    /// Let the team see what the world hides.
+    #[arg(long, conflicts_with_all = ["scene", "codmap", "tasks"], help_heading = "Task")]
+    pub reveal: bool,
     /// A PDDL task. Without `:agent` in its actions it is a team of one, unless --agent-type is given.
     #[arg(long, num_args = 2, value_names = ["DOMAIN", "PROBLEM"], help_heading = "Task")]
     pub pddl: Option<Vec<PathBuf>>,

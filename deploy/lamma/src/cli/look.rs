@@ -45,6 +45,9 @@ pub struct ShowArgs {
     /// The types whose objects are robots, separated by commas.
     #[arg(long, value_name = "TYPES", value_delimiter = ',', conflicts_with = "name")]
     pub agent_type: Vec<String>,
+    /// Let the team see what the world hides.
+    #[arg(long, conflicts_with = "name")]
+    pub reveal: bool,
     /// Print the robot's PDDL domain, or a world's merged domain, instead; also with `--format json`.
     #[arg(long)]
     pub domain: bool,

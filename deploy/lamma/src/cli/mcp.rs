@@ -13,6 +13,9 @@ pub struct McpArgs {
     /// The types whose objects are robots, separated by commas [default: those of the world].
     #[arg(long, value_name = "TYPES", value_delimiter = ',', requires = "world")]
     pub agent_type: Vec<String>,
+    /// Let the team see what the world hides.
+    #[arg(long, requires = "world")]
+    pub reveal: bool,
     /// A standing team's folder or run id, which also takes missions [default: the only team that was started here and
     /// is up].
     #[arg(long, alias = "run-dir", value_name = "RUN")]

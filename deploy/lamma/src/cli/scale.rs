@@ -37,6 +37,9 @@ pub struct ScaleArgs {
     /// The types whose objects are robots, separated by commas, or `auto` to infer them.
     #[arg(long, value_name = "TYPES", requires = "world")]
     pub agent_type: Option<String>,
+    /// Let the team see what the world hides.
+    #[arg(long, requires = "world")]
+    pub reveal: bool,
     /// Runs of each size, with consecutive seeds.
     #[arg(long, default_value_t = 3, requires = "mission", value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub repeats: u16,

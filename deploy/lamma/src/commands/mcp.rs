@@ -17,7 +17,7 @@ pub fn mcp(args: &McpArgs) -> Result<u8, Failure> {
     }
     let subject = match &args.world {
         Some(folder) => {
-            let world = UserWorld::folder(folder)?.with_agent_types(&args.agent_type);
+            let world = UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal);
             // Mistakes in the files show at the start.
             world.load()?;
             Subject::World(world)

@@ -39,7 +39,8 @@ struct Group {
 /// Prints the world of `--world`, or else the scene or robot that is named.
 pub fn show(args: &ShowArgs) -> Result<u8, Failure> {
     let Some(folder) = &args.world else { return super::show::show(args) };
-    let world = UserWorld::folder(folder)?.with_agent_types(&args.agent_type).load()?;
+    let world =
+        UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal).load()?;
     show_world(&args.goal.iter().try_fold(world, |world, goal| world.with_goal(goal))?, args)
 }
 

@@ -56,7 +56,7 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
     let choice = share_of(Duration::try_from_secs_f64(args.common.time_limit).unwrap_or(Duration::MAX));
     if let Some(folder) = &args.world {
         return WorldSource::of_world_within(
-            UserWorld::folder(folder)?.with_agent_types(&args.agent_type),
+            UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal),
             task,
             choice,
         );
@@ -64,7 +64,7 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
     if let Some([domain, problem]) = args.pddl.as_deref() {
         if !args.agent_type.is_empty() {
             return WorldSource::of_world_within(
-                UserWorld::task(domain, problem)?.with_agent_types(&args.agent_type),
+                UserWorld::task(domain, problem)?.with_agent_types(&args.agent_type).revealing(args.reveal),
                 task,
                 choice,
             );

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use lamma_lm::world::Vocabulary;
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_world::internal::Sight;
 use lamma_world::{World, WorldError};
 use serde::{Deserialize, Serialize};
 
@@ -34,18 +35,27 @@ pub struct UserWorld {
     pub agent_types: Vec<String>,
     /// Only so many robots take part.
     pub first: Option<usize>,
+    /// The team sees what the world hides.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reveal: bool,
 }
 
 impl UserWorld {
     /// The world in a folder.
     pub fn folder(folder: &Path) -> Result<Self, Failure> {
-        Ok(UserWorld { location: Location::Folder(absolute(folder)?), agent_types: Vec::new(), first: None })
+        Ok(UserWorld {
+            location: Location::Folder(absolute(folder)?),
+            agent_types: Vec::new(),
+            first: None,
+            reveal: false,
+        })
     }
 
     /// An ordinary PDDL task as a world.
     pub fn task(domain: &Path, problem: &Path) -> Result<Self, Failure> {
         let location = Location::Task(absolute(domain)?, absolute(problem)?);
-        Ok(UserWorld { location, agent_types: Vec::new(), first: None })
+        Ok(UserWorld { location, agent_types: Vec::new(), first: None, reveal: false })
     }
 
     /// With the words of `--agent-type`, of which `auto` says nothing.
@@ -55,11 +65,21 @@ impl UserWorld {
         UserWorld { agent_types: types.map(String::from).collect(), ..self }
     }
 
+    /// With `--reveal`, or without.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn revealing(self, reveal: bool) -> Self {
+        UserWorld { reveal, ..self }
+    }
+
     /// Reads the files.
     pub fn load(&self) -> Result<World, Failure> {
+        let sight = if self.reveal { Sight::Revealed } else { Sight::AsDeclared };
         let world = match &self.location {
-            Location::Folder(folder) => World::load_with(folder, &self.agent_types)?,
-            Location::Task(domain, problem) => World::of_task(domain, problem, &self.agent_types)?,
+            Location::Folder(folder) => World::load_seeing(folder, &self.agent_types, sight)?,
+            Location::Task(domain, problem) => {
+                World::of_task_seeing(domain, problem, &self.agent_types, sight)?
+            }
         };
         if let Some((problem, domains)) = world.sources.split_last() {
             domains.iter().for_each(|domain| warn_of_repairs(domain, problem));
