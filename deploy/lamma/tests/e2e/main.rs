@@ -17,6 +17,7 @@ mod faults;
 mod files;
 mod fleet_property;
 mod fleets;
+mod hidden;
 mod host;
 mod ill_models;
 mod instructions;
