@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_pddl::internal::Assumption;
-use lamma_planner::{Interpreter, WorldState};
+use lamma_planner::{GroundCondition, Interpreter, WorldState};
 use lamma_structure::PartialState;
 
 use super::constrained;
@@ -128,9 +128,14 @@ impl Search<'_> {
         unknown: &mut BTreeSet<GroundAtom>,
         blind: &mut Vec<GroundAtom>,
     ) {
+        // Whether a thing is cold shows where the thing is found, so that place is needed too.
+        let independent = needed.iter().filter(|fact| self.uncertainty.hidden.group(fact).is_none());
+        let views = independent.map(|fact| self.interpreter.ground_condition(&self.uncertainty.view(fact)));
+        let premises =
+            Vec::from_iter(views.flatten().filter_map(|view| self.premises(&view, state)).flatten());
         // Seeing a group's assumed fact settles the others.
         let (assumed, others): (Vec<_>, Vec<_>) =
-            needed.into_iter().partition(|fact| state.facts.contains(fact));
+            premises.into_iter().chain(needed).partition(|fact| state.facts.contains(fact));
         for fact in assumed.into_iter().chain(others) {
             if !unknown.contains(&fact) {
                 continue;
@@ -141,6 +146,19 @@ impl Search<'_> {
             if !is_in_view {
                 blind.push(fact);
             }
+        }
+    }
+
+    /// The facts of groups on which a view rests in this state; `None` if they rule it out.
+    fn premises(&self, view: &GroundCondition, state: &WorldState) -> Option<Vec<GroundAtom>> {
+        let of = |part| self.premises(part, state);
+        match view {
+            GroundCondition::And(parts) => Some(parts.iter().map(of).collect::<Option<Vec<_>>>()?.concat()),
+            GroundCondition::Or(parts) => parts.iter().filter_map(of).reduce(|a, b| [a, b].concat()),
+            GroundCondition::Literal(literal) if self.uncertainty.hidden.group(&literal.atom).is_some() => {
+                (state.facts.contains(&literal.atom) == literal.holds).then(|| vec![literal.atom.clone()])
+            }
+            _ => Some(Vec::new()),
         }
     }
 
@@ -158,8 +176,14 @@ impl Search<'_> {
     /// A search for these facts. Of their groups, the views with most expected finds come first, one for each robot.
     async fn for_facts(&self, blind: &[GroundAtom]) -> Option<Planned> {
         let uncertainty = self.uncertainty;
-        let groups = BTreeSet::from_iter(blind.iter().filter_map(|fact| uncertainty.hidden.group(fact)));
+        let (assumed, absent): (Vec<_>, Vec<_>) = blind
+            .iter()
+            .filter_map(|fact| Some((fact, uncertainty.hidden.group(fact)?)))
+            .partition(|(fact, _)| self.request.state.facts.contains(fact));
+        let groups = BTreeSet::from_iter(assumed.into_iter().map(|(_, group)| group));
         let mut wanted = uncertainty.candidates(&self.request.state, |group| groups.contains(group));
+        // That a thing is not at a place shows there, wherever else it is.
+        wanted.extend(absent.into_iter().map(|(fact, _)| (fact.clone(), 1.0)));
         if wanted.is_empty() {
             wanted = blind.iter().map(|fact| (fact.clone(), 1.0)).collect();
         }
