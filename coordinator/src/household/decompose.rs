@@ -19,6 +19,7 @@ use lamma_lm::{
 use lamma_pddl::ast::GroundAtom;
 
 use super::read_back::read_back;
+use super::unseen::Knowledge;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::language::interpreted::{Candidate, Interpreted};
 use crate::mission::bans::Ban;
@@ -37,7 +38,7 @@ pub fn decompose(
     interpret_in_household(model, world, facts, instruction, cancel).into_understood()
 }
 
-/// The same, with the read-back or the readings that a question offers.
+/// The same, with the read-back or the readings that a question offers. Markers among the facts say which are unknown.
 #[doc(hidden)]
 pub fn interpret_in_household(
     model: &mut dyn LanguageModel,
@@ -46,7 +47,44 @@ pub fn interpret_in_household(
     instruction: &Instruction,
     cancel: &AtomicBool,
 ) -> Interpreted {
-    let mut request = request(world, facts, instruction);
+    let knowledge = Knowledge::of(facts);
+    if model.name() != "offline" {
+        let mut request = request(world, &knowledge.known(), instruction);
+        knowledge.label(&mut request.objects);
+        return read(model, world, request, instruction, cancel);
+    }
+    // The built-in model takes every place for certain, so its reading must be the same wherever the unseen items are.
+    let mut read_in = |facts| read(model, world, request(world, facts, instruction), instruction, cancel);
+    let mut likeliest = read_in(&knowledge.believed);
+    let alternatives = knowledge.alternatives(world, &instruction.text);
+    if alternatives.iter().all(|facts| means_the_same(&likeliest, &read_in(facts))) {
+        return likeliest;
+    }
+    if let (Understood::Yes(mission), true) = (&mut likeliest.understood, instruction.assume) {
+        mission.assumptions.push("the items that nobody has seen are at their likeliest places".into());
+        return likeliest;
+    }
+    let question =
+        "That depends on where items are that nobody has seen yet. Which items are meant, by name?";
+    Interpreted::asking(Clarification { question: question.into(), ..Clarification::default() }, Vec::new())
+}
+
+/// Whether both are the same mission, or neither is one.
+fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
+    match (&one.understood, &other.understood) {
+        (Understood::Yes(one), Understood::Yes(other)) => one.asks_the_same(other),
+        (Understood::Yes(_), _) | (_, Understood::Yes(_)) => false,
+        _ => true,
+    }
+}
+
+fn read(
+    model: &mut dyn LanguageModel,
+    world: &WorldSetup,
+    mut request: Request,
+    instruction: &Instruction,
+    cancel: &AtomicBool,
+) -> Interpreted {
     let (said, answers) = split(&instruction.text);
     if let Some(last) = answers.last().filter(|_| model.name() == "offline") {
         let completed = completed(model, &request, cancel);

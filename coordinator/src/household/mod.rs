@@ -3,3 +3,4 @@
 pub(crate) mod decompose;
 mod read_back;
 pub(crate) mod team;
+mod unseen;

@@ -28,6 +28,8 @@ pub struct TurnReading {
     pub(crate) text: String,
     pub(crate) assume: bool,
     pub(crate) state: WorldState,
+    /// Of the facts that are unknown.
+    pub(crate) markers: Vec<GroundAtom>,
     pub(crate) team: Arc<Team>,
     pub(crate) previous: Option<Previous>,
     /// Why its mission has become impossible, if another reading is sought.
@@ -199,7 +201,10 @@ impl TurnReader<'_> {
             Words::World(vocabulary) => {
                 interpret(self.model, vocabulary, &said.state.facts, &instruction, self.cancel)
             }
-            Words::Household(read) => read(self.model, &said.state.facts, &instruction),
+            Words::Household(read) => {
+                let facts = said.state.facts.iter().chain(&said.markers).cloned().collect();
+                read(self.model, &facts, &instruction)
+            }
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_pddl::internal::Hidden;
+use lamma_pddl::internal::{Hidden, marker};
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::message::EventKind;
@@ -30,6 +30,11 @@ impl Coordinator {
 
     pub(crate) fn has_hidden_state(&self) -> bool {
         !self.hidden.is_empty()
+    }
+
+    /// For a reader of instructions: the marker of each unknown fact.
+    pub(crate) fn markers(&self) -> Vec<GroundAtom> {
+        self.fleet.view.unknown().iter().map(marker).collect()
     }
 
     /// For the plan that is made now.

@@ -76,6 +76,7 @@ impl Standing {
             text: full_text(&mission.status),
             assume: mission.status.submission.assume,
             state: self.core.expected_state()?,
+            markers: self.core.markers(),
             team: self.core.team().clone(),
             previous: self.previous(mission.key),
             objection,

@@ -90,7 +90,8 @@ impl Coordinator {
         if self.mission.understanding.is_some() {
             return self.plan_for_team();
         }
-        let facts = self.fleet.view.state().unwrap_or_default();
+        let mut facts = self.fleet.view.state().unwrap_or_default();
+        facts.extend(self.markers());
         let job = self.spawn(Question::Understand { facts, choice: self.options.choice.clone() });
         self.enter(Phase::Decomposing(job));
     }

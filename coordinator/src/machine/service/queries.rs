@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::WorldState;
 use lamma_planner::internal::compares;
 use lamma_planner::interpreter::{Interpreter, Outcome};
@@ -116,6 +116,11 @@ impl Service {
             self.core.conclude(&mut state, attempt);
         }
         Some(state)
+    }
+
+    /// The marker of each unknown fact.
+    pub fn markers(&self) -> Vec<GroundAtom> {
+        self.core.markers()
     }
 
     /// Whether a goal holds in the present state, and also while any one robot goes on with its open steps.

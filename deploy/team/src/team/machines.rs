@@ -24,6 +24,7 @@ use lamma_coordinator::{
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::ast::{Domain, GroundAtom, Metric};
+use lamma_pddl::internal::marked;
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
@@ -355,7 +356,8 @@ impl Reading {
             .user_world()?
             .ok_or_else(|| Failure::bad_input("an instruction needs --world, --scene or --agent-type"))?;
         let (model, instruction) = self.model()?;
-        Ok(interpret(model, &at_start(&world)?, facts, instruction, cancel))
+        let believed = facts.iter().filter(|fact| marked(&fact.to_string()).is_none()).cloned().collect();
+        Ok(interpret(model, &at_start(&world)?, &believed, instruction, cancel))
     }
 
     fn model(&mut self) -> Result<(&mut dyn LanguageModel, &Instruction), Failure> {
