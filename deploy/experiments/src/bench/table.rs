@@ -31,6 +31,10 @@ pub struct Row {
     ratio: Option<f64>,
     /// Share of the successes whose makespan is the proved lower bound.
     proved: Option<f64>,
+    /// Whether the team had to search. Then no lower bound is proved.
+    is_hidden: bool,
+    /// Makespan / the best known with full knowledge, over the successes that have such a reference.
+    over_full_knowledge: Option<f64>,
 }
 
 /// The rows: a category each, all together, and for imported suites those that were not set aside.
@@ -80,15 +84,28 @@ impl Row {
             proved: mean(
                 tasks.iter().filter_map(|t| ratio(t)).map(|r| f64::from(u8::from(r <= 1.0))).collect(),
             ),
+            is_hidden: false,
+            over_full_knowledge: mean(tasks.iter().filter_map(|t| over_reference(t)).collect()),
         }
+    }
+
+    /// The row of runs with `--hide`, which are measured against full knowledge instead of a lower bound.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_hidden_state(self) -> Row {
+        Row { is_hidden: true, ratio: None, proved: None, ..self }
     }
 
     /// As the contract prints it.
     pub fn json(&self) -> Value {
-        json!({
+        let mut value = json!({
             "n": self.n, "sr": self.sr, "exe": self.exe, "gcr": self.gcr, "ru": self.ru, "eff": self.eff,
             "makespan_ratio": self.ratio, "proved": self.proved,
-        })
+        });
+        if self.is_hidden {
+            value["makespan_over_full_knowledge"] = json!(self.over_full_knowledge);
+        }
+        value
     }
 
     /// One line per task, for spreadsheets.
@@ -123,16 +140,25 @@ fn ratio(finished: &Finished) -> Option<f64> {
         .then(|| if plan.makespan > 0.0 { plan.makespan / plan.makespan_lower_bound.max(1.0) } else { 1.0 })
 }
 
+/// Makespan / the reference's, which is the inverse of Eff.
+fn over_reference(finished: &Finished) -> Option<f64> {
+    finished.result.metrics.eff.filter(|eff| *eff > 0.0).map(f64::recip)
+}
+
 /// The table for people.
 pub fn text(name: &str, rows: &[Row]) -> String {
     let width = rows.iter().map(|r| r.name.len()).max().unwrap_or(0).max(8);
-    let mut out =
-        format!("\n{name}\n{:width$}    n    SR    RU   GCR   Eff   Exe  M/LB  proved\n", "category");
+    let last = if rows.iter().any(|r| r.is_hidden) { "M/full" } else { "M/LB  proved" };
+    let mut out = format!("\n{name}\n{:width$}    n    SR    RU   GCR   Eff   Exe  {last}\n", "category");
     let optional = |v: Option<f64>| v.map_or("   -".to_string(), |v| format!("{v:.2}"));
     for r in rows {
+        let last = match r.is_hidden {
+            true => format!("  {}", optional(r.over_full_knowledge)),
+            false => format!("{}    {}", optional(r.ratio), optional(r.proved)),
+        };
         let _ = writeln!(
             out,
-            "{:width$}  {:3}  {:.2}  {}  {:.2}  {}  {}  {}    {}",
+            "{:width$}  {:3}  {:.2}  {}  {:.2}  {}  {}  {last}",
             r.name,
             r.n,
             r.sr,
@@ -140,8 +166,6 @@ pub fn text(name: &str, rows: &[Row]) -> String {
             r.gcr,
             optional(r.eff),
             optional(r.exe),
-            optional(r.ratio),
-            optional(r.proved),
         );
     }
     out

@@ -12,7 +12,7 @@ use lamma_experiments::bench::finished::Finished;
 use lamma_experiments::bench::purse::Purse;
 use lamma_experiments::bench::results::{self, Results};
 use lamma_experiments::bench::suite::{Entry, Suite};
-use lamma_experiments::bench::table;
+use lamma_experiments::bench::table::{self, Row};
 use lamma_experiments::bench::variant::Variant;
 use lamma_experiments::bench::{paper, published, references};
 use lamma_experiments::result_log::{ResultLog, partial};
@@ -111,18 +111,20 @@ fn run_all(
         &names,
         args.jobs,
         |index| Ok(work(index)),
-        |index, f| line(&suite.entries[index], &f.result),
+        |index, f| line(args, &suite.entries[index], &f.result),
     )
 }
 
-fn line(entry: &Entry, result: &RunResult) -> String {
+fn line(args: &BenchArgs, entry: &Entry, result: &RunResult) -> String {
     let outcome = serde_json::to_value(result.outcome).unwrap_or_default();
     let outcome = outcome.as_str().unwrap_or("?");
     let reason = plain(result.reason.as_deref().unwrap_or(""));
-    let makespan = if result.outcome == OutcomeKind::Success {
-        format!("makespan {} (at least {})", result.plan.makespan, result.plan.makespan_lower_bound)
-    } else {
-        String::new()
+    let makespan = match result.outcome {
+        OutcomeKind::Success if args.common.hide => format!("makespan {}", result.plan.makespan),
+        OutcomeKind::Success => {
+            format!("makespan {} (at least {})", result.plan.makespan, result.plan.makespan_lower_bound)
+        }
+        _ => String::new(),
     };
     let first =
         result.time_ms.first_step.map_or(String::new(), |ms| format!("  first step after {ms:.0} ms"));
@@ -255,8 +257,13 @@ fn answers(args: &BenchArgs, finished: &[Finished]) -> Option<Answers> {
     asked.then(|| Answers::of(finished, name, args.fall_back))
 }
 
-fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finished]) -> Value {
+fn rows(args: &BenchArgs, suite: &Suite, finished: &[Finished]) -> Vec<Row> {
     let rows = table::rows(suite, finished);
+    if args.common.hide { rows.into_iter().map(Row::with_hidden_state).collect() } else { rows }
+}
+
+fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finished]) -> Value {
+    let rows = rows(args, suite, finished);
     let mut value = json!({
         "suite": suite.name,
         "seed": args.common.seed,
@@ -298,17 +305,25 @@ fn print(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
         None => format!("{}, {variant} with {}", suite.name, args.common.lm),
     };
     partial(finished.len(), suite.entries.len()).into_iter().for_each(say);
-    say(table::text(&name, &table::rows(suite, finished)).trim_end());
+    say(table::text(&name, &rows(args, suite, finished)).trim_end());
     if let Some(answers) = answers {
         say(&answers);
         say(answers.modules().text().trim_end());
     }
-    say(table::references(suite, finished.len(), args.common.travel));
+    if !args.common.hide {
+        say(table::references(suite, finished.len(), args.common.travel));
+    }
     if let Some(line) = table::first_steps(finished) {
         say(line);
     }
     if args.compat {
         say(table::compat(finished));
     }
-    say("M/LB, proved: makespan / proved lower bound, and the share of successes where they meet");
+    say(match args.common.hide {
+        true => {
+            "M/full: makespan / the best known with full knowledge. It, RU and Eff are over the successes with a \
+                 reference in the task file; with --travel, only of tasks that ask for travel themselves"
+        }
+        false => "M/LB, proved: makespan / proved lower bound, and the share of successes where they meet",
+    });
 }

@@ -3,7 +3,7 @@
 use lamma_domains::robots::team;
 use lamma_domains::scene;
 use lamma_domains::world::Rules;
-use lamma_experiments::bench::method::{MethodKind, Without};
+use lamma_experiments::bench::method::{MethodKind, Module, Without};
 use lamma_experiments::bench::suite::{Entry, Suite, generated, mat_thor, own};
 use lamma_experiments::bench::variant::Variant;
 use lamma_experiments::result_log::{Earlier, ResultLog};
@@ -91,6 +91,12 @@ pub fn variants(args: &BenchArgs) -> Result<Vec<Variant>, Failure> {
     if let Some(variant) = needs.filter(|_| args.goals_given) {
         return Err(Failure::bad_input(format!(
             "{variant} evaluates how a model interprets instructions: leave --goals-given out"
+        )));
+    }
+    let writes_plans = |v: &&Variant| v.method != MethodKind::LammaP || v.lacks(Module::Generator);
+    if let Some(variant) = variants.iter().find(writes_plans).filter(|_| args.common.hide) {
+        return Err(Failure::bad_input(format!(
+            "{variant} has a model write the whole plan beforehand, so it cannot search: leave --hide out"
         )));
     }
     if variants.iter().any(|v| *v != Variant::default()) && args.codmap.is_some() {
