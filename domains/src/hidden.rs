@@ -125,3 +125,63 @@ fn vessels_around<'a>(setup: &'a WorldSetup, thing: &Thing) -> impl Iterator<Ite
 fn parent<'a>(setup: &'a WorldSetup, thing: &Thing) -> Option<&'a Thing> {
     setup.thing(thing.parent.as_deref()?)
 }
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::robots::team;
+    use crate::world::{ObjectSpec, setup};
+
+    /// A kitchen with an apple and a bowl.
+    fn kitchen(apple_in: &str, bowl_in: &str) -> WorldSetup {
+        let object = |kind: &str, place: &str| ObjectSpec {
+            kind: kind.into(),
+            count: 1,
+            place: Some(place.into()),
+            is: BTreeMap::new(),
+        };
+        let robots = team(&[serde_json::from_str("\"robot1\"").unwrap()]).unwrap();
+        setup("FloorPlan6", &robots, Some(&[object("Apple", apple_in), object("Bowl", bowl_in)]), 0).unwrap()
+    }
+
+    fn weight(hidden: &Hidden, fact: &GroundAtom) -> f64 {
+        hidden.of(fact).map_or(0.0, |predicate| predicate.weight(fact, &BTreeMap::new()))
+    }
+
+    #[test]
+    fn nothing_that_is_shown_tells_where_the_items_are() {
+        let (one, other) = (kitchen("Fridge", "Fridge"), kitchen("CounterTop", "Cabinet_3"));
+        let unknown = hidden(&one);
+        assert_eq!(unknown, hidden(&other));
+        let shown = |world: &WorldSetup| {
+            BTreeSet::from_iter(world.facts().filter(|fact| weight(&unknown, fact) <= 0.0).cloned())
+        };
+        assert_ne!(one.init, other.init);
+        assert_eq!(shown(&one), shown(&other));
+    }
+
+    #[test]
+    fn the_floor_is_in_view_and_a_vessel_hides_the_way_to_its_content() {
+        let placed = GroundAtom::new("placed", ["Apple_1"]);
+        let in_fridge = GroundAtom::new("in", ["Apple_1", "Fridge_1"]);
+        let unknown = hidden(&kitchen("Bowl", "Fridge"));
+        assert!(weight(&unknown, &placed) > 0.0 && weight(&unknown, &in_fridge) <= 0.0);
+        assert!(hidden(&kitchen("Bowl", "Floor")).is_empty());
+    }
+
+    #[test]
+    fn in_every_scene_each_item_is_at_one_of_its_candidates() {
+        for name in crate::scene::names() {
+            let world = setup(&name, &[], None, 0).unwrap();
+            let unknown = hidden(&world);
+            for fact in world.facts().filter(|fact| fact.predicate == *"in") {
+                let is_hidden = world.thing(fact.args[1].as_str()).is_some_and(is_furniture);
+                assert_eq!(weight(&unknown, fact) > 0.0, is_hidden, "{name}: {fact}");
+            }
+        }
+    }
+}

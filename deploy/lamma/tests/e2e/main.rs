@@ -18,6 +18,7 @@ mod files;
 mod fleet_property;
 mod fleets;
 mod hidden;
+mod hidden_household;
 mod host;
 mod ill_models;
 mod instructions;
