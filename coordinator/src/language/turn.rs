@@ -53,7 +53,7 @@ impl Previous {
         let id = &self.id;
         let rule = self.has_rule.then(|| format!(" Its rule holds until `lamma rule remove {id}`."));
         let rule = rule.unwrap_or_default();
-        if !self.is_open {
+        if !self.is_open && self.asked.is_none() {
             return Verdict::asking(format!(
                 "The last mission, {id}, has ended already.{rule} What shall be done?"
             ));

@@ -23,7 +23,7 @@ pub enum Request {
         /// The mission.
         id: String,
     },
-    /// Withdraws a mission. Nothing is undone.
+    /// Withdraws a mission that is open or has a question. Nothing is undone.
     Cancel {
         /// The mission.
         id: String,

@@ -195,7 +195,7 @@ impl Standing {
             ));
         }
         check_text(words)?;
-        let Some((status, key)) = self.store.find(id).cloned().zip(self.store.key_of(id)) else {
+        let Some((mut status, key)) = self.store.find(id).cloned().zip(self.store.key_of(id)) else {
             return Err(Rejection::NotFound(format!(
                 "there is no recent mission {id:?}; `lamma status` lists those that can be answered"
             )));
@@ -218,7 +218,8 @@ impl Standing {
                 "{MAX_OPEN} missions are open: wait for some, or cancel them"
             )));
         }
-        let key = self.reopen(key, status, words);
+        status.answers.push(words.to_owned());
+        let key = self.reopen(key, status);
         match chosen {
             Some(directive) => self.adopt(key, directive),
             None if response == Response::No => self.withdraw(key, None),
@@ -251,9 +252,16 @@ impl Standing {
         Err(Rejection::BadRequest(why))
     }
 
-    fn reopen(&mut self, old: Key, status: MissionStatus, words: &str) -> Key {
+    /// Queues a mission again if it has a question, so that it can be withdrawn as any open one.
+    pub(super) fn reopen_question(&mut self, id: &str) {
+        let asked = self.store.find(id).filter(|status| status.state == State::NeedsClarification);
+        if let Some((status, key)) = asked.cloned().zip(self.store.key_of(id)) {
+            self.reopen(key, status);
+        }
+    }
+
+    fn reopen(&mut self, old: Key, status: MissionStatus) -> Key {
         let MissionStatus { submission, mut answers, robots, .. } = status;
-        answers.push(words.to_owned());
         answers.drain(..answers.len().saturating_sub(MOST_ANSWERS));
         let id = submission.id.clone();
         let origins = self.store.get(old).and_then(|mission| mission.origins.clone());

@@ -112,6 +112,7 @@ impl Standing {
     }
 
     pub(super) fn cancel(&mut self, id: &str) -> Result<Answer, Rejection> {
+        self.reopen_question(id);
         let open = self.store.submitted().find(|mission| mission.id() == id);
         let keys = open.map(|mission| [Some(mission.key), self.open_occurrence(mission)]);
         for key in keys.into_iter().flatten().flatten() {

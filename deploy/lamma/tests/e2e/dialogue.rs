@@ -334,6 +334,25 @@ fn a_question_survives_a_restart_and_its_mission_keeps_its_id() {
 }
 
 #[test]
+fn a_mission_with_a_question_is_cancelled_as_any_other() {
+    let folder = worlds("cancelled-questions", 2);
+    let team = Team::up(&folder, &["--world", "warehouse"]);
+    for id in ["first", "second"] {
+        assert_eq!(submit(&folder, id, "tote 99 to bay 4")["state"], "needs_clarification");
+    }
+    assert_eq!(submit(&folder, "stop", "cancel that")["state"], "done");
+    for _ in 0..2 {
+        assert_eq!(team.ok(&["cancel", "first"])["missions"][0]["state"], "cancelled");
+    }
+    drop(team);
+    let team = Team::resume(&folder, "run");
+    for id in ["first", "second"] {
+        assert!(team.refused(&["answer", id, "tote 1"]).contains("it is cancelled"));
+    }
+    assert_eq!(team.ok(&["status"])["missions"].as_array().unwrap().len(), 3);
+}
+
+#[test]
 fn a_team_remembers_its_last_mission() {
     let folder = worlds("follow-ups", 3);
     let team = Team::up(&folder, &["--world", "quay"]);

@@ -127,6 +127,11 @@ fn with_the_token_the_live_page_submits_answers_cancels_and_pauses() {
         let missions = team.status()["missions"].take();
         (missions[0]["state"] == "cancelled" && missions[1]["state"] == "done").then_some(())
     });
+    enter(&mut browser, "mission", "Bring tote99 to bay1");
+    shown(&mut browser, "#controls li.asked", "tote99");
+    browser.click("#controls li.asked .cancel");
+    shown(&mut browser, "#controls .said", "is withdrawn");
+    assert_eq!(team.status()["missions"][2]["state"], "cancelled");
     assert_eq!(browser.ask("location.href"), team.url, "the token is in no URL");
 }
 

@@ -125,7 +125,7 @@ class Controls {
     const path = `missions/${encodeURIComponent(mission.id)}`;
     const answer = words => this.act(`${path}/answer`, { answer: words }, `Mission ${mission.id} is answered.`);
     const isAsked = mission.state === 'needs_clarification';
-    const cancel = () => isAsked ? answer('no') : this.act(`${path}/cancel`, undefined, `Mission ${mission.id} is withdrawn.`);
+    const cancel = () => this.act(`${path}/cancel`, undefined, `Mission ${mission.id} is withdrawn.`);
     return h('li', { class: isAsked && 'asked' },
       h('div', { class: 'mission' },
         h('p', {}, h('strong', {}, own(mission.id)), ' ', own(mission.instruction ?? mission.goal), ' ',
