@@ -69,11 +69,6 @@ fn in_full(mission: &MissionStatus, request: &Request) -> Value {
     answer["next"] = json!(match mission.state {
         _ if is_other(request) =>
             Some("This id belongs to an earlier mission, so nothing new is started: use another."),
-        State::NeedsClarification if matches!(request, Request::Cancel { .. }) => {
-            Some(
-                "It is not cancelled, since it waits for an answer. To withdraw it, call `answer` with `no`.",
-            )
-        }
         State::NeedsClarification => {
             Some(
                 "`reason` is a question. Call `answer` with this id, and the number of a reading or the missing words.",
@@ -98,7 +93,7 @@ fn beginning(text: &str) -> String {
 fn overview(status: &Answer) -> Value {
     let mut missions = Vec::from_iter(status.missions.iter().rev());
     missions.sort_by_key(|mission| match mission.state {
-        State::Blocked => 0,
+        State::Blocked | State::NeedsClarification => 0,
         State::Running | State::Cancelling => 1,
         State::Queued => 2,
         _ => 3,

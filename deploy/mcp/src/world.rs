@@ -170,7 +170,7 @@ pub fn search(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
             matches.push(item.to_string());
         }
     }
-    let mut answer = json!({"state": snapshot.state(), "total": matches.len()});
+    let mut answer = json!({"state": snapshot.state(), "notes": snapshot.notes, "total": matches.len()});
     add_page(&mut answer, "matches", matches, offset.unwrap_or(0));
     Ok(answer)
 }

@@ -78,9 +78,10 @@ class Tools(InFolder):
                     await agent.call("submit", instruction="Bring tote2 to bay1 and mop the floor")
                 )
                 self.assertEqual((asked["state"], asked["readings"][0]["number"]), ("needs_clarification", 1))
-                self.assertIn("not cancelled", (await agent.call("cancel", id=asked["id"]))["next"])
                 answered = await agent.outcome(await agent.call("answer", id=asked["id"], answer=1))
                 self.assertEqual(answered["state"], "done")
+                asked = await agent.outcome(await agent.call("submit", instruction="Bring tote99 to bay1"))
+                self.assertEqual((await agent.call("cancel", id=asked["id"]))["state"], "cancelled")
                 await agent.call("submit", goal="(tote-at tote1 bay1)", id="later", after_ms=86_400_000, wait_ms=0)
                 self.assertEqual((await agent.call("cancel", id="later"))["state"], "cancelled")
                 self.assertIn("did you mean `bay3`", await agent.refusal("submit", goal="(tote-at tote1 bey3)"))
@@ -96,9 +97,10 @@ class Tools(InFolder):
                 self.assertEqual((await reader.tools()).keys(), READING)
                 with self.assertRaisesRegex(MCPError, "no such tool"):
                     await reader.call("submit", goal="(tote-at tote1 bay1)")
-                self.assertEqual((await reader.call("status"))["missions_by_state"], {"done": 2, "cancelled": 1})
+                self.assertEqual((await reader.call("status"))["missions_by_state"], {"done": 2, "cancelled": 2})
                 team.down()
                 self.assertIn("the team is down", await reader.refusal("status"))
+                self.assertIn("The team is down", (await reader.call("search_world", query="tote1"))["notes"][0])
 
         asyncio.run(act(Agent(f"--run={team.run_dir}"), Agent("--read-only", mode="legacy")))
 
@@ -196,6 +198,7 @@ class Tools(InFolder):
     def test_answers_stay_small_with_1000_objects(self) -> None:
         Yard({"c1": "p0", "c2": "p3"}, {f"b{number}": f"p{number % 6}" for number in range(1000)}).write()
         team = self.up("world")
+        self.assertEqual(team.submit("Bring it to p1", id="asked").wait(HANG).state, "needs_clarification")
         for number in range(30):
             team.submit(goal=f"(stored p0 b{number})" + " " * 2_000, after=86400)
         everything = f"(and {' '.join(f'(stored p0 b{number})' for number in range(700))})"
@@ -209,7 +212,9 @@ class Tools(InFolder):
                 self.assertEqual((len({*first["matches"], *rest["matches"]}), "next_offset" in rest), (167, False))
                 self.assertEqual((await agent.call("plan", goal="(stored p2 b997)"))["outcome"], "success")
                 self.assertEqual((await agent.call("plan", goal=everything, time_limit_ms=100))["outcome"], "gave_up")
-                self.assertEqual((await agent.call("status"))["missions_by_state"], {"queued": 30})
+                overview = await agent.call("status")
+                self.assertEqual(overview["missions_by_state"], {"needs_clarification": 1, "queued": 30})
+                self.assertEqual(overview["missions"][0]["id"], "asked")
 
         agent = Agent(f"--run={team.run_dir}")
         asyncio.run(act(agent))
