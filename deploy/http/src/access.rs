@@ -1,14 +1,13 @@
 //! `http.json` in a team's folder: the URL, and the tokens that open it.
 
-use std::fs::{self, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use axum::http::{HeaderMap, Uri, header};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use lamma_team::error::Failure;
 use lamma_team::standing::TeamDir;
+use lamma_team::standing::internal::replace_file_with_mode;
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
 
@@ -63,7 +62,10 @@ impl AccessFile {
 
     /// Ends the tokens.
     pub fn remove(&self) -> Result<(), Failure> {
-        remove_if_there(&self.0).map_err(|error| Failure::io("remove", &self.0, &error))
+        match fs::remove_file(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed.map_err(|error| Failure::io("remove", &self.0, &error)),
+        }
     }
 
     /// Writes the URL, with the tokens that are there or with new ones.
@@ -71,15 +73,8 @@ impl AccessFile {
         let old = self.read().unwrap_or_default();
         let contents =
             Contents { url, token: kept_or_new(old.token)?, read_token: kept_or_new(old.read_token)? };
-        let new = self.0.with_extension("new");
-        let write = || {
-            remove_if_there(&new)?;
-            let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&new)?;
-            writeln!(file, "{}", serde_json::to_string_pretty(&contents)?)?;
-            file.sync_all()?;
-            fs::rename(&new, &self.0)
-        };
-        write().map_err(|error| Failure::io("write", &self.0, &error))
+        let json = serde_json::to_string_pretty(&contents).map_err(Failure::fault)?;
+        replace_file_with_mode(&self.0, format!("{json}\n").as_bytes(), 0o600)
     }
 
     /// What the bearer token of a request allows, if anything.
@@ -108,11 +103,4 @@ fn kept_or_new(token: String) -> Result<String, Failure> {
     getrandom::fill(&mut random).map_err(|error| Failure::fault(format!("cannot draw a token: {error}")))?;
     // The prefix lets a scanner find a token that has leaked, and no token looks like a flag.
     Ok(format!("lamma_{}", BASE64_URL_SAFE_NO_PAD.encode(random)))
-}
-
-fn remove_if_there(path: &Path) -> io::Result<()> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-        removed => removed,
-    }
 }

@@ -4,7 +4,7 @@ use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
 use std::net::SocketAddr;
 use std::os::fd::AsRawFd;
-use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -277,9 +277,16 @@ fn leads_to_another_site(link: &Path) -> bool {
 
 /// Replaces a file atomically and durably.
 pub(super) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    replace_file_with_mode(path, bytes, 0o666)
+}
+
+/// The same with these permissions, less the umask, from the first byte on.
+pub fn replace_file_with_mode(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Failure> {
     let new = path.with_extension("new");
     let replace = || {
-        let mut file = File::create(&new)?;
+        // One that a crash has left would keep its permissions. If it stays, the next line says so.
+        let _ = fs::remove_file(&new);
+        let mut file = File::options().write(true).create_new(true).mode(mode).open(&new)?;
         file.write_all(bytes)?;
         file.sync_all()?;
         fs::rename(&new, path)?;

@@ -41,7 +41,7 @@ pub use wire::fresh_id;
 #[doc(hidden)]
 pub mod internal {
     pub use super::arguments::{Arguments, request_types};
-    pub use super::folder::{HttpSettings, Hub, TlsFiles};
+    pub use super::folder::{HttpSettings, Hub, TlsFiles, replace_file_with_mode};
     pub use super::http::{http_settings, keep_http_settings};
     pub use super::hub::{hub, keep_hosts, transport};
     pub use super::present::{PresentWorld, write_present_world};
