@@ -48,6 +48,7 @@ pub mod internal {
         parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
         without_constraints,
     };
+    pub use crate::source::decode;
 }
 
 pub use check::{check_domain, check_problem, check_timed_problem};

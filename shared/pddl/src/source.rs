@@ -27,19 +27,10 @@ impl Source {
     /// Bytes of any encoding: UTF-8, or UTF-16 with its mark in front. What is neither becomes U+FFFD: harmless in a
     /// comment, an error in a name.
     pub fn from_bytes(name: impl AsRef<str>, bytes: &[u8]) -> Self {
-        let text = match bytes {
-            [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-            [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-            _ => String::from_utf8_lossy(bytes),
-        };
-        let mut text = Cow::Borrowed(text.strip_prefix('\u{feff}').unwrap_or(&text));
+        let mut text = decode(bytes);
         // What web pages and word processors have for a space.
         if text.contains('\u{a0}') {
             text = text.replace('\u{a0}', " ").into();
-        }
-        // Lines that end as they did on old Macs.
-        if text.contains('\r') && !text.contains('\n') {
-            text = text.replace('\r', "\n").into();
         }
         Source::new(name, text)
     }
@@ -69,9 +60,21 @@ impl Source {
     }
 }
 
+/// The text in UTF-8 or marked UTF-16, without the mark. No-break spaces stay, since an id may have them.
+pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
+    let text = match bytes {
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        [0xef, 0xbb, 0xbf, rest @ ..] | rest => String::from_utf8_lossy(rest),
+    };
+    // Lines that end as they did on old Macs.
+    if text.contains('\r') && !text.contains('\n') { text.replace('\r', "\n").into() } else { text }
+}
+
 fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Cow<'static, str> {
     let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]])).collect();
-    Cow::Owned(String::from_utf16_lossy(&units))
+    // A file that was converted from marked UTF-8 has a second mark.
+    Cow::Owned(String::from_utf16_lossy(units.strip_prefix(&[0xfeff]).unwrap_or(&units)))
 }
 
 #[cfg(test)]
@@ -96,6 +99,7 @@ mod tests {
         };
         for bytes in [text.as_bytes().to_vec(), utf16(u16::to_le_bytes), utf16(u16::to_be_bytes)] {
             assert_eq!(&*Source::from_bytes("x", &bytes).text, "(a b)\r\n");
+            assert_eq!(decode(&bytes), text);
         }
         assert_eq!(&*Source::from_bytes("x", b"; a\r(b)\r").text, "; a\n(b)\n");
     }
