@@ -1,7 +1,8 @@
 //! Untrusted text made safe to print.
 
+use lamma_world::internal::printable;
+
 /// Text of users and files as one line that does nothing to a terminal.
 pub fn plain(text: &str) -> String {
-    let letter = |c: char| if c.is_control() { c.escape_default().to_string() } else { c.to_string() };
-    text.trim().replace('\n', " ⏎ ").chars().map(letter).collect()
+    printable(&text.trim().replace('\n', " ⏎ "))
 }

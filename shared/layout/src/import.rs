@@ -3,16 +3,18 @@
 use std::path::Path;
 
 use lamma_world::WorldError;
-use lamma_world::internal::{Deliveries, Disconnected, Map, Place, parse_map, read_map_text, write_new};
+use lamma_world::internal::{
+    Deliveries, Disconnected, Map, Place, parse_map, printable, read_map_text, write_new,
+};
 
 use crate::error::{LayoutError, Result};
 use crate::exclusion::Exclusion;
 use crate::formats;
-use crate::placement::{Placement, Request};
+use crate::placement::{DEFAULT_ROBOTS, Placement, Request};
 use crate::site::Site;
 use crate::stations::Stations;
 use crate::summary::summary;
-use crate::text::{list, printable};
+use crate::text::list;
 use crate::write::Draft;
 
 /// In metres, where the file has no vehicles with a size.
@@ -23,8 +25,6 @@ const DEFAULT_ROBOT_SIZE: f64 = 1.0;
 pub struct Options {
     /// So many robots take the place of the file's vehicles.
     pub robots: Option<usize>,
-    /// The number of robots on a grid or a route graph without `robots`.
-    pub default_robots: usize,
     /// Totes to deliver; one for each robot without it.
     pub jobs: Option<usize>,
     /// Of the places of robots and totes.
@@ -61,10 +61,9 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
         message: printable(&error.to_string()),
     };
     let text = read_map_text(file)?;
-    let content = read_exactly(file, options).map_or_else(|| read(&text, options), Ok);
-    match content.map_err(invalid)? {
+    match read(&text, options).map_err(invalid)? {
         Content::Map(map) => {
-            let robots = options.robots.unwrap_or(options.default_robots);
+            let robots = options.robots.unwrap_or(DEFAULT_ROBOTS);
             Deliveries { robots, jobs: options.jobs.unwrap_or(robots), seed: options.seed }
                 .write(&map, folder)?;
             Ok(Imported { places: map.places(), lanes: map.lanes(), summary: Vec::new() })
@@ -81,14 +80,6 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
             Ok(Imported { places: draft.site.nodes.len(), lanes, summary: summary(&draft) })
         }
     }
-}
-
-/// A map's text has spaces for no-break spaces, but orders must repeat ids exactly. In JSON and XML that can be read with
-/// them, they are all within values.
-fn read_exactly(file: &Path, options: &Options) -> Option<Content> {
-    let text = std::fs::read_to_string(file).ok().filter(|text| text.contains('\u{a0}'))?;
-    let text = text.trim_start_matches('\u{feff}');
-    text.trim_start().starts_with(['{', '<']).then(|| read(text, options).ok())?
 }
 
 fn read(text: &str, options: &Options) -> Result<Content> {

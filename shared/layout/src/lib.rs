@@ -23,4 +23,5 @@ mod write;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::import::{Imported, Options, import};
+    pub use crate::placement::DEFAULT_ROBOTS;
 }

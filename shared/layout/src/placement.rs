@@ -9,9 +9,10 @@ use crate::exclusion::Exclusion;
 use crate::site::{Load, Service, Site, Vehicle};
 use crate::stations::Stations;
 
-/// Without vehicles in the file or `--robots`: one robot for so many places, up to the most.
+/// The robots of a new world without `--robots`.
+pub const DEFAULT_ROBOTS: usize = 4;
+/// A small site without vehicles in its file gets fewer: one robot for so many places.
 const PLACES_PER_ROBOT: usize = 5;
-const MOST_DEFAULT_ROBOTS: usize = 4;
 /// Where lanes depend on the load, each hub and each origin of totes costs a search of the map.
 const MOST_HUBS: usize = 16;
 const MOST_ORIGINS: usize = 128;
@@ -53,7 +54,7 @@ impl Placement {
         let circuit = Circuit::of(site, stations);
         let areas = BTreeSet::from_iter(circuit.starts.iter().map(|&node| exclusion.area(node))).len();
         let count = request.robots.unwrap_or(match site.vehicles.len() {
-            0 => (areas / PLACES_PER_ROBOT).clamp(1, MOST_DEFAULT_ROBOTS),
+            0 => (areas / PLACES_PER_ROBOT).clamp(1, DEFAULT_ROBOTS),
             count => count,
         });
         let jobs = request.jobs.unwrap_or(count);

@@ -88,6 +88,8 @@ impl Service {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lane {
     pub id: Option<String>,
+    /// That of the parallel edge for loaded vehicles, if the other is only for empty ones.
+    pub loaded_id: Option<String>,
     pub from: usize,
     pub to: usize,
     pub length: f64,
@@ -239,7 +241,13 @@ impl Site {
 
 impl Lane {
     /// Makes it stand for a parallel lane too. Gives the id that is lost, if one is.
-    fn absorb(&mut self, other: Lane) -> Option<String> {
+    ///
+    /// Lanes come in the order of [`Load`], so the id that is kept is for all loads wherever one is.
+    fn absorb(&mut self, mut other: Lane) -> Option<String> {
+        other.id.take_if(|id| self.id.as_ref() == Some(id));
+        if (self.load, other.load) == (Load::EmptyOnly, Load::LoadedOnly) {
+            self.loaded_id = other.id.take();
+        }
         if self.load != other.load {
             self.load = Load::Any;
         }
@@ -249,7 +257,7 @@ impl Lane {
         self.max_speed = self.max_speed.into_iter().chain(other.max_speed).reduce(f64::min);
         self.doors.extend(other.doors);
         self.blocks.extend(other.blocks);
-        other.id.filter(|id| Some(id) != self.id.as_ref())
+        other.id
     }
 }
 

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use lamma_world::internal::printable;
+
 use crate::site::{DEFAULT_SPEED, Load, Service, Site};
-use crate::text::{list, printable};
+use crate::text::list;
 use crate::write::Draft;
 
 /// A heading, and then a topic and a text on each line.

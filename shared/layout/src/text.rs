@@ -14,15 +14,3 @@ pub(crate) fn list<'a>(ids: impl IntoIterator<Item = &'a String>) -> String {
         more => format!("{shown} and {more} more"),
     }
 }
-
-/// With control characters escaped, so that a file's ids cannot drive the terminal.
-pub(crate) fn printable(text: &str) -> String {
-    let mut printable = String::new();
-    for character in text.chars() {
-        match character.is_control() {
-            true => printable.extend(character.escape_default()),
-            false => printable.push(character),
-        }
-    }
-    printable
-}

@@ -45,6 +45,9 @@ pub struct LayoutEdge {
     /// In metres a second.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_speed: Option<f64>,
+    /// The parallel edge that a vehicle with a load takes instead.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loaded_id: Option<String>,
 }
 
 /// A PDDL action as vehicles know it.
@@ -82,6 +85,11 @@ impl Layout {
             };
             known("[layout.lanes]", from, "object", objects)?;
             known("[layout.lanes]", to, "object", objects)?;
+            if edge.loaded_id.as_ref().is_some_and(String::is_empty) {
+                return Err(format!(
+                    "[layout.lanes] \"{key}\": write an edge's id as loaded_id, or leave it out"
+                ));
+            }
             if edge.id.is_empty() || edge.max_speed.is_some_and(|speed| !speed.is_finite() || speed <= 0.0) {
                 return Err(format!(
                     "[layout.lanes] \"{key}\": write an id, and a positive max_speed or none"

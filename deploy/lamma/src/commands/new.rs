@@ -2,15 +2,13 @@
 
 use std::path::Path;
 
-use lamma_layout::internal::{Options, import};
+use lamma_layout::internal::{DEFAULT_ROBOTS, Options, import};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_world::internal::Disconnected;
 
 use crate::cli::NewArgs;
 use crate::out::say;
-
-const DEFAULT_ROBOTS: usize = 4;
 
 /// Writes what is asked for.
 pub fn new(args: &NewArgs) -> Result<u8, Failure> {
@@ -37,7 +35,6 @@ fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
     };
     let options = Options {
         robots: args.robots,
-        default_robots: DEFAULT_ROBOTS,
         jobs: args.goals,
         seed: args.seed,
         robot_size: args.robot_size,

@@ -5,6 +5,7 @@ mod fleets;
 mod lif;
 mod opentcs;
 mod rmf;
+mod spacing;
 mod xml;
 
 use lamma_world::internal::Map;
@@ -16,6 +17,7 @@ use field::Field;
 
 /// Reads a layout by its content. `None` if it is in none of the formats.
 pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
+    let text = &*spacing::with_plain_spacing(text);
     let start = text.trim_start();
     if start.starts_with('<') {
         return opentcs::read(start).map(Some);

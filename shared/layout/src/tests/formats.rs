@@ -86,7 +86,12 @@ fn a_lif_file_has_stations_load_restrictions_and_levels() {
 fn parallel_edges_become_one_lane_for_the_loads_of_both() {
     let edge = r#""edgeId": "Mid-Back", "startNodeId": "Mid", "endNodeId": "Back", "vehicleTypeEdgeProperties": [{"vehicleTypeId": "Tug""#;
     let parallel = r#""edgeId": "Twin", "startNodeId": "In", "endNodeId": "Mid", "vehicleTypeEdgeProperties": [{"vehicleTypeId": "Fork", "loadRestriction": {"loaded": false}"#;
-    written(&edited(RACK, &[(edge, parallel)]))
+    let twins = written(&edited(RACK, &[(edge, parallel)]));
+    twins.lacks(&["-only in mid", "parallel edges"]);
+    let lane = &layout(&twins.world.settings).lanes["in mid"];
+    assert_eq!((&*lane.id, lane.loaded_id.as_deref(), lane.max_speed), ("Twin", Some("In-Mid"), Some(0.5)));
+
+    written(&edited(RACK, &[(edge, &parallel.replace("false", "true"))]))
         .has(&["\"in mid\" = { id = \"Twin\", max_speed = 0.5 }", "lowest speed limit: In-Mid"])
         .lacks(&["-only in mid"]);
 }
@@ -196,6 +201,16 @@ fn ids_stay_text() {
 
 #[test]
 fn a_no_break_space_stays_in_an_id_and_is_a_space_elsewhere() {
-    written(&edited(RACK, &[("\"Mid\"", "\"Mid\u{a0}1\"")])).has(&["Mid\u{a0}1"]);
-    written(&edited(RACK, &[("\"nodes\": ", "\"nodes\":\u{a0}")])).has(&["\"Mid\""]);
+    let json = edited(RACK, &[("\"Mid\"", "\"Mid\u{a0}1\""), ("\"nodes\": ", "\"nodes\":\u{a0}")]);
+    let xml = edited(HALL, &[("\"Bay 1\"", "\"Mid\u{a0}1\""), ("<point ", "<point\u{a0}")]);
+    let yaml = edited(CORRIDOR, &[("name: ward", "name:\u{a0}Mid\u{a0}1"), ("    - ", "\u{a0}   -\u{a0}")]);
+    let quoted = written(&edited(RACK, &[("\"Mid\"", "\"Mid\u{a0}\\\"\\\\1\"")]));
+    assert_eq!(layout(&quoted.world.settings).places["mid-1"].id, "Mid\u{a0}\"\\1");
+    for text in [json, xml, yaml] {
+        let utf16 = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [text.into_bytes(), utf16] {
+            let world = try_import(bytes, &options()).unwrap().world;
+            assert_eq!(layout(&world.settings).places["mid-1"].id, "Mid\u{a0}1");
+        }
+    }
 }

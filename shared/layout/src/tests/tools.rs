@@ -13,7 +13,6 @@ pub const CORRIDOR: &str = include_str!("../../tests/data/corridor.yaml");
 pub fn options() -> Options {
     Options {
         robots: None,
-        default_robots: 1,
         jobs: None,
         seed: 0,
         robot_size: None,

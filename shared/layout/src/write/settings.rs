@@ -73,7 +73,8 @@ impl Draft {
         lanes.filter(|lane| lane.id.is_some() || lane.max_speed.is_some()).map(|lane| {
             let [from, to] = [lane.from, lane.to].map(|node| &self.names.places[node]);
             let id = lane.id.clone().unwrap_or_else(|| format!("{from}-{to}"));
-            (format!("\"{from} {to}\""), LayoutEdge { id, max_speed: lane.max_speed })
+            let edge = LayoutEdge { id, max_speed: lane.max_speed, loaded_id: lane.loaded_id.clone() };
+            (format!("\"{from} {to}\""), edge)
         })
     }
 
@@ -103,9 +104,30 @@ impl Draft {
 fn table(heading: &str, rows: impl IntoIterator<Item = (impl AsRef<str>, impl Serialize)>) -> Result<String> {
     let mut lines = String::new();
     for (key, value) in rows {
-        lines += &format!("{} = {}\n", key.as_ref(), Value::try_from(value)?);
+        lines += &format!("{} = {}\n", key.as_ref(), inline(&Value::try_from(value)?));
     }
     Ok(if lines.is_empty() { lines } else { format!("\n{heading}\n{lines}") })
+}
+
+/// A value on one line. No-break spaces are escaped, since a world's files are read with spaces for them.
+fn inline(value: &Value) -> String {
+    let text = value.to_string();
+    match value {
+        _ if !text.contains('\u{a0}') => text,
+        Value::String(string) => escaped(string),
+        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(inline)).join(", ")),
+        Value::Table(table) => {
+            let entries = table.iter().map(|(key, value)| format!("{} = {}", escaped(key), inline(value)));
+            format!("{{ {} }}", Vec::from_iter(entries).join(", "))
+        }
+        _ => text,
+    }
+}
+
+fn escaped(string: &str) -> String {
+    let is_special = |c: char| c.is_control() || matches!(c, '"' | '\\' | '\u{a0}');
+    let letter = |c: char| if is_special(c) { format!("\\u{:04X}", u32::from(c)) } else { c.to_string() };
+    format!("\"{}\"", String::from_iter(string.chars().map(letter)))
 }
 
 /// The nodes' positions, with each level to the right of the one before.
