@@ -32,6 +32,7 @@ class Mock:
             "powerSupply": {"stateOfCharge": charge, "charging": False},
             "operatingMode": "AUTOMATIC",
             "errors": [],
+            "loads": [],
             "safetyState": {"activeEmergencyStop": "NONE", "fieldViolation": False},
         }
         will = (f"{self.prefix}/connection", self.message("connection", {"connectionState": "CONNECTION_BROKEN"}))
@@ -74,6 +75,10 @@ class Mock:
         match action["actionType"]:
             case "clearInstantActions":
                 self.state[states] = []
+            case "pick":
+                self.state["loads"] = [{}]
+            case "drop":
+                self.state["loads"] = []
             case "startCharging":
                 self.state["powerSupply"] = {"stateOfCharge": 100, "charging": True}
             case "stopCharging":

@@ -70,6 +70,16 @@ class Teams(Case):
         self.assertIn("c1 starts at south", printed)
         self.assertEqual(c1.did, ["south-Gate 1", "Main lane", "pick"])
 
+    def test_a_loaded_vehicle_gets_the_edge_for_loaded_ones(self):
+        rig = self.rig()
+        settings = rig.world / "world.toml"
+        twins = '"north bay" = { id = "Light", loaded_id = "Heavy" }\n"gate north" = { loaded_id = "Wide lane",'
+        settings.write_text(settings.read_text().replace('"gate north" = {', twins))
+        c1 = Mock(rig, "maker/c1", "siding1", -3, 2)
+        goal = "(and (has c1 crate1) (stands c1 bay))"
+        rig.lamma("run", "--world", rig.world, "--goal", goal, "--executor", f"c1={rig.url}/vda5050")
+        self.assertEqual(c1.did, ["siding1-Gate 1", "Main lane", "pick", "Heavy"])
+
     def test_an_action_that_the_vehicle_lacks_ends_the_run_with_its_words(self):
         rig = self.rig()
         settings = rig.world / "world.toml"

@@ -100,6 +100,8 @@ pub enum Failure {
     NotReady,
     #[error("the vehicle has not charged beyond {0:.0} %")]
     NotCharged(f64),
+    #[error("the lane has a `loaded_id` in world.toml, so the vehicle must list `loads` in its state")]
+    UnknownLoad,
     #[error("the step was stopped before it was sent")]
     Stopped,
     #[error("the step before it has not ended as ordered")]

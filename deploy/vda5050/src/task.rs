@@ -57,6 +57,8 @@ pub struct Drive {
     pub to: Node,
     /// The edge's id.
     pub edge: String,
+    /// The id of the parallel edge that a vehicle with a load takes instead.
+    pub loaded_edge: Option<String>,
     /// In metres a second.
     pub max_speed: Option<f64>,
     /// What the vehicle does before it enters the edge.

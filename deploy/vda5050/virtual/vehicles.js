@@ -5,6 +5,12 @@ const vda = require("vda-5050-lib");
 
 // The library's vehicle takes only its own few actions and parameters, and stays on one map. This one fits any layout.
 class Obliging extends vda.VirtualAgvAdapter {
+  // It would list its loads only from its first pick on.
+  attach(context) {
+    super.attach(context);
+    this.controller.updatePartialState({ loads: [] });
+  }
+
   isActionExecutable() {
     return [];
   }

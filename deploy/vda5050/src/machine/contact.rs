@@ -22,7 +22,8 @@ const BUSY_SILENCE: Duration = Duration::from_secs(10);
 const IDLE_SILENCE: Duration = Duration::from_secs(35);
 /// How long a vehicle that has answered requests before may take.
 const ANSWER: Duration = Duration::from_secs(10);
-const STOP_CHARGING_PAUSE: Duration = Duration::from_secs(3);
+/// Between two instant actions that stop the vehicle's charging or its order.
+const STOP_PAUSE: Duration = Duration::from_secs(3);
 /// In 3.0, finished instant actions stay in the state until they are cleared.
 const MOST_INSTANT_ACTIONS: usize = 16;
 
@@ -77,7 +78,7 @@ pub(super) struct Contact {
     /// Each topic has a counter of its own.
     order_headers: u32,
     instant_headers: u32,
-    next_stop_charging: Duration,
+    next_stop: Duration,
     pub limits: Limits,
     pub outputs: VecDeque<Output>,
 }
@@ -98,7 +99,7 @@ impl Contact {
             instant_actions: 0,
             order_headers: 0,
             instant_headers: 0,
-            next_stop_charging: Duration::ZERO,
+            next_stop: Duration::ZERO,
             limits: Limits::default(),
             outputs: VecDeque::new(),
         }
@@ -260,9 +261,18 @@ impl Contact {
 
     /// May be called until the state shows the effect.
     pub fn stop_charging(&mut self, now: Duration) {
-        if now >= self.next_stop_charging {
-            self.next_stop_charging = now + STOP_CHARGING_PAUSE;
-            self.send_instant(now, &["stopCharging"]);
+        self.stop(now, "stopCharging");
+    }
+
+    /// May be called until the state shows the effect.
+    pub fn cancel_order(&mut self, now: Duration) {
+        self.stop(now, "cancelOrder");
+    }
+
+    fn stop(&mut self, now: Duration, action_type: &str) {
+        if now >= self.next_stop {
+            self.next_stop = now + STOP_PAUSE;
+            self.send_instant(now, &[action_type]);
         }
     }
 

@@ -6,6 +6,7 @@
 
 mod contact;
 mod directory;
+mod edge_actions;
 mod orders;
 mod outcomes;
 #[cfg(test)]
@@ -48,12 +49,14 @@ struct Open {
     step: Step,
     stage: Stage,
     is_stopped: bool,
-    /// When it began to wait for the vehicle to be ready, or to charge.
+    /// When it began to wait for the vehicle to be ready, to charge, or to drive on.
     waits_since: Option<Duration>,
     /// The vehicle's loads and battery when it was sent.
     loads_before: Option<usize>,
     battery_before: Option<f64>,
     has_charged: bool,
+    /// What the vehicle has said of the failed action on its edge.
+    action_failure: Option<String>,
 }
 
 /// What has been reported last.
@@ -168,6 +171,7 @@ impl Master {
             loads_before: None,
             battery_before: None,
             has_charged: false,
+            action_failure: None,
         };
         if follows_failure {
             open.follow_failure();
@@ -205,7 +209,9 @@ impl Master {
             // Before any failure, so that no step is granted in reply to that.
             self.tell_trouble(trouble.clone());
         }
+        self.note_failed_edge_actions(state);
         self.end_steps(now, state, trouble.as_ref());
+        self.cancel_halted_order(now, state, trouble.is_some());
         // A vehicle at no node leaves open how far it has come.
         let doubt = takeover.or(trouble.clone().filter(|it| matches!(it, Trouble::NotAtNode(_))));
         if let Some(trouble) = &doubt {

@@ -15,13 +15,32 @@ const CONFIRMATION: Duration = Duration::from_millis(250);
 const LONGEST_CONFIRMATION: Duration = Duration::from_secs(4);
 /// A message is given up after so long.
 const DELIVERY: Duration = Duration::from_secs(30);
+/// A message that is still not taken after so long is rejected, if the vehicle keeps showing an earlier rejection.
+const SAME_REJECTION: Duration = Duration::from_secs(2);
 const ORDER_PREFIX: &str = "lamma-";
+const LEVEL_MARK: &str = ":from-";
 /// The errors with which a vehicle rejects an order before 3.0. They need not name it.
 const REJECTIONS: [&str; 4] = ["validationError", "orderError", "orderUpdateError", "noRouteError"];
 
 /// The id of the order that begins with this step.
-pub(super) fn order_id(step: &str) -> String {
-    format!("{ORDER_PREFIX}{step}")
+///
+/// Where the step's target depends on the battery's level, the id has that level too. So the vehicle's state still shows
+/// it after a restart of the master control.
+fn order_id(step: &Step, battery: Option<f64>) -> String {
+    let is_relative = matches!(&step.task, Task::Work(work) if work.refill.factor != 0.0);
+    let level = battery.filter(|_| is_relative).map(|level| format!("{LEVEL_MARK}{level:.1}"));
+    format!("{ORDER_PREFIX}{}{}", step.id, level.unwrap_or_default())
+}
+
+/// Whether the vehicle shows the order that begins with this step.
+pub(super) fn shows_order_of(state: &State, step: &Step) -> bool {
+    let id = state.order_id.rsplit_once(LEVEL_MARK).map_or(state.order_id.as_str(), |(id, _)| id);
+    id.strip_prefix(ORDER_PREFIX) == Some(&step.id)
+}
+
+/// The battery's level when the vehicle's order was sent, if its id has it.
+pub(super) fn level_in_order(state: &State) -> Option<f64> {
+    state.order_id.rsplit_once(LEVEL_MARK)?.1.parse().ok()
 }
 
 pub(super) fn is_own_order(id: &str) -> bool {
@@ -51,14 +70,23 @@ struct Unconfirmed {
 }
 
 impl Unconfirmed {
-    fn rejection<'a>(&self, id: &str, update: u64, state: &'a State) -> Option<&'a VehicleError> {
-        state.errors.iter().filter(|error| !self.errors_before.contains(error)).find(|error| {
+    /// A vehicle shows a rejection until it takes an order. A second one in the same words may change nothing in its state.
+    fn rejection<'a>(
+        &self,
+        now: Duration,
+        id: &str,
+        update: u64,
+        state: &'a State,
+    ) -> Option<&'a VehicleError> {
+        let mut rejections = state.errors.iter().filter(|error| {
             let is_of_update = error.reference("orderUpdateId").is_none_or(|it| it == update.to_string());
             match error.reference("orderId") {
                 Some(order) => order == id && is_of_update,
                 None => REJECTIONS.contains(&error.error_type.as_str()),
             }
-        })
+        });
+        let new = rejections.clone().find(|error| !self.errors_before.contains(error));
+        new.or_else(|| rejections.next_back().filter(|_| now >= self.first_sent_at + SAME_REJECTION))
     }
 }
 
@@ -93,7 +121,7 @@ impl Master {
         let may_repeat = self.may_repeat(state);
         let Some(order) = &mut self.order else { return };
         let Some(message) = &mut order.unconfirmed else { return };
-        let rejection = message.rejection(&order.id, order.update, state);
+        let rejection = message.rejection(now, &order.id, order.update, state);
         let is_due = rejection.is_some() || now >= message.sent_at + message.patience;
         if !is_due || !self.contact.require_current(now) {
             return;
@@ -157,11 +185,11 @@ impl Master {
         let next = &self.steps[sent].step;
         let (id, update) = match &self.order {
             Some(order) => (order.id.clone(), order.update + 1),
-            None => (order_id(&next.id), 0),
+            None => (order_id(next, state.battery.percent), 0),
         };
         let legs = match &next.task {
             Task::Work(_) if sent == 0 => vec![next],
-            _ => route(&self.steps, sent, &first, self.contact.limits),
+            _ => route(&self.steps, sent, &first, self.contact.limits, state),
         };
         if legs.is_empty() {
             return;
@@ -197,7 +225,13 @@ impl Master {
 /// The waiting moves that follow the sent ones and lead on from a node.
 ///
 /// The base gets no loop. A vehicle that is restarted or stopped at its beginning would seem to be at its end.
-fn route<'a>(steps: &'a VecDeque<Open>, sent: usize, first: &'a Node, limits: Limits) -> Vec<&'a Step> {
+fn route<'a>(
+    steps: &'a VecDeque<Open>,
+    sent: usize,
+    first: &'a Node,
+    limits: Limits,
+    state: &State,
+) -> Vec<&'a Step> {
     let origins = steps.range(..sent).filter_map(|open| open.step.task.origin());
     let mut left = BTreeSet::from_iter(origins.map(|node| &node.place));
     let base = steps.iter().take(limits.edges.unwrap_or(usize::MAX));
@@ -205,7 +239,8 @@ fn route<'a>(steps: &'a VecDeque<Open>, sent: usize, first: &'a Node, limits: Li
     let mut end = first;
     for open in base.skip(sent).take_while(|open| open.stage == Stage::Waiting) {
         let Task::Drive(drive) = &open.step.task else { break };
-        if drive.from.place != end.place || left.contains(&drive.to.place) {
+        if drive.from.place != end.place || left.contains(&drive.to.place) || state.edge_for(drive).is_none()
+        {
             break;
         }
         left.insert(&drive.from.place);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::orders::{is_own_order, order_id};
+use super::orders::{is_own_order, level_in_order, shows_order_of};
 use super::{Master, Open, Stage, takeover};
 use crate::message::{ActionStatus, State};
 use crate::report::{Failure, Reading, Report, Trouble};
@@ -63,6 +63,9 @@ impl Master {
         {
             return Outcome::Failed(Failure::Elsewhere(node.place.clone()));
         }
+        if matches!(task, Task::Drive(drive) if state.edge_for(drive).is_none()) {
+            return Outcome::Failed(Failure::UnknownLoad);
+        }
         match now >= *self.steps[0].waits_since.get_or_insert(now) + READINESS {
             true => Outcome::Failed(Failure::NotReady),
             false => Outcome::Open,
@@ -75,10 +78,11 @@ impl Master {
             _ => false,
         };
         let is_shown = self.order.as_ref().is_some_and(|order| order.id == state.order_id);
-        if is_shown && self.steps.iter().any(is_passed) {
+        let has_failed = self.steps[0].action_failure.is_some();
+        if is_shown && !has_failed && self.steps.iter().any(is_passed) {
             return Outcome::Done;
         }
-        if self.is_cancelled(state) {
+        if has_failed || self.is_cancelled(state) {
             self.lose_track();
         }
         Outcome::Open
@@ -86,9 +90,8 @@ impl Master {
 
     /// The vehicle finishes whatever base it has. Where it then stands shows which moves it has made.
     fn untracked_move(&mut self, now: Duration, drive: &Drive, state: &State) -> Outcome {
-        let is_begun_work = |open: &Open| {
-            matches!(open.step.task, Task::Work(_)) && state.order_id == order_id(&open.step.id)
-        };
+        let is_begun_work =
+            |open: &Open| matches!(open.step.task, Task::Work(_)) && shows_order_of(state, &open.step);
         if self.steps.iter().any(is_begun_work) {
             return Outcome::Done;
         }
@@ -96,6 +99,9 @@ impl Master {
             return Outcome::Open;
         }
         let Some(Node { place, .. }) = self.stands_at(state) else { return Outcome::Open };
+        if let Some(words) = &self.steps[0].action_failure {
+            return Outcome::Failed(Failure::Action(words.clone()));
+        }
         let ends_here = |open: &Open| {
             open.stage == Stage::Untracked
                 && matches!(&open.step.task, Task::Drive(it) if it.to.place == *place)
@@ -108,7 +114,7 @@ impl Master {
 
     fn work(&mut self, now: Duration, work: &Work, state: &State) -> Outcome {
         let first = &self.steps[0];
-        let is_shown = state.order_id == order_id(&first.step.id);
+        let is_shown = shows_order_of(state, &first.step);
         let action = state.actions().find(|action| action.action_id == first.step.id);
         match action.map(|action| (action, action.action_status)) {
             Some((action, ActionStatus::Failed)) => Outcome::Failed(Failure::Action(state.explain(action))),
@@ -142,7 +148,8 @@ impl Master {
     fn charge(&mut self, now: Duration, work: &Work, status: ActionStatus, state: &State) -> Outcome {
         let first = &mut self.steps[0];
         let level = state.battery.percent.unwrap_or(0.0);
-        let missing = work.refill.target(*first.battery_before.get_or_insert(level)) - level;
+        let before = *first.battery_before.get_or_insert_with(|| level_in_order(state).unwrap_or(level));
+        let missing = work.refill.target(before) - level;
         let is_reached = missing <= LEVEL_ROUNDING;
         if state.battery.charging {
             first.has_charged = true;

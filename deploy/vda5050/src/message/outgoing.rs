@@ -92,7 +92,7 @@ fn node(node: &Node, sequence: u64, state: &State) -> Value {
 /// Work is on a repetition of the node: vda5050-sdk never begins an action on a node that it has traversed already.
 fn leg<'a>(step: &'a Step, from: &'a Node, sequence: u64, version: Version, state: &State) -> Leg<'a> {
     let (to, id) = match &step.task {
-        Task::Drive(drive) => (&drive.to, drive.edge.clone()),
+        Task::Drive(drive) => (&drive.to, state.edge_for(drive).unwrap_or(&drive.edge).to_owned()),
         Task::Work(_) => (from, format!("{0}-{0}", from.id)),
     };
     let mut edge = json!({"edgeId": id, "sequenceId": sequence, "released": true, "actions": []});

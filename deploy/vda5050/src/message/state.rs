@@ -7,7 +7,7 @@ use std::fmt;
 use serde::{Deserialize, Deserializer};
 
 use super::excerpt;
-use crate::task::Node;
+use crate::task::{Drive, Node};
 
 /// So far from a node a vehicle still stands at it, in metres.
 pub(super) const TOLERANCE: f64 = 0.5;
@@ -171,6 +171,14 @@ impl State {
 
     pub fn load_count(&self) -> Option<usize> {
         self.loads.as_ref().map(Vec::len)
+    }
+
+    /// The id of the edge that fits its load. `None` if that matters, and it does not list its loads.
+    pub fn edge_for<'a>(&self, drive: &'a Drive) -> Option<&'a str> {
+        match &drive.loaded_edge {
+            Some(loaded) if self.load_count()? > 0 => Some(loaded),
+            _ => Some(&drive.edge),
+        }
     }
 
     /// Whether this node of its order is the last that it has traversed.

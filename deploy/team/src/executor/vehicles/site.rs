@@ -138,6 +138,7 @@ impl Site {
                 let lane = self.lanes.get(&format!("{} {}", from.place, to.place));
                 Task::Drive(Drive {
                     edge: lane.map_or_else(|| format!("{}-{}", from.id, to.id), |lane| lane.id.clone()),
+                    loaded_edge: lane.and_then(|lane| lane.loaded_id.clone()),
                     max_speed: lane.and_then(|lane| lane.max_speed),
                     action: self.listed_action(&action, Some(&from)),
                     from,

@@ -5,7 +5,8 @@ use serde_json::json;
 use super::{Bench, drive, step, work};
 use crate::machine::Input;
 use crate::message::Publication;
-use crate::task::Command;
+use crate::report::Report;
+use crate::task::{Action, Command, Drive, Refill, Task, Work};
 
 /// The vehicle is found and observed.
 fn ready(version: &'static str) -> Bench {
@@ -106,6 +107,119 @@ fn a_rejected_update_fails_when_the_base_has_run_out() {
     bench.start("b", Some("a"), drive(1, 2));
     bench.run(2.0);
     assert_eq!(bench.said(), ["a done", "b failed: the vehicle has rejected the order: noRouteError"]);
+}
+
+#[test]
+fn a_second_rejection_in_the_same_words_is_one_too() {
+    for task in [drive(0, 1), work("pick", 0)] {
+        let mut bench = ready("2.0.0");
+        bench.model.rejects = Some("noRouteError");
+        bench.model.is_terse = true;
+        for id in ["a", "b"] {
+            bench.start(id, None, task.clone());
+            bench.run(3.0);
+            assert_eq!(
+                bench.said(),
+                [format!("{id} failed: the vehicle has rejected the order: noRouteError")]
+            );
+        }
+    }
+}
+
+#[test]
+fn an_order_that_is_lost_after_a_rejection_is_repeated() {
+    let mut bench = ready("2.0.0");
+    bench.model.errors = vec![json!({"errorType": "noRouteError", "errorLevel": "WARNING"})];
+    bench.publish_state();
+    bench.tick();
+    bench.start("a", None, drive(0, 1));
+    bench.loss = 100;
+    bench.tick();
+    bench.loss = 0;
+    bench.run(3.0);
+    assert_eq!(bench.said(), ["a done"]);
+}
+
+fn drive_with(from: usize, to: usize, change: impl FnOnce(&mut Drive)) -> Task {
+    let Task::Drive(mut drive) = drive(from, to) else { unreachable!() };
+    change(&mut drive);
+    Task::Drive(drive)
+}
+
+#[test]
+fn of_two_parallel_edges_the_vehicle_gets_the_one_for_its_load() {
+    let twins = |from, to| drive_with(from, to, |it| it.loaded_edge = Some(format!("loaded{from}{to}")));
+    let mut bench = ready("2.0.0");
+    bench.start("a", None, drive(0, 1));
+    bench.start("b", Some("a"), twins(1, 2));
+    bench.run(2.0);
+    let said = bench.said();
+    assert!(said[0] == "a done" && said[1].contains("must list `loads`"), "{said:?}");
+    bench.model.reports_loads = true;
+    bench.publish_state();
+    bench.tick();
+    bench.start("c", None, twins(1, 2));
+    bench.start("d", Some("c"), work("pick", 2));
+    bench.run(3.0);
+    bench.start("e", None, twins(2, 3));
+    bench.run(2.0);
+    assert_eq!(bench.model.entered, ["e01", "e12", "loaded23"]);
+}
+
+#[test]
+fn a_failed_action_on_an_edge_fails_its_move_once_the_vehicle_stands() {
+    let honk = Action { action_type: "honk".into(), parameters: Default::default() };
+    let steps = [
+        step("a", None, drive(0, 1)),
+        step("b", Some("a"), drive_with(1, 2, |it| it.action = Some(honk))),
+        step("c", Some("b"), drive(2, 3)),
+    ];
+    for (halts, restarts) in [(true, false), (true, true), (false, false)] {
+        let mut bench = ready("2.1.0");
+        bench.model.fails_actions = true;
+        bench.model.halts = halts;
+        steps.iter().for_each(|step| bench.master.command(bench.now, Command::Start(step.clone())));
+        bench.run(0.3);
+        if restarts {
+            bench.restart_master();
+            steps.iter().for_each(|step| bench.master.command(bench.now, Command::Recover(step.clone())));
+        }
+        bench.run(6.0);
+        let place = bench.reports.iter().find_map(|report| match report {
+            Report::Ended { failure: Some(_), reading, .. } => Some(reading.place.as_deref()),
+            _ => None,
+        });
+        assert_eq!(place.flatten(), Some(if halts { "p1" } else { "p3" }));
+        let mut said = bench.said();
+        said.retain(|it| !it.ends_with("running") && !it.starts_with("at "));
+        let expected = [
+            "a done",
+            "b failed: the vehicle says: FAILED",
+            "c failed: the step before it has not ended as ordered",
+        ];
+        assert_eq!(said, expected);
+        assert!(bench.model.is_idle() && bench.model.cancellations == usize::from(halts));
+    }
+}
+
+#[test]
+fn a_relative_refill_keeps_its_target_through_a_restart() {
+    let Task::Work(full) = work("startCharging", 0) else { unreachable!() };
+    let task = Task::Work(Work { refill: Refill { constant: 20.0, factor: 1.0 }, ..full });
+    // It has charged by a part, or by all and has stopped.
+    for seconds in [1.5, 4.0] {
+        let mut bench = ready("2.0.0");
+        bench.start("a", None, task.clone());
+        bench.run(seconds);
+        assert_eq!(bench.orders[0]["orderId"], "lamma-a:from-50.0");
+        bench.restart_master();
+        bench.reports.clear();
+        bench.master.command(bench.now, Command::Recover(step("a", None, task.clone())));
+        bench.run(15.0);
+        let said = bench.said();
+        assert!(said.contains(&"a done".to_owned()), "{said:?}");
+        assert!((70.0..=72.0).contains(&bench.model.battery), "{}", bench.model.battery);
+    }
 }
 
 #[test]

@@ -30,6 +30,7 @@ fn drive(from: usize, to: usize) -> Task {
         from: node(from),
         to: node(to),
         edge: format!("e{from}{to}"),
+        loaded_edge: None,
         max_speed: None,
         action: None,
     })

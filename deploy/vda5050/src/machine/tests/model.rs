@@ -19,7 +19,12 @@ pub struct Model {
     pub reports_loads: bool,
     pub lists_requests: bool,
     pub rejects: Option<&'static str>,
+    /// Its rejections name no order, and each replaces the last.
+    pub is_terse: bool,
     pub fails_actions: bool,
+    /// It stays in front of an edge whose action has failed.
+    pub halts: bool,
+    pub cancellations: usize,
     pub errors: Vec<Value>,
     /// The ids of the edges that it has entered, and of the actions that it has begun and finished.
     pub entered: Vec<String>,
@@ -86,6 +91,10 @@ impl Model {
         for action in message["actions"].as_array().unwrap() {
             match action["actionType"].as_str().unwrap() {
                 "stopCharging" => self.is_charging = false,
+                "cancelOrder" => {
+                    self.cancellations += 1;
+                    self.clear_order();
+                }
                 "clearInstantActions" => self.instant_actions.clear(),
                 other => assert_eq!(other, "stateRequest"),
             }
@@ -111,6 +120,10 @@ impl Model {
         };
         let rejection =
             self.rejects.or((!fits || self.is_charging || self.mode != "AUTOMATIC").then_some("orderError"));
+        if let Some(error) = rejection.filter(|_| self.is_terse) {
+            self.errors = vec![json!({"errorType": error, "errorLevel": "WARNING"})];
+            return;
+        }
         if let Some(error) = rejection {
             let references = [("orderId", id.0), ("orderUpdateId", id.1.to_string())];
             let references =
@@ -124,11 +137,12 @@ impl Model {
             self.errors.clear();
         }
         self.order = id;
-        for action in nodes.iter().flat_map(|node| node["actions"].as_array().unwrap()) {
+        let edges = order["edges"].as_array().unwrap();
+        for action in nodes.iter().chain(edges).flat_map(|it| it["actions"].as_array().unwrap()) {
             self.actions.push(json!({"actionId": action["actionId"], "actionStatus": "WAITING"}));
         }
         self.nodes.extend(nodes[usize::from(is_update)..].iter().cloned());
-        self.edges.extend(order["edges"].as_array().unwrap().iter().cloned());
+        self.edges.extend(edges.iter().cloned());
     }
 
     /// True if its state has changed.
@@ -146,6 +160,12 @@ impl Model {
         } else if let Some(node) = self.nodes.front() {
             let is_here = node["nodeId"] == self.at;
             if !is_here && !has_waited {
+                if let Some(action) = self.edges[0]["actions"].get(0).cloned() {
+                    self.finish(&action);
+                    if self.fails_actions && self.halts {
+                        return true;
+                    }
+                }
                 self.entered.push(self.edges[0]["edgeId"].as_str().unwrap().into());
                 self.busy = BUSY_TICKS;
             } else {
