@@ -4,6 +4,8 @@ mod limits;
 mod listed;
 mod observe;
 mod section;
+#[cfg(test)]
+mod tests;
 mod text;
 mod uncertain;
 mod variables;

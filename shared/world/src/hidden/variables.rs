@@ -39,7 +39,7 @@ pub(super) fn misnamed<'a>(
         let overlaps =
             hierarchy.fits(&other.types, &param.types) || hierarchy.fits(&param.types, &other.types);
         // A variable that is used twice joins two facts, and so has a purpose of its own.
-        let is_idle = count(other) == 1 && is_typed(other) && is_typed(param);
+        let is_idle = count(other) == 1 && is_typed(other) && other.types == param.types;
         overlaps && (is_idle || unused.len() == params.len())
     };
     let found = others.iter().rfind(|other| unused.iter().any(|param| stands_for(other, param)));
