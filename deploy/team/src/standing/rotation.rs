@@ -6,6 +6,7 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
 use lamma_coordinator::standing::State;
+use lamma_protocol::record::StepEntry;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -28,6 +29,42 @@ struct Line {
     deleted: Vec<String>,
 }
 
+/// What the `truth` and `belief` lines have led to.
+#[derive(Default)]
+struct HiddenState {
+    /// What still holds of the `truth` line. A `world` line may lack these facts.
+    truth: BTreeSet<String>,
+    time: f64,
+    believed: BTreeSet<String>,
+    unknown: BTreeSet<String>,
+}
+
+impl HiddenState {
+    fn believe(&mut self, line: &[u8]) {
+        if let Ok(StepEntry::Belief { time, change, unknown, known }) = serde_json::from_slice(line) {
+            self.time = time;
+            apply(&mut self.believed, &change.deleted, change.added);
+            apply(&mut self.unknown, &known, unknown);
+        }
+    }
+
+    fn lines(&self, now: u64) -> String {
+        let truth = json!({"t": now, "by": "simulator", "kind": "truth", "facts": self.truth});
+        let belief = json!({
+            "t": now, "by": "simulator", "kind": "belief", "time": self.time, "added": self.believed,
+            "unknown": self.unknown, "known": [],
+        });
+        format!("{truth}\n{belief}\n")
+    }
+}
+
+fn apply(facts: &mut BTreeSet<String>, deleted: &[String], added: Vec<String>) {
+    for fact in deleted {
+        facts.remove(fact);
+    }
+    facts.extend(added);
+}
+
 /// If the record is longer than `limit`, makes it `record.1.jsonl` and begins a new one. Writers follow by themselves.
 pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<()> {
     let record = folder.join(FILE);
@@ -48,6 +85,7 @@ pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<()> {
 /// The lines that still hold at the end of a record, and the facts there.
 fn opening(record: File) -> io::Result<String> {
     let (mut lasting, mut facts, mut now) = (BTreeMap::new(), BTreeSet::new(), 0);
+    let mut hidden: Option<HiddenState> = None;
     for (number, text) in BufReader::new(record).split(b'\n').enumerate() {
         let text = text?;
         let Ok(line) = serde_json::from_slice::<Line>(&text) else { continue };
@@ -62,17 +100,20 @@ fn opening(record: File) -> io::Result<String> {
             }
             "removed" => drop(lasting.remove(&("started".into(), line.name))),
             "world" => facts = line.facts,
+            "truth" => hidden = Some(HiddenState { truth: line.facts, ..HiddenState::default() }),
+            "belief" => hidden.get_or_insert_default().believe(&text),
             _ => {
-                for fact in &line.deleted {
-                    facts.remove(fact);
+                if let Some(hidden) = &mut hidden {
+                    apply(&mut hidden.truth, &line.deleted, Vec::new());
                 }
-                facts.extend(line.added);
+                apply(&mut facts, &line.deleted, line.added);
             }
         }
     }
     let lines: BTreeMap<usize, Vec<u8>> = lasting.into_values().collect();
     let lines: String = lines.values().map(|line| String::from_utf8_lossy(line) + "\n").collect();
-    Ok(format!("{lines}{}\n", json!({"t": now, "by": "simulator", "kind": "world", "facts": facts})))
+    let hidden = hidden.map(|hidden| hidden.lines(now)).unwrap_or_default();
+    Ok(format!("{lines}{hidden}{}\n", json!({"t": now, "by": "simulator", "kind": "world", "facts": facts})))
 }
 
 #[cfg(test)]
@@ -81,6 +122,29 @@ mod tests {
 
     use super::*;
     use crate::record::Pen;
+
+    #[test]
+    fn a_new_file_opens_with_the_hidden_truth_and_the_belief_apart() {
+        let folder = tempfile::tempdir().unwrap();
+        let pen = Pen::open(folder.path(), "run").unwrap();
+        for line in [
+            json!({"kind": "world", "facts": ["(at b)"]}),
+            json!({"kind": "truth", "facts": ["(at b)", "(clear)", "(gone)"]}),
+            json!({"kind": "belief", "time": 0, "added": ["(at a)"], "unknown": ["(at a)", "(clear)"], "known": []}),
+            json!({"kind": "belief", "time": 2, "added": ["(at c)"], "deleted": ["(at a)"], "unknown": [], "known": ["(at a)"]}),
+            json!({"kind": "observed", "deleted": ["(gone)"]}),
+        ] {
+            pen.write("test", &Entry::extension(&line));
+        }
+        (0..2).for_each(|_| rotate(folder.path(), 0).unwrap());
+        let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
+        let lines = Vec::from_iter(text.lines().map(|line| serde_json::from_str::<Line>(line).unwrap()));
+        let [_, truth, belief, world] = &lines[..] else { panic!("{text}") };
+        assert_eq!(Vec::from_iter(&truth.facts), ["(at b)", "(clear)"]);
+        assert_eq!(belief.added, ["(at c)"]);
+        assert!(text.contains(r#""unknown":["(clear)"]"#), "{text}");
+        assert_eq!(Vec::from_iter(&world.facts), ["(at b)"]);
+    }
 
     #[test]
     fn writers_follow_the_rotation_and_the_new_file_opens_with_the_state() {
