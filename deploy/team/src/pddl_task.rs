@@ -11,6 +11,7 @@ use lamma_pddl::internal::{
     parse_constrained_problem,
 };
 use lamma_pddl::{Report, Source, Timing};
+use lamma_world::internal::has_hidden_state;
 use serde_json::Value;
 
 use crate::constrained_task::{ConstrainedTask, SearchTask, WrittenTask};
@@ -69,17 +70,28 @@ pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
 pub fn read_written(domain: &Path, problem: &Path) -> Result<(WrittenTask, Vec<Value>), Failure> {
     let (domain_source, problem_source) = (read_source(domain)?, read_source(problem)?);
     let mut warnings = Vec::new();
-    let domain =
-        parse_constrained_domain(&domain_source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
+    let domain = parse_constrained_domain(&domain_source)
+        .map_err(|report| with_hint(Failure::diagnosed(&report, Vec::new()), &report))?;
     note(&domain.warnings, &mut warnings)?;
     let mut domain = domain.value;
     let problem = parse_constrained_problem(&problem_source)
-        .map_err(|report| Failure::diagnosed(&report, warnings.clone()))?;
+        .map_err(|report| with_hint(Failure::diagnosed(&report, warnings.clone()), &report))?;
     note(&problem.warnings, &mut warnings)?;
     note(&repair_domain(&mut domain.timed, &domain_source, &problem_source), &mut warnings)?;
     note(&domain.check(&domain_source), &mut warnings)?;
     note(&problem.value.check(&domain.timed.domain, &problem_source), &mut warnings)?;
     Ok((written_task(domain, problem.value, &problem_source)?, warnings))
+}
+
+/// The failure to parse a file, with what to do if the file has hidden state.
+pub(crate) fn with_hint(mut failure: Failure, report: &Report) -> Failure {
+    if has_hidden_state(report.source()) {
+        failure.text.push_str(
+            "\nhint: `:observe`, `oneof` and `unknown` need a team that acts and sees: use `lamma run` with \
+             --world DIR, or with --pddl DOMAIN PROBLEM --agent-type TYPE (or auto)",
+        );
+    }
+    failure
 }
 
 /// The task of a checked domain and problem.
