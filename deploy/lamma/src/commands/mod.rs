@@ -31,6 +31,7 @@ pub mod router;
 pub mod run;
 pub mod scale;
 pub mod show;
+mod show_hidden;
 pub mod show_world;
 pub mod sim;
 pub mod top;

@@ -18,6 +18,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::show::rows;
+use super::show_hidden::HiddenRow;
 use crate::cli::{Format, ShowArgs};
 use crate::out::say;
 
@@ -78,12 +79,13 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     };
     let groups: Vec<Group> = classes.iter().map(group).collect();
     let (name, types, nobody) = (task.domain.name.as_str(), texts(&world.agent_types), texts(nobody));
+    let hidden = HiddenRow::all(&world.hidden);
     if args.format == Format::Json {
         let domain = args.domain.then(|| world.domain_text());
         say(json!({
             "world": name, "agent_types": types, "robots": groups, "goals": texts(goals), "unreachable": nobody,
             "examples": examples, "domain": domain, "structure": inspection.structure,
-            "unrecognised": inspection.unrecognised, "unscheduled": inspection.unscheduled,
+            "unrecognised": inspection.unrecognised, "unscheduled": inspection.unscheduled, "hidden": hidden,
         }));
         return Ok(exit::SUCCESS);
     }
@@ -105,6 +107,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     }
     table([("nobody can achieve", nobody), ("any robot may do", texts(&task.agentless))]);
     structure(inspection);
+    table(hidden.iter().map(|row| ("hidden", row.words())));
     table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);
     Ok(exit::SUCCESS)
 }
