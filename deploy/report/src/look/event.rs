@@ -1,7 +1,7 @@
 //! A line of the record, including the kinds that [`Entry`] does not cover.
 
 use lamma_coordinator::standing::{MissionEntry, MissionStatus, State};
-use lamma_protocol::record::{Entry, Line, StepEntry};
+use lamma_protocol::record::{Change, Entry, Line, StepEntry};
 use lamma_team::text::plain;
 use serde::Deserialize;
 use serde_json::Value;
@@ -56,9 +56,10 @@ impl Event {
                 (Level::Info, format!("attempt {attempt}: {text}"))
             }
             Some(StepEntry::Observed { source, change }) => {
-                let deleted = change.deleted.iter().map(|fact| format!("(not {fact})"));
-                let literals: Vec<String> = change.added.into_iter().chain(deleted).collect();
-                (Level::Info, format!("observation by {source} {}", literals.join(" ")))
+                (Level::Info, format!("observation by {source} {}", literals(change).join(" ")))
+            }
+            Some(StepEntry::Belief { change, unknown, known, .. }) => {
+                (Level::Debug, belief(change, unknown.len(), known.len()))
             }
             Some(StepEntry::Numbers { time, values }) => {
                 let values: Vec<String> =
@@ -78,6 +79,21 @@ impl Event {
         let named = words::about(&self.line.entry).into_iter().chain(self.json["robot"].as_str());
         named.map(String::from).chain(self.mission().into_iter().flat_map(|mission| mission.robots)).collect()
     }
+}
+
+fn literals(change: Change) -> Vec<String> {
+    let deleted = change.deleted.iter().map(|fact| format!("(not {fact})"));
+    change.added.into_iter().chain(deleted).collect()
+}
+
+/// A change of the team's belief. The first may have thousands of facts.
+fn belief(change: Change, unknown: usize, known: usize) -> String {
+    const MOST_FACTS: usize = 6;
+    let mut literals = literals(change);
+    let rest = literals.split_off(MOST_FACTS.min(literals.len())).len();
+    literals.extend((rest > 0).then(|| format!("and {rest} more")));
+    let believed = if literals.is_empty() { "as before".into() } else { literals.join(" ") };
+    format!("the team believes {believed}; facts newly unknown: {unknown}, newly known: {known}")
 }
 
 /// A mission's id, state, objective and reason on one line.

@@ -76,6 +76,17 @@ impl Facts {
         self.facts.all().iter().map(String::as_str).zip(&self.held)
     }
 
+    /// When the fact held.
+    pub fn held(&self, fact: &str) -> &Spans {
+        static NEVER: Spans = Spans(Vec::new());
+        self.facts.find(fact).map_or(&NEVER, |index| &self.held[index])
+    }
+
+    /// From this time on, no fact holds.
+    pub fn end_all(&mut self, time: f64) {
+        self.held.iter_mut().for_each(|held| held.set(time, false));
+    }
+
     /// Whether a fact that holds names the object.
     pub fn mention(&self, object: &str) -> bool {
         self.all().any(|(fact, held)| held.lasts() && words(fact).1.contains(&object))
@@ -115,8 +126,7 @@ impl Facts {
     /// Each goal with the times at which it was wanted and did not hold.
     pub fn goals(&self) -> impl Iterator<Item = (&Goal, Spans)> {
         self.goals.iter().map(|goal| {
-            let never = Spans::default();
-            let held = self.facts.find(&goal.fact).map_or(&never, |index| &self.held[index]);
+            let held = self.held(&goal.fact);
             let mut times: Vec<f64> = goal.wanted.changes().chain(held.changes()).collect();
             times.sort_by(f64::total_cmp);
             let mut open = Spans::default();

@@ -19,7 +19,7 @@ pub(super) struct RawLine {
 }
 
 impl RawLine {
-    fn new(text: &[u8]) -> Option<RawLine> {
+    pub fn new(text: &[u8]) -> Option<RawLine> {
         serde_json::from_slice(text).ok().map(|line| RawLine { text: text.to_vec(), ..line })
     }
 

@@ -1,6 +1,7 @@
 //! A run, replayed from its event log: where everything was at each logical time, and what took the time.
 
 pub(crate) mod analysis;
+pub(crate) mod beliefs;
 pub(crate) mod facts;
 mod household;
 pub(crate) mod layout;

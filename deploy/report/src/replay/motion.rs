@@ -112,6 +112,12 @@ impl Motion {
         }
     }
 
+    /// The object that this fact puts at a place, and that place.
+    pub fn placing<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, usize)> {
+        let (thing, holder) = self.relation(fact, robots)?;
+        Some((thing, self.site.places.find(&holder)?))
+    }
+
     /// Who is in or at what, by this fact.
     fn relation<'f>(&self, fact: &'f str, robots: &Names) -> Option<(&'f str, String)> {
         let (predicate, args) = words(fact);

@@ -6,6 +6,7 @@ use lamma_protocol::record::{Applied, Change, Entry, Line, Plan, Room, StepEntry
 use lamma_team::record::internal::MapEntry;
 use serde_json::Value;
 
+use super::beliefs::Beliefs;
 use super::facts::{Facts, Spans};
 use super::household;
 use super::log::RawLine;
@@ -35,6 +36,7 @@ pub(crate) struct Run {
     pub robots: Vec<Robot>,
     pub steps: Steps,
     pub facts: Facts,
+    pub beliefs: Beliefs,
     /// `None` in a world without places.
     pub motion: Option<Motion>,
     pub resources: Resources,
@@ -85,6 +87,7 @@ impl Run {
                 self.happened(line.parse()?);
             }
             "numbers" => self.sample(line.parse()?),
+            "truth" | "belief" => self.beliefs.learn(now, line.parse()?, &mut self.facts),
             "plan" => self.plan(line.t, line.parse()?),
             "map" => self.map(line.parse()?),
             "room" => self.room = line.parse(),

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::replay::Replay;
 use crate::replay::analysis::{Analysis, Usage};
+use crate::replay::beliefs::{HiddenFact, subjects};
 use crate::replay::facts::Spans;
 use crate::replay::missions::MissionTable;
 use crate::replay::motion::{Holder, Motion, Thing};
@@ -18,6 +19,7 @@ use crate::replay::steps::Kind;
 const MOST_DETAILED: usize = 500;
 const MOST_PLOTS: usize = 24;
 const MOST_BOXES: usize = 120;
+const MOST_HIDDEN_FACTS: usize = 4_000;
 
 /// A time or a coordinate, written with three decimals at most.
 #[derive(Clone, Copy)]
@@ -74,6 +76,7 @@ pub(super) struct Data<'a> {
     map: Option<Value>,
     boxes: Vec<Value>,
     goals: Vec<Value>,
+    hidden: Value,
     numbers: BTreeMap<&'a str, Vec<(Short, Short)>>,
     changing_numbers: usize,
     analysis: Value,
@@ -107,6 +110,7 @@ impl Data<'_> {
             map: run.motion.as_ref().map(|motion| map(run, motion)),
             boxes: if run.motion.is_none() { boxes(run) } else { Vec::new() },
             goals: goals(run),
+            hidden: hidden(run),
             numbers,
             changing_numbers: changing().count(),
             analysis: findings(run, &analysis),
@@ -270,6 +274,25 @@ fn goals(run: &Run) -> Vec<Value> {
         json!({"text": text, "place": place, "thing": thing, "open": spans(&open)})
     });
     goals.collect()
+}
+
+/// Where there is too much, what the team was ever wrong about has priority.
+fn hidden(run: &Run) -> Value {
+    let mut subjects = subjects(run);
+    subjects.sort_by_cached_key(|subject| !subject.was_ever_wrong());
+    let fact = |fact: &HiddenFact<'_>| {
+        let [held, believed, unknown] = [fact.held, fact.believed, fact.unknown].map(spans);
+        json!({"place": fact.place, "held": held, "believed": believed, "unknown": unknown})
+    };
+    let (mut shown, mut count) = (Vec::new(), 0);
+    for subject in &subjects {
+        if count >= MOST_HIDDEN_FACTS {
+            break;
+        }
+        count += subject.facts.len();
+        shown.push(json!({"name": subject.name, "facts": Value::from_iter(subject.facts.iter().map(fact))}));
+    }
+    json!({"subjects": shown, "total": subjects.len()})
 }
 
 fn findings(run: &Run, analysis: &Analysis) -> Value {

@@ -14,6 +14,7 @@ const SCRIPT: &str = concat!(
     include_str!("page/floor.js"),
     include_str!("page/map.js"),
     include_str!("page/boxes.js"),
+    include_str!("page/beliefs.js"),
     include_str!("page/gantt.js"),
     include_str!("page/why.js"),
     include_str!("page/numbers.js"),

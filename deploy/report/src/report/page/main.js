@@ -2,7 +2,7 @@
 
 const POLL_MS = 150;
 
-/** The map or the boxes, once there is one. Tests read the map's camera here. */
+/** The map or the boxes, and the beliefs, once they exist. Tests read the map's camera here. */
 const views = {};
 
 /** Gives a function that shows the data of a run. The map and the timeline keep their state between calls. */
@@ -14,12 +14,13 @@ function runPage(page) {
     if (run.map) return (views.map ??= new MapView(clock)).show(run);
     return run.boxes.length > 0 && (views.boxes ??= new BoxesView(clock)).show(run);
   };
+  const beliefs = run => run.hidden.total > 0 && (views.beliefs ??= new BeliefsView(clock)).show(run);
   page.replaceChildren();
   return data => {
     const run = understand(data);
     tips = 0;
     clock.show(run);
-    const parts = [verdict(run), troubles(run), run.live && service(run), run.live && missions(run), state(run),
+    const parts = [verdict(run), troubles(run), run.live && service(run), run.live && missions(run), state(run), beliefs(run),
       run.steps.length + run.planned.length > 0 && timeline.show(run), why(run), !run.live && service(run),
       !run.live && missions(run), numbers(run), meaning(run), awards(run), world(run), figures(run),
       h('footer', {}, section('again', 'Reproduce this run', null, command(again(run))),

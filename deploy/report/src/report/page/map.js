@@ -19,11 +19,12 @@ class MapView {
     this.now = h('p', { id: 'map-now' });
     this.roster = h('div');
     const keys = ['object', 'open goal', 'delivered', 'waiting', 'step failed', 'lost robot'];
+    this.legend = h('ul', { class: 'legend', 'aria-label': 'Legend of the map' }, keys.map(legendKey));
+    this.beliefKey = legendKey('wrongly believed');
     this.element = section('map', 'Map', null, clock.element, this.frame,
       h('div', { class: 'filter' }, zoomButtons('map', factor => this.zoomBy(factor)),
         h('label', {}, 'Path of ', this.choice), h('label', {}, this.allPaths, ' All paths')),
-      h('ul', { class: 'legend', 'aria-label': 'Legend of the map' }, keys.map(key => h('li', { class: `key ${key.replace(' ', '-')}` }, key))),
-      this.now, this.roster);
+      this.legend, this.now, this.roster);
     clock.listeners.push(() => this.camera && this.draw());
     onResize(this.frame, () => this.layOut());
   }
@@ -38,7 +39,9 @@ class MapView {
     const tags = run.robots.map(short);
     const distinct = new Set(tags).size === tags.length || tags.length > 99;
     this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i] }));
-    const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat())];
+    const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat()),
+      ...beliefChanges(run)];
+    if (run.hidden.subjects.some(subject => subject.facts[0].place !== null)) this.legend.append(this.beliefKey);
     this.changes = unique(times).filter(time => time !== null).sort((a, b) => a - b);
     this.layOut();
     return this.element;
@@ -129,6 +132,7 @@ class MapView {
       s('text', { x: pixel(at(place)[0]), y: pixel(at(place)[1] + 3.3) }, things.length > 9 ? '+' : things.length));
     this.objects.replaceChildren(
       layer('goals', unique(open.map(goal => goal.place)).filter(place => place !== null), side + clamp(side / 2, 3, 5)),
+      layer('believed', mistakenPlaces(this.run, time), side),
       layer('objects', piles(false), side), layer('delivered', piles(true), side), s('g', { class: 'counts' }, counts));
     Object.assign(this, { lying, loads });
   }
@@ -189,6 +193,8 @@ class MapView {
     event.preventDefault();
   }
 }
+
+const legendKey = key => h('li', { class: `key ${key.replace(' ', '-')}` }, key);
 
 const between = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
 
