@@ -126,4 +126,5 @@ pub mod internal {
     pub use crate::auction::inspect::{Inspection, Recognised, Unrecognised, inspect};
     pub use crate::language::interpreted::Interpreted;
     pub use crate::mission::reading::Choice;
+    pub use crate::plan::own_methods::{OpenJob, OwnAllocator, OwnMethods};
 }

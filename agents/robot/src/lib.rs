@@ -22,3 +22,9 @@ mod planning;
 pub use lamma_bidding::Bidder;
 pub use machine::{Robot, RobotConfig};
 pub use planning::{RobotDone, RobotJob};
+
+/// Shared among lamma's crates, and no interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use lamma_bidding::internal::{actor_of, bid_with};
+}

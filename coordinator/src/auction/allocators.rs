@@ -116,6 +116,24 @@ async fn sell_in_turn<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failu
     Err(attempts.declined())
 }
 
+/// The sequential auction with full search limits, in which no plan may undo what is reached.
+pub(super) struct CarefulAuction;
+
+impl Allocator for CarefulAuction {
+    fn name(&self) -> &'static str {
+        SequentialAuction.name()
+    }
+
+    fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
+        Box::pin(async {
+            if attempts.request.scope == Scope::KeptOnly || attempts.is_late() {
+                return Err(attempts.declined());
+            }
+            attempts.sell(attempts.market(), Reached::Protected, Method::Sequential).await
+        })
+    }
+}
+
 /// Plans for the whole team as one actor.
 pub(super) struct JointSearch;
 

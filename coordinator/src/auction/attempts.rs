@@ -147,7 +147,7 @@ impl<'a> Attempts<'a> {
         }
         let mut draft = market.draft.clone();
         // Recharging for later work is not needless.
-        if draft.state.values.is_empty() && !market.is_scheduled {
+        if draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner {
             draft = without_needless_steps(&market.task, draft);
         }
         match Plan::new(&market.task, draft, if market.joint { Origin::Joint } else { Origin::Robots }) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::assignment::Slot;
-use super::classes::{numbered, own_states};
+use super::classes::own_states;
 use super::market::{Market, View};
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
@@ -65,8 +65,8 @@ impl Market<'_> {
     /// The bid that ends first, of the robots that are expected to end first and those that the lot is tied to.
     pub async fn open_call(&mut self, index: usize, lot: &Lot, view: View) -> Option<Draft> {
         let own = own_states(self.model, &self.draft.state);
-        let twin = numbered(self.classes.class.iter().zip(&own));
-        let eligible = self.task.eligible(lot.subgoal);
+        let twin = self.twins(&own);
+        let eligible = self.contenders(index);
         let mut ranked: Vec<(bool, f64, usize)> = Vec::new();
         for &member in &eligible {
             let profile = self.profile_for(index, member, &own[member]);

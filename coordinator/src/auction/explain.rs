@@ -91,6 +91,7 @@ impl Market<'_> {
         let book = &self.books[lot];
         let all_asked = book.bids.len() + book.refusals.len() >= self.request.available.len();
         Some(match origin {
+            _ if self.assignee(lot) == Some(member) => "the given allocator has assigned it",
             Origin::Robots | Origin::Joint | Origin::Improved if book.winners.contains(&member) => {
                 if book.winners.len() > 1 && members.len() > 1 {
                     "it is split where robots hand over, and this is its part"

@@ -89,7 +89,9 @@ fn suits(request: &Request, lots: usize) -> bool {
 
 /// Why the task is none for this search.
 fn objection(request: &Request, model: &crate::plan::model::Model, cut: Cut) -> Option<String> {
-    if !request.knowledge.is_empty() {
+    if request.has_own_method() {
+        Some("it would replace what the given allocator or planner has chosen".into())
+    } else if !request.knowledge.is_empty() {
         Some(Unfit::Factored.to_string())
     } else if request.scope == Scope::KeptOnly {
         Some(Unfit::KeptOnly.to_string())

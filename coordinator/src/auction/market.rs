@@ -10,7 +10,7 @@ use lamma_pddl::ast::{Condition, Problem};
 use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::message::PlanResult;
 
-use super::classes::{Classes, Profile, kinds};
+use super::classes::{Classes, Own, Profile, kinds, numbered};
 use super::exchange::Exchange;
 use super::factored;
 use crate::operations::Unfit;
@@ -140,6 +140,21 @@ impl<'a> Market<'a> {
             .collect()
     }
 
+    /// Those of the members that a lot is about, or else all of them; and whether it is about some.
+    pub fn named_among(&self, lot: usize, members: Vec<usize>) -> (Vec<usize>, bool) {
+        let objects = &self.task.lots[lot].objects;
+        let named: Vec<usize> = self.model.members_in(objects).filter(|m| members.contains(m)).collect();
+        if named.is_empty() { (members, false) } else { (named, true) }
+    }
+
+    /// For each member a number, equal for those that would bid the same. Robots with planners of their own may not.
+    pub fn twins(&self, own: &[Own]) -> Vec<usize> {
+        if self.request.has_own_planner {
+            return (0..own.len()).collect();
+        }
+        numbered(self.classes.class.iter().zip(own))
+    }
+
     /// The problem that these robots have with a lot.
     pub fn problem(&self, lot: &Lot, state: &WorldState, robots: &[usize], view: View) -> Problem {
         let mut hidden = self.focus.bystanders(self.model, &lot.objects, robots);
@@ -224,6 +239,10 @@ impl<'a> Market<'a> {
     fn read(&self, member: usize, answer: PlanResult) -> Bid {
         let mut acts: Vec<GroundAct> = match answer {
             PlanResult::Found(acts) => acts.iter().map(ground_act).collect(),
+            PlanResult::Malformed(why) if self.request.has_own_planner => {
+                self.exchange.fail(why.clone());
+                return Err(why);
+            }
             PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
                 return Err(why);
             }

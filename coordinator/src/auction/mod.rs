@@ -21,6 +21,7 @@ mod insertion;
 pub(crate) mod inspect;
 mod market;
 mod offers;
+mod own_allocator;
 mod pipeline;
 pub mod reach;
 mod sale;
@@ -63,12 +64,22 @@ pub(crate) enum Progress<'a, T = Outcome> {
 impl<'a> Auction<'a> {
     /// Its searches stop soon after `cancel` is set.
     pub fn new(
-        request: Request,
+        mut request: Request,
         cancel: impl std::ops::Deref<Target = AtomicBool> + Send + Sync + 'a,
     ) -> Self {
+        if request.allocator.is_some() && request.scope != Scope::KeptOnly {
+            // It can only balance the robots' work if it sees all that is left.
+            request.kept.clear();
+        }
         let exchange = Exchange::default();
         let inner = exchange.clone();
-        let course = async move { constrained::plan(request, &inner, &cancel).await.map(Box::new) };
+        let course = async move {
+            let planned = constrained::plan(request, &inner, &cancel).await;
+            match inner.failure() {
+                Some(why) => Err(NoAllocation::GaveUp(why)),
+                None => planned.map(Box::new),
+            }
+        };
         Auction { exchange, course: Mutex::new(Box::pin(course)) }
     }
 }

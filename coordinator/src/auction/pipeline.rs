@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use lamma_planner::Countdown;
 
 use super::allocator::Allocator;
-use super::allocators::{JointSearch, Scheduler, SequentialAuction};
+use super::allocators::{CarefulAuction, JointSearch, Scheduler, SequentialAuction};
 use super::attempts::{Attempts, Failure, Sold};
 use super::exchange::{Exchange, Stage};
 use super::insertion::{self, Insertion};
@@ -17,11 +17,17 @@ use crate::plan::model::Model;
 use crate::plan::request::{Effort, LeftOut, Planned, Request, Scope};
 
 /// The allocators, in the order of their use.
-fn allocators(attempts: &Attempts<'_>) -> [&'static dyn Allocator; 4] {
-    if Insertion::comes_first(attempts) {
-        [&Scheduler, &Insertion, &SequentialAuction, &JointSearch]
+fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
+    if attempts.request.has_own_planner {
+        // The others plan steps themselves.
+        &[&SequentialAuction, &CarefulAuction]
+    } else if attempts.request.allocator.is_some() {
+        // The others choose robots themselves.
+        &[&Scheduler, &SequentialAuction, &CarefulAuction]
+    } else if Insertion::comes_first(attempts) {
+        &[&Scheduler, &Insertion, &SequentialAuction, &JointSearch]
     } else {
-        [&Scheduler, &SequentialAuction, &Insertion, &JointSearch]
+        &[&Scheduler, &SequentialAuction, &Insertion, &JointSearch]
     }
 }
 
@@ -44,7 +50,8 @@ pub(super) async fn plan(
     }
     exchange.enter(Stage::Combining).await;
     // A plan with a bound comes from joint search, which has improved it. Optimisers know nothing of delays.
-    if plan.bound == 0.0 && request.scope != Scope::KeptOnly && request.delays.is_empty() {
+    let may_change = request.scope != Scope::KeptOnly && !request.has_own_method();
+    if plan.bound == 0.0 && may_change && request.delays.is_empty() {
         let hints =
             Hints { focus: &market.focus, bidders: market.bidders(), is_scheduled: market.is_scheduled };
         if market.task.left_out.is_empty() || market.allocator != Insertion.name() {
@@ -68,6 +75,9 @@ async fn allocate<'a>(
     declined: &mut Vec<Declined>,
 ) -> Result<Sold<'a>, NoAllocation> {
     for allocator in allocators(&attempts) {
+        if let Some(why) = attempts.exchange.failure() {
+            return Err(NoAllocation::GaveUp(why));
+        }
         attempts.allocator = allocator.name();
         match allocator.allocate(&mut attempts).await {
             Ok(sold) => return Ok(with_second_opinion(&mut attempts, sold).await),

@@ -18,6 +18,8 @@ use crate::proof::relaxation::is_unreachable;
 
 /// Lots that are assigned together: the table of estimates grows with the square.
 const MOST_AT_ONCE: usize = 1_000;
+/// Refusals of the user's planners in the reason for one lot.
+const MOST_REFUSALS: usize = 3;
 
 /// Why an attempt has ended early.
 pub(super) enum Unsold {
@@ -121,6 +123,7 @@ impl Market<'_> {
 
     async fn sell_wave(&mut self, lots: &[usize], reached: Reached) -> Result<(), Unsold> {
         let mut rest = lots.to_vec();
+        self.assign_lots(lots).await;
         if reached == Reached::MayBeUndone && self.request.scope != Scope::KeptOnly {
             self.survey(lots).await;
             self.exchange.enter(Stage::Planning).await;
@@ -241,19 +244,23 @@ impl Market<'_> {
                 self.model.name(member)
             )));
         }
+        self.assign_lots(&[index]).await;
         if let Some(trial) = self.open_call(index, lot, View::Focused).await {
             return Ok(trial);
+        }
+        if let Some(why) = self.exchange.failure() {
+            return Err(unproved(why));
         }
         if let Some(why) = self.prover().refute_quickly(&own) {
             return Err(proved(why));
         }
-        if let Some(trial) = self.offer_to_coalition(lot, View::Focused).await {
+        if let Some(trial) = self.offer_to_coalition(index, lot, View::Focused).await {
             return Ok(trial);
         }
         if !self.focus.unrelated(self.model, &self.draft.state, &lot.objects, &[]).is_empty() {
             let mut trial = self.open_call(index, lot, View::Whole).await;
             if trial.is_none() {
-                trial = self.offer_to_coalition(lot, View::Whole).await;
+                trial = self.offer_to_coalition(index, lot, View::Whole).await;
             }
             if let Some(trial) = trial {
                 return Ok(trial);
@@ -264,17 +271,42 @@ impl Market<'_> {
         if searched && let Some(why) = self.prover().refute(&own) {
             return Err(proved(why));
         }
-        let advice = &self.request.subgoals[lot.subgoal].advice;
-        Err(unproved(if self.request.rule == AllocationRule::AsAdvised && !advice.is_empty() {
-            format!("{} was given to {}, and they cannot do it", self.task.text(&own), advice.join(" and "))
-        } else {
-            format!("no plan was found for {}", self.task.text(&own))
-        }))
+        Err(unproved(self.why_unsold(index)))
     }
 
-    async fn offer_to_coalition(&mut self, lot: &Lot, view: View) -> Option<Draft> {
+    fn why_unsold(&self, index: usize) -> String {
+        let lot = &self.task.lots[index];
+        let (text, advice) = (self.task.text(lot), &self.request.subgoals[lot.subgoal].advice);
+        if self.request.rule == AllocationRule::AsAdvised && !advice.is_empty() {
+            return format!("{text} was given to {}, and they cannot do it", advice.join(" and "));
+        }
+        let mut why = format!("no plan was found for {text}");
+        if let Some(member) = self.assignee(index) {
+            why += &format!(", which the allocator has assigned to {}", self.model.name(member));
+        }
+        if self.request.has_own_planner && !self.books[index].refusals.is_empty() {
+            let refusals = self.books[index].refusals.values().map(String::as_str);
+            let distinct = BTreeSet::from_iter(refusals).into_iter().take(MOST_REFUSALS);
+            why += &format!(" ({})", Vec::from_iter(distinct).join("; "));
+        }
+        why
+    }
+
+    async fn offer_to_coalition(&mut self, index: usize, lot: &Lot, view: View) -> Option<Draft> {
+        if self.assignee(index).is_some() {
+            return None;
+        }
         let central = self.plan_coalition(lot, view)?;
         let legs = self.auction_legs(lot, &central, view).await;
+        if legs.is_none() && self.request.has_own_planner {
+            return None;
+        }
+        if self.request.allocator.is_some() {
+            let text = self.task.text(&self.task.lots[index]);
+            self.task
+                .notes
+                .push(format!("no robot can do {text} alone, so the allocator was not asked for it"));
+        }
         self.joint |= legs.is_none();
         Some(legs.unwrap_or(central))
     }

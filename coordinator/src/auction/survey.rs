@@ -22,7 +22,7 @@ impl Market<'_> {
     pub async fn survey(&mut self, lots: &[usize]) {
         let state = self.draft.state.clone();
         let own = own_states(self.model, &state);
-        let twin = numbered(self.classes.class.iter().zip(&own));
+        let twin = self.twins(&own);
         let distinct: BTreeSet<usize> = self.request.available.iter().map(|&m| twin[m]).collect();
         let small = self.task.lots.len() * distinct.len() <= SMALL;
         for (round, most) in ROUNDS.into_iter().enumerate().take(if small { 1 } else { ROUNDS.len() }) {
@@ -71,11 +71,7 @@ impl Market<'_> {
 
     /// Who is asked for a lot, and whether that is because it is about these robots themselves.
     fn candidates(&self, lot: usize) -> (Vec<usize>, bool) {
-        let lot = &self.task.lots[lot];
-        let eligible = self.task.eligible(lot.subgoal);
-        let named: Vec<usize> =
-            self.model.members_in(&lot.objects).filter(|m| eligible.contains(m)).collect();
-        if named.is_empty() { (eligible, false) } else { (named, true) }
+        self.named_among(lot, self.contenders(lot))
     }
 
     fn copy_to_twins(&mut self, lot: usize, member: usize, twin: &[usize]) {

@@ -63,6 +63,7 @@ pub(super) async fn hold(
     let (lots, goals) = jobs(market, &analysis, lots);
     let mut tender = Tender::new(market, &analysis, &goals);
     tender.collect(kept).await?;
+    tender.market.assign_jobs(&mut tender.catalogue, &lots);
     market.exchange.enter(Stage::Planning).await;
     let frame = tender.frame(&lots, ending);
     let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
@@ -440,6 +441,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             ends,
             deadlines: lots.iter().map(deadline).collect(),
             kept_first: market.request.scope == Scope::Everything,
+            is_assigned: request.allocator.is_some(),
         }
     }
 

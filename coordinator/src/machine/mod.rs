@@ -48,6 +48,7 @@ use crate::mission::method::Method;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::{ScoreGoal, Understanding};
 use crate::plan::allocation::AllocationRule;
+use crate::plan::own_methods::OwnAllocator;
 use crate::team::Team;
 pub use drive::Responsive;
 pub(crate) use drive::map_job;
@@ -89,6 +90,7 @@ pub struct CoordinatorConfig {
 pub struct Coordinator {
     config: CoordinatorConfig,
     options: Options,
+    allocator: Option<Arc<dyn OwnAllocator>>,
     interpreter: Interpreter,
     timing: Arc<Timing>,
     /// Built when it is first needed.
@@ -119,6 +121,7 @@ impl Coordinator {
         Ok(Coordinator {
             interpreter,
             options: Options::default(),
+            allocator: None,
             timing: Arc::default(),
             timed: OnceLock::new(),
             metric: None,
@@ -137,6 +140,13 @@ impl Coordinator {
     #[must_use]
     pub fn with_options(self, options: Options) -> Self {
         Coordinator { options, ..self }
+    }
+
+    /// Sets the allocator that its options name, before the first input.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_allocator(self, allocator: Option<Arc<dyn OwnAllocator>>) -> Self {
+        Coordinator { allocator, ..self }
     }
 
     /// Sets the durative actions and timed literals of the team's task, before the first input.

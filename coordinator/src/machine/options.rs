@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::mission::reading::Choice;
+use crate::plan::own_methods::OwnMethods;
 use crate::plan::request::Effort;
 
 /// Settings beside [`CoordinatorConfig`](super::CoordinatorConfig). Start from `Options::default()` and pass them to
@@ -36,6 +37,10 @@ pub struct Options {
     /// How much work goes into a plan.
     #[serde(skip_serializing_if = "is_normal")]
     pub effort: Effort,
+    /// The user's own allocator and planners.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "OwnMethods::is_empty")]
+    pub own_methods: OwnMethods,
 }
 
 fn is_normal(effort: &Effort) -> bool {
@@ -74,6 +79,7 @@ impl Default for Options {
             choice: None,
             objective: Objective::Metric,
             effort: Effort::Normal,
+            own_methods: OwnMethods::default(),
         }
     }
 }

@@ -149,7 +149,8 @@ fn attempt(
         .and_then(|starts| scheduled.solution(&stops, starts));
     let makespan = routed.as_ref().map_or(Time::MAX, |routed| routed.makespan);
     let is_crowded = makespan as f64 > CROWDED * schedule.makespan as f64;
-    if is_crowded && seed == 0 && !budget.is_online && !settings.keeps_routes && !stop() {
+    let may_choose = !frame.is_assigned && !settings.keeps_routes;
+    if is_crowded && may_choose && seed == 0 && !budget.is_online && !stop() {
         let effort = (DISPATCHING * effort) as u64;
         if let Some(better) = scheduled.dispatched(&traffic, &stops, makespan, effort, &cancelled) {
             return Ok(better);

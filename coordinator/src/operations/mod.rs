@@ -5,6 +5,7 @@
 //! loads, windows and shared resources of each operation.
 
 mod analysis;
+mod assigned;
 mod catalogue;
 mod chain;
 mod demands;

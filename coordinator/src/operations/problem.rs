@@ -38,6 +38,8 @@ pub(crate) struct Frame {
     pub deadlines: Vec<Option<Time>>,
     /// Whether new jobs wait for the kept ones.
     pub kept_first: bool,
+    /// Whether the jobs have their robots, so that the router may not choose others.
+    pub is_assigned: bool,
     pub reserves: Reserves,
 }
 

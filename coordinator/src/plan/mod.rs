@@ -17,6 +17,7 @@ pub(crate) mod keep;
 pub(crate) mod lots;
 pub(crate) mod model;
 pub(crate) mod order;
+pub(crate) mod own_methods;
 pub(crate) mod request;
 pub(crate) mod retime;
 pub(crate) mod task;

@@ -18,6 +18,7 @@ use crate::mission::bans::Ban;
 use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
+use crate::plan::own_methods::OwnAllocator;
 use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
@@ -52,6 +53,10 @@ pub(crate) struct Request {
     /// What is minimised, if not the makespan.
     pub metric: Option<Metric>,
     pub rule: AllocationRule,
+    /// The user's allocator. Nothing gives a job to another robot than it does.
+    pub allocator: Option<Arc<dyn OwnAllocator>>,
+    /// Whether some robots bid with the user's planner. The plan then consists of whole bids.
+    pub has_own_planner: bool,
     /// The finest decomposition that is tried.
     pub cut: Cut,
     /// The task is MA-PDDL, where an agent among another's parameters may act meanwhile (a depot, say).
@@ -87,6 +92,8 @@ impl Request {
             is_online: false,
             metric: None,
             rule: AllocationRule::Shortest,
+            allocator: None,
+            has_own_planner: false,
             cut: Cut::Parts,
             ma_pddl: false,
             expansions: u64::MAX,
@@ -94,6 +101,11 @@ impl Request {
             effort: Effort::Normal,
             time: Duration::MAX,
         }
+    }
+
+    /// Whether the user's allocator or planner is at work, whose results no search may replace.
+    pub fn has_own_method(&self) -> bool {
+        self.allocator.is_some() || self.has_own_planner
     }
 
     /// The time that the user has bought for a better plan.

@@ -225,11 +225,10 @@ impl Standing {
         self.jobs.last_checked = key;
         self.store.edit(key, |mission| mission.needs_check = false);
         if self.store.is(key, State::Blocked) || self.store.is(key, State::Queued) {
+            let is_unproved = self.store.get(key).is_some_and(|m| m.is(State::Blocked) && m.is_unproved);
             match impossible {
                 Some(why) => self.block(key, OutcomeKind::Infeasible, why, generation),
-                None if self.store.get(key).is_some_and(|m| m.is(State::Blocked) && m.is_unproved) => {
-                    self.plan_aside(key);
-                }
+                None if is_unproved && !self.core.has_own_method() => self.plan_aside(key),
                 None => self.store.set(key, State::Queued, None, self.core.now()),
             }
         }

@@ -287,7 +287,8 @@ impl Standing {
         if self.core.now() < self.rounds.began.after_us(budget_us) {
             return;
         }
-        if self.running().len() == 1 && self.admission().admitted.is_empty() {
+        // A plan beside the others would be made by the built-in methods.
+        if self.core.has_own_method() || self.running().len() == 1 && self.admission().admitted.is_empty() {
             return;
         }
         // The search may be long only because it has to avoid an action that has tries left.

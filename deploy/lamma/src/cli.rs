@@ -12,6 +12,7 @@ mod host;
 mod look;
 mod mcp;
 mod member;
+mod own_methods;
 mod plan;
 mod report;
 mod run;

@@ -104,6 +104,7 @@ fn with_settings_of(team: &RunSpec, source: WorldSource) -> RunSpec {
     spec.method = team.method;
     spec.options.objective = team.options.objective;
     spec.options.effort = team.options.effort;
+    spec.options.own_methods = team.options.own_methods.clone();
     spec.lm = team.lm.clone();
     spec.lm.timeout_ms = None;
     if spec.lm.spec.starts_with("record:") {

@@ -1,8 +1,10 @@
 """Drive a lamma team from Python, and carry out its robots' steps.
 
 `Team` starts a team and hands it missions. `Executor` maps PDDL actions to your functions.
+`serve_allocator` makes a function the team's allocator.
 """
 
+from ._allocator import Job, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
 from ._socket import LammaError
 from ._team import (
@@ -22,6 +24,7 @@ __all__ = [
     "Event",
     "Executor",
     "Failed",
+    "Job",
     "LammaError",
     "Metrics",
     "Mission",
@@ -34,4 +37,5 @@ __all__ = [
     "Team",
     "Times",
     "Unknown",
+    "serve_allocator",
 ]

@@ -118,12 +118,12 @@ impl Bidder {
     }
 }
 
-fn found<'a>(acts: impl Iterator<Item = &'a GroundAct>) -> PlanResult {
+pub(crate) fn found<'a>(acts: impl Iterator<Item = &'a GroundAct>) -> PlanResult {
     PlanResult::Found(acts.map(|act| Act::new(&act.action, &act.args)).collect())
 }
 
 /// Compiles the terms into the task.
-fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Domain {
+pub(crate) fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Domain {
     let mut domain = domain.clone();
     price(&mut domain, &terms.prices);
     terms.outline.apply(&mut domain);

@@ -17,7 +17,9 @@
 
 mod bidder;
 mod call;
+mod classical;
 mod outline;
+mod own_planner;
 mod prices;
 mod rebid;
 mod reserve;
@@ -30,6 +32,7 @@ pub use call::{Call, CallError, Terms};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::outline::{Outline, Way};
+    pub use crate::own_planner::{Solve, actor_of, bid_with};
     pub use crate::prices::price;
     pub use crate::rebid::{Rebid, planned_steps};
 }

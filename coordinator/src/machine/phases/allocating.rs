@@ -153,7 +153,9 @@ impl Coordinator {
         let details = &mut self.mission.details.plan;
         details.origin = details.origin.max(Some(origin));
         if details.allocator.is_none() {
-            details.allocator = Some(allocator.to_owned());
+            let own = &self.options.own_methods;
+            details.allocator = Some(own.allocator_name().unwrap_or_else(|| allocator.to_owned()));
+            details.planners.clone_from(&own.planners);
             details.declined = Some(declined);
         }
         if self.config.method.model_combines

@@ -18,7 +18,13 @@ const REPORT_MS: u64 = 2_000;
 impl Coordinator {
     pub(crate) fn start_auction(&mut self, request: Request) {
         let metric = self.metric.clone().filter(|_| self.options.objective == Objective::Metric);
-        let request = Request { metric, delays: self.allow_for_delays(), ..request };
+        let request = Request {
+            metric,
+            delays: self.allow_for_delays(),
+            allocator: self.allocator.clone(),
+            has_own_planner: !self.options.own_methods.planners.is_empty(),
+            ..request
+        };
         let cancel = CancelOnDrop::default();
         let job = self.hand_out(Task::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));

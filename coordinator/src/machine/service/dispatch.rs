@@ -44,6 +44,7 @@ impl Service {
             None => !Formula::lasting(&core.constraints.formulas).is_empty(),
         });
         let is_usual_method = !core.is_written()
+            && !self.has_own_method()
             && core.config.method.divide
             && core.config.rule == AllocationRule::Shortest
             && core.options.recovery != Recovery::None
@@ -55,6 +56,11 @@ impl Service {
         } else {
             (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
         }
+    }
+
+    /// Whether the user's allocator or planner is at work. Only a round uses them.
+    pub fn has_own_method(&self) -> bool {
+        !self.core.options.own_methods.is_empty()
     }
 
     pub fn semantics(&self) -> Option<Semantics<'_>> {

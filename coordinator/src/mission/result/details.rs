@@ -46,6 +46,9 @@ pub struct PlanDetails {
     /// With `allocator`: those that were tried before it, and the scheduler if it left some jobs out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub declined: Option<Vec<Declined>>,
+    /// The values of `--planner` that robots have bid with.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub planners: Vec<String>,
 }
 
 /// Why an allocator did not make the plan.

@@ -6,10 +6,10 @@ use clap::Args;
 use clap::builder::ArgPredicate;
 use lamma_team::Transport;
 use lamma_team::run::account::Price;
-use lamma_team::run::spec::Allocator;
 use lamma_team::run::world::Privacy;
 
 use super::choice::{CombinerArg, Format, seconds};
+use super::own_methods::AllocatorArg;
 use super::team::TeamArgs;
 use super::values;
 
@@ -129,9 +129,14 @@ pub struct CommonArgs {
     /// Use the most likely interpretation of an ambiguous instruction instead of asking.
     #[arg(long, help_heading = "Language model")]
     pub assume: bool,
-    /// Task allocation method.
-    #[arg(long, value_parser = values::allocator(), default_value = "shortest", help_heading = "Planning")]
-    pub allocator: Allocator,
+    /// Who assigns the jobs: shortest (minimise the makespan), lm (follow the language model), or command:COMMAND (your
+    /// own program, in JSON lines on its standard streams).
+    #[arg(long, default_value = "shortest", help_heading = "Planning")]
+    pub allocator: AllocatorArg,
+    /// PDDL planner that robots bid with: a command with {domain}, {problem} and {plan}. `ROBOT[,ROBOT]=` in front limits
+    /// it to these robots. Repeatable.
+    #[arg(long, value_name = "[ROBOT=]COMMAND", help_heading = "Planning")]
+    pub planner: Vec<String>,
     /// Method that merges the robots' plans.
     #[arg(long, value_enum, default_value = "shortest", help_heading = "Planning")]
     pub combiner: CombinerArg,

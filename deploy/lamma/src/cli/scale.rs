@@ -40,6 +40,12 @@ pub struct ScaleArgs {
     /// Runs of each size, with consecutive seeds.
     #[arg(long, default_value_t = 3, requires = "mission", value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub repeats: u16,
+    /// Who assigns the jobs, as for `lamma run`.
+    #[arg(long, requires = "mission")]
+    pub allocator: Option<String>,
+    /// PDDL planner that robots bid with, as for `lamma run`.
+    #[arg(long, value_name = "[ROBOT=]COMMAND", requires = "mission")]
+    pub planner: Vec<String>,
     /// Further options for each run, as `lamma run` takes them.
     #[arg(last = true, requires = "mission", value_name = "RUN_OPTIONS")]
     pub options: Vec<String>,
@@ -73,6 +79,15 @@ pub struct ScaleArgs {
     /// Output format.
     #[arg(long, value_enum, default_value = "text")]
     pub format: Format,
+}
+
+impl ScaleArgs {
+    /// The options that are passed on to each run.
+    pub fn run_options(&self) -> Vec<String> {
+        let allocator = self.allocator.iter().map(|value| format!("--allocator={value}"));
+        let planners = self.planner.iter().map(|value| format!("--planner={value}"));
+        allocator.chain(planners).chain(self.options.iter().cloned()).collect()
+    }
 }
 
 // What a process of `lamma scale` needs to know.

@@ -6,7 +6,6 @@ use lamma_experiments::scale::member::RallyRole;
 use lamma_report::export::ExportTo;
 use lamma_report::look::words::Level;
 use lamma_team::Transport;
-use lamma_team::run::spec::Allocator;
 use lamma_team::run::world::Privacy;
 
 /// A parser from rows of name, value and help.
@@ -20,13 +19,6 @@ pub fn transport() -> impl TypedValueParser<Value = Transport> {
         ("iceoryx2", Transport::Iceoryx2, "Shared memory between processes on one host"),
         ("inproc", Transport::Inproc, "One process, one thread per member"),
         ("zenoh", Transport::Zenoh, "Zenoh, between hosts"),
-    ])
-}
-
-pub fn allocator() -> impl TypedValueParser<Value = Allocator> {
-    one_of(&[
-        ("shortest", Allocator::Shortest, "Minimise the makespan"),
-        ("lm", Allocator::Lm, "Follow the language model's assignment"),
     ])
 }
 

@@ -275,10 +275,11 @@ fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
         (args.goals_given, "--goals-given"),
         (args.fall_back, "--fall-back"),
         (args.common.assume, "--assume"),
-        (args.common.allocator == Allocator::Lm, "--allocator lm"),
+        (args.common.allocator.built_in() == Allocator::Lm, "--allocator lm"),
         (args.common.combiner == CombinerArg::Lm, "--combiner lm"),
     ];
-    value["options"] = options.iter().filter(|(given, _)| *given).map(|(_, name)| *name).collect();
+    let flags = options.iter().filter(|(given, _)| *given).map(|(_, name)| name.to_string());
+    value["options"] = flags.chain(crate::request::run::own_methods(&args.common).as_options()).collect();
     if finished.len() < suite.entries.len() {
         value["partial"] = json!(true);
         value["planned"] = json!(suite.entries.len());

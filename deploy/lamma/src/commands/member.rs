@@ -19,7 +19,7 @@ use lamma_team::standing::{TeamDir, coordinate};
 use lamma_team::team::join::{join, seat};
 use lamma_team::team::journals::Kept;
 use lamma_team::team::large_result::AnyResult;
-use lamma_team::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
+use lamma_team::team::machines::{Parts, arbiter_parts, coordinator_parts, planner_of, robot_parts};
 
 use crate::cli::{ChildArgs, CoordinatorArgs};
 
@@ -35,13 +35,14 @@ pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
         }
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
+    let planner = planner_of(&spec, &args.run_dir, names.get(first.index()).copied().unwrap_or_default())?;
     let executors = spec.endpoints()?;
     if TeamDir::at(&args.run_dir).is_some() {
         reserve_ledgers(robots.iter().map(|(_, name, _)| name.as_str()), &executors, &args.run_dir);
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
     let settings = settings(args, &spec, Instant::now());
-    drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner())
+    drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)
 }

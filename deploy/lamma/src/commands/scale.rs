@@ -52,7 +52,7 @@ pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
 /// The log of a measurement that will write these files and folders.
 fn open_log(args: &ScaleArgs, task: &str, names: &[String]) -> Result<ResultLog, Failure> {
     let settings =
-        (args.bus, args.workers, args.rounds, args.seed, args.time_limit, args.no_record, &args.options);
+        (args.bus, args.workers, args.rounds, args.seed, args.time_limit, args.no_record, args.run_options());
     let files: Vec<&str> =
         names.iter().map(String::as_str).chain(["scale.svg", "table.md", "table.tex"]).collect();
     ResultLog::open(
@@ -99,6 +99,9 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let mut levels = mission::levels(&samples);
     table.heads.push("bottleneck");
     table.notes.push("bottleneck: the most frequent among the runs, with the mean share of the time".into());
+    if !args.run_options().is_empty() {
+        table.notes.push(format!("options: {}", args.run_options().join(" ")));
+    }
     let sizes = samples.chunk_by(|a, b| a.agents == b.agents).zip(&mut table.rows);
     for (index, (runs, row)) in sizes.enumerate() {
         let found = bottleneck(log.folder(), runs);
@@ -110,7 +113,7 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     write_file(log.folder(), "table.tex", &table.latex())?;
     let results = json!({
         "benchmark": "mission", "task": task, "partial": notice.is_some(), "planned": names.len(),
-        "levels": levels, "samples": samples,
+        "options": args.run_options(), "levels": levels, "samples": samples,
     });
     finish(args, &log, results, &table.text(), &mission::svg(&samples, notice.is_some()))?;
     Ok(match samples.iter().find(|run| run.outcome != OutcomeKind::Success) {

@@ -37,6 +37,11 @@ pub fn missed_scheduler(result: &FullResult) -> Option<String> {
     let reason = plain(&reason.split_whitespace().collect::<Vec<_>>().join(" "));
     Some(match plan.allocator.as_deref()? {
         "scheduler" => format!("warning: the scheduler did not take every job: {reason}"),
+        own if own.starts_with("command:") => {
+            format!(
+                "warning: the scheduler did not sequence every job, since {reason}; the assignment is kept"
+            )
+        }
         other => format!(
             "warning: the scheduler was not used, since {reason}; the {other} allocator made the plan"
         ),
@@ -155,6 +160,13 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
     )?;
     if let Some(cost) = result.details.plan.cost {
         writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", thousandths(cost))?;
+    }
+    let details = &result.details.plan;
+    if let Some(command) = details.allocator.as_deref().and_then(|name| name.strip_prefix("command:")) {
+        writeln!(out, "{HEAD}assigned{HEAD:#} by {}", plain(command))?;
+    }
+    for planner in &details.planners {
+        writeln!(out, "{HEAD}planner{HEAD:#}  {}", plain(planner))?;
     }
     let goal = &result.goal;
     writeln!(out, "{HEAD}goal{HEAD:#}     {} of {} facts hold", goal.reached, goal.total)?;

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use lamma_coordinator::internal::OwnMethods;
 use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
@@ -108,10 +109,11 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     options.objective = common.objective;
     options.effort = common.effort.unwrap_or_default();
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;
+    options.own_methods = own_methods(common);
     RunSpec {
         options,
         seed: common.seed,
-        allocator: common.allocator,
+        allocator: common.allocator.built_in(),
         method: Method {
             // The embedded default would say the same again.
             refinements: if common.lm == "offline" { 0 } else { REFINEMENTS },
@@ -135,6 +137,16 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
         fault_bus: common.fault_bus.clone(),
         ..RunSpec::new(source)
     }
+}
+
+/// The user's own allocator and planners.
+pub fn own_methods(common: &CommonArgs) -> OwnMethods {
+    let allocator = common.allocator.command().map(String::from);
+    let mut own = OwnMethods { allocator, planners: common.planner.clone(), directory: String::new() };
+    if !own.is_empty() {
+        own.directory = std::env::current_dir().unwrap_or_default().display().to_string();
+    }
+    own
 }
 
 /// The script of `--events`, if there is one.
@@ -164,7 +176,7 @@ fn lm_spec(common: &CommonArgs) -> LmSpec {
         url: common.lm_url.clone(),
         model: common.lm_model.clone(),
         lexicon: common.lexicon.clone(),
-        wording: Wording { allocate: common.allocator == Allocator::Lm, ..Wording::default() },
+        wording: Wording { allocate: common.allocator.built_in() == Allocator::Lm, ..Wording::default() },
         prompts: common.lm_prompts.clone(),
         timeout_ms: common.lm_timeout.map(|s| (s * 1e3) as u64),
         longest: common.lm_max_tokens,

@@ -26,7 +26,7 @@ pub fn spec(args: &ScaleArgs, robots: u16, seed: u64, folder: &Path) -> Result<R
     line.extend(world.map(|world| format!("--world={}", world.display())));
     line.extend(args.goal.iter().map(|goal| format!("--goal={goal}")));
     line.extend(args.agent_type.iter().map(|types| format!("--agent-type={types}")));
-    line.extend(args.options.iter().cloned());
+    line.extend(args.run_options());
     line.extend(args.instruction.iter().flat_map(|text| ["--".into(), text.clone()]));
     let mut spec = run_of(&line)?.0;
     if let WorldSource::Pddl(PddlFiles { world: Some(mut world), agents, task, .. }) = spec.source.clone() {

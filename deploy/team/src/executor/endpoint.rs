@@ -54,6 +54,12 @@ pub enum EndpointError {
     Broker(UrlError),
 }
 
+/// The two sides of `ROBOT[,ROBOT]=REST`, if a value has that form.
+pub(crate) fn split_robots(value: &str) -> Option<(&str, &str)> {
+    let is_name = |name: &str| name.trim().chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_');
+    value.split_once('=').filter(|(robots, _)| robots.split(',').all(is_name))
+}
+
 /// The values of `--executor`, with the directory in which they were given.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Executors {
@@ -76,11 +82,8 @@ impl Executors {
     /// The endpoint of each robot that has one. `ROBOT[,ROBOT]=…` takes precedence over a value for all robots.
     pub fn assign(&self, team: &[&str]) -> Result<BTreeMap<String, Endpoint>, EndpointError> {
         let (mut named, mut default) = (BTreeMap::new(), None);
-        let is_name = |name: &str| name.trim().chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_');
         for value in &self.values {
-            let Some((robots, rest)) =
-                value.split_once('=').filter(|(robots, _)| robots.split(',').all(is_name))
-            else {
+            let Some((robots, rest)) = split_robots(value) else {
                 if default.replace(self.endpoint(value)?).is_some() {
                     return Err(EndpointError::Twice("all robots".into()));
                 }

@@ -7,7 +7,9 @@ mod ledger;
 mod port;
 mod vehicles;
 
+pub(crate) use endpoint::split_robots;
 pub use endpoint::{Endpoint, EndpointError, Executors};
+pub(crate) use group::Group;
 #[doc(hidden)]
 pub use ledger::reserve_ledgers;
 pub use port::drive_robots;

@@ -20,6 +20,7 @@ use crate::executor::{Endpoint, Executors, Site};
 use crate::fault::capability;
 use crate::fault::grammar::Fault;
 use crate::fault::partition::bus_plan;
+use crate::own_methods;
 use crate::run::account::Price;
 use crate::run::events::ScriptLine;
 use crate::run::world::{Task, World, WorldSource};
@@ -287,6 +288,7 @@ impl RunSpec {
     /// Writes the spec and each robot's own domain into the folder of the run.
     pub fn write(&self, folder: &Path, world: &World) -> Result<(), Failure> {
         self.endpoints()?;
+        own_methods::check(&self.options.own_methods, self.method, &self.source.names())?;
         let robots = folder.join("robots");
         fs::create_dir_all(&robots).map_err(|e| Failure::io("create", &robots, &e))?;
         let write =

@@ -18,7 +18,7 @@ use crate::run::world::World;
 use crate::team::host::{Death, Host};
 use crate::team::join::behind_faults;
 use crate::team::large_result::AnyResult;
-use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, planner, robot_parts};
+use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, planner_of, robot_parts};
 
 /// All machines as threads of this process.
 pub struct InprocHost {
@@ -54,9 +54,10 @@ impl InprocHost {
         for (agent, name) in spec.agents() {
             let node = Node::Robot(agent);
             let robots = vec![(node, name.to_string(), robot_parts(spec, folder, agent)?.machine)];
+            let planner = planner_of(spec, folder, name)?;
             let (mut bus, executors, folder) = (endpoint(node)?, executors.clone(), folder.to_path_buf());
             host.spawn(node, name, move |settings| {
-                drive_robots(robots, &executors, &folder, bus.as_mut(), settings, planner())
+                drive_robots(robots, &executors, &folder, bus.as_mut(), settings, planner)
             })?;
         }
         Ok(host)

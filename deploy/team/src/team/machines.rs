@@ -36,6 +36,7 @@ use lamma_world::parse_goal;
 use crate::error::Failure;
 use crate::inject::model::broken_model;
 use crate::inject::sequencer::{self, Sequencer};
+use crate::own_methods::{allocator, with_own_planners};
 use crate::record::recorded;
 use crate::run::account::accounted;
 use crate::run::artefacts::write_mission;
@@ -84,7 +85,17 @@ pub fn robot_parts(
         expansions: EXPANSIONS,
         share,
     });
-    Ok(Parts { machine, workers: vec![planner()] })
+    Ok(Parts { machine, workers: vec![planner_of(spec, folder, name)?] })
+}
+
+/// What plans in the process whose first robot is `first`: the user's planners, or else [`planner`].
+#[doc(hidden)]
+pub fn planner_of(
+    spec: &RunSpec,
+    folder: &Path,
+    first: &str,
+) -> Result<Worker<RobotJob, RobotDone>, Failure> {
+    with_own_planners(planner(), &spec.options.own_methods, spec.time_limit_ms, folder, first)
 }
 
 /// What plans a robot's packages, and takes the time.
@@ -295,6 +306,7 @@ pub fn coordinator_parts(
         None => Coordinator::new(config),
     };
     let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone()).with_metric(metric);
+    let machine = machine.with_allocator(allocator(&spec.options.own_methods));
     let machine = machine.with_read_back(read_back_of_goal(&spec.source));
     let machine = Responsive(match spec.source {
         // The agents tell theirs.

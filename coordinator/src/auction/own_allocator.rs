@@ -1,0 +1,122 @@
+//! Lots that the user's allocator assigns. Its choice holds for the whole auction, whatever way to a plan is tried.
+
+use std::collections::BTreeMap;
+
+use lamma_pddl::Name;
+use lamma_structure::JobId;
+
+use super::market::{Market, View};
+use crate::operations::Catalogue;
+use crate::plan::own_methods::OpenJob;
+use crate::plan::request::Scope;
+
+/// A lot, and by member how long it would take.
+type Tabled = (usize, BTreeMap<usize, f64>);
+
+impl Market<'_> {
+    /// The member that the user's allocator has given a lot to.
+    pub fn assignee(&self, lot: usize) -> Option<usize> {
+        self.request.allocator.as_ref().and_then(|_| self.exchange.assignee(&self.task.lots[lot]))
+    }
+
+    /// Who may be awarded a lot as a whole.
+    pub fn contenders(&self, lot: usize) -> Vec<usize> {
+        match self.request.allocator {
+            Some(_) => Vec::from_iter(self.assignee(lot)),
+            None => self.task.eligible(self.task.lots[lot].subgoal),
+        }
+    }
+
+    /// Has the scheduler's jobs assigned, and keeps each to its robot. `lots` has the lot of each job.
+    pub fn assign_jobs(&self, catalogue: &mut Catalogue<'_>, lots: &[usize]) {
+        if self.request.allocator.is_none() {
+            return;
+        }
+        let analysis = catalogue.analysis;
+        let mut table = Vec::new();
+        for (job, &lot) in JobId::each(lots).filter(|(_, lot)| self.assignee(**lot).is_none()) {
+            let durations = catalogue.durations(job).into_iter();
+            table.push((lot, durations.map(|(robot, time)| (analysis.members[robot], time)).collect()));
+        }
+        self.ask_allocator(table);
+        for (job, &lot) in JobId::each(lots) {
+            catalogue.keep_to(job, self.assignee(lot).and_then(|member| analysis.robot_of(member)));
+        }
+    }
+
+    /// Has those of the lots assigned that are not yet, from every robot's whole bid. A lot without a bid gets no robot.
+    pub async fn assign_lots(&mut self, lots: &[usize]) {
+        if self.request.allocator.is_none() || self.request.scope == Scope::KeptOnly {
+            return;
+        }
+        let open = lots.iter().copied().filter(|&lot| self.assignee(lot).is_none());
+        let mut table: Vec<Tabled> = open.map(|lot| (lot, BTreeMap::new())).collect();
+        for view in [View::Focused, View::Whole] {
+            let showed_all = self.focus.all_robots;
+            self.fill_in(&mut table, view).await;
+            if self.focus.all_robots != showed_all {
+                // A bid has failed for a robot that its call did not show.
+                table.iter_mut().for_each(|(_, bids)| bids.clear());
+                self.fill_in(&mut table, view).await;
+            }
+        }
+        self.ask_allocator(table);
+    }
+
+    /// Calls for bids on the lots that have none.
+    async fn fill_in(&mut self, table: &mut [Tabled], view: View) {
+        let mut rows_and_members = Vec::new();
+        for (row, &(lot, _)) in table.iter().enumerate().filter(|(_, (_, bids))| bids.is_empty()) {
+            let (members, _) = self.named_among(lot, self.task.eligible(self.task.lots[lot].subgoal));
+            rows_and_members.extend(members.into_iter().map(|member| (row, member)));
+        }
+        let calls = Vec::from_iter(
+            rows_and_members.iter().map(|&(row, member)| (member, &self.task.lots[table[row].0])),
+        );
+        let answers = self.ask(&calls, &self.draft.state, view).await;
+        for ((row, member), answer) in rows_and_members.into_iter().zip(answers) {
+            let (lot, bids) = &mut table[row];
+            match answer.map(|acts| self.trial(&self.task.lots[*lot], &acts)) {
+                Ok(Some(trial)) => {
+                    bids.insert(member, trial.work());
+                    self.books[*lot].refusals.remove(&member);
+                }
+                Ok(None) => self.focus.all_robots = true,
+                Err(why) => drop(self.books[*lot].refusals.insert(member, why)),
+            }
+        }
+    }
+
+    fn ask_allocator(&self, mut table: Vec<Tabled>) {
+        table.retain(|(_, bids)| !bids.is_empty());
+        table.sort_by_key(|(lot, _)| *lot);
+        let Some(allocator) = &self.request.allocator else { return };
+        if table.is_empty() || self.exchange.failure().is_some() {
+            return;
+        }
+        let robots = Vec::from_iter(self.request.available.iter().map(|&m| self.model.name(m).to_string()));
+        let jobs = Vec::from_iter(table.iter().map(|row| self.open_job(row)));
+        match allocator.assign(&robots, &jobs, self.request.time / 2, self.task.cancel) {
+            Ok(chosen) => {
+                for ((lot, _), robot) in table.iter().zip(chosen) {
+                    if let Some(member) = self.model.member(&Name::new(robot)) {
+                        self.exchange.assign(&self.task.lots[*lot], member);
+                    }
+                }
+            }
+            Err(why) => self.exchange.fail(why),
+        }
+    }
+
+    fn open_job(&self, (lot, bids): &Tabled) -> OpenJob {
+        let thousandths = |time: f64| (time * 1e3).round() / 1e3;
+        OpenJob {
+            id: format!("j{}", lot + 1),
+            goal: self.task.lots[*lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
+            bids: bids
+                .iter()
+                .map(|(&m, &time)| (self.model.name(m).to_string(), thousandths(time)))
+                .collect(),
+        }
+    }
+}

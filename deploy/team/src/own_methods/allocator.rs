@@ -1,0 +1,183 @@
+//! The user's allocator: a shell command that is started for the first request and kept for the next ones.
+
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::path::Path;
+use std::process::{ChildStdout, Command, ExitStatus, Stdio};
+use std::sync::atomic::AtomicBool;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use std::{fmt, thread};
+
+use lamma_coordinator::internal::{OpenJob, OwnAllocator, OwnMethods};
+use thiserror::Error;
+
+use super::assignment::{self, Nonsense};
+use super::process::{Deadline, Interrupted, POLL, Process, ending, excerpt, last_words};
+
+const LONGEST_LINE: u64 = 4 << 20;
+/// How long an answer may still come after the command has ended.
+const LAST_LINE: Duration = Duration::from_millis(500);
+
+/// The allocator that the user has named, if any.
+pub(crate) fn allocator(own: &OwnMethods) -> Option<Arc<dyn OwnAllocator>> {
+    let line = own.allocator.clone()?;
+    Some(Arc::new(CommandAllocator { line, directory: own.directory.clone(), session: Mutex::default() }))
+}
+
+/// Why there is no assignment. It reads after the allocator's name.
+#[derive(Debug, Error)]
+enum NoAssignment {
+    #[error("could not be started: {0}")]
+    NotStarted(#[from] io::Error),
+    #[error("{} without an answer", ending(*.0))]
+    Ended(ExitStatus),
+    #[error(transparent)]
+    Interrupted(#[from] Interrupted),
+    #[error("wrote a line of more than {} MiB", LONGEST_LINE >> 20)]
+    EndlessLine,
+    #[error("wrote `{0}` without being asked; it must answer each request with one line")]
+    Unasked(String),
+    #[error(transparent)]
+    Nonsense(#[from] Nonsense),
+}
+
+struct CommandAllocator {
+    line: String,
+    directory: String,
+    session: Mutex<Option<Session>>,
+}
+
+impl fmt::Debug for CommandAllocator {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("CommandAllocator").field(&self.line).finish()
+    }
+}
+
+impl OwnAllocator for CommandAllocator {
+    fn assign(
+        &self,
+        robots: &[String],
+        jobs: &[OpenJob],
+        limit: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<String>, String> {
+        // An earlier auction that still holds the lock is cancelled, and lets go at its next poll.
+        let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
+        let answer =
+            self.ask(&mut session, &assignment::request(robots, jobs), &Deadline::new(limit, cancel));
+        answer.and_then(|line| Ok(assignment::read(&line, robots, jobs)?)).map_err(|error| {
+            // What it would still write must not be taken for its next answer.
+            let messages = session.take().map(|session| session.process.end()).unwrap_or_default();
+            tracing::warn!("the allocator's last messages:\n{messages}");
+            format!("the allocator `{}` {error}{}", self.line, last_words(&messages))
+        })
+    }
+}
+
+impl CommandAllocator {
+    fn ask(
+        &self,
+        session: &mut Option<Session>,
+        request: &str,
+        deadline: &Deadline<'_>,
+    ) -> Result<String, NoAssignment> {
+        if let Some(running) = session {
+            if let Ok(line) = running.lines.try_recv() {
+                return Err(NoAssignment::Unasked(excerpt(&line?)));
+            }
+            match running.ask(request, deadline) {
+                // A program may answer only one request.
+                Err(NoAssignment::Ended(status)) if status.success() => {}
+                answer => return answer,
+            }
+        }
+        session.insert(Session::start(&self.line, Path::new(&self.directory))?).ask(request, deadline)
+    }
+}
+
+/// The running command. Threads do the reading and writing, since either may block.
+struct Session {
+    process: Process,
+    requests: SyncSender<String>,
+    lines: Receiver<Result<String, NoAssignment>>,
+}
+
+impl Session {
+    fn start(line: &str, directory: &Path) -> io::Result<Session> {
+        let (messages, stderr) = io::pipe()?;
+        let mut command = Command::new("sh");
+        command.args(["-c", line]).env("PYTHONUNBUFFERED", "1");
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(stderr);
+        if directory.is_dir() {
+            command.current_dir(directory);
+        }
+        let mut process = Process::start(command, messages)?;
+        let streams = process.child.stdin.take().zip(process.child.stdout.take());
+        let (mut stdin, stdout) = streams.ok_or(io::ErrorKind::BrokenPipe)?;
+        let (requests, to_write) = sync_channel::<String>(1);
+        let (sender, lines) = sync_channel(1);
+        thread::Builder::new()
+            .spawn(move || to_write.iter().try_for_each(|it| stdin.write_all(it.as_bytes())))?;
+        thread::Builder::new().spawn(move || read_lines(stdout, &sender))?;
+        Ok(Session { process, requests, lines })
+    }
+
+    fn ask(&mut self, request: &str, deadline: &Deadline<'_>) -> Result<String, NoAssignment> {
+        // If it does not read, its end or its silence says so below.
+        let _ = self.requests.try_send(request.to_owned());
+        loop {
+            match self.lines.recv_timeout(POLL) {
+                Ok(line) => return line,
+                Err(RecvTimeoutError::Disconnected) => {
+                    return Err(NoAssignment::Ended(self.process.wait(deadline)?));
+                }
+                Err(RecvTimeoutError::Timeout) => deadline.check()?,
+            }
+            // A process that it has started may hold its output open.
+            if let Some(status) = self.process.status() {
+                return self.lines.recv_timeout(LAST_LINE).unwrap_or(Err(NoAssignment::Ended(status)));
+            }
+        }
+    }
+}
+
+/// Passes on the lines that are not blank, until the output or the session ends.
+fn read_lines(stdout: ChildStdout, lines: &SyncSender<Result<String, NoAssignment>>) {
+    let mut reader = BufReader::new(stdout);
+    loop {
+        let mut bytes = Vec::new();
+        let line = match reader.by_ref().take(LONGEST_LINE + 1).read_until(b'\n', &mut bytes) {
+            Ok(0) | Err(_) => return,
+            Ok(count) if count as u64 > LONGEST_LINE => Err(NoAssignment::EndlessLine),
+            Ok(_) if bytes.trim_ascii().is_empty() => continue,
+            Ok(_) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+        };
+        if lines.send(line).is_err() {
+            return;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ANSWER: &str = r#"echo '{"type": "assignment", "robots": {"r1": ["j1"]}}'"#;
+
+    /// What one allocator makes of two requests in a row.
+    fn twice(line: &str) -> [Result<Vec<String>, String>; 2] {
+        let allocator =
+            allocator(&OwnMethods { allocator: Some(line.into()), ..OwnMethods::default() }).unwrap();
+        let jobs = [OpenJob { id: "j1".into(), goal: Vec::new(), bids: [("r1".into(), 1.0)].into() }];
+        [(); 2].map(|()| allocator.assign(&["r1".into()], &jobs, Duration::from_secs(60), &false.into()))
+    }
+
+    #[test]
+    fn a_program_is_kept_and_one_that_has_ended_well_is_started_again() {
+        assert_eq!(twice(&format!("read x; {ANSWER}")), [Ok(vec!["r1".into()]), Ok(vec!["r1".into()])]);
+        let [first, second] = twice(&format!("read x; {ANSWER}; read x; echo tired >&2; exit 3"));
+        assert!(first.is_ok());
+        assert!(second.unwrap_err().ends_with("status 3 without an answer; its last message: tired"));
+    }
+}

@@ -1,0 +1,127 @@
+//! The two lines that pass between lamma and the user's allocator.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use lamma_coordinator::internal::OpenJob;
+use serde::de::{MapAccess, Visitor};
+use serde::{Deserialize, Deserializer};
+use serde_json::json;
+use thiserror::Error;
+
+use super::process::excerpt;
+
+/// An answer that is no assignment of the jobs. It reads after the allocator's name.
+#[derive(Debug, Error)]
+pub(super) enum Nonsense {
+    #[error(
+        r#"answered `{line}`, which is no {{"type": "assignment", "robots": {{"ROBOT": ["JOB"]}}}} ({why}); print anything else to stderr"#
+    )]
+    Unreadable { line: String, why: String },
+    #[error("named the robot `{0}`, which is not among those offered")]
+    UnknownRobot(String),
+    #[error("named the job `{0}`, which is not among those offered")]
+    UnknownJob(String),
+    #[error("assigned {0} twice")]
+    Twice(String),
+    #[error("assigned {0} to no robot")]
+    Unassigned(String),
+    #[error("assigned {job} to {robot}, which has no bid for it")]
+    NoBid { job: String, robot: String },
+}
+
+#[derive(Deserialize)]
+#[serde(tag = "type", rename_all = "lowercase")]
+enum Answer {
+    Assignment {
+        #[serde(deserialize_with = "entries")]
+        robots: Vec<(String, Vec<String>)>,
+    },
+}
+
+/// All entries of an object: a map would drop the first list of a robot that is named twice.
+fn entries<'de, D: Deserializer<'de>>(object: D) -> Result<Vec<(String, Vec<String>)>, D::Error> {
+    struct Entries;
+    impl<'de> Visitor<'de> for Entries {
+        type Value = Vec<(String, Vec<String>)>;
+
+        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+            f.write_str("an object with a list of jobs for each robot")
+        }
+
+        fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Self::Value, A::Error> {
+            std::iter::from_fn(|| map.next_entry().transpose()).collect()
+        }
+    }
+    object.deserialize_map(Entries)
+}
+
+/// The line that asks for an assignment.
+pub(super) fn request(robots: &[String], jobs: &[OpenJob]) -> String {
+    let robots = Vec::from_iter(robots.iter().map(|name| json!({ "name": name })));
+    format!("{}\n", json!({ "type": "allocate", "robots": robots, "jobs": jobs }))
+}
+
+/// The robot that an answer gives each job to.
+pub(super) fn read(line: &str, robots: &[String], jobs: &[OpenJob]) -> Result<Vec<String>, Nonsense> {
+    let unreadable = |error: serde_json::Error| Nonsense::Unreadable {
+        line: excerpt(line),
+        why: excerpt(&error.to_string()),
+    };
+    let Answer::Assignment { robots: lists } = serde_json::from_str(line).map_err(unreadable)?;
+    let by_id: BTreeMap<&String, &OpenJob> = jobs.iter().map(|job| (&job.id, job)).collect();
+    let mut chosen = BTreeMap::new();
+    for (robot, ids) in &lists {
+        if !robots.contains(robot) {
+            return Err(Nonsense::UnknownRobot(excerpt(robot)));
+        }
+        for id in ids {
+            let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
+            if chosen.insert(id, robot).is_some() {
+                return Err(Nonsense::Twice(described(job)));
+            } else if !job.bids.contains_key(robot) {
+                return Err(Nonsense::NoBid { job: described(job), robot: robot.clone() });
+            }
+        }
+    }
+    let robot_of = |job: &OpenJob| chosen.get(&job.id).map(ToString::to_string);
+    jobs.iter().map(|job| robot_of(job).ok_or_else(|| Nonsense::Unassigned(described(job)))).collect()
+}
+
+fn described(job: &OpenJob) -> String {
+    format!("{} {}", job.id, excerpt(&job.goal.join(" ")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The reading of these lists, where r1 bids for j1 and j2, and r2 for j2.
+    fn reading(lists: &str) -> Result<Vec<String>, String> {
+        let job = |id: &str, bidders: &[&str]| OpenJob {
+            id: id.into(),
+            goal: vec!["(g)".into()],
+            bids: bidders.iter().map(|robot| (robot.to_string(), 1.0)).collect(),
+        };
+        let jobs = [job("j1", &["r1"]), job("j2", &["r1", "r2"])];
+        let line = format!(r#"{{"type": "assignment", "robots": {lists}}}"#);
+        read(&line, &["r1".into(), "r2".into()], &jobs).map_err(|nonsense| nonsense.to_string())
+    }
+
+    #[test]
+    fn every_job_goes_to_exactly_one_of_its_bidders() {
+        assert_eq!(reading(r#"{"r2": ["j2"], "r1": ["j1"]}"#).unwrap(), ["r1", "r2"]);
+        for (lists, why) in [
+            (r#"{"r1": ["j1", "j2"], "r9": []}"#, "the robot `r9`"),
+            (r#"{"r1": ["j1", "j2", "j3"]}"#, "the job `j3`"),
+            (r#"{"r1": ["j1", "j2"], "r2": ["j2"]}"#, "j2 (g) twice"),
+            (r#"{"r1": ["j1"], "r1": ["j1", "j2"]}"#, "j1 (g) twice"),
+            (r#"{"r1": ["j1"]}"#, "j2 (g) to no robot"),
+            (r#"{"r2": ["j1", "j2"]}"#, "to r2, which has no bid"),
+            (r#"["j1"]"#, "a list of jobs for each robot"),
+        ] {
+            let refusal = reading(lists).unwrap_err();
+            assert!(refusal.contains(why), "{refusal:?} lacks {why:?}");
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! The user's own allocator and planners: commands that workers run, each in a process group of its own.
+
+mod allocator;
+mod assignment;
+mod planner;
+mod planners;
+mod process;
+
+use lamma_coordinator::Method;
+use lamma_coordinator::internal::OwnMethods;
+use lamma_coordinator::method::Steps;
+
+use crate::error::Failure;
+pub(crate) use allocator::allocator;
+pub(crate) use planner::with_own_planners;
+use planners::Planners;
+
+/// Refuses what cannot be used with this team and method.
+pub(crate) fn check(own: &OwnMethods, method: Method, team: &[&str]) -> Result<(), Failure> {
+    if !own.is_empty() && method.steps != Steps::Planned {
+        return Err(Failure::bad_input(
+            "--planner and --allocator command:… are for robots that plan, and under this method a language model writes the steps",
+        ));
+    }
+    Planners::parse(own).and_then(|planners| planners.check(team)).map_err(Failure::bad_input)
+}

@@ -1,0 +1,154 @@
+//! A robot's worker that bids with the user's planner.
+
+use std::fs::{self, File};
+use std::io::{self, Read};
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitStatus, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use lamma_bus::driver::Worker;
+use lamma_coordinator::internal::OwnMethods;
+use lamma_protocol::message::PlanResult;
+use lamma_robot::internal::{actor_of, bid_with};
+use lamma_robot::{RobotDone, RobotJob};
+use thiserror::Error;
+
+use super::planners::{Planner, Planners};
+use super::process::{Deadline, Interrupted, Process, ending, last_words};
+use crate::error::Failure;
+
+/// The longest that one bid may take: half of the time after which the coordinator counts its robot as lost.
+const LONGEST_BID: Duration = Duration::from_secs(30);
+const LARGEST_PLAN: u64 = 1 << 20;
+/// The exit statuses with which a planner may say that it has no plan: success, and Fast Downward's for that.
+const NO_PLAN: [i32; 4] = [0, 10, 11, 12];
+/// Calls that come so soon after a failure have waited behind it. They fail with it, instead of each hanging in turn.
+const SAME_ROUND: Duration = Duration::from_millis(200);
+
+/// What a planner has done instead of answering. It reads after the planner's name.
+#[derive(Debug, Error)]
+enum NoAnswer {
+    #[error("could not be started: {0}")]
+    NotStarted(io::Error),
+    #[error("has no usable folder: {0}")]
+    Files(#[from] io::Error),
+    #[error(transparent)]
+    Interrupted(#[from] Interrupted),
+    #[error("{} without a plan{last_words}", ending(*.status))]
+    Ended { status: ExitStatus, last_words: String },
+    #[error("wrote a plan of more than {} MiB", LARGEST_PLAN >> 20)]
+    EndlessPlan,
+}
+
+/// The worker of a process whose first robot is `first`. Its robots bid with their own planners, and those that have none
+/// with `built_in`.
+pub(crate) fn with_own_planners(
+    mut built_in: Worker<RobotJob, RobotDone>,
+    own: &OwnMethods,
+    time_limit_ms: u64,
+    run_folder: &Path,
+    first: &str,
+) -> Result<Worker<RobotJob, RobotDone>, Failure> {
+    if own.planners.is_empty() {
+        return Ok(built_in);
+    }
+    let planners = Planners::parse(own).map_err(Failure::bad_input)?;
+    let folder = run_folder.join("planners").join(first);
+    let mut bidder = OwnBidder {
+        folder: std::path::absolute(&folder).map_err(|e| Failure::io("find", &folder, &e))?,
+        limit: LONGEST_BID.min(Duration::from_millis(time_limit_ms / 4)),
+        failed: None,
+    };
+    let first = first.to_owned();
+    Ok(Box::new(move |job: RobotJob, cancel: &AtomicBool| {
+        let robot = actor_of(&job.package.problem).unwrap_or(&first);
+        let Some(planner) = planners.of(robot) else { return built_in(job, cancel) };
+        let start = Instant::now();
+        let result = bidder.bid(planner, robot, &job, cancel);
+        let elapsed_us = u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX);
+        RobotDone { id: job.package.id, result, elapsed_us }
+    }))
+}
+
+struct OwnBidder {
+    /// The planner's working directory. It keeps the files of the last bid.
+    folder: PathBuf,
+    limit: Duration,
+    /// The last failure, and when it was.
+    failed: Option<(Instant, String)>,
+}
+
+impl OwnBidder {
+    fn bid(&mut self, planner: &Planner, robot: &str, job: &RobotJob, cancel: &AtomicBool) -> PlanResult {
+        if let Some((_, why)) = self.failed.as_ref().filter(|(when, _)| when.elapsed() < SAME_ROUND) {
+            return PlanResult::Malformed(why.clone());
+        }
+        let deadline = Deadline::new(self.limit, cancel);
+        let mut solve = |domain: &str, problem: &str| {
+            self.solve(planner, domain, problem, &deadline).map_err(|error| error.to_string())
+        };
+        let name = format!("{robot}'s planner `{}`", planner.line);
+        match bid_with(&name, &mut solve, &job.domain, &job.package.problem) {
+            PlanResult::Malformed(why) if !cancel.load(Ordering::Relaxed) => {
+                let why = format!("{why}; its files are in {}", self.folder.display());
+                self.failed = Some((Instant::now(), why.clone()));
+                PlanResult::Malformed(why)
+            }
+            other => other,
+        }
+    }
+
+    /// The text of the planner's plan, or `None` if it has found none.
+    fn solve(
+        &self,
+        planner: &Planner,
+        domain: &str,
+        problem: &str,
+        deadline: &Deadline<'_>,
+    ) -> Result<Option<String>, NoAnswer> {
+        deadline.check()?;
+        if self.folder.exists() {
+            fs::remove_dir_all(&self.folder)?;
+        }
+        fs::create_dir_all(&self.folder)?;
+        let [domain_file, problem_file, plan_file] =
+            ["domain.pddl", "problem.pddl", "plan"].map(|name| self.folder.join(name));
+        fs::write(&domain_file, domain)?;
+        fs::write(&problem_file, problem)?;
+        let words = planner.words([&domain_file, &problem_file, &plan_file].map(PathBuf::as_path));
+        let mut process = self.start(&words).map_err(NoAnswer::NotStarted)?;
+        let status = process.wait(deadline);
+        let messages = process.end();
+        fs::write(self.folder.join("output.txt"), &messages)?;
+        let status = status?;
+        let plan = read_plan(&plan_file)?;
+        if plan.is_none() && !status.code().is_some_and(|code| NO_PLAN.contains(&code)) {
+            return Err(NoAnswer::Ended { status, last_words: last_words(&messages) });
+        }
+        Ok(plan)
+    }
+
+    fn start(&self, words: &[String]) -> io::Result<Process> {
+        let (program, arguments) = words.split_first().ok_or(io::ErrorKind::NotFound)?;
+        let (messages, output) = io::pipe()?;
+        let mut command = Command::new(program);
+        command.args(arguments).current_dir(&self.folder);
+        command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
+        Process::start(command, messages)
+    }
+}
+
+/// The text of a plan file, or of the last of `FILE.1`, `FILE.2`, … from an anytime planner. `None` if it is blank or missing.
+fn read_plan(file: &Path) -> Result<Option<String>, NoAnswer> {
+    let numbered = (1..u16::MAX).map(|number| file.with_extension(number.to_string()));
+    let file = numbered.take_while(|file| file.is_file()).last().unwrap_or_else(|| file.to_owned());
+    if !file.is_file() {
+        return Ok(None);
+    }
+    let mut bytes = Vec::new();
+    if File::open(file)?.take(LARGEST_PLAN + 1).read_to_end(&mut bytes)? as u64 > LARGEST_PLAN {
+        return Err(NoAnswer::EndlessPlan);
+    }
+    Ok((!bytes.trim_ascii().is_empty()).then(|| String::from_utf8_lossy(&bytes).into_owned()))
+}

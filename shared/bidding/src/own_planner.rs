@@ -1,0 +1,107 @@
+//! A robot's answer to a call, planned by the user's own planner.
+
+use lamma_pddl::ast::{Domain, Problem};
+use lamma_pddl::{Name, Source};
+use lamma_planner::{GroundAct, read_plan, validate};
+use lamma_protocol::message::PlanResult;
+
+use crate::bidder::{found, under};
+use crate::call::Call;
+use crate::classical::classical;
+use crate::reserve::{until_done, with_refill};
+
+/// From the texts of a domain and a problem to that of a plan, or `None` if it has found none. An error says what the
+/// planner did instead, such as "ended with status 3".
+pub type Solve<'a> = dyn FnMut(&str, &str) -> Result<Option<String>, String> + 'a;
+
+/// The robot that a call is for.
+pub fn actor_of(call: &str) -> Option<&str> {
+    call.lines().next()?.strip_prefix("; actor ")
+}
+
+/// Bids with the planner that messages call `name`. Its "no plan" is no proof, so the bid then gives up. A planner that
+/// fails or writes an invalid plan gives [`PlanResult::Malformed`].
+pub fn bid_with(name: &str, solve: &mut Solve<'_>, domain: &Domain, call: &str) -> PlanResult {
+    let call = match Call::parse(&Source::new("call for bids", call)) {
+        Ok(call) => call,
+        Err(error) => return PlanResult::Malformed(error.to_string()),
+    };
+    match plan_for(call, solve, domain) {
+        Ok(Some(acts)) => found(acts.iter()),
+        Ok(None) => PlanResult::GaveUp(format!("{name} has found no plan")),
+        Err(what) => PlanResult::Malformed(format!("{name} {what}")),
+    }
+}
+
+fn plan_for(call: Call, solve: &mut Solve<'_>, domain: &Domain) -> Result<Option<Vec<GroundAct>>, String> {
+    let Call { terms, mut problem } = call;
+    let domain = under(&terms, domain, &mut problem);
+    let is_priced = !terms.prices.is_empty();
+    if let Some((extended, refilled)) = terms.reserve.then(|| with_refill(&domain, &problem)).flatten()
+        && let Some(acts) = checked_plan(solve, &extended, &refilled, is_priced)?
+    {
+        return Ok(Some(until_done(&domain, &problem, &acts).to_vec()));
+    }
+    checked_plan(solve, &domain, &problem, is_priced)
+}
+
+fn checked_plan(
+    solve: &mut Solve<'_>,
+    domain: &Domain,
+    problem: &Problem,
+    is_priced: bool,
+) -> Result<Option<Vec<GroundAct>>, String> {
+    let (domain, problem) = classical(domain, problem, is_priced);
+    let Some(text) = solve(&domain.to_string(), &problem.to_string())? else { return Ok(None) };
+    let mut acts = read_plan(&Source::new("plan", text))
+        .map_err(|_| "wrote a file that is no plan: each line must be (ACTION ARGUMENT ...)".to_owned())?;
+    acts.iter_mut().for_each(|act| respell(act, &domain, &problem));
+    match validate(&domain, &problem, &acts) {
+        Ok(verdict) if verdict.is_valid() => Ok(Some(acts)),
+        Ok(verdict) => Err(format!("wrote a plan that is not valid ({verdict})")),
+        Err(error) => Err(format!("wrote a plan that is not valid ({error})")),
+    }
+}
+
+/// Planners change the case of names.
+fn respell(act: &mut GroundAct, domain: &Domain, problem: &Problem) {
+    let objects = || problem.objects.iter().chain(&domain.constants).map(|object| &object.name);
+    let adopt = |name: &mut Name, known: &mut dyn Iterator<Item = &Name>| {
+        if let Some(spelled) = known.filter(|known| *known == name).last() {
+            *name = spelled.clone();
+        }
+    };
+    adopt(&mut act.action, &mut domain.actions.iter().map(|action| &action.name));
+    act.args.iter_mut().for_each(|arg| adopt(arg, &mut objects()));
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::parse_domain;
+    use lamma_protocol::message::Act;
+
+    use super::*;
+
+    const CALL: &str =
+        "; actor Ben\n(define (problem p) (:domain d) (:objects Ada Ben) (:init) (:goal (lit)))";
+
+    fn bid(plan: Option<&str>) -> PlanResult {
+        let domain = "(define (domain d) (:predicates (lit)) (:action Light :parameters (?r) :effect (lit)))";
+        let domain = parse_domain(&Source::new("d", domain)).unwrap().value;
+        bid_with("it", &mut |_, _| Ok(plan.map(String::from)), &domain, CALL)
+    }
+
+    #[test]
+    fn a_plan_is_checked_and_spelled_as_the_task_is() {
+        assert_eq!(actor_of(CALL), Some("Ben"));
+        assert_eq!(bid(Some("(light ben)\n; cost = 1")), PlanResult::Found(vec![Act::new("Light", ["Ben"])]));
+        for wrong in ["(light ada)", "(fly ben)", "((", "; nothing to do"] {
+            assert!(matches!(bid(Some(wrong)), PlanResult::Malformed(_)), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn no_plan_is_no_proof() {
+        assert_eq!(bid(None), PlanResult::GaveUp("it has found no plan".into()));
+    }
+}
