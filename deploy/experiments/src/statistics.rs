@@ -55,6 +55,24 @@ pub fn mcnemar(lost: u64, won: u64) -> f64 {
     (2.0 * sum).min(1.0)
 }
 
+/// The p-values of several tests, corrected for their number (S. Holm, "A simple sequentially rejective multiple test
+/// procedure", Scandinavian Journal of Statistics 6, 1979).
+pub(crate) fn holm(values: &[f64]) -> Vec<f64> {
+    let mut order = Vec::from_iter(0..values.len());
+    order.sort_by(|a, b| values[*a].total_cmp(&values[*b]));
+    let (mut corrected, mut largest) = (values.to_vec(), 0.0f64);
+    for (rank, index) in order.into_iter().enumerate() {
+        largest = largest.max((values.len() - rank) as f64 * values[index]);
+        corrected[index] = largest.min(1.0);
+    }
+    corrected
+}
+
+/// A p-value in a table.
+pub(crate) fn p_text(p: f64) -> String {
+    if p < 0.001 { "<0.001".into() } else { format!("{p:.3}") }
+}
+
 /// A sample's mean with its 95 % confidence interval (Student's t).
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
 pub struct Mean {
@@ -159,6 +177,12 @@ mod tests {
         near(mcnemar(0, 0), 1.0, 0.0);
         near(mcnemar(5, 5), 1.0, 0.0);
         assert!(mcnemar(0, 5000) < 1e-300 && mcnemar(2500, 2500) <= 1.0);
+    }
+
+    #[test]
+    fn holms_correction_keeps_the_order_of_the_values() {
+        assert_eq!(holm(&[0.0625, 0.015625, 0.078125, 0.75]), [0.1875, 0.0625, 0.1875, 0.75]);
+        assert_eq!(holm(&[0.75, 0.625]), [1.0, 1.0]);
     }
 
     /// R. J. Hyndman and Y. Fan, "Sample quantiles in statistical packages", 1996, definition 7.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::bench::results::Results;
-use crate::statistics::mcnemar;
+use crate::statistics::{mcnemar, p_text};
 use crate::table::Table;
 
 /// Two results on the tasks that both have.
@@ -88,7 +88,7 @@ pub fn pairs(pairs: &[Pair<'_>]) -> Table {
             format!("{difference:+.2}"),
             format!("{low:+.2} to {high:+.2}"),
             format!("{}, {}", pair.only_first, pair.only_other),
-            if pair.p() < 0.001 { "<0.001".into() } else { format!("{:.3}", pair.p()) },
+            p_text(pair.p()),
             format!("{:+.2}", pair.goals),
         ]
     };

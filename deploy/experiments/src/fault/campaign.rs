@@ -181,6 +181,13 @@ impl Expect {
 impl Campaign {
     /// Reads a file; errors show the line.
     pub fn read(path: &Path, resolve: Resolve) -> Result<Program, Failure> {
+        let (campaign, arms) = Campaign::load(path)?;
+        campaign.program(arms, resolve)
+    }
+
+    /// The campaign in a file, and its faults with the lists expanded.
+    #[doc(hidden)]
+    pub fn load(path: &Path) -> Result<(Campaign, Vec<Vec<String>>), Failure> {
         let text = std::fs::read_to_string(path).map_err(|e| Failure::unreadable(path, &e))?;
         let text = text.trim_start_matches('\u{feff}');
         let bad = |what: &dyn fmt::Display| Failure::bad_input(format!("{}: {what}", path.display()));
@@ -216,7 +223,7 @@ impl Campaign {
         if arms.is_empty() {
             return Err(bad(&"`faults` is empty: name what is tried, such as \"kill each before every\""));
         }
-        campaign.program(arms, resolve)
+        Ok((campaign, arms))
     }
 
     /// Checks the whole and reads what it names.

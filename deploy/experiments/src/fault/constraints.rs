@@ -118,6 +118,17 @@ impl Watch {
         self.open.iter().map(|(deadline, _)| deadline.clone()).collect()
     }
 
+    /// The goals of all deadlines, the problem's too, that the run has missed if it ends here.
+    pub fn overdue(&self, interpreter: &Interpreter) -> Vec<Condition> {
+        let last = Snapshot { interpreter, state: &self.last, time: self.time };
+        let breaches = self.monitors.violations().chain(self.monitors.unmet(last));
+        let of_problem = breaches.filter_map(|breach| match breach.constraint {
+            Constraint::Within(_, goal) => Some(goal),
+            _ => None,
+        });
+        self.open().into_iter().map(|deadline| deadline.goal).chain(of_problem).collect()
+    }
+
     /// What is left once the last state has become this one, by the ends of running steps and by what lost robots release.
     pub fn obligations(&self, interpreter: &Interpreter, state: &WorldState) -> Obligations {
         let (mut monitors, now) = (self.monitors.clone(), Snapshot { interpreter, state, time: self.time });

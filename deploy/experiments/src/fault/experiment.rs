@@ -26,7 +26,7 @@ use crate::result_log::ResultLog;
 pub const MOST_RUNS: usize = 1_000_000;
 
 /// Of more runs than this, only the folders of those that went wrong are kept.
-const KEPT_FOLDERS: usize = 200;
+pub(super) const KEPT_FOLDERS: usize = 200;
 
 /// A task that faults are tried on.
 pub struct Subject {
@@ -89,12 +89,12 @@ pub struct Case {
 pub struct Scenario {
     /// Its other faults.
     pub case: Case,
-    slowdowns: Vec<Slowdown>,
+    pub(super) slowdowns: Vec<Slowdown>,
 }
 
 impl Scenario {
     /// Each fault as it is written, with the slowdowns last.
-    fn lines(&self) -> Vec<String> {
+    pub(super) fn lines(&self) -> Vec<String> {
         let faults = self.case.faults.iter().map(ToString::to_string);
         faults.chain(self.slowdowns.iter().map(ToString::to_string)).collect()
     }
@@ -152,7 +152,7 @@ pub fn within_limit(runs: usize) -> Result<(), Failure> {
 
 impl Subject {
     /// The lines of an entry, if it applies: `TEXT: FAULT` is only for tasks whose name contains the text.
-    fn lines<'a>(&self, arm: &'a [String]) -> Option<Vec<&'a str>> {
+    pub(super) fn lines<'a>(&self, arm: &'a [String]) -> Option<Vec<&'a str>> {
         let own = |line: &'a String| match line.split_once(": ") {
             Some((only, fault)) => self.name.contains(only).then_some(fault),
             None => Some(line.as_str()),
@@ -229,7 +229,7 @@ impl Plan {
         Ok((!interrupted).then(|| pairs.collect()))
     }
 
-    fn name_of(&self, subject: usize, seed: u64) -> String {
+    pub(super) fn name_of(&self, subject: usize, seed: u64) -> String {
         let name = &self.subjects[subject].name;
         if self.seeds.len() > 1 { format!("{name} seed {seed}") } else { name.clone() }
     }
@@ -427,7 +427,7 @@ impl Plan {
 }
 
 /// The fault at time 0, where the plan can allow for it. A failed attempt leaves nothing to allow for.
-fn from_the_start(fault: &Fault) -> Option<Fault> {
+pub(super) fn from_the_start(fault: &Fault) -> Option<Fault> {
     match fault.clone() {
         Fault::World(_, _, Mishap::Fail) | Fault::Link(..) | Fault::Model(_) => None,
         Fault::World(robot, _, mishap) => Some(Fault::World(robot, Trigger::Time(0), mishap)),

@@ -2,7 +2,8 @@
 //!
 //! A [`campaign`] expands into the cases of an [`experiment`]. Each [`trial`] runs the team and replays its record
 //! against the mission; the [`judge`] adds what was still reachable and gives a [`verdict`]. [`summary`], [`compare`] and
-//! [`output`] report the results. The [`frozen`] suites are campaigns that never change.
+//! [`output`] report the results. The [`frozen`] suites are campaigns that never change. A ranking runs the
+//! cases of a campaign with several methods.
 
 pub mod campaign;
 pub mod compare;
@@ -14,8 +15,10 @@ mod monitor;
 pub mod output;
 mod pictures;
 mod proof;
+mod ranking;
 mod replay;
 mod running;
+mod suite_3;
 pub mod summary;
 pub mod trial;
 pub mod verdict;
@@ -24,4 +27,6 @@ pub mod verdict;
 #[doc(hidden)]
 pub mod internal {
     pub use super::experiment::Scenario;
+    pub use super::ranking::{Contest, Method, Ranking, check_python, write_examples};
+    pub use super::suite_3::{DEADLINE_3, FrozenCase, OPTIONS_3};
 }

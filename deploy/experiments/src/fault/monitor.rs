@@ -1,6 +1,6 @@
 //! Follows a run against its whole mission: final goal, intermediate goals, ordering and prohibitions.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_coordinator::{Subgoal, Understanding};
 use lamma_pddl::ast::{Condition, GroundAtom};
@@ -19,6 +19,15 @@ pub struct Part {
     pub reached: bool,
     /// What the final state lacks of its condition.
     pub unmet: Vec<String>,
+    /// If it was achieved, the logical time from which it held to the end, or at which an intermediate goal first held.
+    pub since: f64,
+    /// The facts that it is about.
+    pub atoms: BTreeSet<GroundAtom>,
+}
+
+/// The facts that a condition is about.
+pub fn atoms(condition: &GroundCondition) -> BTreeSet<GroundAtom> {
+    condition.literals().iter().map(|literal| literal.atom.clone()).collect()
 }
 
 /// The sub-goals of which the final state does not tell: intermediate and ordered ones.
@@ -41,6 +50,12 @@ pub struct Monitor<'a> {
     pub reached: BTreeSet<usize>,
     /// Milestones that a robot achieved before their predecessors, and that were not done again.
     pub early: BTreeSet<usize>,
+    /// The logical time of the next state.
+    pub now: f64,
+    /// When each milestone was reached.
+    reached_at: BTreeMap<usize, f64>,
+    /// The facts of the final goal, each with the time since which it holds.
+    finals: Vec<(GroundCondition, Option<f64>)>,
 }
 
 impl<'a> Monitor<'a> {
@@ -48,11 +63,16 @@ impl<'a> Monitor<'a> {
     pub fn new(mission: &'a Understanding, interpreter: &Interpreter) -> Result<Self, InterpretError> {
         let watched = milestones(mission)
             .map(|(s, subgoal)| Ok((s, interpreter.ground_condition(&subgoal.goal)?, false)));
+        let items = mission.goal.groups.iter().flat_map(|group| &group.items);
+        let finals = items.map(|item| Ok((interpreter.ground_condition(&item.condition)?, None)));
         Ok(Monitor {
             mission,
             watched: watched.collect::<Result<_, _>>()?,
             reached: BTreeSet::new(),
             early: BTreeSet::new(),
+            now: 0.0,
+            reached_at: BTreeMap::new(),
+            finals: finals.collect::<Result<_, _>>()?,
         })
     }
 
@@ -64,34 +84,37 @@ impl<'a> Monitor<'a> {
                 self.early.remove(s);
             } else if self.mission.subgoals[*s].after.iter().all(|before| self.reached.contains(before)) {
                 self.reached.insert(*s);
+                self.reached_at.entry(*s).or_insert(self.now);
             } else if by_robot && !*held {
                 self.early.insert(*s);
             }
             *held = holds;
         }
+        for (condition, since) in &mut self.finals {
+            *since = interpreter.holds(state, condition).then(|| since.unwrap_or(self.now));
+        }
     }
 
     /// The parts of the mission, judged in the final state.
     pub fn parts(&self, interpreter: &Interpreter, state: &WorldState) -> Result<Vec<Part>, InterpretError> {
-        let atoms = |condition: &GroundCondition| -> BTreeSet<GroundAtom> {
-            condition.literals().iter().map(|literal| literal.atom.clone()).collect()
-        };
         let subgoals = &self.mission.subgoals;
         let mut parts = Vec::new();
         for group in &self.mission.goal.groups {
             let first = parts.len();
             for item in &group.items {
-                let ground = interpreter.ground_condition(&item.condition)?;
+                let (ground, since) = &self.finals[parts.len()];
                 let owner = self
                     .watched
                     .iter()
-                    .find(|(s, goal, _)| subgoals[*s].lasting && atoms(&ground).is_subset(&atoms(goal)));
+                    .find(|(s, goal, _)| subgoals[*s].lasting && atoms(ground).is_subset(&atoms(goal)));
                 parts.push(Part {
                     text: item.text.clone(),
                     condition: item.condition.clone(),
                     milestones: owner.map(|(s, ..)| subgoals[*s].after.clone()).unwrap_or_default(),
-                    reached: interpreter.holds(state, &ground),
-                    unmet: interpreter.missing(state, &ground).iter().map(ToString::to_string).collect(),
+                    reached: interpreter.holds(state, ground),
+                    unmet: interpreter.missing(state, ground).iter().map(ToString::to_string).collect(),
+                    since: since.unwrap_or(self.now),
+                    atoms: atoms(ground),
                 });
             }
             // Facts that hold, but not of the same objects, count one less.
@@ -102,15 +125,16 @@ impl<'a> Monitor<'a> {
                 (part.condition, part.reached) = (group.joint.clone(), false);
             }
         }
-        parts.extend(subgoals.iter().enumerate().filter(|(_, subgoal)| !subgoal.lasting).map(
-            |(s, subgoal)| Part {
-                text: subgoal.text.clone(),
-                condition: Condition::TRUE,
-                milestones: vec![s],
-                reached: self.reached.contains(&s),
-                unmet: Vec::new(),
-            },
-        ));
+        let intermediate = self.watched.iter().filter(|(s, ..)| !subgoals[*s].lasting);
+        parts.extend(intermediate.map(|(s, goal, _)| Part {
+            text: subgoals[*s].text.clone(),
+            condition: Condition::TRUE,
+            milestones: vec![*s],
+            reached: self.reached.contains(s),
+            unmet: Vec::new(),
+            since: self.reached_at.get(s).copied().unwrap_or(self.now),
+            atoms: atoms(goal),
+        }));
         Ok(parts)
     }
 }
@@ -121,8 +145,8 @@ mod tests {
 
     use super::*;
 
-    /// What "(a) on the way, then (b)" makes of these states: its parts, and whether the order was broken.
-    fn follow(states: &[&[&str]]) -> (Vec<bool>, bool) {
+    /// What "(a) on the way, then (b)" makes of these states, at times from 1: its parts, and whether the order was broken.
+    fn judge(states: &[&[&str]]) -> (Vec<Part>, bool) {
         let domain =
             parse_domain(&Source::new("d", "(define (domain d) (:predicates (a) (b)))")).unwrap().value;
         let interpreter = Interpreter::new(&domain, &[]).unwrap();
@@ -135,12 +159,21 @@ mod tests {
         let mut state = interpreter.initial(&[]).unwrap();
         for facts in states {
             state.facts = facts.iter().map(|fact| parse_ground_atom(fact).unwrap()).collect();
+            monitor.now += 1.0;
             monitor.observe(&interpreter, &state, true);
         }
-        (
-            monitor.parts(&interpreter, &state).unwrap().iter().map(|part| part.reached).collect(),
-            !monitor.early.is_empty(),
-        )
+        (monitor.parts(&interpreter, &state).unwrap(), !monitor.early.is_empty())
+    }
+
+    fn follow(states: &[&[&str]]) -> (Vec<bool>, bool) {
+        let (parts, early) = judge(states);
+        (parts.iter().map(|part| part.reached).collect(), early)
+    }
+
+    #[test]
+    fn a_final_goal_dates_from_its_last_achievement_and_an_intermediate_one_from_its_first() {
+        let (parts, _) = judge(&[&["(a)"], &["(b)"], &["(a)"], &["(b)"], &["(b)"]]);
+        assert_eq!(Vec::from_iter(parts.iter().map(|part| part.since)), [4.0, 1.0]);
     }
 
     #[test]

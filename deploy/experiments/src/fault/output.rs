@@ -16,7 +16,7 @@ use crate::result_log::write_file;
 use crate::statistics::{mcnemar, quantile};
 use crate::table::{self, Table};
 
-const VERSION: &str = env!("CARGO_PKG_VERSION");
+pub(super) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// An experiment with where it comes from.
 pub struct Output<'a> {
@@ -31,7 +31,7 @@ pub struct Output<'a> {
 }
 
 /// The fields of two JSON objects in one.
-fn merged(mut object: Value, more: Value) -> Value {
+pub(super) fn merged(mut object: Value, more: Value) -> Value {
     if let (Value::Object(object), Value::Object(more)) = (&mut object, more) {
         object.extend(more);
     }

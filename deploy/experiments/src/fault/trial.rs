@@ -8,10 +8,10 @@ use std::time::Instant;
 use lamma_coordinator::Understanding;
 use lamma_coordinator::decompose::score_goal;
 use lamma_coordinator::result::{OutcomeKind, RunResult};
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::internal::Snapshot;
 use lamma_protocol::message::Act;
-use lamma_protocol::record::{Entry, Line};
+use lamma_protocol::record::{Entry, Line, StepEntry};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::internal::Slowdown;
@@ -27,7 +27,7 @@ use lamma_team::{Transport, exit};
 use serde::{Deserialize, Serialize};
 
 use super::constraints::{Deadline, Watch};
-use super::monitor::{Monitor, Part};
+use super::monitor::{Monitor, Part, atoms};
 use super::proof::Situation;
 use super::replay::Replay;
 use crate::result_log::fresh_run_folder;
@@ -83,6 +83,8 @@ pub(super) struct Audit {
     pub early: BTreeSet<usize>,
     /// The deadlines that were not met.
     pub missed: Vec<Deadline>,
+    /// The facts that missed deadlines are about, also those of the problem.
+    pub overdue: BTreeSet<GroundAtom>,
     pub after_faults: Situation,
     /// A constraint of the problem that was not kept.
     broken: Option<String>,
@@ -226,11 +228,16 @@ fn audit(
     };
     let violation = violation.or_else(|| follow(&mut replay, &mut monitor, &mut watch, mission, after).err());
     let parts = monitor.parts(replay.interpreter(), replay.state()).map_err(Failure::fault)?;
+    let mut overdue = BTreeSet::new();
+    for goal in watch.overdue(replay.interpreter()) {
+        overdue.extend(atoms(&replay.interpreter().ground_condition(&goal).map_err(Failure::fault)?));
+    }
     Ok(Audit {
         violation,
         parts,
         early: monitor.early,
         missed: watch.open(),
+        overdue,
         broken: watch.failure(replay.interpreter()),
         after_faults,
     })
@@ -245,6 +252,7 @@ fn follow(
 ) -> Result<(), String> {
     for line in lines.iter().filter(|line| line.by == "simulator") {
         replay.follow(line)?;
+        monitor.now = time_of(&line.entry).unwrap_or(monitor.now);
         monitor.observe(replay.interpreter(), replay.state(), matches!(line.entry, Entry::Applied(_)));
         let step = if let Entry::Applied(step) = &line.entry { Some(step) } else { None };
         watch.observe(replay.interpreter(), replay.state(), &line.entry)?;
@@ -256,6 +264,15 @@ fn follow(
         }
     }
     Ok(())
+}
+
+/// The logical time at which a step changes the state.
+fn time_of(entry: &Entry) -> Option<f64> {
+    match (entry, entry.as_extension()) {
+        (Entry::Applied(step), _) => Some(step.end),
+        (_, Some(StepEntry::Begun { step, .. })) => Some(step.start),
+        _ => None,
+    }
 }
 
 /// The index of the first line of the simulator that follows all faults.

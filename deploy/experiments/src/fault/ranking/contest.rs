@@ -1,0 +1,146 @@
+//! Runs each case with each method.
+
+use std::path::Path;
+
+use lamma_team::error::Failure;
+use lamma_team::fault::grammar::Fault;
+use lamma_team::fault::internal::Slowdown;
+use lamma_team::fault::sweep::Course;
+use lamma_team::run::spec::RunSpec;
+
+use super::clairvoyant::{better, foreseen};
+use super::mark::Mark;
+use super::output::{LeftOut, Ranking, run_number};
+use super::standings::Round;
+use crate::bench::batch;
+use crate::fault::experiment::{KEPT_FOLDERS, Pair, Plan, Scenario, Workspace, folder_of};
+use crate::fault::trial::Trial;
+
+/// A row of a ranking.
+pub struct Method {
+    /// Its name in tables.
+    pub name: String,
+    /// How it runs each subject of the plan.
+    pub specs: Vec<RunSpec>,
+}
+
+/// What is ranked, and on what.
+pub struct Contest {
+    /// The cases. Its subjects are the clairvoyant team's, with nothing hidden.
+    pub plan: Plan,
+    /// The rows.
+    pub methods: Vec<Method>,
+    /// The logical time after which a goal is late.
+    pub deadline: Option<f64>,
+}
+
+impl Contest {
+    /// Checks the faults before anything starts. Only those at logical times are the same for every method.
+    pub fn check(&self) -> Result<(), Failure> {
+        self.plan.check()?;
+        for subject in &self.plan.subjects {
+            let team = Course::unknown(subject.spec.source.names());
+            for line in self.plan.arms.iter().filter_map(|arm| subject.lines(arm)).flatten() {
+                let choices = team.injections(line, 0, &[]).map_err(Failure::bad_input)?;
+                if choices.iter().any(|choice| choice.time().is_none()) {
+                    return Err(Failure::bad_input(format!(
+                        "`{line}` would not strike every method alike: a ranking needs faults at logical times, such as \
+                         `kill any at time random`"
+                    )));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes all runs; None if that is interrupted before the first case.
+    pub fn run(&self, place: &Workspace) -> Result<Option<Ranking>, Failure> {
+        let Some(pairs) = self.plan.twins(place)? else { return Ok(None) };
+        let left_out = Vec::from_iter(pairs.iter().filter_map(|pair| self.left_out(pair)));
+        let cases = self.plan.scenarios(&pairs)?;
+        if cases.is_empty() {
+            let why = left_out.first().map_or("no fault applies to a task", |first| &first.why);
+            return Err(Failure::bad_input(format!("there is no case to rank the methods on: {why}")));
+        }
+        let name = |scenario: &Scenario| {
+            let pair = &pairs[scenario.case.pair];
+            format!("{}: {}", self.plan.name_of(pair.subject, pair.seed), scenario.lines().join(" + "))
+        };
+        let names = Vec::from_iter(cases.iter().map(name));
+        let run = |case: usize| {
+            let round = self.round(place, &pairs[cases[case].case.pair], &cases[case], case)?;
+            if cases.len() * self.methods.len() > KEPT_FOLDERS {
+                remove_completed(&place.runs, case, &round);
+            }
+            Ok(round)
+        };
+        let line = |case: usize, round: &Round| {
+            let counts = Vec::from_iter(round.marks.iter().map(|mark| mark.goals_in_time.to_string()));
+            format!("{}; goals in time: {}", names[case], counts.join(" "))
+        };
+        let (indices, rounds) =
+            batch::each(&place.log, "case", &names, place.jobs, run, line)?.done.into_iter().unzip();
+        let methods = self.methods.iter().map(|method| method.name.clone()).collect();
+        Ok(Some(Ranking {
+            methods,
+            deadline: self.deadline,
+            rounds,
+            indices,
+            planned: cases.len(),
+            left_out,
+        }))
+    }
+
+    fn left_out(&self, pair: &Pair) -> Option<LeftOut> {
+        let why = pair.twin.as_ref().err()?.text.clone();
+        Some(LeftOut { task: self.plan.subjects[pair.subject].name.clone(), seed: pair.seed, why })
+    }
+
+    fn round(
+        &self,
+        place: &Workspace,
+        pair: &Pair,
+        scenario: &Scenario,
+        case: usize,
+    ) -> Result<Round, Failure> {
+        let twin = pair.twin.as_ref().map_err(|failure| Failure::fault(&failure.text))?;
+        let mark = |spec: &RunSpec, faults: &[Fault], slowdowns: &[Slowdown], folder: &Path| {
+            let spec = RunSpec { seed: pair.seed, ..spec.clone() };
+            let trial = Trial::run(&spec, self.plan.bus, folder, faults, slowdowns, Some(twin))?;
+            Ok::<_, Failure>(Mark::of(&trial, twin, self.deadline))
+        };
+        let (subject, faults) = (&self.plan.subjects[pair.subject], &scenario.case.faults);
+        let slowdowns = &scenario.slowdowns;
+        let reference = |spec, way: &str, faults, slowdowns| {
+            let folder = place.runs.join(format!("clairvoyant-{}-{way}", case + 1));
+            let mark = mark(spec, faults, slowdowns, &folder)?;
+            if !mark.is_broken() {
+                // What cannot be removed only takes space.
+                let _ = std::fs::remove_dir_all(folder);
+            }
+            Ok::<_, Failure>(mark)
+        };
+        let known = foreseen(faults, slowdowns, &subject.spec.source.names(), pair.seed);
+        let avoiding = reference(&subject.spec, "avoiding", &known, &[])?;
+        let repairing = reference(&subject.spec, "repairing", faults, slowdowns)?;
+        let mut marks = Vec::new();
+        for (index, method) in self.methods.iter().enumerate() {
+            let folder = folder_of(&place.runs, run_number(case, index, self.methods.len()));
+            marks.push(mark(&method.specs[pair.subject], faults, slowdowns, &folder)?);
+        }
+        Ok(Round {
+            task: subject.name.clone(),
+            seed: pair.seed,
+            fault: scenario.lines().join(" + "),
+            clairvoyant: better(avoiding, repairing),
+            marks,
+        })
+    }
+}
+
+fn remove_completed(runs: &Path, case: usize, round: &Round) {
+    for (method, _) in round.marks.iter().enumerate().filter(|(_, mark)| mark.makespan.is_some()) {
+        // What cannot be removed only takes space.
+        let _ = std::fs::remove_dir_all(folder_of(runs, run_number(case, method, round.marks.len())));
+    }
+}

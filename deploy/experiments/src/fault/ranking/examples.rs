@@ -1,0 +1,67 @@
+//! The example allocators. They travel with the program, with the Python package that they import.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use lamma_team::error::Failure;
+
+use crate::result_log::write_file;
+
+macro_rules! package {
+    ($($file:literal),*) => { &[$(($file, include_str!(concat!("../../../data/lamma/", $file)))),*] };
+}
+
+const PACKAGE: &[(&str, &str)] = package![
+    "__init__.py",
+    "_allocator.py",
+    "_executor.py",
+    "_http.py",
+    "_ledger.py",
+    "_socket.py",
+    "_team.py"
+];
+
+const EXAMPLES: [(&str, &str); 2] = [
+    ("greedy", include_str!("../../../data/examples/greedy_allocator.py")),
+    ("hungarian", include_str!("../../../data/examples/hungarian_allocator.py")),
+];
+
+/// Refuses a host that cannot run the examples.
+pub fn check_python() -> Result<(), Failure> {
+    let mut python = Command::new("python3");
+    python.args(["-c", "import sys; sys.exit(sys.version_info < (3, 10))"]).stdin(Stdio::null());
+    let problem = match python.output() {
+        Ok(output) if output.status.success() => return Ok(()),
+        Ok(_) => "is older or does not work".to_string(),
+        Err(error) => format!("cannot be started ({error})"),
+    };
+    Err(Failure::bad_input(format!(
+        "the example allocators of a ranking need Python 3.10 or later, and `python3` {problem}: install it, or add it to PATH"
+    )))
+}
+
+/// Writes them into a folder, and gives the name and the script of each.
+pub fn write_examples(folder: &Path) -> Result<Vec<(&'static str, PathBuf)>, Failure> {
+    // Python looks beside a script first, so no other version of the package is imported.
+    PACKAGE.iter().try_for_each(|(file, text)| write_file(&folder.join("lamma"), file, text))?;
+    let write = |(name, text): &(&'static str, &str)| {
+        let file = format!("{name}_allocator.py");
+        write_file(folder, &file, text).map(|()| (*name, folder.join(file)))
+    };
+    EXAMPLES.iter().map(write).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn every_module_of_the_package_is_embedded() {
+        let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/data/lamma")).unwrap();
+        let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
+        let modules = BTreeSet::from_iter(names.filter(|name| name.ends_with(".py")));
+        assert_eq!(modules, PACKAGE.iter().map(|(file, _)| file.to_string()).collect());
+    }
+}
