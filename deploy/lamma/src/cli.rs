@@ -24,7 +24,7 @@ mod values;
 pub use bench::*;
 pub use choice::{CombinerArg, Format};
 pub use export::*;
-pub use fault::{CampaignArgs, FaultArgs, FaultCommand, ReplayArgs, SimArgs, SuiteArgs};
+pub use fault::{CampaignArgs, FaultArgs, FaultCommand, RankArgs, ReplayArgs, SimArgs, SuiteArgs};
 pub use host::*;
 pub use look::*;
 pub use mcp::McpArgs;

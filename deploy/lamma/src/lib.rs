@@ -10,6 +10,7 @@ mod help;
 mod network;
 mod out;
 mod request;
+mod shell;
 #[cfg(feature = "zenoh")]
 mod tls;
 
@@ -113,6 +114,7 @@ fn format_of(command: &Command) -> Format {
         Command::Fault(args) => match &args.what {
             None => args.common.format,
             Some(FaultCommand::Run(args)) => args.format,
+            Some(FaultCommand::Rank(args)) => args.format,
             Some(FaultCommand::Replay(args)) => args.format,
             Some(FaultCommand::Suite(args)) => args.format,
             Some(FaultCommand::Sim(args)) => args.format,

@@ -40,6 +40,11 @@ impl<T: FromStr<Err: Display>> FromStr for List<T> {
     }
 }
 
+/// A positive logical time.
+pub fn logical_time(text: &str) -> Result<f64, String> {
+    seconds(text).map_err(|_| "a positive time is expected, in the units of the makespan".into())
+}
+
 /// A positive number of seconds.
 pub fn seconds(text: &str) -> Result<f64, String> {
     match text.parse::<f64>() {

@@ -10,7 +10,7 @@ use lamma_experiments::bench::method::MethodKind;
 use lamma_team::Transport;
 use lamma_team::run::world::Privacy;
 
-use super::choice::{Format, seconds};
+use super::choice::{Format, logical_time, seconds};
 use super::run::CommonArgs;
 use super::values;
 
@@ -89,6 +89,8 @@ pub struct FaultArgs {
 pub enum FaultCommand {
     /// Run the campaign that a file describes.
     Run(CampaignArgs),
+    /// Rank the recovery policies, the example allocators and your own on the cases of a campaign.
+    Rank(RankArgs),
     /// Repeat one run of a campaign, from its seed and faults.
     Replay(ReplayArgs),
     /// Run a frozen suite: fixed tasks, faults and seeds.
@@ -155,6 +157,28 @@ pub struct CampaignArgs {
     pub format: Format,
 }
 
+// See [`FaultCommand::Rank`].
+#[derive(Debug, Args)]
+pub struct RankArgs {
+    /// The campaign, a TOML file with faults at logical times.
+    pub file: PathBuf,
+    /// An allocator of your own, as one more row; may be repeated.
+    #[arg(long, value_name = "command:COMMAND")]
+    pub allocator: Vec<String>,
+    /// A goal that is reached after this logical time is late [default: only the task's own deadlines count].
+    #[arg(long, value_name = "TIME", value_parser = logical_time)]
+    pub deadline: Option<f64>,
+    /// Folder for tables and runs; an interrupted ranking resumes there.
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
+    /// Parallel runs [default: one per processor, at most 4].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
+    pub jobs: Option<u16>,
+    /// Output format.
+    #[arg(long, value_enum, default_value = "text")]
+    pub format: Format,
+}
+
 // See [`FaultCommand::Replay`].
 #[derive(Debug, Args)]
 pub struct ReplayArgs {
@@ -174,9 +198,12 @@ pub struct ReplayArgs {
 #[derive(Debug, Args)]
 pub struct SuiteArgs {
     /// 1: single faults on 70 household tasks. 2: logical-time faults in four worlds with 4 to 100 robots, under
-    /// each recovery policy.
-    #[arg(value_parser = clap::value_parser!(u16).range(1..=2))]
+    /// each recovery policy. 3: a ranking of the policies and of allocators, with traffic, deadlines and hidden state.
+    #[arg(value_parser = clap::value_parser!(u16).range(1..=3))]
     pub number: u16,
+    /// For suite 3: an allocator of your own, as one more row; may be repeated.
+    #[arg(long, value_name = "command:COMMAND")]
+    pub allocator: Vec<String>,
     /// The method: LaMMA-P, or one to compare it with, which needs a chat model (--lm).
     #[arg(long, value_parser = values::method(), default_value = "lamma-p")]
     pub method: MethodKind,
@@ -196,8 +223,9 @@ pub struct SuiteArgs {
     /// Its name [env: LAMMA_LM_MODEL].
     #[arg(long)]
     pub lm_model: Option<String>,
-    /// The transport between the processes.
+    /// The transport between the processes; inproc for suite 3.
     #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
+    #[arg(default_value_if("number", "3", "inproc"))]
     pub bus: Transport,
     /// Only tasks whose id contains this.
     #[arg(long)]
@@ -208,8 +236,8 @@ pub struct SuiteArgs {
     /// Parallel runs [default: one per processor, at most 4].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
-    /// Time limit of one run, in seconds.
-    #[arg(long, default_value_t = 60.0, value_parser = seconds)]
+    /// Time limit of one run, in seconds; 600 for suite 3.
+    #[arg(long, default_value_t = 60.0, default_value_if("number", "3", "600"), value_parser = seconds)]
     pub time_limit: f64,
     /// Output format.
     #[arg(long, value_enum, default_value = "text")]

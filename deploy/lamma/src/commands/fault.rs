@@ -15,9 +15,11 @@ use lamma_team::exit;
 use lamma_team::inject::evidence::Evidence;
 use serde_json::{Value, json};
 
-use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, ReplayArgs, SuiteArgs};
+use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, RankArgs, ReplayArgs, SuiteArgs};
 use crate::out::say;
+use crate::request::ranking::Request;
 use crate::request::{campaign, suite};
+use crate::shell::quoted;
 
 /// Cases that are listed one by one.
 const LISTED: usize = 60;
@@ -36,6 +38,7 @@ pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
             carry_out(program, &way)
         }
         Some(FaultCommand::Run(args)) => campaign(args),
+        Some(FaultCommand::Rank(args)) => rank(args),
         Some(FaultCommand::Replay(args)) => replay(args),
         Some(FaultCommand::Suite(args)) => frozen(args),
         Some(FaultCommand::Sim(args)) => super::sim::sim(args),
@@ -50,14 +53,10 @@ struct Way<'a> {
     format: Format,
 }
 
-/// The campaign in that file. One over a network goes to the program that speaks over it.
+/// The campaign in that file.
 fn read(file: &Path) -> Result<Program, Failure> {
-    let program = Campaign::read(file, campaign::resolve)?;
-    #[cfg(not(feature = "zenoh"))]
-    if program.plan.bus == lamma_team::Transport::Zenoh {
-        return Err(crate::network::hand_over());
-    }
-    Ok(program)
+    let (campaign, arms) = Campaign::load(file)?;
+    campaign::program(&campaign, arms)
 }
 
 fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
@@ -66,7 +65,23 @@ fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
     if args.dry_run { dry_run(program, &way) } else { carry_out(program, &way) }
 }
 
+fn rank(args: &RankArgs) -> Result<u8, Failure> {
+    let (campaign, arms) = Campaign::load(&args.file)?;
+    let request = Request { campaign, arms, allocators: args.allocator.clone(), deadline: args.deadline };
+    super::rank::rank(&request, args.out.as_deref(), jobs(args.jobs), args.format, &command_line())
+}
+
 fn frozen(args: &SuiteArgs) -> Result<u8, Failure> {
+    if args.number == 3 {
+        let request = suite::suite_3(args)?;
+        return super::rank::rank(
+            &request,
+            args.out.as_deref(),
+            jobs(args.jobs),
+            args.format,
+            &command_line(),
+        );
+    }
     let program = suite::program(args)?;
     carry_out(program, &Way { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format })
 }
@@ -284,14 +299,4 @@ pub fn command_line() -> String {
     let words: Vec<String> =
         std::env::args_os().skip(1).map(|word| quoted(word.to_string_lossy().into_owned())).collect();
     format!("lamma {}", words.join(" "))
-}
-
-/// A word as a shell takes it.
-fn quoted(word: String) -> String {
-    let plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,%@+".contains(c);
-    if !word.is_empty() && word.chars().all(plain) {
-        word
-    } else {
-        format!("'{}'", word.replace('\'', "'\\''"))
-    }
 }

@@ -25,6 +25,7 @@ pub mod new;
 mod phrases;
 pub mod plan;
 pub mod prepare;
+mod rank;
 pub mod report;
 #[cfg(feature = "zenoh")]
 pub mod router;

@@ -5,6 +5,7 @@ use clap::{CommandFactory, Parser};
 use lamma_experiments::fault::campaign::{Campaign, EVERY_DEATH, Program, Seeds, Tasks};
 use lamma_experiments::fault::experiment::Subject;
 use lamma_experiments::fault::frozen::{TASKS_2, Unpacked};
+use lamma_experiments::fault::internal::FrozenCase;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::sweep::lists;
@@ -43,6 +44,16 @@ pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
     campaign.program(arms, resolve)
 }
 
+/// A campaign from a file. One over a network goes to the program that speaks over it.
+pub fn program(campaign: &Campaign, arms: Vec<Vec<String>>) -> Result<Program, Failure> {
+    let program = campaign.program(arms, resolve)?;
+    #[cfg(not(feature = "zenoh"))]
+    if program.plan.bus == Transport::Zenoh {
+        return Err(crate::network::hand_over());
+    }
+    Ok(program)
+}
+
 /// The runs of a campaign, and their transport.
 pub fn resolve(campaign: &Campaign) -> Result<Tasks, Failure> {
     match &campaign.tasks {
@@ -52,6 +63,7 @@ pub fn resolve(campaign: &Campaign) -> Result<Tasks, Failure> {
             ))
         }
         Some(tasks) if tasks == "suite-2" => suite_2(campaign),
+        Some(tasks) if tasks == "suite-3" => suite_3(campaign),
         Some(tasks) => suite(campaign, tasks),
         None => single(campaign),
     }
@@ -99,6 +111,17 @@ fn suite_2(campaign: &Campaign) -> Result<Tasks, Failure> {
     let bus = bus
         .ok_or_else(|| Failure::bad_input(format!("no task of suite 2 has `{only}` in its name: {names}")))?;
     Ok(Tasks { subjects, bus, unread: Vec::new() })
+}
+
+fn suite_3(campaign: &Campaign) -> Result<Tasks, Failure> {
+    let mut tasks = Tasks { subjects: Vec::new(), bus: Transport::Inproc, unread: Vec::new() };
+    for case in FrozenCase::named(campaign.only.as_deref())? {
+        let world = format!("--world={}", case.world()?.display());
+        let (spec, bus) = run_of(&[vec!["run".into(), world], campaign.options.clone()].concat())?;
+        tasks.subjects.push(Subject { name: case.name, spec });
+        tasks.bus = bus;
+    }
+    Ok(tasks)
 }
 
 fn suite(campaign: &Campaign, tasks: &str) -> Result<Tasks, Failure> {

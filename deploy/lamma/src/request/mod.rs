@@ -2,6 +2,7 @@
 
 pub mod bench;
 pub mod campaign;
+pub mod ranking;
 pub mod run;
 pub mod scale;
 pub mod suite;

@@ -6,14 +6,40 @@ use lamma_coordinator::Recovery;
 use lamma_experiments::bench::method::MethodKind;
 use lamma_experiments::fault::campaign::{Campaign, Program, Seeds};
 use lamma_experiments::fault::frozen::{FAULTS_1, FAULTS_2, SEEDS_2};
+use lamma_experiments::fault::internal::{DEADLINE_3, FrozenCase, OPTIONS_3};
 use lamma_team::error::Failure;
 
 use super::campaign::resolve;
+use super::ranking::Request;
 use crate::cli::SuiteArgs;
 
-/// The suite as a campaign.
+/// Suite 1 or 2 as a campaign.
 pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
+    if !args.allocator.is_empty() {
+        return Err(Failure::bad_input(format!(
+            "suite {} ranks no allocators: --allocator is for suite 3 and `lamma fault rank`",
+            args.number
+        )));
+    }
     if args.number == 1 { suite_1(args) } else { suite_2(args) }
+}
+
+/// Suite 3 as a ranking.
+pub fn suite_3(args: &SuiteArgs) -> Result<Request, Failure> {
+    if args.method != MethodKind::LammaP {
+        return Err(Failure::bad_input(
+            "suite 3 has PDDL goals, and --method is for suite 1: add a row with --allocator",
+        ));
+    }
+    let own = [format!("--bus={}", args.bus.name()), format!("--time-limit={}", args.time_limit)];
+    let campaign = Campaign {
+        tasks: Some("suite-3".into()),
+        only: args.only.clone(),
+        options: OPTIONS_3.map(String::from).into_iter().chain(own).collect(),
+        ..Campaign::default()
+    };
+    let arms = FrozenCase::named(args.only.as_deref())?.iter().map(FrozenCase::faults).collect();
+    Ok(Request { campaign, arms, allocators: args.allocator.clone(), deadline: Some(DEADLINE_3) })
 }
 
 fn suite_2(args: &SuiteArgs) -> Result<Program, Failure> {

@@ -37,6 +37,7 @@ mod picture;
 mod planner;
 #[cfg(feature = "zenoh")]
 mod privacy;
+mod ranking;
 mod released;
 mod report;
 mod resuming;

@@ -1,0 +1,129 @@
+//! `lamma fault suite 3` and `lamma fault rank`.
+
+use serde_json::{Value, json};
+
+use crate::tools::{Folder, json, lamma, output};
+use crate::worlds::shipped;
+
+/// Gives every job to the first robot that bids for it.
+const HOARDER: &str = r#"
+import json, sys
+for line in sys.stdin:
+    call = json.loads(line)
+    if call["type"] == "allocate":
+        robots = {}
+        for job in call["jobs"]:
+            robots.setdefault(min(job["bids"]), []).append(job["id"])
+        print(json.dumps({"type": "assignment", "robots": robots}), flush=True)
+"#;
+
+fn fault(folder: &Folder, args: &[&str]) -> Value {
+    let (code, result) = json(&output(folder, &[&["fault"], args, &["--format=json"]].concat()));
+    assert_eq!(code, 0, "{result}");
+    result
+}
+
+/// The first run of a method.
+fn run_of<'a>(result: &'a Value, method: &str) -> &'a Value {
+    result["runs"].as_array().unwrap().iter().find(|run| run["method"] == method).unwrap()
+}
+
+fn makespan(result: &Value, method: &str) -> f64 {
+    run_of(result, method)["makespan"].as_f64().unwrap_or_else(|| panic!("{method}: {result}"))
+}
+
+#[test]
+fn suite_3_ranks_an_allocator_of_ones_own_and_its_campaign_repeats_it() {
+    let folder = Folder::new("suite-3");
+    folder.file("hoarder.py", HOARDER);
+    let own = "command:python3 hoarder.py";
+    let result = fault(&folder, &["suite", "3", "--only=dead-1", "--allocator", own, "--out=out dir"]);
+    let rows = result["rows"].as_array().unwrap();
+    assert_eq!((rows.len(), result["pairs"].as_array().unwrap().len()), (7, 21));
+    assert!(rows.iter().all(|row| row["unsafe"] == 0), "{result}");
+    assert!(run_of(&result, "none")["makespan"].is_null(), "{result}");
+    for method in ["clairvoyant", "replan", "repair", "greedy", "hungarian"] {
+        assert!(makespan(&result, method) < makespan(&result, own), "{result}");
+    }
+    // It delivers all totes, but late.
+    assert!(rows[6]["name"] == own && rows[6]["goals_in_time"]["mean"].as_f64().unwrap() < 1.0, "{result}");
+
+    let again =
+        fault(&folder, &["rank", "out dir/ranked-campaign.toml", "--deadline=40", "--allocator", own]);
+    assert_eq!(again["runs"], result["runs"]);
+}
+
+#[test]
+fn only_the_clairvoyant_team_knows_where_the_totes_are() {
+    let result = fault(&Folder::new("suite-3-hidden"), &["suite", "3", "--only=search-1"]);
+    for method in ["replan", "repair", "greedy", "hungarian"] {
+        assert_eq!(run_of(&result, method)["goals"], 8);
+        assert!(makespan(&result, "clairvoyant") < makespan(&result, method), "{result}");
+    }
+}
+
+/// Each of two robots does a chore of its own in 2 units; the first chore is due at time 3.
+fn chores() -> Folder {
+    let folder = Folder::new("chores");
+    std::fs::create_dir(folder.0.join("w")).unwrap();
+    let domain = "(define (domain chores) (:requirements :typing :durative-actions :constraints)
+        (:types robot chore) (:predicates (duty ?r - robot ?c - chore) (done ?c - chore))
+        (:durative-action work :parameters (?r - robot ?c - chore) :duration (= ?duration 2)
+          :condition (at start (duty ?r ?c)) :effect (at end (done ?c))))";
+    let problem = "(define (problem day) (:domain chores) (:objects r1 r2 - robot a b - chore)
+        (:init (duty r1 a) (duty r2 b)) (:goal (and (done a) (done b))) (:constraints (within 3 (done a))))";
+    folder.file("w/domain.pddl", domain);
+    folder.file("w/problem.pddl", problem);
+    folder.file("w/world.toml", "version = 1\nagent_types = [\"robot\"]\n");
+    folder
+}
+
+#[test]
+fn a_goal_is_late_after_the_rankings_deadline_or_its_own() {
+    let folder = chores();
+    let faults = r#"["slow r2 at time 0 by [2, 3]", "slow r1 at time 0 by 2"]"#;
+    folder.file(
+        "c.toml",
+        &format!("world = 'w'\nfaults = {faults}\nrecovery = ['repair']\noptions = ['--bus=inproc']"),
+    );
+    let result = fault(&folder, &["rank", "c.toml", "--deadline=5"]);
+    let runs = result["runs"].as_array().unwrap().iter().filter(|run| run["method"] == "repair");
+    let scores = Value::from_iter(runs.map(|run| json!([run["goals_in_time"], run["makespan"]])));
+    assert_eq!(scores, json!([[2, 4.0], [1, 6.0], [1, null]]), "{result}");
+}
+
+#[test]
+fn an_allocator_that_crashes_is_named_and_ranked_last() {
+    let folder = shipped("rank-crash", "warehouse", 2, 2);
+    folder.file("c.toml", "world = 'w'\nfaults = ['fail any at time random']\nrecovery = ['repair']");
+    let printed = output(&folder, &["fault", "rank", "c.toml", "--allocator=command:exit 3", "--out=out"]);
+    let text = String::from_utf8_lossy(&printed.stdout);
+    let (stopped, ranking) = text.split_once("Ranking on 1 cases").unwrap_or_else(|| panic!("{printed:?}"));
+    assert!(stopped.contains("`exit 3`") && !stopped.contains("greedy"), "{text}");
+    let last = ranking.lines().nth(6).unwrap();
+    assert!(last.contains("command:exit 3") && last.contains("0.000"), "{text}");
+}
+
+#[test]
+fn what_cannot_be_ranked_is_refused_before_anything_runs() {
+    let folder = shipped("rank-refused", "warehouse", 2, 2);
+    folder.file("loss.toml", "world = 'w'\nfaults = ['loss 10%']");
+    folder.file("own.toml", "world = 'w'\nfaults = ['kill r1 at time 1']\noptions = ['--recovery', 'none']");
+    let refused = |mut command: std::process::Command, hint: &str| {
+        let printed = command.arg("--out=out").output().unwrap();
+        assert_eq!(printed.status.code(), Some(20), "{printed:?}");
+        assert!(String::from_utf8_lossy(&printed.stderr).contains(hint), "{printed:?}");
+        assert!(!folder.0.join("out").exists());
+    };
+    refused(lamma(&folder, &["fault", "rank", "loss.toml"]), "logical times");
+    refused(lamma(&folder, &["fault", "rank", "own.toml"]), "under `recovery`");
+    refused(lamma(&folder, &["fault", "suite", "3", "--only=kitchen"]), "failing, slow");
+    refused(
+        lamma(&folder, &["fault", "suite", "3", "--only=dead-1", "--allocator=mine.py"]),
+        "command:COMMAND",
+    );
+    refused(lamma(&folder, &["fault", "suite", "2", "--allocator=command:true"]), "is for suite 3");
+    let mut without_python = lamma(&folder, &["fault", "suite", "3"]);
+    without_python.env("PATH", &folder.0);
+    refused(without_python, "`python3` cannot be started");
+}
