@@ -55,7 +55,7 @@ fn suite_3_ranks_an_allocator_of_ones_own_and_its_campaign_repeats_it() {
 
 #[test]
 fn only_the_clairvoyant_team_knows_where_the_totes_are() {
-    let result = fault(&Folder::new("suite-3-hidden"), &["suite", "3", "--only=search-1"]);
+    let result = fault(&Folder::new("suite-3-hidden"), &["suite", "3", "--only=search-2"]);
     for method in ["replan", "repair", "greedy", "hungarian"] {
         assert_eq!(run_of(&result, method)["goals"], 8);
         assert!(makespan(&result, "clairvoyant") < makespan(&result, method), "{result}");

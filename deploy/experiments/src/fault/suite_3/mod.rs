@@ -26,7 +26,7 @@ pub const OPTIONS_3: [&str; 4] = [
     "--join-limit=120",
 ];
 
-const CASES_OF_A_KIND: usize = 5;
+const CASES_OF_A_KIND: usize = 8;
 
 /// Faults strike at a logical time from 3 to 12.
 const FIRST_TIME: usize = 3;
@@ -147,7 +147,7 @@ mod tests {
             texts.for_each(|text| sum.update(text.as_bytes()));
         }
         OPTIONS_3.iter().for_each(|option| sum.update(option.as_bytes()));
-        assert_eq!((cases.len(), DEADLINE_3, sum.finalize()), (45, 40.0, 0x6241dcba));
+        assert_eq!((cases.len(), DEADLINE_3, sum.finalize()), (72, 40.0, 0x6ccc899a));
     }
 
     #[test]
