@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::mission::reading::Choice;
+use crate::plan::own_methods::OwnMethods;
 use crate::plan::request::Effort;
 
 /// Settings beside [`CoordinatorConfig`](super::CoordinatorConfig). Start from `Options::default()` and pass them to
@@ -40,6 +41,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hide: bool,
+    /// The user's own allocator and planners.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "OwnMethods::is_empty")]
+    pub own_methods: OwnMethods,
 }
 
 fn is_normal(effort: &Effort) -> bool {
@@ -79,6 +84,7 @@ impl Default for Options {
             objective: Objective::Metric,
             hide: false,
             effort: Effort::Normal,
+            own_methods: OwnMethods::default(),
         }
     }
 }

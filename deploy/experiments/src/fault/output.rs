@@ -16,7 +16,7 @@ use crate::result_log::write_file;
 use crate::statistics::{mcnemar, quantile};
 use crate::table::{self, Table};
 
-const VERSION: &str = env!("CARGO_PKG_VERSION");
+pub(super) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// An experiment with where it comes from.
 pub struct Output<'a> {
@@ -31,7 +31,7 @@ pub struct Output<'a> {
 }
 
 /// The fields of two JSON objects in one.
-fn merged(mut object: Value, more: Value) -> Value {
+pub(super) fn merged(mut object: Value, more: Value) -> Value {
     if let (Value::Object(object), Value::Object(more)) = (&mut object, more) {
         object.extend(more);
     }
@@ -119,7 +119,13 @@ impl Output<'_> {
         });
         let subjects = subjects.iter().map(|subject| {
             let instruction = subject.spec.instruction().map(|instruction| instruction.text);
-            json!({ "task": subject.name, "instruction": instruction, "team": subject.spec.source.names() })
+            let team = subject.spec.source.names();
+            let mut task = json!({ "task": subject.name, "instruction": instruction, "team": team });
+            let own_methods = &subject.spec.options.own_methods;
+            if !own_methods.is_empty() {
+                task["options"] = json!(own_methods.as_options());
+            }
+            task
         });
         let results = json!({
             "runs": experiment.runs().count(),
