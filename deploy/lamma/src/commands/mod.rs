@@ -25,12 +25,14 @@ pub mod new;
 mod phrases;
 pub mod plan;
 pub mod prepare;
+mod rank;
 pub mod report;
 #[cfg(feature = "zenoh")]
 pub mod router;
 pub mod run;
 pub mod scale;
 pub mod show;
+mod show_hidden;
 pub mod show_world;
 pub mod sim;
 pub mod top;
