@@ -125,6 +125,7 @@ pub mod internal {
     pub use crate::auction::alone::plan;
     pub use crate::auction::inspect::{Inspection, Recognised, Unrecognised, inspect};
     pub use crate::language::interpreted::Interpreted;
+    pub use crate::language::known::known_facts;
     pub use crate::mission::reading::Choice;
     pub use crate::plan::own_methods::{OpenJob, OwnAllocator, OwnMethods};
 }

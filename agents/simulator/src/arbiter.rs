@@ -136,6 +136,8 @@ pub struct Arbiter {
     state: WorldState,
     belief: Belief,
     sight: Sight,
+    /// The logical time of the last change, which is also that of what it has brought into view.
+    changed_at: Time,
     watched: Watched,
     numbers: Numbers,
     /// Steps that have begun, or are granted ahead, and have not ended.
@@ -241,6 +243,7 @@ impl Arbiter {
             state,
             belief: Belief::new(options.hidden),
             sight: Sight::default(),
+            changed_at: Time::default(),
             agents: config.agents,
             on_lost: config.on_lost,
             reset_on_return: options.reset_on_return,
@@ -384,6 +387,7 @@ impl Arbiter {
 
     /// The same. Unless the team `is_told`, it learns of a change of hidden facts only when it sees them.
     fn follow_as(&mut self, from: Time, to: Time, change: &Change, is_told: bool) {
+        self.changed_at = to;
         let visible = self.hides().then(|| self.follow_hidden(change, is_told));
         self.vocabulary_owed |= self.facts.change(visible.as_ref().unwrap_or(change));
         self.publish_belief();

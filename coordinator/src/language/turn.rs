@@ -162,6 +162,12 @@ pub struct TurnReader<'a> {
     pub cancel: &'a AtomicBool,
 }
 
+impl TurnReading {
+    fn fact_table(&self) -> BTreeSet<GroundAtom> {
+        self.state.facts.iter().chain(&self.markers).cloned().collect()
+    }
+}
+
 impl TurnReader<'_> {
     /// What an instruction has the team do.
     pub fn read(mut self, said: &TurnReading) -> TurnMeaning {
@@ -199,12 +205,9 @@ impl TurnReader<'_> {
         let instruction = Instruction { text: text.to_owned(), assume, deadline: self.deadline };
         match self.words {
             Words::World(vocabulary) => {
-                interpret(self.model, vocabulary, &said.state.facts, &instruction, self.cancel)
+                interpret(self.model, vocabulary, &known_facts(&said.fact_table()), &instruction, self.cancel)
             }
-            Words::Household(read) => {
-                let facts = said.state.facts.iter().chain(&said.markers).cloned().collect();
-                read(self.model, &facts, &instruction)
-            }
+            Words::Household(read) => read(self.model, &said.fact_table(), &instruction),
         }
     }
 

@@ -169,8 +169,14 @@ fn in_one_line(failure: Failure) -> String {
 fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
     let understood = &result.details.understood;
     let goals = result.understood.subtasks.iter().flat_map(|subtask| &subtask.goal);
+    // Nothing is proved from an assumption.
+    let is_belief = snapshot.present.as_ref().is_some_and(|present| present.is_belief);
+    let outcome = match result.outcome {
+        OutcomeKind::Infeasible if is_belief => OutcomeKind::GaveUp,
+        outcome => outcome,
+    };
     let mut answer = json!({
-        "outcome": result.outcome,
+        "outcome": outcome,
         "reason": result.reason,
         "planned_from": snapshot.state(),
         "notes": snapshot.notes,
@@ -179,7 +185,7 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
         "ignored": understood.ignored,
         "goal": first(goals.map(|goal| json!(goal)).collect(), NAMED),
     });
-    answer["next"] = json!(match result.outcome {
+    answer["next"] = json!(match outcome {
         OutcomeKind::Success => "Nothing has been carried out.",
         OutcomeKind::NeedsClarification if understood.readings.is_empty() => {
             "Reword the instruction with the names from `describe_world`, or give a `goal`."

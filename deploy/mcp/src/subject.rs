@@ -92,6 +92,11 @@ impl Subject {
             "`plan` may differ from the team on these constraints, which are broken or wait for something",
             present.unsettled.iter().map(String::as_str).collect(),
         ));
+        if present.is_belief {
+            notes.push(
+                "This is the team's belief: what nobody has seen yet is taken to be as assumed.".into(),
+            );
+        }
         Ok(Snapshot { spec, present: Some(present), notes, scratch })
     }
 }

@@ -223,7 +223,7 @@ impl Arbiter {
 
     fn write_belief(&mut self, news: &News) {
         self.write_step(&StepEntry::Belief {
-            time: self.time().units(),
+            time: self.changed_at.units(),
             change: record::change(&news.believed),
             unknown: record::texts(&news.unknown.added),
             known: record::texts(&news.unknown.deleted),

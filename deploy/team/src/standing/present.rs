@@ -43,6 +43,8 @@ pub struct PresentWorld {
     pub world: UserWorld,
     /// The constraints that are broken or wait for something, which a problem cannot say.
     pub unsettled: Vec<String>,
+    /// Whether its state is the team's belief about hidden state, in which assumptions pass for facts.
+    pub is_belief: bool,
     /// The actions that they forbid are not in the files.
     rules: Vec<MonitorRecord>,
 }
@@ -114,7 +116,13 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<Prese
     let is_unsettled = |tracked: &&Tracked| matches!(tracked.phase, Phase::Broken | Phase::Pending(_));
     let unsettled =
         present.constraints.iter().filter(is_unsettled).map(|it| it.constraint.to_string()).collect();
-    Ok(copy.world.map(|world| PresentWorld { world: world.with_agent_types(&agent_types), unsettled, rules }))
+    let is_belief = !world.hidden.is_empty();
+    Ok(copy.world.map(|world| PresentWorld {
+        world: world.with_agent_types(&agent_types),
+        unsettled,
+        is_belief,
+        rules,
+    }))
 }
 
 fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {

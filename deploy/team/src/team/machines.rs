@@ -14,7 +14,7 @@ use lamma_coordinator::decompose::{
     Instruction, given, interpret, interpret_in_household, score_goal, write,
 };
 use lamma_coordinator::house::{team, travel};
-use lamma_coordinator::internal::Interpreted;
+use lamma_coordinator::internal::{Interpreted, known_facts};
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
@@ -24,7 +24,6 @@ use lamma_coordinator::{
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::ast::{Domain, GroundAtom, Metric};
-use lamma_pddl::internal::marked;
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
@@ -368,8 +367,7 @@ impl Reading {
             .user_world()?
             .ok_or_else(|| Failure::bad_input("an instruction needs --world, --scene or --agent-type"))?;
         let (model, instruction) = self.model()?;
-        let believed = facts.iter().filter(|fact| marked(&fact.to_string()).is_none()).cloned().collect();
-        Ok(interpret(model, &at_start(&world)?, &believed, instruction, cancel))
+        Ok(interpret(model, &at_start(&world)?, &known_facts(facts), instruction, cancel))
     }
 
     fn model(&mut self) -> Result<(&mut dyn LanguageModel, &Instruction), Failure> {
