@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{
     AssignOp, Condition, Decimal, Domain, Effect, FunctionTerm, GroundAtom, Init, Metric, NumericExpr,
-    Problem, Signature,
+    Problem, Signature, TypedName,
 };
 
 use crate::schema::fluents;
@@ -22,12 +22,7 @@ pub(crate) fn classical(domain: &Domain, problem: &Problem, is_priced: bool) -> 
     let kept = with_sources(&domain, compared.iter().cloned().chain(has_costs.then(|| total_cost.clone())));
     let costs = (!kept.contains(&total_cost)).then(|| whole_durations(&domain, &problem)).flatten();
     for action in &mut domain.actions {
-        let needed = |effect: &Effect| match effect {
-            Effect::Assign(_, term, _) if !kept.contains(&term.function) => Effect::And(Vec::new()),
-            other => other.clone(),
-        };
-        let effect = action.effect.map(&Condition::clone, &needed);
-        action.effect = Effect::And(effect.conjuncts().into_iter().cloned().collect());
+        action.effect = Effect::And(flat_effects(&action.effect, &[], &[], &kept));
         action.precondition = Condition::And(action.precondition.conjuncts().into_iter().cloned().collect());
         (action.agent, action.duration) = (None, None);
     }
@@ -53,6 +48,36 @@ pub(crate) fn classical(domain: &Domain, problem: &Problem, is_priced: bool) -> 
     domain.constants.iter_mut().chain(&mut problem.objects).for_each(|object| object.private_to = None);
     domain.predicates.iter_mut().chain(&mut domain.functions).for_each(|symbol| symbol.private_to = None);
     (domain, problem)
+}
+
+/// The changes of an effect that stands within these quantifiers and conditions, without those of numbers that are not
+/// `kept`. Standard PDDL allows no `forall` or `when` inside a `when`.
+fn flat_effects(
+    effect: &Effect,
+    variables: &[TypedName],
+    conditions: &[Condition],
+    kept: &BTreeSet<Name>,
+) -> Vec<Effect> {
+    match effect {
+        Effect::And(parts) => {
+            parts.iter().flat_map(|part| flat_effects(part, variables, conditions, kept)).collect()
+        }
+        Effect::Forall(more, inner) => flat_effects(inner, &[variables, more].concat(), conditions, kept),
+        Effect::When(more, inner) => {
+            flat_effects(inner, variables, &[conditions, std::slice::from_ref(more)].concat(), kept)
+        }
+        Effect::Assign(_, term, _) if !kept.contains(&term.function) => Vec::new(),
+        change => {
+            let mut effect = change.clone();
+            if !conditions.is_empty() {
+                effect = Effect::When(Condition::And(conditions.to_vec()), Box::new(effect));
+            }
+            if !variables.is_empty() {
+                effect = Effect::Forall(variables.to_vec(), Box::new(effect));
+            }
+            vec![effect]
+        }
+    }
 }
 
 fn total_cost_term() -> FunctionTerm {
@@ -151,6 +176,14 @@ mod tests {
         );
         assert!(problem.contains("(:metric minimize (total-cost))"), "{problem}");
         assert!(["steps", "charge", "drain"].iter().all(|it| !domain.contains(it) && !problem.contains(it)));
+    }
+
+    #[test]
+    fn quantifiers_move_outside_conditions() {
+        let nested =
+            lamma_pddl::internal::parse_effect("(when (a) (forall (?x) (when (b ?x) (c ?x))))").unwrap();
+        let flat = flat_effects(&nested, &[], &[], &BTreeSet::new());
+        assert_eq!(flat[0].to_string(), "(forall (?x) (when (and (a) (b ?x)) (c ?x)))");
     }
 
     #[test]
