@@ -32,7 +32,7 @@ use crate::cli::{BenchArgs, CombinerArg, Format};
 use crate::doctor;
 use crate::out::say;
 use crate::request;
-use crate::request::run::check_lm;
+use crate::request::run::{check_lm, own_methods};
 
 /// Runs the suite; 0 if every task could be run, whatever came of it. Interrupted, it reports what was done.
 pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
@@ -279,7 +279,7 @@ fn value(args: &BenchArgs, variant: &Variant, suite: &Suite, finished: &[Finishe
         (args.common.combiner == CombinerArg::Lm, "--combiner lm"),
     ];
     let flags = options.iter().filter(|(given, _)| *given).map(|(_, name)| name.to_string());
-    value["options"] = flags.chain(crate::request::run::own_methods(&args.common).as_options()).collect();
+    value["options"] = flags.chain(own_methods(&args.common).as_options()).collect();
     if finished.len() < suite.entries.len() {
         value["partial"] = json!(true);
         value["planned"] = json!(suite.entries.len());

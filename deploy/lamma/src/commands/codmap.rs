@@ -26,7 +26,7 @@ use serde_json::{Value, json};
 use crate::cli::{BenchArgs, Format};
 use crate::out::say;
 use crate::request::bench::{open_log, variants};
-use crate::request::run::spec_from;
+use crate::request::run::{own_methods, spec_from};
 
 /// Runs the set; 0 if every task could be run and no plan was wrong, whatever else came of it.
 pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
@@ -171,6 +171,10 @@ fn report(
         "tasks": finished.iter().map(|f| &f.json).collect::<Vec<_>>(),
         "table": rows.iter().map(|r| (r.name.clone(), r.json())).collect::<serde_json::Map<_, _>>(),
     });
+    let own_methods = own_methods(&args.common);
+    if !own_methods.is_empty() {
+        value["options"] = json!(own_methods.as_options());
+    }
     let partial = partial(finished.len(), planned);
     if partial.is_some() {
         value["partial"] = json!(true);

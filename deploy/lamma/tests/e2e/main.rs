@@ -29,6 +29,7 @@ mod methods;
 mod models;
 mod modules;
 mod orders;
+mod own_methods;
 mod patterns;
 mod pauses;
 mod pddl;
