@@ -31,6 +31,7 @@ mod methods;
 mod models;
 mod modules;
 mod orders;
+mod own_methods;
 mod patterns;
 mod pauses;
 mod pddl;
