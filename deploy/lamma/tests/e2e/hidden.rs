@@ -211,25 +211,25 @@ fn every_kill_during_a_search_is_survived() {
     assert!(code == 0 && result["verdicts"]["recovered"].as_u64() > Some(0), "{result}");
 }
 
-/// Reports the tote at c7, whatever the problem file says.
-const SENSING: &str = r#"import json, sys
+/// Reports the tote at c7, whatever the problem file says, until a robot has taken it.
+const SENSING: &str = r#"import json, os, sys
 print(json.dumps({"type": "hello", "senses": True}), flush=True)
 for line in sys.stdin:
     step = json.loads(line)
-    seen = ["(tote-at t1 c7)"] if step["action"] == "drive" and step["args"][1] == "c7" and sys.argv[1] == "yes" else []
+    seen = ["(tote-at t1 c7)"] if step["action"] == "drive" and step["args"][1] == "c7" and not os.path.exists("taken") else []
     if step["action"] == "load":
-        sys.argv[1] = "no"
+        open("taken", "w").close()
     print(json.dumps({"type": "end", "id": step["id"], "ok": True, "observations": seen}), flush=True)
 "#;
 
 #[test]
 fn executors_see_the_problem_file_or_report_what_they_sense() {
-    let folder = Ring { goal: "(carries r1 t1)", ..RING }.write("executors");
+    let folder = RING.write("executors");
     folder.file("sensing.py", SENSING);
     folder.file("blind.py", &SENSING.replace("True}", "False}"));
-    let (code, result) = in_world(&folder, "run", &["--executor", "python3 sensing.py yes"]);
+    let (code, result) = in_world(&folder, "run", &["--executor", "python3 sensing.py"]);
     assert!(code == 0 && has_step(&result, "load [t1,c7]"), "{result}");
-    let (code, result) = in_world(&folder, "run", &["--executor", "python3 blind.py no"]);
+    let (code, result) = in_world(&folder, "run", &["--executor", "python3 blind.py"]);
     assert!(code == 0 && has_step(&result, "load [t1,c6]"), "{result}");
 }
 
