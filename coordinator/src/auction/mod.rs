@@ -25,6 +25,7 @@ mod own_allocator;
 mod pipeline;
 pub mod reach;
 mod sale;
+mod search;
 mod survey;
 mod tender;
 
@@ -74,7 +75,7 @@ impl<'a> Auction<'a> {
         let exchange = Exchange::default();
         let inner = exchange.clone();
         let course = async move {
-            let planned = constrained::plan(request, &inner, &cancel).await;
+            let planned = search::plan(request, &inner, &cancel).await;
             match inner.failure() {
                 Some(why) => Err(NoAllocation::GaveUp(why)),
                 None => planned.map(Box::new),
