@@ -53,29 +53,47 @@ fn suite_3_ranks_an_allocator_of_ones_own_and_its_campaign_repeats_it() {
     assert_eq!(again["runs"], result["runs"]);
 }
 
+/// A robot stands between two places, and the tote is at the less likely one.
 #[test]
-fn only_the_clairvoyant_team_knows_where_the_totes_are() {
-    let result = fault(&Folder::new("suite-3-hidden"), &["suite", "3", "--only=search-2"]);
-    for method in ["replan", "repair", "greedy", "hungarian"] {
-        assert_eq!(run_of(&result, method)["goals"], 8);
-        assert!(makespan(&result, "clairvoyant") < makespan(&result, method), "{result}");
+fn only_the_clairvoyant_team_knows_the_hidden_state() {
+    let domain = "(define (domain row) (:requirements :typing :numeric-fluents) (:types robot tote place)
+        (:predicates (at ?r - robot ?p - place) (lies ?t - tote ?p - place) (next ?a ?b - place) (found ?t - tote))
+        (:functions (prior ?t - tote ?p - place))
+        (:action go :parameters (?r - robot ?a ?b - place)
+          :precondition (and (at ?r ?a) (next ?a ?b)) :effect (and (not (at ?r ?a)) (at ?r ?b)))
+        (:action scan :parameters (?r - robot ?t - tote ?p - place)
+          :precondition (and (at ?r ?p) (lies ?t ?p)) :effect (found ?t)))";
+    let problem = "(define (problem day) (:domain row) (:objects r1 - robot t - tote a b c - place)
+        (:init (at r1 b) (next a b) (next b a) (next b c) (next c b) (lies t c) (= (prior t a) 9) (= (prior t c) 1))
+        (:goal (found t)))";
+    let hidden = "[hidden.lies]\none_of = '?p'\nprior = '(prior ?t ?p)'\nseen_when = '(at ?r ?p)'";
+    let folder = world(domain, problem, hidden);
+    folder.file("c.toml", "world = 'w'\nfaults = ['fail r1 at time 50']\noptions = ['--bus=inproc']");
+    let result = fault(&folder, &["rank", "c.toml"]);
+    assert_eq!(makespan(&result, "clairvoyant"), 2.0);
+    for method in ["none", "repair", "greedy"] {
+        assert_eq!(makespan(&result, method), 4.0, "{method}");
     }
+}
+
+fn world(domain: &str, problem: &str, settings: &str) -> Folder {
+    let folder = Folder::new("rank");
+    std::fs::create_dir(folder.0.join("w")).unwrap();
+    folder.file("w/domain.pddl", domain);
+    folder.file("w/problem.pddl", problem);
+    folder.file("w/world.toml", &format!("version = 1\nagent_types = ['robot']\n{settings}"));
+    folder
 }
 
 /// Each of two robots does a chore of its own in 2 units; the first chore is due at time 3.
 fn chores() -> Folder {
-    let folder = Folder::new("chores");
-    std::fs::create_dir(folder.0.join("w")).unwrap();
     let domain = "(define (domain chores) (:requirements :typing :durative-actions :constraints)
         (:types robot chore) (:predicates (duty ?r - robot ?c - chore) (done ?c - chore))
         (:durative-action work :parameters (?r - robot ?c - chore) :duration (= ?duration 2)
           :condition (at start (duty ?r ?c)) :effect (at end (done ?c))))";
     let problem = "(define (problem day) (:domain chores) (:objects r1 r2 - robot a b - chore)
         (:init (duty r1 a) (duty r2 b)) (:goal (and (done a) (done b))) (:constraints (within 3 (done a))))";
-    folder.file("w/domain.pddl", domain);
-    folder.file("w/problem.pddl", problem);
-    folder.file("w/world.toml", "version = 1\nagent_types = [\"robot\"]\n");
-    folder
+    world(domain, problem, "")
 }
 
 #[test]
