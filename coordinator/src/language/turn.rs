@@ -13,6 +13,7 @@ use lamma_planner::WorldState;
 use serde::{Deserialize, Serialize};
 
 use super::interpreted::{Candidate, Interpreted};
+use super::known::known_facts;
 use super::rule::{NoRule, RuleMeaning, RuleReading};
 use super::world::{interpret, interpreted, meaning_of};
 use crate::mission::instruction::Instruction;

@@ -78,6 +78,12 @@ pub struct CompareArgs {
     /// Result folders of `lamma bench --out` or `lamma fault --out`; the first is the baseline.
     #[arg(required = true, value_name = "DIR")]
     pub results: Vec<PathBuf>,
+    /// Beside the baseline, compare only the folders that were made with this `--allocator`.
+    #[arg(long, value_name = "command:COMMAND")]
+    pub allocator: Option<String>,
+    /// The same for a `--planner`; may be repeated.
+    #[arg(long, value_name = "COMMAND")]
+    pub planner: Vec<String>,
     /// Also write the tables to this folder, as Markdown and LaTeX.
     #[arg(long)]
     pub out: Option<PathBuf>,

@@ -262,6 +262,9 @@ fn experiments_take_and_record_both_options() {
     assert_eq!(bench["tasks"][0]["plan"]["allocator"], LAST);
     let table = output(&folder, &["compare", "bench"]).stdout;
     assert!(String::from_utf8_lossy(&table).contains(LAST));
+    let compared = |more: &[&str]| output(&folder, &[&["compare", "faults", "--format=json"], more].concat());
+    assert_eq!(crate::tools::json(&compared(&own)).1["own_methods"]["faults"], recorded);
+    assert_eq!(compared(&["--allocator", "command:other"]).status.code(), Some(20));
 }
 
 /// A planner that is `lamma plan`, and adds each of its plans to `plans.txt`.
