@@ -98,6 +98,9 @@ impl Search<'_> {
         let mut state = request.state.clone();
         let mut unknown = self.uncertainty.unknown.clone();
         let mut blind = Vec::new();
+        // An intermediate goal that seems to hold would be passed over.
+        let intermediate = request.subgoals.iter().filter(|subgoal| !subgoal.lasting);
+        intermediate.for_each(|subgoal| self.note_assumed(&subgoal.goal, &state, &mut unknown, &mut blind));
         for step in &planned.plan.timeline {
             let Ok(action) = interpreter.instantiate(&ground_act(&step.act)) else { return blind };
             let needed = PartialState { interpreter, state: &state, unknown: &unknown }.deciding(&action);
@@ -110,13 +113,8 @@ impl Search<'_> {
                 }
             }
         }
-        for subgoal in request.subgoals.iter().filter(|subgoal| subgoal.lasting) {
-            let Ok(goal) = interpreter.ground_condition(&subgoal.goal) else { continue };
-            if interpreter.holds(&state, &goal) {
-                let needed = PartialState { interpreter, state: &state, unknown: &unknown }.doubts(&goal);
-                self.note_blind(needed, &state, &mut unknown, &mut blind);
-            }
-        }
+        let lasting = request.subgoals.iter().filter(|subgoal| subgoal.lasting);
+        lasting.for_each(|subgoal| self.note_assumed(&subgoal.goal, &state, &mut unknown, &mut blind));
         blind
     }
 
@@ -146,6 +144,23 @@ impl Search<'_> {
             if !is_in_view {
                 blind.push(fact);
             }
+        }
+    }
+
+    /// The same for a goal that holds in this state.
+    fn note_assumed(
+        &self,
+        goal: &Condition,
+        state: &WorldState,
+        unknown: &mut BTreeSet<GroundAtom>,
+        blind: &mut Vec<GroundAtom>,
+    ) {
+        let interpreter = self.interpreter;
+        if let Some(goal) =
+            interpreter.ground_condition(goal).ok().filter(|goal| interpreter.holds(state, goal))
+        {
+            let needed = PartialState { interpreter, state, unknown }.doubts(&goal);
+            self.note_blind(needed, state, unknown, blind);
         }
     }
 

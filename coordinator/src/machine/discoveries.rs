@@ -131,15 +131,17 @@ impl Coordinator {
         self.begin_epoch();
     }
 
-    /// A run that believes its goal reached is judged on the truth, since what it has seen may have changed since. True
-    /// while it waits for that.
-    pub(crate) fn awaits_truth(&mut self) -> bool {
-        if !self.has_hidden_state() || self.fleet.standing {
-            return false;
+    /// Ends a run that believes its goal reached. Under hidden state it first waits for the truth, on which it is judged:
+    /// what the team has seen may have changed since.
+    pub(crate) fn succeed(&mut self) {
+        if self.has_hidden_state() && !self.fleet.standing && !self.config.solve_only {
+            if self.mission.reveal.is_none() {
+                self.mission.reveal = self.intervene(OperatorInput::Reveal);
+            }
+            if self.mission.reveal.is_some_and(|number| self.fleet.view.status().handled < number) {
+                return;
+            }
         }
-        if self.mission.reveal.is_none() {
-            self.mission.reveal = self.intervene(OperatorInput::Reveal);
-        }
-        self.mission.reveal.is_some_and(|number| self.fleet.view.status().handled < number)
+        self.finish(OutcomeKind::Success, None);
     }
 }

@@ -189,7 +189,7 @@ impl Coordinator {
     /// The reachable part is done: the outcome is that of the rest.
     pub(crate) fn finish_in_part(&mut self) {
         if self.only_preferences_are_open(&self.final_state()) && self.constraint_outcome().unmet.is_none() {
-            return self.finish(OutcomeKind::Success, None);
+            return self.succeed();
         }
         let left_out = &self.mission.left_out;
         let kind = match self.scope() {

@@ -11,7 +11,7 @@ use lamma_structure::requirements;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};
-use crate::mission::result::{ActionResult, OutcomeKind};
+use crate::mission::result::ActionResult;
 use crate::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 
 impl Coordinator {
@@ -154,10 +154,7 @@ impl Coordinator {
         let reached = self.reaches(&state, &self.final_goal())
             && (self.fleet.standing || self.constraint_outcome().unmet.is_none());
         if reached && self.mission.left_out.is_empty() || self.is_written() || self.mission.reveal.is_some() {
-            if !self.awaits_truth() {
-                self.finish(OutcomeKind::Success, None);
-            }
-            return;
+            return self.succeed();
         }
         // What is left out may be within reach after what the steps have shown.
         let has_acted =

@@ -169,6 +169,15 @@ fn a_goal_that_holds_only_by_assumption_is_checked() {
 }
 
 #[test]
+fn so_is_an_intermediate_goal() {
+    let (_, code, result) = RING.run("intermediate", &["Bring t1 to c3, then bring t1 to c5"]);
+    assert!(
+        code == 0 && has_step(&result, "unload [t1,c3]") && has_step(&result, "unload [t1,c5]"),
+        "{result}"
+    );
+}
+
+#[test]
 fn nothing_is_proved_from_an_assumption() {
     let (_, code, result) = Ring { truth: "", ..RING }.run("nowhere", &[]);
     assert!(code == 11 && reason(&result).contains("not found"), "{result}");
