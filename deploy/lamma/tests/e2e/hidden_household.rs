@@ -46,10 +46,10 @@ fn first(result: &Value, action: Option<&str>, object: &str) -> f64 {
 
 #[test]
 fn no_step_names_an_item_before_its_furniture_is_visited_or_opened() {
-    let (code, result) = run("Put the egg in the sink and the fork in the fridge", &[]);
+    let (code, result) = run("Put the egg in the sink and the apple in the fridge", &[]);
     assert_eq!(code, 0, "{result}");
     assert!(first(&result, Some("OpenObject"), "Fridge_1") < first(&result, None, "Egg_1"), "{result}");
-    assert!(first(&result, Some("GoToObject"), "CounterTop_4") < first(&result, None, "Fork_1"), "{result}");
+    assert!(first(&result, Some("GoToObject"), "CounterTop_1") < first(&result, None, "Apple_1"), "{result}");
     assert_eq!(result["faults"], json!([]));
     assert_eq!(result["plan"]["makespan_lower_bound"], 0.0);
 }
@@ -87,7 +87,7 @@ fn a_goal_that_holds_only_by_assumption_is_looked_at() {
 
 #[test]
 fn an_instruction_that_depends_on_unseen_places_is_asked_back() {
-    let (code, result) = run("Put everything that is in the sink into the fridge", &[]);
+    let (code, result) = run("Put the apple that is in the sink into the fridge", &[]);
     assert_eq!(result["outcome"], "needs_clarification", "{code} {result}");
     assert!(result["reason"].as_str().unwrap().contains("nobody has seen"), "{result}");
 }
