@@ -130,6 +130,8 @@ struct Search<'a> {
     alone: Vec<Time>,
     neighbours: Vec<Vec<usize>>,
     absences: Vec<u64>,
+    /// For each job: whether it fits only after a robot has set down the load with which it starts.
+    needs_unloading: Vec<bool>,
     /// What the present round has changed.
     touched: Vec<usize>,
     removed: Vec<usize>,
@@ -147,7 +149,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let mut search = Search::new(model, random, &current);
     let bound = search.jobs.iter().map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
     search.removed = search.jobs.clone();
-    search.removed.sort_by_key(|&job| std::cmp::Reverse(search.alone[job]));
+    search.removed.sort_by_key(|&job| (search.needs_unloading[job], std::cmp::Reverse(search.alone[job])));
     search.recreate(&mut current, &Weighing::new(model, bound, 3), false);
     let mut candidate = current.clone();
     let mut best = current.clone();
@@ -204,6 +206,24 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     Some(best.routes)
 }
 
+/// The routes with those of the jobs that begin by setting a load down.
+fn unloaded(model: &Model<'_>, routes: &[Route], jobs: &[usize], weighing: &Weighing) -> Vec<Route> {
+    let mut routes = routes.to_vec();
+    for &job in jobs {
+        let opening = &model.operations[model.modes[model.jobs[job].solo_modes[0]].operations.start].spec;
+        if opening.load.0.iter().any(|&amount| amount < 0.0)
+            && let Some(insertion) = Inserter::default().best(model, &routes, job, weighing, |_| true, None)
+        {
+            let mut route = routes[insertion.robot].clone();
+            insertion.apply(model, &mut route.operations);
+            if route.update(model) {
+                routes[insertion.robot] = route;
+            }
+        }
+    }
+    routes
+}
+
 impl<'a> Search<'a> {
     fn new(model: &'a Model<'a>, random: &'a mut Random, start: &Solution) -> Self {
         let mut inserter = Inserter::default();
@@ -211,10 +231,26 @@ impl<'a> Search<'a> {
         let mut jobs = Vec::new();
         // With such a scale, the earliest end wins.
         let weighing = Weighing::new(model, 1, 0);
+        let mut unfit = Vec::new();
         for job in (0..model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
             if let Some(insertion) = inserter.best(model, &start.routes, job, &weighing, |_| true, None) {
                 alone[job] = insertion.outcome.end;
                 jobs.push(job);
+            } else if !model.jobs[job].solo_modes.is_empty() {
+                unfit.push(job);
+            }
+        }
+        let mut needs_unloading = vec![false; model.jobs.len()];
+        if !unfit.is_empty() {
+            let routes = unloaded(model, &start.routes, &jobs, &weighing);
+            for job in unfit {
+                if let Some(insertion) =
+                    Inserter::default().best(model, &routes, job, &weighing, |_| true, None)
+                {
+                    alone[job] = insertion.outcome.end;
+                    needs_unloading[job] = true;
+                    jobs.push(job);
+                }
             }
         }
         let mut neighbours = vec![Vec::new(); model.jobs.len()];
@@ -237,6 +273,7 @@ impl<'a> Search<'a> {
             alone,
             neighbours,
             absences,
+            needs_unloading,
             touched: Vec::new(),
             removed: Vec::new(),
             stays_near: false,

@@ -59,6 +59,15 @@ fn a_robot_carries_as_much_as_it_has_room_for() {
 }
 
 #[test]
+fn a_full_robot_takes_a_job_after_it_has_set_its_load_down() {
+    let carried = delivery(1, 2, 1.0).split_off(1);
+    let mut problem = problem(1, 4, vec![delivery(1, 3, 1.0), carried]);
+    problem.robots[0].load = Load([1.0, 0.0, 0.0, 0.0]);
+    let schedule = solved(&problem);
+    assert_eq!((schedule.left_out.len(), schedule.makespan), (0, 43));
+}
+
+#[test]
 fn an_idle_robot_at_the_base_takes_the_second_trip() {
     let mut problem = problem(2, 3, vec![delivery(1, 2, 2.0); 4]);
     problem.robots.iter_mut().for_each(|robot| robot.end = 1);
