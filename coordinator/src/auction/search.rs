@@ -245,7 +245,7 @@ impl Search<'_> {
         let is_deadline = |constraint| matches!(constraint, Some(MissionConstraint::Within { .. }));
         request.bans.retain(|ban| !ban.is_preference() && !is_deadline(ban.constraint()));
         let mut planned = constrained::plan(request.clone(), self.exchange, self.cancel).await.ok()?;
-        if planned.plan.timeline.is_empty() || !self.blind_facts(&request, &planned).is_empty() {
+        if !self.reaches_a_view(&request, &planned) || !self.blind_facts(&request, &planned).is_empty() {
             return None;
         }
         // Its sub-goals are none of the mission's.
@@ -255,6 +255,21 @@ impl Search<'_> {
             awards: Vec::new(),
             left_out: Vec::new(),
             ..planned
+        })
+    }
+
+    /// Whether a view holds after some step. A plan for a part of one, such as going to a door that nobody can open,
+    /// shows nothing.
+    fn reaches_a_view(&self, request: &Request, planned: &Planned) -> bool {
+        let interpreter = self.interpreter;
+        let views = request.subgoals.iter().filter_map(|view| interpreter.ground_condition(&view.goal).ok());
+        let views = Vec::from_iter(views);
+        let mut state = request.state.clone();
+        planned.plan.timeline.iter().any(|step| {
+            let Ok(action) = interpreter.instantiate(&ground_act(&step.act)) else { return false };
+            // Steps that must overlap cannot be replayed in turn, so such a plan is tried out.
+            interpreter.apply(&mut state, &action).is_err()
+                || views.iter().any(|view| interpreter.holds(&state, view))
         })
     }
 
