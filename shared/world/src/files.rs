@@ -7,9 +7,9 @@ use lamma_pddl::check::internal::repair_domain;
 use lamma_pddl::internal::{ConstrainedDomain, TaskConstraints, parse_constrained_domain};
 use lamma_pddl::{Name, Source, TimedDomain};
 
+use crate::contingent::{Observations, Uncertain};
 use crate::error::{WorldError, checked};
 use crate::goal::with_goal;
-use crate::hidden::{Observations, Uncertain};
 use crate::settings::Settings;
 
 const NO_FOLDER: &str = "there is no such folder; a world is a folder with a domain.pddl and a problem.pddl, and \

@@ -14,6 +14,7 @@ mod resources;
 pub(crate) mod run;
 pub(crate) mod site;
 pub(crate) mod steps;
+pub(crate) mod subjects;
 
 use std::path::{Path, PathBuf};
 

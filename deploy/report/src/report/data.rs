@@ -7,13 +7,13 @@ use serde_json::{Value, json};
 
 use crate::replay::Replay;
 use crate::replay::analysis::{Analysis, Usage};
-use crate::replay::beliefs::{HiddenFact, subjects};
 use crate::replay::facts::Spans;
 use crate::replay::missions::MissionTable;
 use crate::replay::motion::{Holder, Motion, Thing};
 use crate::replay::names::words;
 use crate::replay::run::Run;
 use crate::replay::steps::Kind;
+use crate::replay::subjects::{HiddenFact, subjects};
 
 /// Up to this many steps, the page has each one's effects and all plans.
 const MOST_DETAILED: usize = 500;

@@ -7,18 +7,18 @@ use lamma_pddl::ast::{Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::durative::Around;
 use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Objects, Prior, State};
 
+use super::context::Context;
 use crate::actors::Skill;
-use crate::world::World;
 
 /// The most combinations of objects that are tried to find the candidates of one predicate.
 const MOST_COMBINATIONS: usize = 1_000_000;
 
 /// An error is a predicate and why it cannot be hidden so.
-pub(super) fn check<'a>(hidden: &'a Hidden, world: &World) -> Result<(), (&'a Name, String)> {
+pub(super) fn check<'a>(hidden: &'a Hidden, world: &Context<'_>) -> Result<(), (&'a Name, String)> {
     if hidden.is_empty() {
         return Ok(());
     }
-    let task = &world.task;
+    let task = world.task;
     let objects = Objects::new(&task.domain.types, task.domain.constants.iter().chain(&task.objects));
     let (mut facts, mut values) = (BTreeSet::new(), BTreeMap::new());
     for item in &task.init {
@@ -39,7 +39,7 @@ struct Limits<'a> {
     hidden: &'a Hidden,
     name: &'a Name,
     predicate: &'a HiddenPredicate,
-    world: &'a World,
+    world: &'a Context<'a>,
     truth: State<'a>,
 }
 
@@ -76,9 +76,9 @@ impl Limits<'_> {
 
     /// What would depend on an unknown fact without any step requiring it.
     fn readers(&self) -> Result<(), String> {
-        let World { timing, constraints, .. } = self.world;
+        let Context { timing, constraints, .. } = *self.world;
         let reads = |skill: &&Skill| effect_conditions(skill).into_iter().any(|when| self.is_read_by(when));
-        if let Some(skill) = self.world.skills().iter().find(reads) {
+        if let Some(skill) = self.world.skills.iter().find(reads) {
             return Err(format!(
                 "cannot be read by a conditional effect, as in `{}`: write one action for each case, with the \
                  fact in its precondition",
@@ -127,7 +127,7 @@ impl Limits<'_> {
         let assigns =
             |effect: &Effect| matches!(effect, Effect::Assign(_, to, _) if to.function == *function);
         let changes = |skill: &&Skill| skill.action.effect.leaves().into_iter().any(assigns);
-        if let Some(skill) = self.world.skills().iter().find(changes) {
+        if let Some(skill) = self.world.skills.iter().find(changes) {
             let action = &skill.action.name;
             return Err(format!(
                 "prior: `{action}` changes `{function}`; use a function that no action changes"

@@ -7,8 +7,7 @@ use lamma_pddl::ast::{Condition, Domain, GroundAtom};
 use lamma_pddl::internal::{Assumption, Prior};
 use lamma_pddl::{Name, Source};
 
-use super::text::unsupported;
-use super::uncertain::Statement;
+use crate::contingent::{Statement, unsupported};
 use crate::error::WorldError;
 
 const WITHOUT_GROUP: &str = "or write `(unknown ...)` for each fact instead, and state the true one";

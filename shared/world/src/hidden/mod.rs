@@ -1,13 +1,11 @@
 //! Hidden state: `[hidden.PREDICATE]` in `world.toml`, and `:observe`, `oneof` and `unknown` in PDDL.
 
+mod context;
 mod limits;
 mod listed;
-mod observe;
 mod section;
 #[cfg(test)]
 mod tests;
-mod text;
-mod uncertain;
 mod variables;
 
 use std::collections::BTreeMap;
@@ -17,13 +15,11 @@ use lamma_pddl::ast::{Condition, Domain, Signature};
 use lamma_pddl::internal::{Hidden, HiddenPredicate, any};
 use lamma_pddl::{Name, Source};
 
-pub(crate) use observe::Observations;
-pub(crate) use section::Section;
-pub(crate) use uncertain::{Statement, Uncertain};
+pub(crate) use context::Context;
 
+use crate::contingent::{Statement, is_seen};
 use crate::error::{WorldError, unknown};
 use crate::files::DomainFile;
-use crate::world::World;
 
 /// What a world's files say is hidden, besides the sections of its settings.
 pub(crate) struct Declared<'a> {
@@ -36,7 +32,7 @@ pub(crate) struct Declared<'a> {
 
 impl Declared<'_> {
     /// What the team of this world does not see.
-    pub fn hidden(&self, world: &World) -> Result<Hidden, WorldError> {
+    pub fn hidden(&self, world: &Context<'_>) -> Result<Hidden, WorldError> {
         let domain = &world.task.domain;
         let mut listed = listed::by_predicate(self.statements, domain, self.problem)?;
         let mut hidden = BTreeMap::new();
@@ -77,11 +73,11 @@ impl Declared<'_> {
     /// That an action has observed the fact, if any action observes the predicate.
     fn observed(&self, signature: &Signature) -> Option<Condition> {
         let seen = self.domains.iter().find_map(|file| file.observed.get(&signature.name))?;
-        Some(observe::is_seen(seen, signature))
+        Some(is_seen(seen, signature))
     }
 
     /// An error in the file that hides the predicate.
-    fn refusal(&self, world: &World, name: &Name, why: &str) -> WorldError {
+    fn refusal(&self, world: &Context<'_>, name: &Name, why: &str) -> WorldError {
         match world.settings.hidden().keys().find(|key| name == key.as_str()) {
             Some(key) => WorldError::invalid(self.settings_path, format!("[hidden.{key}] {why}")),
             None => WorldError::invalid(&*self.problem.name, format!("`{name}`, unknown in :init, {why}")),
@@ -100,9 +96,4 @@ fn signature<'a>(name: &str, domain: &'a Domain) -> Result<&'a Signature, String
     }
     let found = domain.predicates.iter().find(|predicate| predicate.name == name);
     found.ok_or_else(|| unknown(&section, name, "predicate", domain.predicates.iter().map(|p| &p.name)))
-}
-
-/// Whether a file has `:observe`, `oneof` or `unknown`, which only a world may.
-pub fn has_hidden_state(source: &Source) -> bool {
-    observe::occurs(&source.text) || uncertain::occurs(&source.text)
 }

@@ -1,35 +1,19 @@
 //! One `[hidden.PREDICATE]` of `world.toml`.
 
-use std::collections::BTreeMap;
-
 use lamma_pddl::ast::{Comparison, Condition, FunctionTerm, NumericExpr, Signature, Term, TypedName};
 use lamma_pddl::internal::{Assumption, HiddenPredicate, Prior, any};
 use lamma_pddl::suggest::did_you_mean;
 use lamma_pddl::{Name, Source, parse_condition};
-use serde::Deserialize;
-use serde::de::IgnoredAny;
 
+use super::context::Context;
 use super::variables;
 use crate::goal::check_condition;
-use crate::world::World;
+use crate::settings::Section;
 
 const KEYS: [&str; 5] = ["one_of", "prior", "among", "assume", "seen_when"];
 
 pub(super) const NO_VIEW: &str = "needs `seen_when`: the condition under which the team sees whether a fact \
     holds, such as \"(robot-at ?r ?p)\"";
-
-/// The keys as they are written.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(expecting = "a section such as [hidden.tote-at]")]
-pub(crate) struct Section {
-    one_of: Option<String>,
-    prior: Option<String>,
-    among: Option<String>,
-    assume: Option<bool>,
-    seen_when: Option<String>,
-    #[serde(flatten)]
-    others: BTreeMap<String, IgnoredAny>,
-}
 
 impl Section {
     /// What it says of a predicate, of which `:init` may list the unknown facts. Without `seen_when`, that is false.
@@ -37,7 +21,7 @@ impl Section {
         &self,
         signature: &Signature,
         listed: Option<(Prior, Assumption)>,
-        world: &World,
+        world: &Context<'_>,
     ) -> Result<HiddenPredicate, String> {
         if let Some(key) = self.others.keys().next() {
             let hint = did_you_mean(key, &KEYS.map(Name::new), format!("the keys are {}", KEYS.join(", ")));
@@ -86,7 +70,7 @@ impl Section {
 /// Reads the values of the keys, whose variables are the parameters of one predicate.
 struct Reader<'a> {
     signature: &'a Signature,
-    world: &'a World,
+    world: &'a Context<'a>,
 }
 
 impl Reader<'_> {
@@ -156,7 +140,7 @@ impl Reader<'_> {
     /// Checks the names and types in a condition over the parameters.
     fn check(&self, key: &str, text: &str, condition: Condition) -> Result<(), String> {
         let closed = Condition::Exists(self.signature.params.clone(), Box::new(condition));
-        let (task, source) = (&self.world.task, Source::new(format!("<{key}>"), text));
+        let (task, source) = (self.world.task, Source::new(format!("<{key}>"), text));
         let checked = check_condition(closed, &source, &task.domain, &task.objects);
         checked.map(drop).map_err(|error| format!("{key}: {error}"))
     }

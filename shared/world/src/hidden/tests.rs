@@ -2,7 +2,8 @@ use lamma_pddl::ast::{GroundAtom, Init};
 use lamma_pddl::internal::{Assumption, Prior};
 
 use super::*;
-use crate::world::Sight;
+use crate::contingent::has_hidden_state;
+use crate::world::{Sight, World};
 
 const DOMAIN: &str = "(define (domain site) (:requirements :adl :numeric-fluents)
   (:types robot tote - thing place)

@@ -36,7 +36,7 @@ impl Mark {
         let in_time = audit.parts.iter().filter(|part| is_in_time(part, deadline, &audit.overdue));
         Mark {
             goals: audit.parts.len(),
-            goals_in_time: if is_unsafe { 0 } else { in_time.count() },
+            goals_in_time: if audit.violation.is_some() { 0 } else { in_time.count() },
             makespan: why.is_none().then_some(result.plan.makespan),
             is_unsafe,
             outcome: result.outcome,

@@ -96,7 +96,7 @@ pub(super) fn blanked(source: &Source, ranges: &[Range<usize>]) -> Source {
 }
 
 /// The error about a part of a file that is beyond lamma's hidden state.
-pub(super) fn unsupported(source: &Source, span: Span, message: impl Into<String>, help: &str) -> WorldError {
+pub(crate) fn unsupported(source: &Source, span: Span, message: impl Into<String>, help: &str) -> WorldError {
     reported(source, [Diagnostic::error(codes::UNSUPPORTED, span, message).help(help)])
 }
 

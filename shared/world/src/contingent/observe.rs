@@ -103,7 +103,7 @@ fn observed(source: &Source, value: &Item<'_>) -> Result<Vec<Atom>, WorldError> 
 }
 
 /// That the fact over the parameters of `observed` has been looked at.
-pub(super) fn is_seen(seen: &Name, observed: &Signature) -> Condition {
+pub(crate) fn is_seen(seen: &Name, observed: &Signature) -> Condition {
     let args = observed.params.iter().map(|param| Term::Variable(param.name.clone())).collect();
     Condition::Atom(Atom { predicate: seen.clone(), args })
 }
