@@ -215,7 +215,9 @@ impl<'a> Analysis<'a> {
                 }
             }
         }
-        lots.iter().flat_map(|lot| &lot.objects).for_each(|object| drop(owners.remove(object)));
+        for object in lots.iter().flat_map(|lot| &lot.objects) {
+            owners.remove(object);
+        }
         let sole = owners.into_iter().filter(|(_, members)| members.len() == 1);
         self.owners =
             sole.filter_map(|(object, members)| Some((object.clone(), *members.first()?))).collect();

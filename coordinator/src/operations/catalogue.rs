@@ -52,10 +52,9 @@ impl<'a> Catalogue<'a> {
         let sandbox = Sandbox::new(analysis);
         let mut wanting: BTreeMap<&Literal, Vec<JobId>> = BTreeMap::new();
         for (job, goal) in JobId::each(goals) {
-            requirements(&goal.lot.ground)
-                .into_iter()
-                .take(1)
-                .for_each(|literal| wanting.entry(literal).or_default().push(job));
+            if let Some(&literal) = requirements(&goal.lot.ground).first() {
+                wanting.entry(literal).or_default().push(job);
+            }
         }
         Catalogue {
             included_in: vec![None; goals.len()],
@@ -172,7 +171,9 @@ impl<'a> Catalogue<'a> {
         let backwards = Vec::from_iter(forwards.iter().rev().copied());
         [forwards, backwards].into_iter().all(|order| {
             let start = self.sandbox.log.len();
-            order.into_iter().for_each(|job| self.suppose(job));
+            for job in order {
+                self.suppose(job);
+            }
             let is_reached = lots.iter().all(|lot| lot.holds(self.analysis.model, &self.sandbox.state));
             self.sandbox.roll_back(start);
             is_reached
@@ -197,9 +198,12 @@ impl<'a> Catalogue<'a> {
         let analysis = self.analysis;
         let mut jobs_of: BTreeMap<&Name, Vec<JobId>> = BTreeMap::new();
         for (job, goal) in JobId::each(self.goals) {
-            goal.lot.objects.iter().for_each(|object| jobs_of.entry(object).or_default().push(job));
+            for object in &goal.lot.objects {
+                jobs_of.entry(object).or_default().push(job);
+            }
         }
-        let (mut chains, mut broken) = (BTreeMap::<JobId, Chain>::new(), BTreeSet::new());
+        let mut chains = BTreeMap::<JobId, Chain>::new();
+        let mut broken = BTreeSet::new();
         for (position, step) in kept.iter().enumerate() {
             let act: GroundAct = ground_act(&step.act);
             if analysis.omitted.contains(&act.action) {
@@ -208,7 +212,9 @@ impl<'a> Catalogue<'a> {
             let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();
             for (object, jobs) in act.args.iter().filter_map(|arg| jobs_of.get_key_value(arg)) {
                 let weight = if analysis.places.contains(*object) { 0.1 } else { 1.0 } / jobs.len() as f64;
-                jobs.iter().for_each(|&job| *scores.entry(job).or_default() += weight);
+                for &job in jobs {
+                    *scores.entry(job).or_default() += weight;
+                }
             }
             let Some((job, _)) = scores.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
             match analysis.robot_of(step.member) {

@@ -136,7 +136,9 @@ pub(super) fn replay(
                 after: f64::from(u8::from(holds)),
             };
             let deltas: Vec<Delta> = new.map(delta).collect();
-            deltas.iter().for_each(|delta| sandbox.redo(delta));
+            for delta in &deltas {
+                sandbox.redo(delta);
+            }
             Some(Replayed { action: None, deltas, robots: vec![robot] })
         }
     }

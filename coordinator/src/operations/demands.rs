@@ -192,7 +192,9 @@ impl Meter<'_> {
             let used = deltas
                 .iter()
                 .filter(|delta| delta.atom.predicate == *predicate && self.is_token(&delta.atom));
-            used.for_each(|delta| sandbox.redo(delta));
+            for delta in used {
+                sandbox.redo(delta);
+            }
             true
         };
         let count = (0..UNLIMITED).take_while(once).count();

@@ -114,10 +114,9 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         for part in &parts {
             let first = part.steps[0];
             let last = part.steps[part.steps.len() - 1];
-            steps[done..first]
-                .iter()
-                .flat_map(|step| &step.deltas)
-                .for_each(|delta| self.sandbox.redo(delta));
+            for delta in steps[done..first].iter().flat_map(|step| &step.deltas) {
+                self.sandbox.redo(delta);
+            }
             done = first;
             let mut task = Task {
                 robot: part.robot,
@@ -195,10 +194,9 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             let own = (!chain.kept.is_empty()).then_some(part.robot);
             let robots: BTreeSet<RobotId> = self.goal.eligible.iter().copied().chain(own).collect();
             let suits = |robot: &RobotId| !task.is_joint || self.groups[*robot] == self.groups[part.robot];
-            robots
-                .into_iter()
-                .filter(suits)
-                .for_each(|robot| groups.entry(self.groups[robot]).or_default().push(robot));
+            for robot in robots.into_iter().filter(suits) {
+                groups.entry(self.groups[robot]).or_default().push(robot);
+            }
         }
         let work: Vec<&Work> = part.steps.iter().map(|&at| &chain.steps[at].1).collect();
         let mut modes = Vec::new();
@@ -242,9 +240,9 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             let work = &chain.steps[at].1;
             if part.steps.contains(&at) {
                 let mut demands = self.demands(&meter, work, step)?;
-                step.action
-                    .iter()
-                    .for_each(|action| meter.after(&mut demands, action, &step.deltas, |_, _| 1));
+                if let Some(action) = &step.action {
+                    meter.after(&mut demands, action, &step.deltas, |_, _| 1);
+                }
                 if step.robots[0] == part.robot {
                     operations.push(Operation { work: Some(work.clone()), demands });
                 } else {
@@ -256,7 +254,9 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                     operations.extend(halves.map(|demands| Operation { work: None, demands }));
                 }
             }
-            step.deltas.iter().for_each(|delta| self.sandbox.redo(delta));
+            for delta in &step.deltas {
+                self.sandbox.redo(delta);
+            }
         }
         self.sandbox.roll_back(start);
         Some(operations)
@@ -311,7 +311,9 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 || !tried.contains(&demands);
             if is_new && found.len() < MOST_MODES {
                 tried.push(demands.clone());
-                step.deltas.iter().for_each(|delta| self.sandbox.redo(delta));
+                for delta in &step.deltas {
+                    self.sandbox.redo(delta);
+                }
                 longer.steps.push(step);
                 longer.operations.push(Operation { work: Some(work), demands });
                 self.explore(longer, rest, task, found);
@@ -365,7 +367,9 @@ fn link(tasks: &mut [Task], steps: &[Replayed]) -> Option<()> {
         let (&lead, partners) = operations.split_first()?;
         let earlier = previous.replace(lead).filter(|previous| previous.task != lead.task);
         tasks[lead.task].after.extend(earlier.iter().chain(partners).map(|&other| (lead.index, other)));
-        partners.iter().for_each(|partner| tasks[partner.task].after.push((partner.index + 1, lead)));
+        for partner in partners {
+            tasks[partner.task].after.push((partner.index + 1, lead));
+        }
     }
     Some(())
 }

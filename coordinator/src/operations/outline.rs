@@ -69,7 +69,9 @@ impl<'a> Index<'a> {
             has_carrying: moved.into_iter().any(|to| map.roles.positions.contains_key(&to.predicate)),
         };
         for place in map.all_places() {
-            map.objects(place).take(1).for_each(|object| index.places.entry(object).or_default().push(place));
+            if let Some(object) = map.objects(place).next() {
+                index.places.entry(object).or_default().push(place);
+            }
         }
         let wanted: BTreeSet<&Name> = goals.iter().flat_map(|goal| &goal.things).collect();
         let mut placed = BTreeSet::new();
@@ -82,7 +84,9 @@ impl<'a> Index<'a> {
             if analysis.traveller(atom).is_some() {
                 continue;
             }
-            atom.args.iter().for_each(|arg| index.about.entry(arg).or_default().push(atom));
+            for arg in &atom.args {
+                index.about.entry(arg).or_default().push(atom);
+            }
             index.global.extend(atom.args.is_empty().then_some(atom));
             let places: Vec<Place> =
                 atom.args.iter().filter_map(|arg| index.places.get(arg)?.first().copied()).collect();
@@ -136,10 +140,16 @@ impl<'a> Index<'a> {
         let breadth = if is_wide { WIDER } else { 1 };
         let mut view = View { index: self, sandbox, shown: BTreeSet::new(), followed: FOLLOWED * breadth };
         view.shown.extend(robots.iter().map(|&(robot, _)| analysis.name(robot)));
-        goal.lot.objects.iter().chain(&self.named).for_each(|object| view.show(object));
-        robots.iter().for_each(|&(robot, _)| view.follow(analysis.name(robot)));
+        for object in goal.lot.objects.iter().chain(&self.named) {
+            view.show(object);
+        }
+        for &(robot, _) in robots {
+            view.follow(analysis.name(robot));
+        }
         if self.unplaced.len() <= UNPLACED * breadth {
-            self.unplaced.iter().for_each(|object| view.show(object));
+            for object in &self.unplaced {
+                view.show(object);
+            }
         }
         let mobile: Vec<(RobotId, Place)> = robots
             .iter()
@@ -247,7 +257,9 @@ impl<'v> View<'v> {
         let atoms = Vec::from_iter(self.atoms(object));
         for same in atoms.chunk_by(|a, b| a.predicate == b.predicate) {
             if same.len() <= self.followed {
-                same.iter().flat_map(|atom| &atom.args).for_each(|arg| self.show(arg));
+                for arg in same.iter().flat_map(|atom| &atom.args) {
+                    self.show(arg);
+                }
             }
         }
     }
@@ -275,7 +287,9 @@ impl<'v> View<'v> {
                 near.sort_by_key(|(time, _)| *time);
                 let is_here = near.first().is_some_and(|(time, fact)| *time == 0 && fact.args.len() == 1);
                 let wanted = if is_here { 1 } else { count };
-                near.iter().take(wanted).flat_map(|(_, fact)| &fact.args).for_each(|arg| self.show(arg));
+                for arg in near.iter().take(wanted).flat_map(|(_, fact)| &fact.args) {
+                    self.show(arg);
+                }
             }
             let facts = analysis.map.objects(anchor).flat_map(|object| self.atoms(object));
             let links: Vec<&GroundAtom> = facts

@@ -123,10 +123,9 @@ pub(super) fn translate<'a>(
     problem.resources =
         vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
-    translator
-        .groups
-        .into_iter()
-        .for_each(|(robots, group)| problem.groups[group] = robots.iter().map(|robot| robot.0).collect());
+    for (robots, group) in translator.groups {
+        problem.groups[group] = robots.iter().map(|robot| robot.0).collect();
+    }
     problem.makespan_weight = makespan_weight(analysis.model.objective.per_tick(analysis.map.clock));
     problem.robots = robots;
     problem.initial_first = frame.kept_first;
@@ -150,10 +149,9 @@ impl<'a> Translator<'a> {
             for demands in modes.flat_map(|mode| &mode.operations).map(|operation| &operation.demands) {
                 places.extend(demands.place.iter().chain(&demands.exit));
 
-                demands
-                    .limits
-                    .iter()
-                    .for_each(|limit| *limited.entry((&limit.counter, limit.is_lower)).or_default() += 1);
+                for limit in &demands.limits {
+                    *limited.entry((&limit.counter, limit.is_lower)).or_default() += 1;
+                }
             }
         }
 
@@ -414,5 +412,7 @@ fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut
         kept.extend(own.collect::<Option<Vec<_>>>().into_iter().flatten().flatten());
     }
     kept.sort_unstable();
-    kept.into_iter().for_each(|(_, id, robot)| robots[robot].initial.push(id));
+    for (_, id, robot) in kept {
+        robots[robot].initial.push(id);
+    }
 }

@@ -86,7 +86,9 @@ impl<'a> Sandbox<'a> {
                 || analysis.traveller(&delta.atom).is_some()
                 || roles.batteries.contains_key(&delta.atom.predicate)
         });
-        ignored.iter().for_each(|delta| self.set(delta, delta.before));
+        for delta in &ignored {
+            self.set(delta, delta.before);
+        }
         for fact in borrowed {
             self.state.facts.remove(fact);
         }

@@ -36,7 +36,9 @@ impl<'a> Traffic<'a> {
             let mut leaving: Vec<Vec<&Edge>> = vec![Vec::new(); cells.len() + 1];
             let edges =
                 graph.edges.iter().filter(|edge| edge.ride.is_none() && cells[edge.from] != cells[edge.to]);
-            edges.for_each(|edge| leaving[cells[edge.from]].push(edge));
+            for edge in edges {
+                leaving[cells[edge.from]].push(edge);
+            }
             leaving
         });
         let objective = match analysis.model.objective.is_makespan() {
@@ -57,7 +59,9 @@ impl<'a> Traffic<'a> {
         this.problem.graphs = this.graphs(frame);
         let routed = RobotId::each(robots).map(|(robot, spec)| this.robot(robot, spec, &stops[robot], frame));
         this.problem.robots = routed.collect();
-        analysis.all_robots().for_each(|robot| this.block_overdue_move(robot));
+        for robot in analysis.all_robots() {
+            this.block_overdue_move(robot);
+        }
         this
     }
 
@@ -140,7 +144,9 @@ impl<'a> Traffic<'a> {
     fn capacity(&self) -> Vec<u32> {
         let map = &self.analysis.map;
         let mut capacity = vec![traffic::UNLIMITED; self.cells.len() + 1];
-        map.room.iter().for_each(|(&place, (_, room))| capacity[self.cells[place]] = *room);
+        for (&place, (_, room)) in &map.room {
+            capacity[self.cells[place]] = *room;
+        }
         for start in map.starts.iter().map(|&start| self.cell(start) as usize) {
             capacity[start] = capacity[start].saturating_add(1);
         }

@@ -64,7 +64,9 @@ impl Conversation {
                 stale.push(key);
             }
         }
-        stale.into_iter().for_each(|key| self.forget(key));
+        for key in stale {
+            self.forget(key);
+        }
     }
 
     pub fn forget(&mut self, key: Key) {
@@ -127,7 +129,8 @@ mod tests {
 
     #[test]
     fn a_question_outlives_a_stream_of_missions_and_the_journal_rebuilds_it() {
-        let (mut live, mut replayed) = (Conversation::default(), Conversation::default());
+        let mut live = Conversation::default();
+        let mut replayed = Conversation::default();
         live.begin(0, "asked");
         live.edit(0, "asked", |exchange| exchange.offered = vec![Directive::default()]);
         for key in 1..1_000 {

@@ -53,13 +53,15 @@ impl Standing {
     /// while it waits for one. One that is late all the same says so, and goes on.
     pub(super) fn judge_deadlines(&mut self) {
         let Some(unit) = self.time_unit_ms() else { return };
-        let (is_new, now) = (!std::mem::replace(&mut self.progress.judged, true), self.core.now());
+        let is_new = !std::mem::replace(&mut self.progress.judged, true);
+        let now = self.core.now();
         let is_due = |mission: &Open| {
             mission.status.submission.deadline_ms.is_some() && (is_new || !mission.has_begun())
         };
         for key in self.store.keys(|mission| mission.is(State::Running) && is_due(mission)) {
             let Some(mission) = self.store.get(key) else { continue };
-            let (age, left) = (mission.age_ms(now), unit * self.progress.time_left(key));
+            let age = mission.age_ms(now);
+            let left = unit * self.progress.time_left(key);
             let is_at_risk = lateness(mission, age + MARGIN * left).is_some();
             let is_in_the_way = |other: &Open| {
                 let same_priority = other.status.submission.priority == mission.status.submission.priority;

@@ -107,7 +107,9 @@ impl Standing {
     pub(super) fn stop_dispatching(&mut self) {
         self.end_enquiry();
         if let Some(plan) = &mut self.dispatching.plan {
-            Vec::from_iter(plan.missions()).into_iter().for_each(|key| plan.withdraw(key));
+            for key in Vec::from_iter(plan.missions()) {
+                plan.withdraw(key);
+            }
         }
     }
 
@@ -213,7 +215,9 @@ impl Standing {
         }
         let Some(plan) = &mut self.dispatching.plan else { return false };
         let unwanted = BTreeSet::from_iter(plan.missions().filter(|key| !wanted.contains(key)));
-        unwanted.iter().for_each(|&key| plan.withdraw(key));
+        for &key in &unwanted {
+            plan.withdraw(key);
+        }
         self.dispatching.advanced_at = None;
         !plan.moving().is_disjoint(&unwanted)
     }

@@ -29,7 +29,9 @@ impl Standing {
         let is_settled = self.core.running_attempts().all(|attempt| attempt.epoch == self.core.epoch());
         for key in spent {
             if self.store.get(key).is_none() {
-                self.dispatching.plan.iter_mut().for_each(|plan| plan.withdraw(key));
+                if let Some(plan) = &mut self.dispatching.plan {
+                    plan.withdraw(key);
+                }
             } else if is_settled || !self.will_be_reached(key) {
                 self.bid_again(key);
             }
@@ -54,7 +56,9 @@ impl Standing {
         });
         let goes_on = self.store.get(key).is_some_and(|mission| mission.stage().next().is_some());
         if goes_on {
-            self.dispatching.plan.iter_mut().for_each(|plan| plan.withdraw(key));
+            if let Some(plan) = &mut self.dispatching.plan {
+                plan.withdraw(key);
+            }
             self.dispatching.has_news = true;
         }
         goes_on
@@ -71,7 +75,9 @@ impl Standing {
 
     /// Withdraws a mission's jobs, which have come to nothing.
     pub(super) fn bid_again(&mut self, key: Key) {
-        self.dispatching.plan.iter_mut().for_each(|plan| plan.withdraw(key));
+        if let Some(plan) = &mut self.dispatching.plan {
+            plan.withdraw(key);
+        }
         self.dispatching.has_news = true;
         self.store.edit_in_memory(key, |mission| mission.failed_bids += 1);
         if self.store.get(key).is_some_and(|mission| mission.failed_bids >= MOST_FAILED_BIDS) {

@@ -165,7 +165,9 @@ impl Standing {
             self.dispatching.has_news = true;
             return;
         };
-        self.dispatching.plan.iter_mut().for_each(|plan| plan.is_outdated = false);
+        if let Some(plan) = &mut self.dispatching.plan {
+            plan.is_outdated = false;
+        }
         let mut request = self.core.request_from(state, &task, &BTreeSet::new());
         request.expansions = request.expansions.min(EXPANSIONS);
         let cancel = CancelOnDrop::default();
@@ -191,7 +193,9 @@ impl Standing {
         if let Awaited::Worker(job) = running.awaited {
             self.outputs.push_back(Output::Cancel(job));
         }
-        self.dispatching.plan.iter_mut().for_each(|plan| plan.is_outdated = true);
+        if let Some(plan) = &mut self.dispatching.plan {
+            plan.is_outdated = true;
+        }
         self.dispatching.has_news = true;
     }
 

@@ -95,7 +95,9 @@ mod tests {
     fn a_cursor_gives_the_next_event_or_an_error_but_never_a_gap() {
         let mut log = EventLog::default();
         assert_eq!(log.after(Some(0)), Ok(Vec::new()));
-        (0..MAX_EVENTS + 10).for_each(|_| log.push(EventKind::Team { paused: true }));
+        for _ in 0..MAX_EVENTS + 10 {
+            log.push(EventKind::Team { paused: true });
+        }
         assert_eq!(log.after(None), Ok(Vec::new()), "they are not journalled");
         log.take_new(Tick(0));
 

@@ -76,13 +76,15 @@ impl Standing {
     }
 
     fn rest(&mut self, attempt: &Attempt, reason: &str, owners: &BTreeSet<Key>) {
-        let (agent, now) = (attempt.agent, self.core.now());
+        let agent = attempt.agent;
+        let now = self.core.now();
         let failing = self.failures.0.entry(agent).or_default();
         let count = failing.in_a_row.entry(attempt.act.action.clone()).or_default();
         *count += 1;
         let Some(doublings) = count.checked_sub(2) else { return };
         let ms = (FIRST_REST_MS << doublings.min(16)).min(LONGEST_REST_MS);
-        let (action, seconds) = (&attempt.act.action, ms as f64 / 1e3);
+        let action = &attempt.act.action;
+        let seconds = ms as f64 / 1e3;
         let why =
             format!("rests for {seconds} s after {count} failures of {action} in a row; last: {reason}");
         failing.rest = Some((now.after_ms(ms), why.clone()));

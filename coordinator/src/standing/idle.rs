@@ -41,7 +41,8 @@ impl Standing {
     /// Gives each robot without work its idle job, or takes it from one that has got work.
     pub(super) fn apply_idle_rule(&mut self, state: &WorldState) {
         let Some(rule) = self.rules.idle.clone() else { return };
-        let (available, now) = (self.core.roster().available(), self.core.now());
+        let available = self.core.roster().available();
+        let now = self.core.now();
         for agent in self.agents() {
             let key = idle_key(agent);
             if !available.contains(&agent.index()) || self.leaving.contains(&agent) || self.has_work(agent) {

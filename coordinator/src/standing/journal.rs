@@ -111,13 +111,15 @@ impl Standing {
     }
 
     pub(super) fn replay<'a>(&mut self, records: impl IntoIterator<Item = &'a str>) -> Result<(), String> {
-        let (mut core, mut off_duty) = (None, BTreeSet::new());
+        let mut core = None;
+        let mut off_duty = BTreeSet::new();
         for record in records {
             self.journalled.bytes += record.len();
             let contents = match serde_json::from_str(record).map_err(|e| e.to_string())? {
                 Record::Changed(contents) => contents,
                 Record::Whole(contents) => {
-                    (self.store, self.journalled.bytes) = Default::default();
+                    self.store = Default::default();
+                    self.journalled.bytes = 0;
                     self.dialogue.conversation = conversation::Conversation::default();
                     contents
                 }
@@ -130,7 +132,9 @@ impl Standing {
             off_duty = contents.off_duty;
             core = contents.core.or(core).filter(|_| !contents.start_over);
         }
-        off_duty.into_iter().for_each(|agent| self.core.set_off_duty(agent, true));
+        for agent in off_duty {
+            self.core.set_off_duty(agent, true);
+        }
         if let Some((record, lineup)) = core {
             self.core.restore(&record)?;
             self.lineup = lineup;

@@ -14,8 +14,10 @@ pub(super) struct Lineup(Vec<(Key, usize)>);
 impl Lineup {
     /// Concatenates missions, which have the same prohibitions. Also returns the sub-goals that are reached already.
     pub fn of<'a>(missions: impl Iterator<Item = &'a Open>) -> (Lineup, Understanding, BTreeSet<usize>) {
-        let (mut lineup, mut subgoals, mut bans, mut reached) =
-            (Vec::new(), Vec::new(), Vec::new(), BTreeSet::new());
+        let mut lineup = Vec::new();
+        let mut subgoals = Vec::new();
+        let mut bans = Vec::new();
+        let mut reached = BTreeSet::new();
         for mission in missions {
             let Some(understanding) = &mission.understanding else { continue };
             let offset = subgoals.len();

@@ -53,7 +53,8 @@ impl Standing {
         if self.usual_steps().is_none() || !self.store.submitted().any(|mission| may_wait(&mission)) {
             return;
         }
-        let (now, has_takers) = (self.core.now(), !self.takers().is_empty());
+        let now = self.core.now();
+        let has_takers = !self.takers().is_empty();
         let queued = self
             .store
             .submitted()

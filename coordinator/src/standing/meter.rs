@@ -48,7 +48,9 @@ struct Spent([u64; 5]);
 
 impl Spent {
     fn add(&mut self, other: Spent) {
-        self.0.iter_mut().zip(other.0).for_each(|(own, other)| *own += other);
+        for (own, other) in self.0.iter_mut().zip(other.0) {
+            *own += other;
+        }
     }
 
     fn shares(self) -> Shares {
@@ -93,7 +95,9 @@ impl Timesheet {
 
     fn spent(&self) -> Spent {
         let mut all = Spent::default();
-        self.buckets.iter().for_each(|(_, spent)| all.add(*spent));
+        for (_, spent) in &self.buckets {
+            all.add(*spent);
+        }
         all
     }
 }
@@ -175,7 +179,8 @@ impl Standing {
     }
 
     fn record_metrics(&mut self, version: u64) {
-        let (now, meter) = (self.core.now(), &self.meter);
+        let now = self.core.now();
+        let meter = &self.meter;
         let present = (version, self.store.events.last_cursor());
         let has_news = present != meter.recorded && present.1 > 0;
         let pause = match has_news {
@@ -246,7 +251,9 @@ mod tests {
         timesheet.note(Doing::Driving, minute(1));
         timesheet.note(Doing::Idle, minute(4));
         assert_eq!(timesheet.spent().shares(), Shares { working: 0.25, driving: 0.75, ..Shares::default() });
-        (5..10_000).for_each(|number| timesheet.note(Doing::Idle, minute(number)));
+        for number in 5..10_000 {
+            timesheet.note(Doing::Idle, minute(number));
+        }
         assert_eq!(timesheet.spent().shares(), Shares { idle: 1.0, ..Shares::default() });
         assert_eq!(timesheet.buckets.len(), 12);
     }

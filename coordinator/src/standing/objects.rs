@@ -39,7 +39,9 @@ impl Standing {
             }
         };
         let mut subjects = BTreeSet::new();
-        goals.iter().for_each(|goal| self.structure.variables.collect(goal, &mut subjects));
+        for goal in &goals {
+            self.structure.variables.collect(goal, &mut subjects);
+        }
         if subjects != mission.subjects {
             self.store.edit(key, |mission| mission.subjects = subjects);
         }
@@ -113,7 +115,8 @@ impl Standing {
 
     /// Refuses to remove what a mission, a step or a carrier needs.
     pub(super) fn may_remove(&self, text: &str) -> Result<(), Rejection> {
-        let (name, team) = (Name::new(text), self.core.team());
+        let name = Name::new(text);
+        let team = self.core.team();
         let refuse = |why: String| Err(Rejection::BadRequest(format!("{text} cannot be removed: {why}")));
         if !team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name) {
             let hint = super::robots::hint(text, team.objects.iter().map(|object| &object.name));

@@ -193,7 +193,8 @@ impl Standing {
             let next = later().map(|end| end.done).min();
             let ends = later().filter(|end| Some(end.done) == next && !end.idle);
             let owners = ends.flat_map(|end| self.lineup.owners(&end.subgoals)).collect();
-            let (start, end) = (step.start, step.start + step.duration);
+            let start = step.start;
+            let end = step.start + step.duration;
             steps[step.member].push(PlannedStep {
                 act: step.act.clone(),
                 owners,
@@ -222,7 +223,9 @@ impl Standing {
                 workers.get(key).is_some_and(|workers| !workers.contains(&member))
                     && self.store.get(*key).is_none_or(|mission| !mission.names(&robot.name))
             };
-            own.iter_mut().for_each(|step| step.gives_way = step.owners.iter().all(is_bystander));
+            for step in own {
+                step.gives_way = step.owners.iter().all(is_bystander);
+            }
         }
     }
 
@@ -255,7 +258,8 @@ impl Standing {
 
     /// Notes that the robot works on the step's missions.
     fn credit(&mut self, step: &PlannedStep, agent: AgentId) {
-        let (name, now) = (self.core.name_of(agent), self.core.now());
+        let name = self.core.name_of(agent);
+        let now = self.core.now();
         for &key in step.owners.iter().filter(|_| !step.gives_way) {
             if self.store.get(key).is_some_and(|mission| !mission.status.robots.contains(&name)) {
                 self.store.edit(key, |mission| {

@@ -124,7 +124,8 @@ impl Standing {
     }
 
     pub(super) fn submit(&mut self, submission: Submission) -> Result<Answer, Rejection> {
-        let (id, text) = (submission.id.clone(), submission.objective.text());
+        let id = submission.id.clone();
+        let text = submission.objective.text();
         if let Ok(known) = self.mission(&id) {
             return Ok(known);
         }

@@ -90,7 +90,8 @@ impl Standing {
 
     /// Why a mission that has begun waits, if its robot serves a more urgent one first. A load that rides along with others does not.
     fn displaced_by(&self, key: Key, member: usize, first: Key) -> Option<String> {
-        let (own, other) = (self.store.get(key)?, self.store.get(first)?);
+        let own = self.store.get(key)?;
+        let other = self.store.get(first)?;
         let robot = self.core.name_of(AgentId(member as u16));
         let is_more_urgent = rank(other) > rank(own) || other.due().is_some() && own.due().is_none();
         (own.has_begun() && is_more_urgent)

@@ -69,7 +69,8 @@ impl Standing {
 
     /// Applies the idle rule, and notes whose range has to be checked.
     pub(super) fn look_at_robots(&mut self) {
-        let (now, version) = (self.core.now(), self.core.view().frame().map(|frame| frame.version()));
+        let now = self.core.now();
+        let version = self.core.view().frame().map(|frame| frame.version());
         let pause =
             if version == self.looked.1 && self.ranges.moved.is_empty() { LOOK_AGAIN_MS } else { LOOK_MS };
         let has_rules = self.rules.idle.is_some() || !self.structure.consumables.is_empty();
@@ -80,7 +81,9 @@ impl Standing {
         self.looked = (now, version);
         self.apply_idle_rule(&state);
         if !self.structure.consumables.is_empty() {
-            self.agents().into_iter().for_each(|agent| self.note_situation(agent, &state));
+            for agent in self.agents() {
+                self.note_situation(agent, &state);
+            }
         }
     }
 
@@ -112,7 +115,8 @@ impl Standing {
     }
 
     fn robot_status(&self, agent: AgentId, loads: &[(AgentId, Name)]) -> RobotStatus {
-        let (roster, view) = (self.core.roster(), self.core.view());
+        let roster = self.core.roster();
+        let view = self.core.view();
         let attempt = view.status().attempts.iter().find(|attempt| attempt.agent == agent);
         let step = attempt.map(|attempt| &attempt.act).or_else(|| self.next_step(agent));
         let lost = roster.lost_reason(agent);
@@ -157,7 +161,8 @@ impl Standing {
     }
 
     pub(super) fn set_duty(&mut self, robot: &str, on: bool) -> Result<Answer, Rejection> {
-        let (team, agents) = (self.core.team(), self.agents());
+        let team = self.core.team();
+        let agents = self.agents();
         let name_of = |agent: &AgentId| team.members[agent.index()].name.as_str();
         let Some(&agent) = agents.iter().find(|agent| name_of(agent).eq_ignore_ascii_case(robot)) else {
             let hint = hint(robot, agents.iter().map(|agent| &team.members[agent.index()].name));

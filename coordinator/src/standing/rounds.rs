@@ -127,7 +127,8 @@ impl Standing {
 
     /// Has the coordinator plan for the running missions.
     pub(super) fn plan_round(&mut self) {
-        let (choice, now) = (self.first_choice(), self.core.now());
+        let choice = self.first_choice();
+        let now = self.core.now();
         if self.rounds.newcomers.iter().filter_map(|key| self.store.get(*key)).any(|m| !m.is_idle_job()) {
             let may_be_needed = |agent| choice.as_ref().is_none_or(|choice| choice.contains(&agent));
             for key in
@@ -262,7 +263,11 @@ impl Standing {
             }
             [key] if others.is_empty() => self.give_up(key, kind, why),
             [key] => self.try_later(key, others, &why),
-            _ => suspects.into_iter().for_each(|key| self.try_later(key, BTreeSet::new(), &why)),
+            _ => {
+                for key in suspects {
+                    self.try_later(key, BTreeSet::new(), &why);
+                }
+            }
         }
     }
 
@@ -306,7 +311,11 @@ impl Standing {
                 self.store.edit(key, |mission| mission.overruns += 1);
                 self.plan_aside(key);
             }
-            None => suspects.into_iter().for_each(|key| self.try_later(key, BTreeSet::new(), why)),
+            None => {
+                for key in suspects {
+                    self.try_later(key, BTreeSet::new(), why);
+                }
+            }
         }
     }
 }

@@ -142,7 +142,9 @@ impl Standing {
             admission = self.admission();
         }
         if admission.admitted.is_empty() {
-            self.queued_idle_job().into_iter().for_each(|key| self.begin(key));
+            if let Some(key) = self.queued_idle_job() {
+                self.begin(key);
+            }
         } else {
             let facts = self.core.view().state().unwrap_or_default();
             for key in admission.admitted {
@@ -196,7 +198,8 @@ impl Standing {
         let settled = !outdated && !self.is_short_handed();
         self.store.set(key, State::Blocked, Some(why), self.core.now());
         self.store.edit(key, |mission| {
-            (mission.misfits, mission.needs_check) = (1, outdated);
+            mission.misfits = 1;
+            mission.needs_check = outdated;
             mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
             mission.is_unproved = kind != OutcomeKind::Infeasible;
             mission.needs_round = false;
@@ -212,7 +215,8 @@ impl Standing {
     }
 
     fn watch_circumstances(&mut self) {
-        let (roster, now) = (self.core.roster(), self.core.now());
+        let roster = self.core.roster();
+        let now = self.core.now();
         let present = Circumstances {
             disturbances: self.core.view().status().disturbances,
             available: roster.available(),
@@ -239,7 +243,10 @@ impl Standing {
                 // It had a plan, and waited only for its step to be settled.
                 self.store.set(key, State::Queued, None, now);
             } else if mission.is(State::Blocked) && !mission.needs_check {
-                self.store.edit(key, |mission| (mission.needs_check, mission.status.outcome) = (true, None));
+                self.store.edit(key, |mission| {
+                    mission.needs_check = true;
+                    mission.status.outcome = None;
+                });
             }
         }
     }
@@ -297,7 +304,8 @@ impl Standing {
             self.withdraw(key, Some("its time limit has passed".into()));
         }
         // Who waits for a blocked mission is answered once the lost robots have had their time to return.
-        let (roster, timeout) = (self.core.roster(), self.core.durations().return_ms);
+        let roster = self.core.roster();
+        let timeout = self.core.durations().return_ms;
         let is_settled = |mission: &Open| {
             let awaits_rest = mission.failures > 0 && !roster.resting.is_empty();
             !mission.needs_check && !awaits_rest && mission.since.after_ms(timeout) <= now

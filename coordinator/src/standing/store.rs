@@ -361,7 +361,9 @@ impl Store {
         if self.get(key).is_some_and(|mission| !mission.is(state) || mission.status.reason != reason) {
             self.edit(key, |mission| {
                 mission.since = now;
-                (mission.status.state, mission.status.reason, mission.status.outcome) = (state, reason, None);
+                mission.status.state = state;
+                mission.status.reason = reason;
+                mission.status.outcome = None;
             });
         }
     }

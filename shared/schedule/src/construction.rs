@@ -20,7 +20,9 @@ struct Choice {
 /// Appends the jobs that are in no route yet, each task to the robot that ends it soonest. Gives them in that order.
 pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<usize> {
     let mut is_routed = vec![false; model.jobs.len()];
-    routes.iter().flat_map(|route| &route.operations).for_each(|&op| is_routed[model.job_of(op)] = true);
+    for &op in routes.iter().flat_map(|route| &route.operations) {
+        is_routed[model.job_of(op)] = true;
+    }
     let mut progress: Vec<Progress> =
         routes.iter().map(|route| route.gaps[route.operations.len()].before).collect();
     let mut appended = Vec::new();
@@ -117,7 +119,9 @@ fn first_come(
     ranked: &[usize],
 ) -> Vec<Vec<EventId>> {
     let mut rank_of = vec![0; model.jobs.len()];
-    ranked.iter().zip(1..).for_each(|(&job, rank)| rank_of[job] = rank);
+    for (&job, rank) in ranked.iter().zip(1..) {
+        rank_of[job] = rank;
+    }
     let mut takes = vec![Vec::new(); model.problem.resources.len()];
     for (robot, itinerary) in itineraries.iter().enumerate() {
         let mut held = 0_usize;
@@ -138,7 +142,9 @@ fn first_come(
             }
         }
     }
-    takes.iter_mut().for_each(|takes| takes.sort_unstable());
+    for takes in &mut takes {
+        takes.sort_unstable();
+    }
     takes.into_iter().map(|takes| takes.into_iter().map(|(.., event)| event).collect()).collect()
 }
 

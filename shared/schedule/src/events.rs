@@ -171,14 +171,18 @@ impl Writer<'_> {
         }
         let Recharge { charger: number, repeats, duration, charge, .. } = *recharge;
         self.activity(Kind::Recharge { charger: number, repeats, charge }, duration);
-        charger.holds.iter().for_each(|&resource| self.event(Action::Give { resource, state: 0 }, 1));
+        for &resource in &charger.holds {
+            self.event(Action::Give { resource, state: 0 }, 1);
+        }
     }
 
     fn operation(&mut self, model: &Model<'_>, number: usize) {
         let operation = &model.operations[number];
         let spec = &model.operations[number].spec;
         self.travel(spec.site);
-        operation.after.iter().for_each(|&step| self.event(Action::Await(step), 0));
+        for &step in &operation.after {
+            self.event(Action::Await(step), 0);
+        }
         for &resource in &spec.takes {
             self.event(Action::Take { resource, state: 0, tag: self.tag }, 0);
         }
@@ -186,7 +190,9 @@ impl Writer<'_> {
             self.event(Action::Window { earliest: spec.earliest, latest: spec.latest }, 0);
         }
         self.activity(Kind::Operation(operation.id), spec.duration);
-        spec.gives.iter().for_each(|&resource| self.event(Action::Give { resource, state: 0 }, 1));
+        for &resource in &spec.gives {
+            self.event(Action::Give { resource, state: 0 }, 1);
+        }
         if operation.is_awaited {
             self.event(Action::Signal(operation.step), 1);
         }

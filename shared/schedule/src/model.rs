@@ -79,7 +79,9 @@ impl<'a> Model<'a> {
             model.jobs.push(FlatJob { recipes, solo_modes, is_fixed: false });
         }
         for robot in &problem.robots {
-            robot.initial.iter().for_each(|id| model.jobs[id.job].is_fixed = true);
+            for id in &robot.initial {
+                model.jobs[id.job].is_fixed = true;
+            }
             model.initial.push(robot.initial.iter().map(|id| model.number(id)).collect());
         }
         model.is_coupled = !problem.resources.is_empty() || model.operations.iter().any(|op| op.is_awaited);

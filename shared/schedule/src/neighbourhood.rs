@@ -222,8 +222,10 @@ impl<'a> Neighbourhood<'a> {
         let spec = &model.problem.robots[robot];
         let itinerary = edit.original(timeline, robot);
         let closed = if model.problem.initial_first { spec.initial.len() } else { 0 };
-        let (mut at, mut free, mut load, mut tied): (_, _, Load, _) =
-            (spec.start, spec.ready, spec.load, false);
+        let mut at = spec.start;
+        let mut free = spec.ready;
+        let mut load: Load = spec.load;
+        let mut tied = false;
         let mut before = None;
         for entry in itinerary.activities.iter().filter(|entry| matches!(entry.kind, Kind::Operation(_))) {
             let number = itinerary.operations[entry.position];

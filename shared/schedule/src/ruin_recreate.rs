@@ -114,8 +114,12 @@ impl Solution {
 
     /// Copies what differs from `other`: these routes and jobs.
     fn adopt(&mut self, other: &Solution, robots: &[usize], jobs: &[usize]) {
-        robots.iter().for_each(|&robot| self.routes[robot].clone_from(&other.routes[robot]));
-        jobs.iter().for_each(|&job| self.robot_of[job] = other.robot_of[job]);
+        for &robot in robots {
+            self.routes[robot].clone_from(&other.routes[robot]);
+        }
+        for &job in jobs {
+            self.robot_of[job] = other.robot_of[job];
+        }
         self.left_out.clone_from(&other.left_out);
     }
 }
@@ -198,7 +202,9 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
         } else {
             candidate.adopt(&current, &search.touched, &search.removed);
         }
-        current.left_out.iter().for_each(|&job| search.absences[job] += 1);
+        for &job in &current.left_out {
+            search.absences[job] += 1;
+        }
         search.inserter.work += 100 + current.routes.len() as u64;
     }
     Some(best.routes)

@@ -45,7 +45,9 @@ impl Schedule {
         let mut is_done = vec![false; model.jobs.len()];
         let mut activities = Vec::new();
         for (robot, itinerary) in itineraries.iter().enumerate() {
-            itinerary.operations.iter().for_each(|&op| is_done[model.job_of(op)] = true);
+            for &op in &itinerary.operations {
+                is_done[model.job_of(op)] = true;
+            }
             let own = itinerary.activities.iter().map(|entry| Activity {
                 kind: entry.kind,
                 start: times.start(model, robot, entry),

@@ -61,8 +61,12 @@ fn a_robot_carries_as_much_as_it_has_room_for() {
 #[test]
 fn an_idle_robot_at_the_base_takes_the_second_trip() {
     let mut problem = problem(2, 3, vec![delivery(1, 2, 2.0); 4]);
-    problem.robots.iter_mut().for_each(|robot| robot.end = 1);
-    problem.networks[0].legs.iter_mut().for_each(|leg| leg.cost = leg.time as f32);
+    for robot in &mut problem.robots {
+        robot.end = 1;
+    }
+    for leg in &mut problem.networks[0].legs {
+        leg.cost = leg.time as f32;
+    }
     problem.makespan_weight = 1e-9;
     let schedule = solved(&problem);
     assert_eq!((schedule.cost, schedule.makespan), (40.0, 24));
@@ -73,8 +77,12 @@ fn hundreds_of_jobs_for_the_least_cost_share_trips_with_their_neighbours() {
     // Ten parcels for each of 21 sites, and room for ten: the best plan has one trip to each.
     let jobs = (0..210).map(|job| delivery(1, 2 + job % 21, 10.0)).collect();
     let mut problem = problem(25, 23, jobs);
-    problem.robots.iter_mut().for_each(|robot| robot.end = 1);
-    problem.networks[0].legs.iter_mut().for_each(|leg| leg.cost = leg.time as f32);
+    for robot in &mut problem.robots {
+        robot.end = 1;
+    }
+    for leg in &mut problem.networks[0].legs {
+        leg.cost = leg.time as f32;
+    }
     problem.makespan_weight = 1e-9;
     let schedule = solve(&problem, Effort { factor: 0.1, seed: 0, stop: &|| false }).unwrap();
     assert!(schedule.left_out.is_empty() && schedule.cost <= 1.02 * 4620.0, "{}", schedule.cost);

@@ -104,7 +104,9 @@ impl Clock {
         self.runnable.clear();
         self.runnable.extend((0..itineraries.len()).rev());
         times.moments.resize(itineraries.len(), Vec::new());
-        times.moments.iter_mut().for_each(Vec::clear);
+        for moments in &mut times.moments {
+            moments.clear();
+        }
         times.ends.resize(itineraries.len(), 0);
         times.signals.clear();
         times.signals.resize(model.steps, None);

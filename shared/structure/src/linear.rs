@@ -49,7 +49,9 @@ impl Linear {
     #[must_use]
     pub fn times(mut self, factor: f64) -> Linear {
         self.constant *= factor;
-        self.factors.values_mut().for_each(|own| *own *= factor);
+        for own in self.factors.values_mut() {
+            *own *= factor;
+        }
         self
     }
 
@@ -57,10 +59,9 @@ impl Linear {
     #[must_use]
     pub fn plus(mut self, other: Linear) -> Linear {
         self.constant += other.constant;
-        other
-            .factors
-            .into_iter()
-            .for_each(|(function, factor)| *self.factors.entry(function).or_default() += factor);
+        for (function, factor) in other.factors {
+            *self.factors.entry(function).or_default() += factor;
+        }
         self
     }
 

@@ -210,7 +210,9 @@ impl Map {
     /// The map without some edges.
     #[must_use]
     pub fn without(mut self, is_dropped: impl Fn(&Edge) -> bool) -> Map {
-        self.graphs.iter_mut().for_each(|graph| graph.edges.retain(|edge| !is_dropped(edge)));
+        for graph in &mut self.graphs {
+            graph.edges.retain(|edge| !is_dropped(edge));
+        }
         self.link();
         self
     }
@@ -225,7 +227,9 @@ impl Map {
     pub(crate) fn link(&mut self) {
         for graph in &mut self.graphs {
             graph.incoming = vec![Vec::new(); self.places.len()];
-            graph.edges.iter().enumerate().for_each(|(at, edge)| graph.incoming[edge.to].push(at));
+            for (at, edge) in graph.edges.iter().enumerate() {
+                graph.incoming[edge.to].push(at);
+            }
         }
     }
 

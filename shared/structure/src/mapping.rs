@@ -123,7 +123,9 @@ impl<'a> Mapper<'a> {
             let position = anonymous(fact, object);
             // Where a quantifier asks for room, whoever is there takes it.
             let counted = self.map.place(&position).and_then(|place| self.map.room.get_mut(&place));
-            counted.into_iter().filter(|room| room.0 == position).for_each(|room| room.1 = 0);
+            for room in counted.into_iter().filter(|room| room.0 == position) {
+                room.1 = 0;
+            }
             if let Some(&robot) = robots.get(object) {
                 self.map.starts[robot] = Some(self.place(position));
             }
@@ -174,7 +176,9 @@ impl<'a> Mapper<'a> {
         let all = statics.facts.iter().chain(batteries).map(|fact| (fact, 0)).chain(numbers);
         for (atom, value) in all.filter(|(atom, _)| read.contains(&atom.predicate)) {
             for arg in &atom.args {
-                traits.get_mut(arg).into_iter().for_each(|own| own.push((anonymous(atom, arg), value)));
+                if let Some(own) = traits.get_mut(arg) {
+                    own.push((anonymous(atom, arg), value));
+                }
             }
         }
         let named = objects_in(world.domain);
@@ -237,10 +241,11 @@ impl<'a> Mapper<'a> {
                 gated.push((Edge { vacates_at_start, ..edge }, gates));
             }
         }
-        battery
-            .iter_mut()
-            .filter(|battery| battery.floor.is_infinite())
-            .for_each(|battery| battery.floor = 0.0);
+        if let Some(battery) = &mut battery
+            && battery.floor.is_infinite()
+        {
+            battery.floor = 0.0;
+        }
         let mut everywhere = gated.first().map(|first| first.1.clone()).unwrap_or_default();
         everywhere.retain(|gate| gated.iter().all(|(_, gates)| gates.contains(gate)));
         self.ride_through_cabins(&mut gated, &enablers);
@@ -296,7 +301,9 @@ impl<'a> Mapper<'a> {
         let changes = self.zone_changes(action, &required);
         let from = self.place(from);
         let to = self.place(to);
-        changes.into_iter().for_each(|(change, limit)| self.borders.add((from, to), change, limit));
+        for (change, limit) in changes {
+            self.borders.add((from, to), change, limit);
+        }
         self.map.room.extend(room.map(|room| (to, room)));
         if let Some((level, next)) = level {
             self.levels.entry(to).or_default().insert(level, next);
@@ -507,7 +514,9 @@ pub fn symbols(action: &Action) -> Vec<&Name> {
 /// Whether a robot can come back to a place.
 fn has_cycle(graph: &Graph) -> bool {
     let mut outgoing = vec![0_usize; graph.incoming.len()];
-    graph.edges.iter().for_each(|edge| outgoing[edge.from] += 1);
+    for edge in &graph.edges {
+        outgoing[edge.from] += 1;
+    }
     let mut dead_ends: Vec<Place> =
         Place::all(outgoing.len()).filter(|&place| outgoing[place] == 0).collect();
     while let Some(place) = dead_ends.pop() {

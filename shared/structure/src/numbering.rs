@@ -16,7 +16,9 @@ impl Map {
         let mut order = Vec::from_iter(self.all_places());
         order.sort_by_key(|&place| colours[place]);
         let mut number = vec![Place(0); order.len()];
-        Place::each(&order).for_each(|(new, &old)| number[old] = new);
+        for (new, &old) in Place::each(&order) {
+            number[old] = new;
+        }
         self.places = order.iter().map(|&old| self.places[old].clone()).collect();
         for place in self.numbers.values_mut().chain(self.starts.iter_mut().flatten()) {
             *place = number[*place];
@@ -27,10 +29,10 @@ impl Map {
             zone.places = zone.places.iter().map(|&old| number[old]).collect();
         }
         for graph in &mut self.graphs {
-            graph
-                .edges
-                .iter_mut()
-                .for_each(|edge| (edge.from, edge.to) = (number[edge.from], number[edge.to]));
+            for edge in &mut graph.edges {
+                edge.from = number[edge.from];
+                edge.to = number[edge.to];
+            }
             graph.edges.sort_by_key(|edge| (edge.from, edge.to, edge.time));
             if let Some(battery) = &mut graph.battery {
                 battery.reserves = order.iter().map(|&old| battery.reserves[old]).collect();
@@ -45,7 +47,9 @@ impl Map {
 
     fn colours(&self) -> Vec<u64> {
         let mut robots = vec![0_u64; self.places.len()];
-        self.starts.iter().flatten().for_each(|&start| robots[start] += 1);
+        for &start in self.starts.iter().flatten() {
+            robots[start] += 1;
+        }
         let own = |place: Place| {
             mix(robots[place], self.room.get(&place).map_or(0, |(_, room)| u64::from(*room) + 1))
         };

@@ -43,7 +43,9 @@ impl Transitions {
                 let from = deleted.iter().find(|from| from.predicate == to.predicate).or(deleted.first());
                 match from.and_then(|from| edges(&join, &robot.name, from, to)) {
                     Some(edges) => {
-                        edges.into_iter().for_each(|(from, to, time)| graph.connect(from, to, time))
+                        for (from, to, time) in edges {
+                            graph.connect(from, to, time);
+                        }
                     }
                     None => drop(graph.anywhere.insert(to.predicate.clone())),
                 }
@@ -64,7 +66,9 @@ impl Transitions {
         self.incoming[to].push((from, time));
         let a = self.root(from);
         let b = self.root(to);
-        [a, b, from, to].into_iter().for_each(|node| self.component[node] = a.min(b));
+        for node in [a, b, from, to] {
+            self.component[node] = a.min(b);
+        }
     }
 
     fn root(&self, mut node: usize) -> usize {

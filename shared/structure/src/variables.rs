@@ -79,7 +79,9 @@ impl Variables {
     pub fn collect(&self, goal: &GroundCondition, names: &mut BTreeSet<String>) {
         match goal {
             GroundCondition::And(parts) | GroundCondition::Or(parts) => {
-                parts.iter().for_each(|part| self.collect(part, names));
+                for part in parts {
+                    self.collect(part, names);
+                }
             }
             GroundCondition::Literal(literal) => self.of_atom(&literal.atom, literal.holds, names),
             GroundCondition::Compare(_, left, right) => {
@@ -94,7 +96,9 @@ impl Variables {
             GroundExpr::Number(_) => {}
             GroundExpr::Value(term) => self.of_atom(term, false, names),
             GroundExpr::Operation(_, operands) => {
-                operands.iter().for_each(|operand| self.of_number(operand, names))
+                for operand in operands {
+                    self.of_number(operand, names);
+                }
             }
         }
     }

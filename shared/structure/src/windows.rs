@@ -48,7 +48,9 @@ impl Windows {
                 .or_insert((state.facts.contains(&literal.atom), Vec::new()));
             entry.1.push((clock.ticks(literal.time - now), literal.holds));
         }
-        changes.values_mut().for_each(|(_, own)| own.sort_by_key(|change| change.0));
+        for (_, own) in changes.values_mut() {
+            own.sort_by_key(|change| change.0);
+        }
         Windows { changes }
     }
 
@@ -91,7 +93,9 @@ impl Windows {
         };
         let durative = world.timing.durative.iter().find(|durative| durative.name == action.act.action);
         let Some(durative) = durative.filter(|_| !self.changes.is_empty()) else {
-            requirements(&action.precondition).into_iter().for_each(|literal| restrict(literal, 0, 0));
+            for literal in requirements(&action.precondition) {
+                restrict(literal, 0, 0);
+            }
             return starts;
         };
         let object = |term: &Term| -> Option<Name> {

@@ -80,7 +80,11 @@ impl Statics<'_> {
     fn fold_number(&self, expression: &mut GroundExpr) {
         match expression {
             GroundExpr::Number(_) => {}
-            GroundExpr::Operation(_, operands) => operands.iter_mut().for_each(|o| self.fold_number(o)),
+            GroundExpr::Operation(_, operands) => {
+                for o in operands {
+                    self.fold_number(o);
+                }
+            }
             GroundExpr::Value(function) => {
                 if let Some(value) = self.state.values.get(function) {
                     *expression = GroundExpr::Number(*value);

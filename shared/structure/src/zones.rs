@@ -35,7 +35,9 @@ impl Borders {
     pub fn zones(&self, map: &Map) -> Vec<Zone> {
         let mut leaving = vec![Vec::new(); if self.limits.is_empty() { 0 } else { map.places.len() }];
         let edges = map.graphs.iter().flat_map(|graph| &graph.edges).filter(|_| !self.limits.is_empty());
-        edges.for_each(|edge| leaving[edge.from].push(edge.to));
+        for edge in edges {
+            leaving[edge.from].push(edge.to);
+        }
         let zone = |(change, &room): (&Change, &u32)| {
             let entries = &self.moves[change];
             let exits = self.moves.get(&(change.0.clone(), !change.1))?;
