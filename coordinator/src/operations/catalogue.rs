@@ -21,6 +21,8 @@ use crate::plan::team_plan::ground_act;
 const STATIONS: usize = 7;
 /// The most robots in one central search.
 const COALITION: usize = 16;
+/// How much a place says about the job that a kept step belongs to, where any other object counts 1.
+const PLACE_WEIGHT: f64 = 0.1;
 
 pub(crate) struct Catalogue<'a> {
     pub analysis: &'a Analysis<'a>,
@@ -211,7 +213,8 @@ impl<'a> Catalogue<'a> {
             }
             let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();
             for (object, jobs) in act.args.iter().filter_map(|arg| jobs_of.get_key_value(arg)) {
-                let weight = if analysis.places.contains(*object) { 0.1 } else { 1.0 } / jobs.len() as f64;
+                let weight =
+                    if analysis.places.contains(*object) { PLACE_WEIGHT } else { 1.0 } / jobs.len() as f64;
                 for &job in jobs {
                     *scores.entry(job).or_default() += weight;
                 }

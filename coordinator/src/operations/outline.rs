@@ -23,6 +23,8 @@ const UNPLACED: usize = 24;
 const WIDER: usize = 5;
 /// The most places between which ways are given.
 const MOST_PLACES: usize = 40;
+/// The least price of a unit of time, so that the quicker of two equally cheap ways wins.
+const LEAST_TIME_PRICE: f64 = 1e-3;
 
 /// A problem for some robots, and what replaces the map in it.
 pub(crate) struct Excerpt {
@@ -212,7 +214,7 @@ impl<'a> Index<'a> {
                 return None;
             };
             let time = analysis.map.clock.units(way.time.into());
-            let cost = f64::from(way.cost) + analysis.model.objective.time.max(1e-3) * time;
+            let cost = f64::from(way.cost) + analysis.model.objective.time.max(LEAST_TIME_PRICE) * time;
             Some(Way { robot: name.clone(), cost, from, arrival: arrival.clone() })
         });
         ways.collect()

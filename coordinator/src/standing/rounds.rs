@@ -19,6 +19,11 @@ const SHARED_PLANNING_MS: u64 = 10_000;
 /// How long a round may hold up other missions: this long, or so many times as long as the last successful one took.
 const BUDGET_MS: u64 = 2_000;
 const BUDGET_FACTOR: u64 = 4;
+/// Each overrun doubles the budget, so many times at most.
+const MOST_DOUBLINGS: u32 = 16;
+/// A new plan is protected for as long as its round took, within these bounds.
+const SHORTEST_PROTECTION_US: u64 = 2_000;
+const LONGEST_PROTECTION_US: u64 = 1_000_000;
 /// A robot is slow from this multiple of the usual times on.
 const SLOW: f64 = 4.0;
 
@@ -84,7 +89,8 @@ impl Standing {
         // A plan that was restored from the journal had no round in this process.
         self.rounds.took_us = if self.rounds.began == Tick(0) { 0 } else { now.since_us(self.rounds.began) };
         self.rounds.offer = Offer::Undecided;
-        self.scheduling.protected_until = now.after_us(self.rounds.took_us.clamp(2_000, 1_000_000));
+        let protection_us = self.rounds.took_us.clamp(SHORTEST_PROTECTION_US, LONGEST_PROTECTION_US);
+        self.scheduling.protected_until = now.after_us(protection_us);
         self.scheduling.stale = true;
         for key in std::mem::take(&mut self.rounds.newcomers) {
             if self.store.get(key).is_some_and(|mission| mission.misfits > 0 || mission.overruns > 0) {
@@ -288,7 +294,8 @@ impl Standing {
     pub(super) fn enforce_budget(&mut self) {
         let running = self.store.open().filter(|mission| mission.is(State::Running));
         let overruns = running.map(|mission| mission.overruns).max().unwrap_or(0);
-        let budget_us = (1_000 * BUDGET_MS).max(BUDGET_FACTOR * self.rounds.took_us) << overruns.min(16);
+        let budget_us =
+            (1_000 * BUDGET_MS).max(BUDGET_FACTOR * self.rounds.took_us) << overruns.min(MOST_DOUBLINGS);
         if self.core.now() < self.rounds.began.after_us(budget_us) {
             return;
         }

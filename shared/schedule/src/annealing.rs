@@ -41,6 +41,12 @@ const PARAMETERS: Parameters = Parameters {
     busy: 0.4,
 };
 
+/// The work of a proposal, and of keeping a best timeline for each of its events, in events passed.
+const PROPOSAL_WORK: f64 = 10.0;
+const COPY_WORK: f64 = 4.0;
+/// Changes between two looks at whether to stop.
+const STOP_INTERVAL: u64 = 256;
+
 /// The best timeline found.
 pub(crate) fn search(
     model: &Model<'_>,
@@ -74,11 +80,11 @@ pub(crate) fn search(
         if neighbourhood.changes_routes() { PARAMETERS.routes } else { PARAMETERS.orders };
     for change in 0_u64.. {
         let progress = (change as f64 / changes).max(work / (effort.factor * PARAMETERS.work));
-        if changes <= 0.0 || progress >= 1.0 || change % 256 == 0 && (effort.stop)() {
+        if changes <= 0.0 || progress >= 1.0 || change % STOP_INTERVAL == 0 && (effort.stop)() {
             break;
         }
         let proposed = neighbourhood.propose(&mut timeline, &mut edit, random);
-        work += 10.0 + edit.work(&timeline) as f64 + if proposed { events as f64 } else { 0.0 };
+        work += PROPOSAL_WORK + edit.work(&timeline) as f64 + if proposed { events as f64 } else { 0.0 };
         if !proposed || !clock.run(model, &timeline.itineraries, Some(&timeline.orders), &mut times) {
             edit.undo(&mut timeline);
             continue;
@@ -96,7 +102,7 @@ pub(crate) fn search(
         if ranked < least {
             best = timeline.clone();
             least = ranked;
-            work += 4.0 * events as f64;
+            work += COPY_WORK * events as f64;
         }
     }
     best

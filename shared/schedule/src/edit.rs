@@ -5,6 +5,11 @@ use crate::model::Model;
 use crate::problem::Time;
 use crate::timeline::{EventId, Timeline};
 
+/// The work of rebuilding a route, and of each of its operations without and with recharging, in events passed.
+const ROUTE_WORK: usize = 10;
+const OPERATION_WORK: usize = 6;
+const RECHARGING_WORK: usize = 25;
+
 /// When the takes of changed routes get their turn.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Turn {
@@ -140,7 +145,8 @@ impl Edit {
     pub fn work(&self, timeline: &Timeline) -> usize {
         let routes = self.itineraries.iter().map(|&(robot, _)| &timeline.itineraries[robot]);
         let recharging = |route: &Itinerary| route.activities.len() > route.operations.len();
-        routes.map(|route| 10 + route.operations.len() * if recharging(route) { 25 } else { 6 }).sum()
+        let per_operation = |route| if recharging(route) { RECHARGING_WORK } else { OPERATION_WORK };
+        routes.map(|route| ROUTE_WORK + route.operations.len() * per_operation(route)).sum()
     }
 
     pub fn keep(&mut self) {

@@ -7,6 +7,9 @@ use crate::route::{Progress, Route, evaluate};
 
 /// The share of positions that are overlooked, so that the same jobs are not always put back in the same way.
 const BLINK: f64 = 0.01;
+/// The work of evaluating one operation of a route without and with recharging, in positions looked at.
+const OPERATION_WORK: u64 = 2;
+const RECHARGING_WORK: u64 = 20;
 
 /// What a route's outcome counts for. The makespan is replaced by a sum of powers of all ends, which has no plateaus.
 #[derive(Clone, Copy)]
@@ -99,10 +102,11 @@ impl Inserter {
             self.operations.clone_from(&route.operations);
             insertion.apply(model, &mut self.operations);
             let Some((outcome, recharges)) = evaluate(model, route.robot, &self.operations) else {
-                self.work += 20 * self.operations.len() as u64;
+                self.work += RECHARGING_WORK * self.operations.len() as u64;
                 continue;
             };
-            self.work += if recharges.is_empty() { 2 } else { 20 } * self.operations.len() as u64;
+            let per_operation = if recharges.is_empty() { OPERATION_WORK } else { RECHARGING_WORK };
+            self.work += per_operation * self.operations.len() as u64;
             let increase = weighing.of(outcome) - weighing.of(route.outcome);
             if increase < least(&best) {
                 best = Some(Insertion { increase, outcome, ..insertion });

@@ -26,8 +26,21 @@ struct Parameters {
     later: f64,
     /// Of the tasks of a new recipe, the share that stay with their robot.
     same_robot: f64,
+    /// The most operations that a shift passes.
+    longest_shift: usize,
     /// Robots that are compared for a task, at most.
     tournament: usize,
+    /// The most takes that move together on a resource with set-up times, and the farthest move on one without.
+    longest_run: usize,
+    reach: usize,
+    /// Of the changes to an order, the share that pass only the neighbour.
+    adjacent: f64,
+    /// Of so many relocations, one keeps its time.
+    keeps_time_one_in: usize,
+    /// The longest wait of a relocated task after its predecessors, as a multiple of its present wait.
+    longest_wait: f64,
+    /// Where either is possible, the share of changes whose takes keep their turn.
+    same_turn: f64,
 }
 
 const PARAMETERS: Parameters = Parameters {
@@ -39,8 +52,21 @@ const PARAMETERS: Parameters = Parameters {
     simultaneous: 0.6,
     later: 0.4,
     same_robot: 0.7,
+    longest_shift: 3,
     tournament: 8,
+    longest_run: 3,
+    reach: 3,
+    adjacent: 0.5,
+    keeps_time_one_in: 3,
+    longest_wait: 1.3,
+    same_turn: 0.5,
 };
+
+/// A draw below `ROUTE_CHANGES` picks the change to a route: the first that applies and whose bound is above the draw.
+const RECIPE_BELOW: usize = 3;
+const EXCHANGE_BELOW: usize = 7;
+const SHIFT_BELOW: usize = 10;
+const ROUTE_CHANGES: usize = 20;
 
 /// An operation by its position in a robot's route.
 #[derive(Clone, Copy)]
@@ -133,11 +159,11 @@ impl<'a> Neighbourhood<'a> {
         let Some(visit) = visit else { return false };
         let job =
             &self.model.jobs[self.model.job_of(timeline.itineraries[visit.robot].operations[visit.position])];
-        let turn = match random.below(20) {
+        let turn = match random.below(ROUTE_CHANGES) {
             _ if job.is_fixed => None,
-            0..=2 if job.recipes.len() > 1 => self.change_recipe(timeline, edit, random, visit),
-            0..=6 => self.exchange(timeline, edit, random, visit),
-            7..=9 => self.shift(timeline, edit, random, visit),
+            0..RECIPE_BELOW if job.recipes.len() > 1 => self.change_recipe(timeline, edit, random, visit),
+            0..EXCHANGE_BELOW => self.exchange(timeline, edit, random, visit),
+            EXCHANGE_BELOW..SHIFT_BELOW => self.shift(timeline, edit, random, visit),
             _ => self.relocate(timeline, edit, random, visit),
         };
         turn.is_some_and(|turn| edit.finish(self.model, timeline, turn))
@@ -164,8 +190,9 @@ impl<'a> Neighbourhood<'a> {
         let order = edit.order(timeline, resource);
         let at = order.iter().position(|other| *other == take)?;
         // Set-up times reward long moves of whole runs; without them, most gains are between neighbours.
-        let (length, reach) = if has_setup { (1 + random.below(3), order.len()) } else { (1, 3) };
-        let distance = if random.chance(0.5) { 1 } else { 1 + random.below(reach) };
+        let length = if has_setup { 1 + random.below(PARAMETERS.longest_run) } else { 1 };
+        let reach = if has_setup { order.len() } else { PARAMETERS.reach };
+        let distance = if random.chance(PARAMETERS.adjacent) { 1 } else { 1 + random.below(reach) };
         if random.chance(PARAMETERS.earlier_turn) {
             let first = at.checked_sub(distance)?;
             let end = (at + length).min(order.len());
@@ -292,11 +319,12 @@ impl<'a> Neighbourhood<'a> {
         let awaited =
             self.model.operations[first].after.iter().filter_map(|&step| timeline.times.signals[step]);
         let released = awaited.map(|(end, _)| end).max();
-        let (time, is_moved) = match (random.below(3), released) {
+        let (time, is_moved) = match (random.below(PARAMETERS.keeps_time_one_in), released) {
             (0, _) => (start, false),
-            (_, Some(released)) => {
-                (released + (random.unit() * 1.3 * (start - released) as f64) as Time, true)
-            }
+            (_, Some(released)) => (
+                released + (random.unit() * PARAMETERS.longest_wait * (start - released) as f64) as Time,
+                true,
+            ),
             (_, None) => ((random.unit() * timeline.times.makespan() as f64) as Time, true),
         };
         self.remove(timeline, edit, visit.robot, task);
@@ -353,7 +381,8 @@ impl<'a> Neighbourhood<'a> {
     ) -> Option<Turn> {
         let task = self.operation(timeline, visit).task;
         let at = visit.position;
-        let distance = 1 + random.below(2) * random.below(3);
+        let goes_further = random.below(2);
+        let distance = 1 + goes_further * random.below(PARAMETERS.longest_shift);
         let forward = random.chance(PARAMETERS.later);
         let span = if forward { at..at + distance + 1 } else { at.checked_sub(distance)?..at + 1 };
         let passed = timeline.itineraries[visit.robot].operations.get(span.clone())?;
@@ -408,7 +437,7 @@ impl<'a> Neighbourhood<'a> {
 }
 
 fn any_turn(random: &mut Random) -> Turn {
-    if random.chance(0.5) { Turn::AsBefore } else { Turn::NotBeforeArrival }
+    if random.chance(PARAMETERS.same_turn) { Turn::AsBefore } else { Turn::NotBeforeArrival }
 }
 
 fn any_visit(timeline: &Timeline, random: &mut Random) -> Option<Visit> {

@@ -37,6 +37,11 @@ struct Parameters {
     /// The first and last temperature, as shares of what a job adds to the objective on average.
     hot: f64,
     cold: f64,
+    /// The exponent of the norm of all ends that stands in for the makespan.
+    norm: i32,
+    /// The squarings of a [`Weighing`]: in the first construction, and at most in a round.
+    first_squarings: u32,
+    most_squarings: usize,
 }
 
 const PARAMETERS: Parameters = Parameters {
@@ -54,7 +59,18 @@ const PARAMETERS: Parameters = Parameters {
     far_share: 0.05,
     hot: 0.5,
     cold: 0.01,
+    norm: 16,
+    first_squarings: 3,
+    most_squarings: 4,
 };
+
+/// The work of a round, and of updating one operation of a route, in positions looked at.
+const ROUND_WORK: u64 = 100;
+const UPDATE_WORK: u64 = 4;
+/// Passing over so many robots is as much work as one position.
+const ROBOTS_PER_POSITION: u64 = 4;
+/// Rounds between two looks at whether to stop.
+const STOP_INTERVAL: u64 = 64;
 
 /// The order in which removed jobs are inserted again.
 #[derive(Clone, Copy)]
@@ -105,11 +121,14 @@ impl Solution {
         self.cost() + model.problem.makespan_weight * self.makespan() as f64
     }
 
-    /// The objective with the 16-norm of all ends in place of the makespan.
+    /// The objective with a high norm of all ends in place of the makespan.
     fn smoothed(&self, model: &Model<'_>) -> f64 {
         let scale = self.makespan().max(1) as f64;
-        let powers = self.routes.iter().map(|route| (route.outcome.end as f64 / scale).powi(16));
-        self.cost() + model.problem.makespan_weight * scale * powers.sum::<f64>().powf(1.0 / 16.0)
+        let powers = self.routes.iter().map(|route| (route.outcome.end as f64 / scale).powi(PARAMETERS.norm));
+        self.cost()
+            + model.problem.makespan_weight
+                * scale
+                * powers.sum::<f64>().powf(1.0 / f64::from(PARAMETERS.norm))
     }
 
     /// Copies what differs from `other`: these routes and jobs.
@@ -152,7 +171,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let bound = search.jobs.iter().map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
     search.removed = search.jobs.clone();
     search.removed.sort_by_key(|&job| std::cmp::Reverse(search.alone[job]));
-    search.recreate(&mut current, &Weighing::new(model, bound, 3), false);
+    search.recreate(&mut current, &Weighing::new(model, bound, PARAMETERS.first_squarings), false);
     let mut candidate = current.clone();
     let mut best = current.clone();
     let count = search.jobs.len() as f64;
@@ -179,12 +198,13 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
         }
         let progress = spent - complete_since;
         let is_optimal = best.left_out.is_empty() && least <= model.problem.makespan_weight * bound as f64;
-        if rounds <= 0.0 || progress >= 1.0 || is_optimal || round % 64 == 0 && (effort.stop)() {
+        if rounds <= 0.0 || progress >= 1.0 || is_optimal || round % STOP_INTERVAL == 0 && (effort.stop)() {
             break;
         }
         let accepted = search.ruin(&mut candidate) && {
             search.order_removed();
-            let weighing = Weighing::new(model, current.makespan(), 1 + search.random.below(4) as u32);
+            let squarings = 1 + search.random.below(PARAMETERS.most_squarings) as u32;
+            let weighing = Weighing::new(model, current.makespan(), squarings);
             search.recreate(&mut candidate, &weighing, true);
             let temperature = scale * PARAMETERS.hot * (PARAMETERS.cold / PARAMETERS.hot).powf(progress);
             let tolerated = value + search.random.tolerance(temperature);
@@ -205,7 +225,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
         for &job in &current.left_out {
             search.absences[job] += 1;
         }
-        search.inserter.work += 100 + current.routes.len() as u64;
+        search.inserter.work += ROUND_WORK + current.routes.len() as u64;
     }
     Some(best.routes)
 }
@@ -292,7 +312,7 @@ impl<'a> Search<'a> {
             let stays = |job: usize| model.jobs[job].is_fixed || solution.robot_of[job].is_some();
             route.operations.retain(|&op| stays(model.job_of(op)));
             self.touched.push(robot);
-            self.inserter.work += 4 * route.operations.len() as u64;
+            self.inserter.work += UPDATE_WORK * route.operations.len() as u64;
             if !route.update(model) {
                 return false;
             }
@@ -336,7 +356,7 @@ impl<'a> Search<'a> {
             };
             let route = &mut solution.routes[insertion.robot];
             insertion.apply(self.model, &mut route.operations);
-            self.inserter.work += 4 * route.operations.len() as u64;
+            self.inserter.work += UPDATE_WORK * route.operations.len() as u64;
             if route.update(self.model) {
                 solution.robot_of[job] = Some(insertion.robot);
                 if !self.touched.contains(&insertion.robot) {
@@ -363,7 +383,7 @@ impl<'a> Search<'a> {
         {
             self.is_near[robot] = true;
         }
-        self.inserter.work += self.is_near.len() as u64 / 4;
+        self.inserter.work += self.is_near.len() as u64 / ROBOTS_PER_POSITION;
         self.inserter.best(
             self.model,
             &solution.routes,
