@@ -41,7 +41,7 @@ pub(crate) use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope
 pub(crate) use alone::plan_alone;
 pub(crate) use exchange::{Addressed, Stage};
 use exchange::{Exchange, Round};
-pub(crate) use offers::{Enquiry, Offers};
+pub(crate) use offers::{Enquiry, Offers, Undispatchable};
 
 /// An auction between two rounds.
 pub(crate) struct Auction<'a, T = Outcome> {
@@ -85,7 +85,7 @@ impl<'a> Auction<'a> {
     }
 }
 
-impl Auction<'static, Result<Offers, String>> {
+impl Auction<'static, Result<Offers, Undispatchable>> {
     /// One that only collects bids. It fails, with the reason, in a world that is none for the dispatcher.
     pub fn for_offers(enquiry: Enquiry, cancel: Arc<AtomicBool>) -> Self {
         let exchange = Exchange::default();

@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use lamma_planner::WorldState;
+use lamma_planner::interpreter::InterpretError;
 use lamma_structure::JobId;
 
 use super::exchange::Exchange;
 use super::market::Market;
 use super::tender;
-use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey};
+use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey, Unfit};
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -35,12 +36,24 @@ pub(crate) struct Offers {
     pub missions: Vec<Option<Vec<Offer>>>,
 }
 
-/// The error says why the world is none for the dispatcher.
+/// Why the dispatcher cannot work in a world.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Undispatchable {
+    #[error(transparent)]
+    Invalid(#[from] InterpretError),
+    #[error(transparent)]
+    Unfit(#[from] Unfit),
+    #[error("the robots on duty have no map")]
+    NoMap,
+    #[error("work uses the battery")]
+    WorkUsesBattery,
+}
+
 pub(super) async fn collect(
     enquiry: Enquiry,
     exchange: &Exchange,
     cancel: &AtomicBool,
-) -> Result<Offers, String> {
+) -> Result<Offers, Undispatchable> {
     let Enquiry { request, missions, survey } = enquiry;
     let (survey, missions) = bid_for(&request, &missions, survey, exchange, cancel).await?;
     Ok(Offers { survey, state: request.state, missions })
@@ -52,18 +65,17 @@ async fn bid_for(
     survey: Option<Arc<Survey>>,
     exchange: &Exchange,
     cancel: &AtomicBool,
-) -> Result<(Arc<Survey>, Vec<Option<Vec<Offer>>>), String> {
-    let model = Model::new(request).map_err(|error| error.to_string())?;
+) -> Result<(Arc<Survey>, Vec<Option<Vec<Offer>>>), Undispatchable> {
+    let model = Model::new(request)?;
     let lots = lots(&model, &request.subgoals, request.cut).unwrap_or_default();
     let market = Market::new(Task::new(request, &model, lots, cancel), exchange);
     let lots = &market.task.lots;
-    let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref())
-        .map_err(|unfit| unfit.to_string())?;
+    let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref())?;
     let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));
     if analysis.map.roles.moves.is_empty() {
-        return Err("the robots on duty have no map".into());
+        return Err(Undispatchable::NoMap);
     } else if survey.work_uses_battery {
-        return Err("work uses the battery".into());
+        return Err(Undispatchable::WorkUsesBattery);
     }
     let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(0..lots.len()));
     let mut catalogue = tender::recipes(&market, &analysis, &goals).await;

@@ -4,7 +4,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_protocol::message::PlanResult;
 
-use crate::auction::{Auction, Offers, Planned, Progress, Request, plan_alone};
+use crate::auction::{Auction, Offers, Planned, Progress, Request, Undispatchable, plan_alone};
 use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
@@ -21,7 +21,7 @@ pub(crate) enum Task {
     Ask(Question),
     Resume(Auction<'static>, Vec<PlanResult>),
     /// A standing team's call for bids on new missions.
-    Enquire(Auction<'static, Result<Offers, String>>, Vec<PlanResult>),
+    Enquire(Auction<'static, Result<Offers, Undispatchable>>, Vec<PlanResult>),
     /// A whole auction, whose bids the worker computes itself, so that no robot is held up.
     Alone(Box<Request>),
     /// Only a standing team asks for it; see [`run_rule_reading`].
@@ -38,7 +38,7 @@ pub struct WorkDone(pub(crate) Done);
 pub(crate) enum Done {
     Replied(Reply),
     Resumed(Progress<'static>),
-    Enquired(Progress<'static, Result<Offers, String>>),
+    Enquired(Progress<'static, Result<Offers, Undispatchable>>),
     Alone(Result<Box<Planned>, NoAllocation>),
     RuleRead(Result<RuleMeaning, NoRule>),
     TurnRead(TurnMeaning),

@@ -14,7 +14,7 @@ use super::admission::rank;
 use super::api::State;
 use super::jobs::StandingJob;
 use super::store::{Key, Open};
-use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress};
+use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchable};
 use crate::dispatch::RollingPlan;
 use crate::machine::phase::CancelOnDrop;
 use crate::machine::service::Activity;
@@ -34,7 +34,7 @@ const TIGHT_STEPS: f64 = 64.0;
 /// After enquiries that have all been in vain, the next one is put off for at most so many rounds.
 const LONGEST_PAUSE: u32 = 32;
 
-type Bidding = Auction<'static, Result<Offers, String>>;
+type Bidding = Auction<'static, Result<Offers, Undispatchable>>;
 
 #[derive(Default)]
 pub(super) struct Enquiries {
@@ -200,7 +200,11 @@ impl Standing {
     }
 
     /// The worker has come back with the enquiry.
-    pub(super) fn enquired(&mut self, job: JobId, progress: Progress<'static, Result<Offers, String>>) {
+    pub(super) fn enquired(
+        &mut self,
+        job: JobId,
+        progress: Progress<'static, Result<Offers, Undispatchable>>,
+    ) {
         let is_awaited = |running: &mut Running| matches!(running.awaited, Awaited::Worker(id) if id == job);
         let Some(mut running) = self.dispatching.enquiries.running.take_if(is_awaited) else { return };
         running.awaited = match progress {
@@ -244,13 +248,13 @@ impl Standing {
         self.dispatching.advanced_at = None;
     }
 
-    fn take_offers(&mut self, missions: &[Key], setting: Setting, offers: Result<Offers, String>) {
+    fn take_offers(&mut self, missions: &[Key], setting: Setting, offers: Result<Offers, Undispatchable>) {
         self.scheduling.stale = true;
         self.dispatching.has_news = true;
         let Offers { survey, state, missions: jobs } = match offers {
             Ok(offers) => offers,
             Err(why) => {
-                self.dispatching.enquiries.refusal = Some((setting, why));
+                self.dispatching.enquiries.refusal = Some((setting, why.to_string()));
                 return;
             }
         };

@@ -6,11 +6,11 @@ use lamma_protocol::internal::Output;
 use lamma_protocol::{AgentId, Epoch};
 use serde::{Deserialize, Serialize};
 
-use super::Standing;
 use super::api::{Event, MissionStatus, State};
 use super::conversation;
 use super::lineup::Lineup;
 use super::store::{Changes, Store};
+use super::{JournalMismatch, Standing};
 use crate::machine::service::Activity;
 
 /// Bytes of changes after which a snapshot is written.
@@ -110,12 +110,15 @@ impl Standing {
         self.outputs.push_back(Output::Persist(record));
     }
 
-    pub(super) fn replay<'a>(&mut self, records: impl IntoIterator<Item = &'a str>) -> Result<(), String> {
+    pub(super) fn replay<'a>(
+        &mut self,
+        records: impl IntoIterator<Item = &'a str>,
+    ) -> Result<(), JournalMismatch> {
         let mut core = None;
         let mut off_duty = BTreeSet::new();
         for record in records {
             self.journalled.bytes += record.len();
-            let contents = match serde_json::from_str(record).map_err(|e| e.to_string())? {
+            let contents = match serde_json::from_str(record).map_err(|e| JournalMismatch(e.to_string()))? {
                 Record::Changed(contents) => contents,
                 Record::Whole(contents) => {
                     self.store = Default::default();
@@ -136,7 +139,7 @@ impl Standing {
             self.core.set_off_duty(agent, true);
         }
         if let Some((record, lineup)) = core {
-            self.core.restore(&record)?;
+            self.core.restore(&record).map_err(JournalMismatch)?;
             self.lineup = lineup;
         }
         let planned = self.lineup.missions();

@@ -201,7 +201,7 @@ impl Standing {
             notices: VecDeque::new(),
             outputs: VecDeque::new(),
         };
-        standing.replay(records).map_err(JournalMismatch)?;
+        standing.replay(records)?;
         Ok(standing)
     }
 

@@ -2,7 +2,8 @@
 
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::ast::{Condition, Problem, TypedName};
-use lamma_pddl::{Name, Source, check_problem, parse_condition};
+use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
+use lamma_planner::interpreter::InterpretError;
 use lamma_protocol::control::MAX_INTERVENTIONS;
 use lamma_protocol::internal::{Object, OperatorInput};
 
@@ -23,6 +24,30 @@ pub(super) enum Forwarded {
     AddRule,
     RemoveRule,
     Other,
+}
+
+/// Why a goal or a rule in PDDL is not accepted. `what` says which of the two it is.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ConditionError {
+    #[error(transparent)]
+    Syntax(#[from] Report),
+    #[error("in the {what}: {message}{}", .help.as_ref().map(|help| format!("; {help}")).unwrap_or_default())]
+    Invalid { what: &'static str, message: String, help: Option<String> },
+    #[error("in the {what}: {object} is being removed")]
+    BeingRemoved { what: &'static str, object: Name },
+    #[error(transparent)]
+    Grounding(#[from] InterpretError),
+    #[error(
+        "a rule is made of `always`, `at-most-once` and `sometime-before`, with `and` and `forall`; \
+         what has to be done is a mission, for `lamma submit`"
+    )]
+    NoRule,
+}
+
+impl From<ConditionError> for Rejection {
+    fn from(error: ConditionError) -> Rejection {
+        Rejection::BadRequest(error.to_string())
+    }
 }
 
 pub(super) fn check_id(id: &str, of: &str) -> Result<(), Rejection> {
@@ -138,9 +163,7 @@ impl Standing {
             )));
         }
         let understanding = match &submission.objective {
-            Objective::Goal(goal) => {
-                Some(Understanding::of_parts(&self.condition(goal).map_err(Rejection::BadRequest)?))
-            }
+            Objective::Goal(goal) => Some(Understanding::of_parts(&self.condition(goal)?)),
             Objective::Instruction(_) => None,
         };
         let key = self.store.add(submission, self.core.now());
@@ -152,10 +175,10 @@ impl Standing {
     }
 
     /// Parses a condition and checks it against the world.
-    pub(super) fn condition(&self, text: &str) -> Result<Condition, String> {
-        let goal = parse_condition(text).map_err(|report| report.to_string())?;
+    pub(super) fn condition(&self, text: &str) -> Result<Condition, ConditionError> {
+        let goal = parse_condition(text)?;
         self.check_condition(&goal, text, "goal")?;
-        self.core.interpreter().ground_condition(&goal).map_err(|error| error.to_string())?;
+        self.core.interpreter().ground_condition(&goal)?;
         Ok(goal)
     }
 
@@ -164,8 +187,8 @@ impl Standing {
         &self,
         condition: &Condition,
         text: &str,
-        what: &str,
-    ) -> Result<(), String> {
+        what: &'static str,
+    ) -> Result<(), ConditionError> {
         let team = self.core.team();
         let check = |objects: Vec<TypedName>| {
             let problem = Problem {
@@ -185,11 +208,14 @@ impl Standing {
             report = check(team.objects.clone());
         }
         if let Some(error) = report.errors().next() {
-            let help = error.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
-            return Err(format!("in the {what}: {}{help}", error.message));
+            return Err(ConditionError::Invalid {
+                what,
+                message: error.message.clone(),
+                help: error.help.clone(),
+            });
         }
         if let Some(gone) = self.pending_removals().find(|name| named.contains(name)) {
-            return Err(format!("in the {what}: {gone} is being removed"));
+            return Err(ConditionError::BeingRemoved { what, object: gone.clone() });
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use lamma_protocol::internal::{MonitorRecord, OperatorInput, Output};
 use super::Standing;
 use super::api::{Answer, Notice, Rejection, RuleStatus, RuleText, Ticket};
 use super::jobs::StandingJob;
-use super::requests::{check_id, check_text};
+use super::requests::{ConditionError, check_id, check_text};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
 use crate::machine::work::{Task, Work};
 
@@ -75,7 +75,7 @@ impl Standing {
         match text {
             RuleText::Constraint(constraint) => {
                 check_text(&constraint)?;
-                self.check_constraint(&constraint).map_err(Rejection::BadRequest)?;
+                self.check_constraint(&constraint)?;
                 self.impose(
                     ticket,
                     OperatorInput::AddRule { id, constraint, source: None, prohibitions: Vec::new() },
@@ -98,14 +98,10 @@ impl Standing {
         Ok(None)
     }
 
-    fn check_constraint(&self, text: &str) -> Result<(), String> {
-        let formula = parse_constraint(text).map_err(|report| report.to_string())?;
+    fn check_constraint(&self, text: &str) -> Result<(), ConditionError> {
+        let formula = parse_constraint(text)?;
         if !only_forbids(&formula) || formula.hard().is_empty() {
-            return Err(
-                "a rule is made of `always`, `at-most-once` and `sometime-before`, with `and` and `forall`; \
-                        what has to be done is a mission, for `lamma submit`"
-                    .into(),
-            );
+            return Err(ConditionError::NoRule);
         }
         self.check_condition(&formula.conditions(), text, "rule")
     }
