@@ -25,7 +25,7 @@ impl Market<'_> {
                 slots.split_at(slots.iter().take_while(|slot| robots.insert(slot.robot)).count());
             slots = rest;
             let stale = |slot: &&Slot| {
-                !moved.insert(slot.robot) || !self.books[slot.job].bids.contains_key(&slot.robot)
+                !moved.insert(slot.robot) || !self.bid_records[slot.job].bids.contains_key(&slot.robot)
             };
             let stale: Vec<&Slot> = batch.iter().filter(stale).collect();
             let calls: Vec<(usize, &Lot)> =
@@ -49,7 +49,7 @@ impl Market<'_> {
         if lot.holds(self.model, &self.draft.state) {
             return self.trial(&lot, &[]);
         }
-        let bid = self.books[slot.job].bids.get(&slot.robot);
+        let bid = self.bid_records[slot.job].bids.get(&slot.robot);
         let mut trial = bid.and_then(|(acts, _)| self.trial(&lot, acts));
         if trial.is_none() && bid.is_some() {
             // It conflicts with a plan awarded since. Only this robot plans again.
@@ -70,8 +70,8 @@ impl Market<'_> {
         let mut ranked: Vec<(bool, f64, usize)> = Vec::new();
         for &member in &eligible {
             let profile = self.profile_for(index, member, &own[member]);
-            let time =
-                profile.map(|p| self.classes.estimate(&self.books[index].profiles[p], &own[member].facts));
+            let time = profile
+                .map(|p| self.classes.estimate(&self.bid_records[index].profiles[p], &own[member].facts));
             ranked.push((time.is_none(), self.draft.free(member) + time.unwrap_or(0.0), member));
         }
         ranked.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));

@@ -21,7 +21,7 @@ impl Market<'_> {
                 return;
             };
             let own: Vec<usize> =
-                self.task.wanted().filter(|&lot| self.books[lot].winners.contains(&last)).collect();
+                self.task.wanted().filter(|&lot| self.bid_records[lot].winners.contains(&last)).collect();
             if !asked.insert(last) || !(2..=MOST_LOTS).contains(&own.len()) {
                 return;
             }

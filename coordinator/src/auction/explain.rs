@@ -21,8 +21,8 @@ impl Market<'_> {
         }
         let (mut awards, mut told) = (Vec::new(), Vec::new());
         for (lot, steps) in steps_of {
-            let (book, subgoal) = (&self.books[lot], self.task.lots[lot].subgoal);
-            if book.winners.is_empty() && plan.origin == Origin::Robots {
+            let (record, subgoal) = (&self.bid_records[lot], self.task.lots[lot].subgoal);
+            if record.winners.is_empty() && plan.origin == Origin::Robots {
                 // Kept from the last plan.
                 continue;
             }
@@ -34,8 +34,8 @@ impl Market<'_> {
                     goal: self.task.lots[lot].goal.clone(),
                     winner,
                     named: self.task.named.get(&subgoal).is_some_and(|named| named.contains(&winner)),
-                    bids: book.bids.iter().map(|(&member, bid)| (member, bid.1.ceil() as u64)).collect(),
-                    unable: book
+                    bids: record.bids.iter().map(|(&member, bid)| (member, bid.1.ceil() as u64)).collect(),
+                    unable: record
                         .refusals
                         .clone()
                         .into_iter()
@@ -88,16 +88,16 @@ impl Market<'_> {
         members: &BTreeSet<usize>,
         origin: Origin,
     ) -> Option<&'static str> {
-        let book = &self.books[lot];
-        let all_asked = book.bids.len() + book.refusals.len() >= self.request.available.len();
+        let record = &self.bid_records[lot];
+        let all_asked = record.bids.len() + record.refusals.len() >= self.request.available.len();
         Some(match origin {
             _ if self.assignee(lot) == Some(member) => "the given allocator has assigned it",
-            Origin::Robots | Origin::Joint | Origin::Improved if book.winners.contains(&member) => {
-                if book.winners.len() > 1 && members.len() > 1 {
+            Origin::Robots | Origin::Joint | Origin::Improved if record.winners.contains(&member) => {
+                if record.winners.len() > 1 && members.len() > 1 {
                     "it is split where robots hand over, and this is its part"
                 } else if !self.model.objective.is_makespan() {
                     "by the bids and the distances, the metric is least this way"
-                } else if all_asked && book.bids.contains_key(&member) {
+                } else if all_asked && record.bids.contains_key(&member) {
                     return None;
                 } else {
                     "by the bids and the estimated distances, the team is done soonest this way"

@@ -235,10 +235,10 @@ fn accept<'a>(market: &mut Market<'a>, Checked { task, plan, .. }: Checked<'a>) 
             .iter()
             .map(|lot| !market.request.kept.is_empty() && lot.holds(market.model, &market.draft.state)),
     );
-    market.books.iter_mut().for_each(|book| book.winners = BTreeSet::new());
+    market.bid_records.iter_mut().for_each(|record| record.winners = BTreeSet::new());
     for (step, lots) in plan.steps.iter().zip(&plan.trace.serves) {
         for &lot in lots.iter().filter(|&&lot| !is_kept[lot]) {
-            market.books[lot].winners.insert(step.agent);
+            market.bid_records[lot].winners.insert(step.agent);
         }
     }
     market.task = task;

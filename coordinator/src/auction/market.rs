@@ -37,9 +37,9 @@ pub(super) enum View {
     Whole,
 }
 
-/// What is known of one lot.
+/// The bids and refusals for one lot, and who has won it.
 #[derive(Clone, Default)]
-pub(super) struct Book {
+pub(super) struct BidRecord {
     /// Each member's last bid, with its duration.
     pub bids: BTreeMap<usize, (Vec<GroundAct>, f64)>,
     pub refusals: BTreeMap<usize, String>,
@@ -61,7 +61,7 @@ pub(super) struct Market<'a> {
     /// Only lots that are sold one by one need them.
     pub classes: LazyLock<Classes, Box<dyn FnOnce() -> Classes + Send + 'a>>,
     /// For each lot.
-    pub books: Vec<Book>,
+    pub bid_records: Vec<BidRecord>,
     pub draft: Draft,
     /// The limit of one search.
     pub expansions: u64,
@@ -87,7 +87,7 @@ impl<'a> Market<'a> {
         Market {
             focus: Focus::new(model),
             classes: LazyLock::new(Box::new(move || Classes::new(model))),
-            books: vec![Book::default(); task.lots.len()],
+            bid_records: vec![BidRecord::default(); task.lots.len()],
             draft: Draft::at(&model.start),
             expansions: request.expansions,
             joint: false,
@@ -111,7 +111,7 @@ impl<'a> Market<'a> {
     /// The available members, those with most bids first.
     pub fn bidders(&self) -> Vec<usize> {
         let mut bids: BTreeMap<usize, usize> = BTreeMap::new();
-        for &member in self.books.iter().flat_map(|book| book.bids.keys()) {
+        for &member in self.bid_records.iter().flat_map(|record| record.bids.keys()) {
             *bids.entry(member).or_default() += 1;
         }
         let mut members = self.request.available.clone();
@@ -259,23 +259,23 @@ impl<'a> Market<'a> {
         self.draft.trial(self.model, acts).filter(|trial| lot.holds(self.model, &trial.state))
     }
 
-    /// Checks a bid that was made for the end of the plan, and enters it in the lot's book.
+    /// Checks a bid that was made for the end of the plan, and records it for the lot.
     pub fn enter(&mut self, index: usize, lot: &Lot, member: usize, bid: Bid) -> Option<Draft> {
         let checked = bid.and_then(|acts| {
             let trial = self.trial(lot, &acts);
             self.focus.all_robots |= trial.is_none();
             trial.ok_or_else(|| "other robots or objects are in the way of its plan".to_owned())
         });
-        let book = &mut self.books[index];
+        let record = &mut self.bid_records[index];
         match checked {
             Ok(trial) => {
-                book.refusals.remove(&member);
-                book.bids.insert(member, (trial.acts().cloned().collect(), trial.work()));
+                record.refusals.remove(&member);
+                record.bids.insert(member, (trial.acts().cloned().collect(), trial.work()));
                 Some(trial)
             }
             Err(why) => {
-                book.bids.remove(&member);
-                book.refusals.insert(member, why);
+                record.bids.remove(&member);
+                record.refusals.insert(member, why);
                 None
             }
         }
@@ -289,7 +289,7 @@ impl<'a> Market<'a> {
 
     /// Makes a trial part of the plan.
     pub fn award(&mut self, index: usize, trial: Draft) {
-        self.books[index].winners.extend(trial.steps.iter().map(|step| step.agent));
+        self.bid_records[index].winners.extend(trial.steps.iter().map(|step| step.agent));
         self.draft.append(trial);
     }
 }

@@ -79,10 +79,10 @@ impl Market<'_> {
             match answer.map(|acts| self.trial(&self.task.lots[*lot], &acts)) {
                 Ok(Some(trial)) => {
                     bids.insert(member, trial.work());
-                    self.books[*lot].refusals.remove(&member);
+                    self.bid_records[*lot].refusals.remove(&member);
                 }
                 Ok(None) => self.focus.all_robots = true,
-                Err(why) => drop(self.books[*lot].refusals.insert(member, why)),
+                Err(why) => drop(self.bid_records[*lot].refusals.insert(member, why)),
             }
         }
     }

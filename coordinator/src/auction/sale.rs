@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use lamma_planner::Countdown;
 
 use super::exchange::Stage;
-use super::market::{Book, Market, View};
+use super::market::{BidRecord, Market, View};
 use super::tender;
 use crate::operations::Unfit;
 use crate::plan::allocation::AllocationRule;
@@ -129,13 +129,14 @@ impl Market<'_> {
             self.exchange.enter(Stage::Planning).await;
             let surveyed = self.draft.steps.len();
             let deadline =
-                |book: &Book| book.profiles.iter().map(|p| p.deadline).fold(f64::INFINITY, f64::min);
+                |record: &BidRecord| record.profiles.iter().map(|p| p.deadline).fold(f64::INFINITY, f64::min);
             let (mut solo, shared): (Vec<usize>, Vec<usize>) =
-                lots.iter().partition(|&&l| !self.books[l].profiles.is_empty());
-            solo.sort_by(|&a, &b| deadline(&self.books[a]).total_cmp(&deadline(&self.books[b])));
+                lots.iter().partition(|&&l| !self.bid_records[l].profiles.is_empty());
+            solo.sort_by(|&a, &b| deadline(&self.bid_records[a]).total_cmp(&deadline(&self.bid_records[b])));
             // Earliest deadline first. What has the latest one, or none, is assigned together.
-            let latest = solo.last().map(|&lot| deadline(&self.books[lot]));
-            let urgent = solo.iter().take_while(|&&lot| Some(deadline(&self.books[lot])) != latest).count();
+            let latest = solo.last().map(|&lot| deadline(&self.bid_records[lot]));
+            let urgent =
+                solo.iter().take_while(|&&lot| Some(deadline(&self.bid_records[lot])) != latest).count();
             // Lots with hand-overs go before the rest: they are long, and open doors for others.
             for &lot in solo[..urgent].iter().chain(&shared) {
                 self.sell(lot, reached).await?;
@@ -189,7 +190,7 @@ impl Market<'_> {
         {
             if self.prover().refute_quickly(&part).is_none() {
                 self.task.lots.push(part);
-                self.books.push(Book::default());
+                self.bid_records.push(BidRecord::default());
                 Box::pin(self.sell(self.task.lots.len() - 1, Reached::Protected)).await?;
             }
         }
@@ -198,7 +199,7 @@ impl Market<'_> {
 
     /// Whether the lot has been awarded before.
     fn is_done(&self, lot: usize) -> bool {
-        !self.books[lot].winners.is_empty()
+        !self.bid_records[lot].winners.is_empty()
     }
 
     /// Where those whom the instruction names cannot do it, others do, and a note says so.
@@ -284,8 +285,8 @@ impl Market<'_> {
         if let Some(member) = self.assignee(index) {
             why += &format!(", which the allocator has assigned to {}", self.model.name(member));
         }
-        if self.request.has_own_planner && !self.books[index].refusals.is_empty() {
-            let refusals = self.books[index].refusals.values().map(String::as_str);
+        if self.request.has_own_planner && !self.bid_records[index].refusals.is_empty() {
+            let refusals = self.bid_records[index].refusals.values().map(String::as_str);
             let distinct = BTreeSet::from_iter(refusals).into_iter().take(MOST_REFUSALS);
             why += &format!(" ({})", Vec::from_iter(distinct).join("; "));
         }

@@ -29,8 +29,8 @@ impl Market<'_> {
             let mut calls: Vec<(usize, usize)> = Vec::new();
             for (turn, &lot) in lots.iter().enumerate() {
                 let (mut members, personal) = self.candidates(lot);
-                let (book, mut seen) = (&self.books[lot], BTreeSet::new());
-                let asked = || book.bids.keys().chain(book.refusals.keys());
+                let (record, mut seen) = (&self.bid_records[lot], BTreeSet::new());
+                let asked = || record.bids.keys().chain(record.refusals.keys());
                 // The robots take turns, so that they plan in parallel.
                 let first = turn % members.len().max(1);
                 members.rotate_left(first);
@@ -40,12 +40,12 @@ impl Market<'_> {
                     members.retain(|&member| seen.insert(twin[member]));
                 } else {
                     seen.extend(asked().map(|&member| self.classes.class[member]));
-                    let settled = round + 1 == ROUNDS.len() && !book.profiles.is_empty();
+                    let settled = round + 1 == ROUNDS.len() && !record.profiles.is_empty();
                     members.retain(|&member| !settled && seen.insert(self.classes.class[member]));
                     members.retain(|&member| {
                         let like = self.profile_for(lot, member, &own[member]);
                         like.is_none_or(|p| {
-                            !self.classes.same_numbers(self.books[lot].profiles[p].bidder, member)
+                            !self.classes.same_numbers(self.bid_records[lot].profiles[p].bidder, member)
                         })
                     });
                 }
@@ -60,7 +60,7 @@ impl Market<'_> {
                 let lot = self.task.lots[index].clone();
                 if let Some(trial) = self.enter(index, &lot, member, bid) {
                     let profile = self.profile(&lot, &state, member, &trial);
-                    self.books[index].profiles.push(profile);
+                    self.bid_records[index].profiles.push(profile);
                 }
                 if small {
                     self.copy_to_twins(index, member, &twin);
@@ -76,29 +76,29 @@ impl Market<'_> {
 
     fn copy_to_twins(&mut self, lot: usize, member: usize, twin: &[usize]) {
         let (members, false) = self.candidates(lot) else { return };
-        let book = &mut self.books[lot];
+        let record = &mut self.bid_records[lot];
         for other in members.into_iter().filter(|&other| other != member && twin[other] == twin[member]) {
-            if let Some((mut acts, time)) = book.bids.get(&member).cloned() {
+            if let Some((mut acts, time)) = record.bids.get(&member).cloned() {
                 acts.iter_mut().for_each(|act| act.args[0] = self.model.name(other).clone());
-                book.bids.insert(other, (acts, time));
+                record.bids.insert(other, (acts, time));
             }
-            book.refusals.extend(book.refusals.get(&member).cloned().map(|why| (other, why)));
+            record.refusals.extend(record.refusals.get(&member).cloned().map(|why| (other, why)));
         }
     }
 
     /// Which bid for a lot says most about a member: its own, one of its class, or one that it could carry out too.
     pub fn profile_for(&mut self, lot: usize, member: usize, own: &Own) -> Option<usize> {
-        let (book, classes) = (&self.books[lot], &mut self.classes);
-        if book.refusals.contains_key(&member) {
+        let (record, classes) = (&self.bid_records[lot], &mut self.classes);
+        if record.refusals.contains_key(&member) {
             return None;
         }
         let alike = |other: usize| classes.class[other] == classes.class[member];
-        let mut profiles = book.profiles.iter();
+        let mut profiles = record.profiles.iter();
         let near = profiles
             .clone()
             .position(|p| p.bidder == member)
             .or(profiles.clone().position(|p| alike(p.bidder)));
-        if near.is_some() || book.refusals.keys().any(|&other| alike(other)) {
+        if near.is_some() || record.refusals.keys().any(|&other| alike(other)) {
             return near;
         }
         profiles
@@ -114,8 +114,8 @@ impl Market<'_> {
             let (members, personal) = self.candidates(lot);
             let (mut ways, mut by_class) = (vec![None; own.len()], BTreeMap::new());
             for member in members {
-                let book = &self.books[lot];
-                let profile = if book.bids.contains_key(&member) || book.refusals.contains_key(&member) {
+                let record = &self.bid_records[lot];
+                let profile = if record.bids.contains_key(&member) || record.refusals.contains_key(&member) {
                     self.profile_for(lot, member, &own[member])
                 } else if personal {
                     None
@@ -126,9 +126,9 @@ impl Market<'_> {
                 ways[member] = profile.map(|profile| (first_way + profile) as u32);
             }
             jobs.push(ways);
-            first_way += self.books[lot].profiles.len();
+            first_way += self.bid_records[lot].profiles.len();
         }
-        let profiles = || lots.iter().flat_map(|&lot| &self.books[lot].profiles);
+        let profiles = || lots.iter().flat_map(|&lot| &self.bid_records[lot].profiles);
         let situations: Vec<&Vec<GroundAtom>> =
             own.iter().map(|o| &o.facts).chain(profiles().map(|p| &p.exit)).collect();
         let number = numbered(&situations);

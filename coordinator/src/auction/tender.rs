@@ -13,7 +13,7 @@ use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchO
 use lamma_structure::{Finding, JobId, RobotId};
 
 use super::exchange::Stage;
-use super::market::{Book, Market};
+use super::market::{BidRecord, Market};
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
     Whereabouts, solve,
@@ -36,7 +36,7 @@ struct Tender<'a, 'm> {
     market: &'a Market<'m>,
     catalogue: Catalogue<'a>,
     /// For each job.
-    books: Vec<Book>,
+    bid_records: Vec<BidRecord>,
     /// Jobs that have only bids which the scheduler cannot represent.
     unfit: BTreeMap<JobId, Unfit>,
     /// Jobs that were planned centrally.
@@ -78,8 +78,8 @@ pub(super) async fn hold(
     let is_confirmed = tender.confirm(&solution).await;
     let is_open = |job: &JobId| !goals[*job].lot.holds(model, &trial.state);
     let unscheduled = tender.unscheduled(&Vec::from_iter(JobId::all(goals.len()).filter(is_open)));
-    for (&lot, book) in lots.iter().zip(tender.awarded(&solution)) {
-        market.books[lot] = book;
+    for (&lot, record) in lots.iter().zip(tender.awarded(&solution)) {
+        market.bid_records[lot] = record;
     }
     if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
         for lot in solution.left_out.iter().map(|&job| lots[job]) {
@@ -159,7 +159,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         Tender {
             market,
             catalogue: Catalogue::new(analysis, goals),
-            books: vec![Book::default(); goals.len()],
+            bid_records: vec![BidRecord::default(); goals.len()],
             unfit: BTreeMap::new(),
             central: BTreeSet::new(),
             asked: BTreeSet::new(),
@@ -168,7 +168,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     }
 
     fn without_recipe(&self) -> Vec<JobId> {
-        JobId::all(self.books.len()).filter(|&job| !self.catalogue.has_recipe(job)).collect()
+        JobId::all(self.bid_records.len()).filter(|&job| !self.catalogue.has_recipe(job)).collect()
     }
 
     /// Why a job is not scheduled.
@@ -193,46 +193,47 @@ impl<'a, 'm> Tender<'a, 'm> {
         let mut open = open.to_vec();
         open.retain(|&job| !self.catalogue.goals[job].is_statically_false());
         let cause = Box::new(self.cause(*open.first()?));
-        Some(Unfit::SomeJobs { count: open.len(), total: self.books.len(), cause })
+        Some(Unfit::SomeJobs { count: open.len(), total: self.bid_records.len(), cause })
     }
 
     /// Fails if too many jobs have bids that the scheduler cannot represent.
     fn check_fit(&self) -> Result<(), Unfit> {
         match self.unfit.values().next() {
-            Some(first) if self.unfit.len() as f64 > MOST_UNFIT * self.books.len() as f64 => {
+            Some(first) if self.unfit.len() as f64 > MOST_UNFIT * self.bid_records.len() as f64 => {
                 Err(first.clone())
             }
             _ => Ok(()),
         }
     }
 
-    /// The books with their winners. A job that another includes is won with it.
-    fn awarded(self, solution: &Solution) -> Vec<Book> {
-        let mut books = self.books;
+    /// The jobs' records with their winners. A job that another includes is won with it.
+    fn awarded(self, solution: &Solution) -> Vec<BidRecord> {
+        let mut bid_records = self.bid_records;
         let included_in = &self.catalogue.included_in;
         for (id, robot) in &solution.tasks {
-            let book = &mut books[id.job];
-            book.winners.extend((!book.is_kept).then_some(self.catalogue.analysis.members[*robot]));
+            let record = &mut bid_records[id.job];
+            record.winners.extend((!record.is_kept).then_some(self.catalogue.analysis.members[*robot]));
         }
-        for job in JobId::all(books.len()) {
-            let whole =
-                std::iter::successors(included_in[job], |&other| included_in[other]).take(books.len()).last();
-            books[job].winners = books[whole.unwrap_or(job)].winners.clone();
+        for job in JobId::all(bid_records.len()) {
+            let whole = std::iter::successors(included_in[job], |&other| included_in[other])
+                .take(bid_records.len())
+                .last();
+            bid_records[job].winners = bid_records[whole.unwrap_or(job)].winners.clone();
         }
-        books
+        bid_records
     }
 
     /// Finds recipes for the jobs.
     async fn collect(&mut self, kept: &[KeptStep]) -> Result<(), Unfit> {
         let mut chains = self.catalogue.kept_chains(kept);
         let (carried, others): (Vec<JobId>, Vec<JobId>) =
-            JobId::all(self.books.len()).partition(|&job| self.catalogue.carriers[job].is_some());
+            JobId::all(self.bid_records.len()).partition(|&job| self.catalogue.carriers[job].is_some());
         for mut jobs in [carried, others] {
             for &job in &jobs {
-                self.books[job].is_kept =
+                self.bid_records[job].is_kept =
                     chains.remove(&job).is_some_and(|chain| self.catalogue.add(job, chain).is_ok());
             }
-            jobs.retain(|&job| !self.books[job].is_kept);
+            jobs.retain(|&job| !self.bid_records[job].is_kept);
             for (round, (most, is_wide)) in ROUNDS.into_iter().enumerate() {
                 // Jobs that need several robots are commoner than those that need more of the world.
                 if is_wide {
@@ -248,7 +249,9 @@ impl<'a, 'm> Tender<'a, 'm> {
         // In traffic, the router is of use for the final places alone.
         let open = self.without_recipe();
         match open.first() {
-            Some(&job) if open.len() == self.books.len() && !self.catalogue.analysis.map.has_traffic() => {
+            Some(&job)
+                if open.len() == self.bid_records.len() && !self.catalogue.analysis.map.has_traffic() =>
+            {
                 Err(self.cause(job))
             }
             _ => Ok(()),
@@ -259,11 +262,11 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn bidders(&mut self, job: JobId, most: usize, is_wide: bool, is_first: bool) -> Vec<RobotId> {
         let analysis = self.catalogue.analysis;
         let goal = &self.catalogue.goals[job];
-        let book = &self.books[job];
+        let record = &self.bid_records[job];
         let was_asked = |robot: &RobotId| {
             [
-                book.bids.contains_key(&analysis.members[*robot]),
-                book.refusals.contains_key(&analysis.members[*robot]),
+                record.bids.contains_key(&analysis.members[*robot]),
+                record.refusals.contains_key(&analysis.members[*robot]),
             ]
             .contains(&true)
         };
@@ -278,7 +281,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             return Vec::new();
         }
         if robots.is_empty() {
-            if is_first && self.books.len() * goal.eligible.len() <= self.small {
+            if is_first && self.bid_records.len() * goal.eligible.len() <= self.small {
                 return goal.eligible.clone();
             }
             // The robots take turns, so that they plan in parallel.
@@ -326,22 +329,22 @@ impl<'a, 'm> Tender<'a, 'm> {
         let analysis = self.catalogue.analysis;
         let goals = self.catalogue.goals;
         for ((job, robot, excerpt), bid) in calls.into_iter().zip(bids) {
-            let book = &mut self.books[job];
+            let record = &mut self.bid_records[job];
             let member = analysis.members[robot];
             match bid.and_then(|acts| {
                 Chain::of(analysis, &excerpt, &goals[job], &acts)
                     .ok_or_else(|| "its plan is not valid".to_owned())
             }) {
                 Ok(chain) => {
-                    book.refusals.remove(&member);
+                    record.refusals.remove(&member);
                     // Rounded, since the ticks between dependent steps are not part of a bid.
-                    book.bids.insert(
+                    record.bids.insert(
                         member,
                         (chain.acts().cloned().collect(), (chain.cost * 10.0).round() / 10.0),
                     );
                     self.enter(job, chain);
                 }
-                Err(why) => drop(book.refusals.insert(member, why)),
+                Err(why) => drop(record.refusals.insert(member, why)),
             }
         }
     }
@@ -449,7 +452,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     async fn confirm(&mut self, solution: &Solution) -> bool {
         let mut calls: Vec<Confirmation> = Vec::new();
         let mut busy = BTreeSet::new();
-        for &(id, robot) in solution.tasks.iter().filter(|(id, _)| !self.books[id.job].is_kept) {
+        for &(id, robot) in solution.tasks.iter().filter(|(id, _)| !self.bid_records[id.job].is_kept) {
             busy.insert(robot);
             if self.central.contains(&JobId(id.job)) || !self.asked.contains(&robot) {
                 let call = self.catalogue.confirmation(JobId(id.job), id.recipe, id.task, robot);

@@ -12,7 +12,7 @@ use crate::mission::bans::Ban;
 /// After so many more urgent missions have finished, the oldest one behind them outranks all priorities.
 const MAX_OVERTAKEN: u32 = 16;
 /// A mission that did not fit into a plan so often holds back those behind it, so that it gets the team to itself.
-const MAX_MISFITS: u32 = 3;
+const MAX_FAILED_PLANNING_ROUNDS: u32 = 3;
 
 const UNREAD: &str = "waits for an earlier instruction to be read";
 const UNCHECKED: &str = "waits for a check that it is possible";
@@ -159,7 +159,7 @@ pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, Str
             barrier = Some("waits for an earlier mission with other prohibitions".into());
             waits_for(other, "their prohibitions differ")
         } else if let Some(other) = planned.iter().find(|other| mission.behind.contains(&other.key)) {
-            if mission.misfits >= MAX_MISFITS {
+            if mission.failed_planning_rounds >= MAX_FAILED_PLANNING_ROUNDS {
                 barrier = Some(waits_for(mission, "it needs the team to itself"));
             }
             waits_for(other, "no plan was found for both")
@@ -170,10 +170,10 @@ pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, Str
             "waits for a free robot".into()
         } else {
             // After a failed plan missions are admitted one by one, which finds the one that does not fit.
-            if mission.misfits > 0 {
+            if mission.failed_planning_rounds > 0 {
                 barrier = Some("waits for earlier missions to be planned one by one".into());
             }
-            if mission.misfits == 0 || admission.admitted.is_empty() {
+            if mission.failed_planning_rounds == 0 || admission.admitted.is_empty() {
                 tier = Some(rank(mission));
                 room.free_robots = room.free_robots.saturating_sub(1);
                 admission.preempts |= outranks;

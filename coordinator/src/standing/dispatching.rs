@@ -50,7 +50,7 @@ pub(super) struct Dispatching {
     /// The record lacks some missions' goals, and may get them from this time on.
     pub has_new_goals: bool,
     pub records_goals_at: Tick,
-    /// The end of the pause after the last dispatching, and whether there has been input since.
+    /// The end of the interval after the last dispatching, and whether there has been input since.
     free_at: Tick,
     is_owed: bool,
 }
@@ -255,7 +255,7 @@ impl Standing {
     pub(super) fn set_running(&mut self, key: Key) {
         if self.store.is(key, State::Queued) {
             self.store.set(key, State::Running, None, self.core.now());
-            self.store.edit(key, |mission| mission.misfits = 0);
+            self.store.edit(key, |mission| mission.failed_planning_rounds = 0);
         }
     }
 

@@ -71,10 +71,10 @@ impl Standing {
     pub(super) fn look_at_robots(&mut self) {
         let now = self.core.now();
         let version = self.core.view().frame().map(|frame| frame.version());
-        let pause =
+        let interval_ms =
             if version == self.looked.1 && self.ranges.moved.is_empty() { LOOK_AGAIN_MS } else { LOOK_MS };
         let has_rules = self.rules.idle.is_some() || !self.structure.consumables.is_empty();
-        if !has_rules || now < self.looked.0.after_ms(pause) || self.stopping.is_some() {
+        if !has_rules || now < self.looked.0.after_ms(interval_ms) || self.stopping.is_some() {
             return;
         }
         let Some(state) = self.core.world_state() else { return };

@@ -93,9 +93,13 @@ impl Standing {
         self.scheduling.protected_until = now.after_us(protection_us);
         self.scheduling.stale = true;
         for key in std::mem::take(&mut self.rounds.newcomers) {
-            if self.store.get(key).is_some_and(|mission| mission.misfits > 0 || mission.overruns > 0) {
+            if self
+                .store
+                .get(key)
+                .is_some_and(|mission| mission.failed_planning_rounds > 0 || mission.overruns > 0)
+            {
                 self.store.edit(key, |mission| {
-                    mission.misfits = 0;
+                    mission.failed_planning_rounds = 0;
                     mission.overruns = 0;
                     mission.behind.clear();
                     mission.prepared.clear();
@@ -283,7 +287,7 @@ impl Standing {
         }
         self.store.set(key, State::Queued, None, self.core.now());
         self.store.edit(key, |mission| {
-            mission.misfits += 1;
+            mission.failed_planning_rounds += 1;
             mission.behind = behind;
             mission.needs_check = true;
         });

@@ -198,7 +198,7 @@ impl Standing {
         let settled = !outdated && !self.is_short_handed();
         self.store.set(key, State::Blocked, Some(why), self.core.now());
         self.store.edit(key, |mission| {
-            mission.misfits = 1;
+            mission.failed_planning_rounds = 1;
             mission.needs_check = outdated;
             mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
             mission.is_unproved = kind != OutcomeKind::Infeasible;
@@ -239,7 +239,7 @@ impl Standing {
                 }
                 let why = format!("{doubt}; settle it with `lamma resolve`");
                 self.store.set(key, State::Blocked, Some(why), now);
-            } else if mission.is(State::Blocked) && mission.misfits == 0 {
+            } else if mission.is(State::Blocked) && mission.failed_planning_rounds == 0 {
                 // It had a plan, and waited only for its step to be settled.
                 self.store.set(key, State::Queued, None, now);
             } else if mission.is(State::Blocked) && !mission.needs_check {

@@ -58,7 +58,8 @@ pub(super) struct Open {
     /// More urgent missions that finished while this was the oldest behind them.
     pub overtaken: u32,
     /// How often in a row a plan that included it was not found.
-    pub misfits: u32,
+    #[serde(rename = "misfits")]
+    pub failed_planning_rounds: u32,
     /// The missions that it could not be planned with.
     pub behind: BTreeSet<Key>,
     /// A search has to tell whether it is possible by itself.
@@ -264,7 +265,7 @@ impl Store {
             attempts: BTreeSet::new(),
             failures: 0,
             overtaken: 0,
-            misfits: 0,
+            failed_planning_rounds: 0,
             behind: BTreeSet::new(),
             needs_check: false,
             origins: None,

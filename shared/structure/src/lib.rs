@@ -51,7 +51,7 @@ pub use linear::{Linear, margins, shift, units};
 pub use map::{Edge, Graph, Map, Ride, Vehicle, Zone};
 pub use mapping::symbols;
 pub use objective::{Objective, UnusableMetric};
-pub use paths::{Paths, Way};
+pub use paths::{PathTotals, Paths};
 pub use roles::Roles;
 pub use structure::{Finding, Structure, count, quoted};
 pub use transitions::Transitions;

@@ -16,7 +16,7 @@ const NO_EDGE: u32 = u32::MAX;
 
 /// The sums along a way. It is small, since there is one for each place and target.
 #[derive(Clone, Copy, Debug)]
-pub struct Way {
+pub struct PathTotals {
     /// In ticks, with the expected preparations.
     pub time: u32,
     /// What it adds to the objective.
@@ -43,7 +43,7 @@ pub struct Paths<'a> {
     /// By graph and place: the edges that end there.
     incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
     /// By graph and target: the way from each place.
-    trees: BTreeMap<(usize, Place), Vec<Way>>,
+    trees: BTreeMap<(usize, Place), Vec<PathTotals>>,
 }
 
 impl<'a> Paths<'a> {
@@ -69,7 +69,7 @@ impl<'a> Paths<'a> {
     }
 
     /// For each place: the way to the target, if there is one.
-    pub fn to(&mut self, graph: usize, target: Place) -> impl Fn(Place) -> Option<Way> + '_ {
+    pub fn to(&mut self, graph: usize, target: Place) -> impl Fn(Place) -> Option<PathTotals> + '_ {
         let tree = self.tree(graph, target);
         move |from| Some(tree[from]).filter(|way| way.time < u32::MAX)
     }
@@ -88,14 +88,14 @@ impl<'a> Paths<'a> {
         std::iter::successors(leaving(from), move |(_, edge)| leaving(edge.to))
     }
 
-    fn tree(&mut self, graph: usize, target: Place) -> &[Way] {
+    fn tree(&mut self, graph: usize, target: Place) -> &[PathTotals] {
         let map = self.map;
         let per_tick = self.per_tick;
         self.trees.entry((graph, target)).or_insert_with(|| {
             let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&map.graphs[graph]));
             let edges = &map.graphs[graph].edges;
             let mut ways =
-                vec![Way { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
+                vec![PathTotals { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
             let mut weights = vec![f64::INFINITY; ways.len()];
             let mut passed = vec![0.0; self.preferences.len()];
             ways[target].time = 0;
@@ -117,7 +117,8 @@ impl<'a> Paths<'a> {
                     let weight = weight.max(weights[place]);
                     if weight < weights[from] && time < Time::from(u32::MAX) {
                         let energy = edges[arc.edge as usize].energy as f32 + rest.energy;
-                        ways[from] = Way { time: time as u32, cost: cost as f32, energy, first: arc.edge };
+                        ways[from] =
+                            PathTotals { time: time as u32, cost: cost as f32, energy, first: arc.edge };
                         weights[from] = weight;
                         if let Some(passed) = passed.get_mut(from.0) {
                             *passed = preferred;

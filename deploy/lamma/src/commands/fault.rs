@@ -29,13 +29,13 @@ pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
     match &args.what {
         None => {
             let program = campaign::of(args)?;
-            let way = Way {
+            let options = ExperimentOptions {
                 out: args.out.as_deref(),
                 runs: args.common.run_dir.as_deref(),
                 jobs: args.jobs,
                 format: args.common.format,
             };
-            carry_out(program, &way)
+            carry_out(program, &options)
         }
         Some(FaultCommand::Run(args)) => campaign(args),
         Some(FaultCommand::Rank(args)) => rank(args),
@@ -46,7 +46,7 @@ pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
 }
 
 /// How an experiment is run and told, whatever it is.
-struct Way<'a> {
+struct ExperimentOptions<'a> {
     out: Option<&'a Path>,
     runs: Option<&'a Path>,
     jobs: Option<u16>,
@@ -61,8 +61,9 @@ fn read(file: &Path) -> Result<Program, Failure> {
 
 fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
     let program = read(&args.file)?;
-    let way = Way { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format };
-    if args.dry_run { dry_run(program, &way) } else { carry_out(program, &way) }
+    let options =
+        ExperimentOptions { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format };
+    if args.dry_run { dry_run(program, &options) } else { carry_out(program, &options) }
 }
 
 fn rank(args: &RankArgs) -> Result<u8, Failure> {
@@ -83,7 +84,10 @@ fn frozen(args: &SuiteArgs) -> Result<u8, Failure> {
         );
     }
     let program = suite::program(args)?;
-    carry_out(program, &Way { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format })
+    carry_out(
+        program,
+        &ExperimentOptions { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format },
+    )
 }
 
 /// One for each processor, but a run has a handful of processes itself.
@@ -93,15 +97,19 @@ fn jobs(asked: Option<u16>) -> usize {
 }
 
 /// Checks all that can be checked before something runs, and opens the experiment's folder.
-fn prepare(program: &Program, way: &Way<'_>) -> Result<Workspace, Failure> {
+fn prepare(program: &Program, options: &ExperimentOptions<'_>) -> Result<Workspace, Failure> {
     let plan = &program.plan;
     plan.check()?;
     let mut identity = format!("{}{:?}{:?}{:?}", program.text, plan.seeds, plan.arms, plan.policies);
     for subject in &plan.subjects {
         identity += &world_identity(&subject.spec)?;
     }
-    let log = ResultLog::open(way.out.or(way.runs), &identity, Earlier::Keep(&["clean-1", "runs/clean-1"]))?;
-    let runs = match (way.out, way.runs) {
+    let log = ResultLog::open(
+        options.out.or(options.runs),
+        &identity,
+        Earlier::Keep(&["clean-1", "runs/clean-1"]),
+    )?;
+    let runs = match (options.out, options.runs) {
         (Some(_), Some(runs)) => std::path::absolute(runs).map_err(|e| Failure::unreadable(runs, &e))?,
         (Some(_), None) => log.folder().join("runs"),
         (None, _) => log.folder().to_path_buf(),
@@ -117,12 +125,12 @@ fn prepare(program: &Program, way: &Way<'_>) -> Result<Workspace, Failure> {
     if !log.folder().join("campaign.toml").exists() {
         write_file(log.folder(), "campaign.toml", &program.text)?;
     }
-    Ok(Workspace { log, runs, jobs: jobs(way.jobs) })
+    Ok(Workspace { log, runs, jobs: jobs(options.jobs) })
 }
 
-fn carry_out(program: Program, way: &Way<'_>) -> Result<u8, Failure> {
+fn carry_out(program: Program, options: &ExperimentOptions<'_>) -> Result<u8, Failure> {
     let start = Instant::now();
-    let place = prepare(&program, way)?;
+    let place = prepare(&program, options)?;
     let Program { plan, expect, unread, .. } = program;
     let Some(pairs) = plan.twins(&place)? else { return Ok(exit::GAVE_UP) };
     // Where no task can be done even without faults, that is the answer.
@@ -142,7 +150,7 @@ fn carry_out(program: Program, way: &Way<'_>) -> Result<u8, Failure> {
         place.log.complete()?;
     }
     let broken = expect.map(|expect| expect.broken(&experiment, &rows, unread.len()));
-    match way.format {
+    match options.format {
         Format::Json => {
             let mut json = output.results();
             json["out"] = json!(place.log.folder().to_string_lossy());
@@ -155,7 +163,11 @@ fn carry_out(program: Program, way: &Way<'_>) -> Result<u8, Failure> {
             let tables = std::iter::once(listing(&experiment)).chain(output.tables()?);
             tables.filter(|table| !table.rows.is_empty()).for_each(|table| say(table.text()));
             unread.iter().for_each(say);
-            say(last_line(&experiment, start.elapsed().as_secs_f64(), way.out.unwrap_or(place.log.folder())));
+            say(last_line(
+                &experiment,
+                start.elapsed().as_secs_f64(),
+                options.out.unwrap_or(place.log.folder()),
+            ));
             broken.iter().flatten().for_each(|broken| say(format_args!("not as expected: {broken}")));
         }
     }
@@ -211,10 +223,10 @@ fn listing(experiment: &Experiment) -> Table {
 }
 
 /// Makes the clean runs only, and says what the campaign would be.
-fn dry_run(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
+fn dry_run(mut program: Program, options: &ExperimentOptions<'_>) -> Result<u8, Failure> {
     let folder =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
-    let place = prepare(&program, &Way { out: None, runs: Some(folder.path()), ..*way })?;
+    let place = prepare(&program, &ExperimentOptions { out: None, runs: Some(folder.path()), ..*options })?;
     let seeds = program.plan.seeds.clone();
     // Tasks hardly differ in length between seeds: one of them tells.
     program.plan.seeds.truncate(1);
@@ -236,7 +248,7 @@ fn dry_run(mut program: Program, way: &Way<'_>) -> Result<u8, Failure> {
             Some(format!("{}: {}", plan.subjects[pair.subject].name, pair.twin.as_ref().err()?.text))
         })
         .collect();
-    match way.format {
+    match options.format {
         Format::Json => say(json!({
             "runs": runs, "clean_runs": pairs.len() * seeds.len(), "seconds": seconds.ceil(),
             "cannot_land": never, "without_success": failed,
@@ -291,7 +303,10 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
     let runs: Option<PathBuf> = args.run_dir.clone();
     // Standard output is for the result alone.
     eprintln!("run {} was {}", args.run, word("verdict"));
-    carry_out(program, &Way { out: None, runs: runs.as_deref(), jobs: Some(1), format: args.format })
+    carry_out(
+        program,
+        &ExperimentOptions { out: None, runs: runs.as_deref(), jobs: Some(1), format: args.format },
+    )
 }
 
 /// The command that this process was started with.
