@@ -8,7 +8,7 @@ use super::job::{CombineInput, CoordinatorDone, CoordinatorJob};
 use super::shorten::{Combined, Shorten};
 use crate::baselines::combiner::{Combination, Plans};
 use crate::language::question::{Question, Reply};
-use crate::machine::work::{Done, Task, Work, WorkDone};
+use crate::machine::work::{Done, Work, WorkDone, WorkKind};
 use crate::machine::{Coordinator, map_job};
 
 /// Driven directly, a coordinator computes its auctions itself and hands out only [`CoordinatorJob`]s.
@@ -35,13 +35,16 @@ impl Machine for Coordinator {
     fn poll_typed(&mut self) -> Option<Output<CoordinatorJob>> {
         loop {
             let output = map_job(self.next_output()?, |id, Work(task)| match task {
-                Task::Resume(auction, bids) => {
+                WorkKind::Resume(auction, bids) => {
                     self.input(self.now(), Input::Done(id, WorkDone(Done::Resumed(auction.resume(bids)))));
                     None
                 }
-                Task::Ask(question) => Some(job(question)),
+                WorkKind::Ask(question) => Some(job(question)),
                 // Only a standing team asks for it.
-                Task::Alone(_) | Task::Enquire(..) | Task::ReadRule(_) | Task::ReadTurn(_) => None,
+                WorkKind::Alone(_)
+                | WorkKind::Enquire(..)
+                | WorkKind::ReadRule(_)
+                | WorkKind::ReadTurn(_) => None,
             });
             if output.is_some() {
                 return output;

@@ -14,7 +14,7 @@ use crate::machine::phase::Phase;
 use crate::mission::result::{FaultResult, OutcomeKind};
 use crate::plan::allocation::Allocation;
 
-use crate::machine::work::{Task, Work};
+use crate::machine::work::{Work, WorkKind};
 
 /// How often the coordinator looks whether something is to be said again, in milliseconds; grant and outcome are
 /// each time.
@@ -162,13 +162,13 @@ impl Coordinator {
     }
 
     pub(crate) fn spawn(&mut self, job: Question) -> JobId {
-        self.hand_out(Task::Ask(job))
+        self.hand_out(WorkKind::Ask(job))
     }
 
-    pub(crate) fn hand_out(&mut self, task: Task) -> JobId {
+    pub(crate) fn hand_out(&mut self, kind: WorkKind) -> JobId {
         let id = JobId(self.outbox.next_job);
         self.outbox.next_job += 1;
-        self.outbox.outputs.push_back(Output::Spawn(id, Work(task)));
+        self.outbox.outputs.push_back(Output::Spawn(id, Work(kind)));
         id
     }
 

@@ -14,10 +14,10 @@ use crate::plan::allocation::NoAllocation;
 
 /// What a coordinator hands to a worker thread.
 #[derive(Debug)]
-pub struct Work(pub(crate) Task);
+pub struct Work(pub(crate) WorkKind);
 
 #[derive(Debug)]
-pub(crate) enum Task {
+pub(crate) enum WorkKind {
     Ask(Question),
     Resume(Auction<'static>, Vec<PlanResult>),
     /// A standing team's call for bids on new missions.
@@ -48,12 +48,14 @@ impl Work {
     /// Does it; `author` answers for the language model.
     pub fn run(self, author: &mut dyn Author, cancel: &AtomicBool) -> WorkDone {
         WorkDone(match self.0 {
-            Task::Ask(question) => Done::Replied(question.ask(author, cancel)),
-            Task::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
-            Task::Enquire(auction, bids) => Done::Enquired(auction.resume(bids)),
-            Task::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
-            Task::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
-            Task::ReadTurn(_) => Done::TurnRead(Understood::Failed("this team has no reader".into()).into()),
+            WorkKind::Ask(question) => Done::Replied(question.ask(author, cancel)),
+            WorkKind::Resume(auction, bids) => Done::Resumed(auction.resume(bids)),
+            WorkKind::Enquire(auction, bids) => Done::Enquired(auction.resume(bids)),
+            WorkKind::Alone(request) => Done::Alone(plan_alone(*request, cancel)),
+            WorkKind::ReadRule(_) => Done::RuleRead(Err(NoRule::Unsupported)),
+            WorkKind::ReadTurn(_) => {
+                Done::TurnRead(Understood::Failed("this team has no reader".into()).into())
+            }
         })
     }
 }
@@ -61,10 +63,10 @@ impl Work {
 /// Does work that needs no language model, and gives any other back.
 pub fn run_without_model(work: Work, cancel: &AtomicBool) -> Result<WorkDone, Box<Work>> {
     match work.0 {
-        Task::Ask(_) | Task::ReadRule(_) | Task::ReadTurn(_) => Err(Box::new(work)),
-        Task::Resume(auction, bids) => Ok(WorkDone(Done::Resumed(auction.resume(bids)))),
-        Task::Enquire(auction, bids) => Ok(WorkDone(Done::Enquired(auction.resume(bids)))),
-        Task::Alone(request) => Ok(WorkDone(Done::Alone(plan_alone(*request, cancel)))),
+        WorkKind::Ask(_) | WorkKind::ReadRule(_) | WorkKind::ReadTurn(_) => Err(Box::new(work)),
+        WorkKind::Resume(auction, bids) => Ok(WorkDone(Done::Resumed(auction.resume(bids)))),
+        WorkKind::Enquire(auction, bids) => Ok(WorkDone(Done::Enquired(auction.resume(bids)))),
+        WorkKind::Alone(request) => Ok(WorkDone(Done::Alone(plan_alone(*request, cancel)))),
     }
 }
 
@@ -74,7 +76,7 @@ pub fn run_rule_reading(
     read: impl FnOnce(&RuleReading) -> Result<RuleMeaning, NoRule>,
 ) -> Result<WorkDone, Box<Work>> {
     match &work.0 {
-        Task::ReadRule(reading) => Ok(WorkDone(Done::RuleRead(read(reading)))),
+        WorkKind::ReadRule(reading) => Ok(WorkDone(Done::RuleRead(read(reading)))),
         _ => Err(Box::new(work)),
     }
 }
@@ -85,7 +87,7 @@ pub fn run_turn_reading(
     read: impl FnOnce(&TurnReading) -> TurnMeaning,
 ) -> Result<WorkDone, Box<Work>> {
     match &work.0 {
-        Task::ReadTurn(reading) => Ok(WorkDone(Done::TurnRead(read(reading)))),
+        WorkKind::ReadTurn(reading) => Ok(WorkDone(Done::TurnRead(read(reading)))),
         _ => Err(Box::new(work)),
     }
 }

@@ -17,7 +17,7 @@ use super::timers::check_times;
 use crate::language::question::objection;
 use crate::language::rule::RuleMeaning;
 use crate::language::turn::{Directive, Previous, TurnMeaning, TurnReading, Verdict};
-use crate::machine::work::{Task, Work};
+use crate::machine::work::{Work, WorkKind};
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
 
@@ -81,7 +81,7 @@ impl Standing {
             previous: self.previous(mission.key),
             objection,
         };
-        Some(StandingJob::Core(Work(Task::ReadTurn(Box::new(reading)))))
+        Some(StandingJob::Core(Work(WorkKind::ReadTurn(Box::new(reading)))))
     }
 
     fn previous(&self, key: Key) -> Option<Previous> {

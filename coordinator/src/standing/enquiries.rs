@@ -18,7 +18,7 @@ use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchab
 use crate::dispatch::RollingPlan;
 use crate::machine::phase::CancelOnDrop;
 use crate::machine::service::Activity;
-use crate::machine::work::{Task, Work};
+use crate::machine::work::{Work, WorkKind};
 use crate::mission::bans::Ban;
 use crate::mission::understand::{Subgoal, Understanding};
 use crate::operations::{Offer, Survey};
@@ -183,7 +183,7 @@ impl Standing {
         let enquiries = &mut self.dispatching.enquiries;
         enquiries.count = enquiries.count.wrapping_add(1);
         let job = JobId(FIRST_JOB + u64::from(enquiries.count));
-        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Enquire(auction, bids)))));
+        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Enquire(auction, bids)))));
         Awaited::Worker(job)
     }
 

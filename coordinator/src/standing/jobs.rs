@@ -16,7 +16,7 @@ use super::store::{Hold, Key, Open};
 use crate::auction::{self, Planned};
 use crate::language::turn::TurnMeaning;
 use crate::machine::service::Activity;
-use crate::machine::work::{Task, Work, WorkDone};
+use crate::machine::work::{Work, WorkDone, WorkKind};
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::{Understanding, Understood};
 use crate::plan::allocation::NoAllocation;
@@ -176,7 +176,8 @@ impl Standing {
             available: request.available.clone(),
             is_restricted: self.is_restricted(),
         });
-        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Alone(Box::new(request))))));
+        self.outputs
+            .push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Alone(Box::new(request))))));
     }
 
     /// The plan is kept by the next auction, as far as it still works then.

@@ -9,7 +9,7 @@ use super::api::{Answer, Notice, Rejection, RuleStatus, RuleText, Ticket};
 use super::jobs::StandingJob;
 use super::requests::{ConditionError, check_id, check_text};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
-use crate::machine::work::{Task, Work};
+use crate::machine::work::{Work, WorkKind};
 
 /// Below the ids of the other jobs beside the coordinator's, and far above its own.
 const READING_JOB: JobId = JobId(1 << 62);
@@ -90,8 +90,10 @@ impl Standing {
                 let state = self.core.world_state().unwrap_or_default();
                 let reading =
                     RuleReading { text: instruction.trim().into(), state, team: self.core.team().clone() };
-                self.outputs
-                    .push_back(Output::Spawn(READING_JOB, StandingJob::Core(Work(Task::ReadRule(reading)))));
+                self.outputs.push_back(Output::Spawn(
+                    READING_JOB,
+                    StandingJob::Core(Work(WorkKind::ReadRule(reading))),
+                ));
                 self.unread_rule = Some(UnreadRule { ticket, id, instruction });
             }
         }

@@ -7,7 +7,7 @@ use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::auction::{Addressed, Auction, Progress, Request, Stage};
 use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
-use crate::machine::work::Task;
+use crate::machine::work::WorkKind;
 use crate::machine::{Coordinator, Objective};
 
 /// How long a robot may plan for one round.
@@ -26,7 +26,7 @@ impl Coordinator {
             ..request
         };
         let cancel = CancelOnDrop::default();
-        let job = self.hand_out(Task::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
+        let job = self.hand_out(WorkKind::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));
         let bidding = Bidding { stage, awaited, round: 0, asked: BTreeMap::new(), _cancel: cancel };
         self.enter(Phase::Bidding(Box::new(bidding)));
@@ -45,7 +45,7 @@ impl Coordinator {
                 self.put_phase(Phase::Bidding(bidding));
             }
             Progress::Stage(auction, stage) => {
-                bidding.awaited = Awaited::Worker(self.hand_out(Task::Resume(auction, Vec::new())));
+                bidding.awaited = Awaited::Worker(self.hand_out(WorkKind::Resume(auction, Vec::new())));
                 if std::mem::replace(&mut bidding.stage, stage) == stage {
                     return self.put_phase(Phase::Bidding(bidding));
                 }
@@ -93,7 +93,7 @@ impl Coordinator {
         bidding.awaited = match bidding.awaited {
             Awaited::Bids { auction, calls, .. } if calls.iter().all(|call| self.bid(call).is_some()) => {
                 let bids = calls.iter().filter_map(|call| self.bid(call).cloned()).collect();
-                Awaited::Worker(self.hand_out(Task::Resume(auction, bids)))
+                Awaited::Worker(self.hand_out(WorkKind::Resume(auction, bids)))
             }
             other => other,
         };
