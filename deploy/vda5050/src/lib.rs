@@ -8,8 +8,8 @@ mod machine;
 mod message;
 mod mqtt;
 mod report;
-mod task;
+mod step;
 
 pub use mqtt::{Broker, Driver, EnvironmentError, Login, UrlError, survey};
 pub use report::{Failure, Reading, Report, Trouble};
-pub use task::{Action, Command, Drive, Node, Refill, Step, Task, Vehicle, Work};
+pub use step::{Action, Command, Drive, Node, Refill, Step, StepKind, Vehicle, Work};

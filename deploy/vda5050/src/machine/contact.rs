@@ -10,7 +10,7 @@ use std::time::{Duration, UNIX_EPOCH};
 use super::directory::{Address, Directory, Topic};
 use crate::message::{Header, Limits, OrderMessage, Publication, State, Version, excerpt, instant_actions};
 use crate::report::Trouble;
-use crate::task::Vehicle;
+use crate::step::Vehicle;
 
 /// How long the broker's retained messages are collected before a vehicle is chosen.
 const DISCOVERY: Duration = Duration::from_millis(200);

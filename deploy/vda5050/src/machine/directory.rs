@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use crate::message::{Version, excerpt};
 use crate::report::Trouble;
-use crate::task::Vehicle;
+use crate::step::Vehicle;
 
 /// So many other vehicles are named if the wanted one is missing, and so many with its serial number are compared.
 const MOST_LISTED: usize = 8;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::{Master, Stage};
 use crate::message::{ActionStatus, State};
-use crate::task::Task;
+use crate::step::StepKind;
 
 /// A vehicle that has not driven on after so long has given up its order.
 const HALT: Duration = Duration::from_secs(2);
@@ -14,7 +14,8 @@ impl Master {
     pub(super) fn note_failed_edge_actions(&mut self, state: &State) {
         for open in &mut self.steps {
             let may_be_sent = matches!(open.stage, Stage::Sent(_) | Stage::Untracked);
-            if !may_be_sent || !matches!(open.step.task, Task::Drive(_)) || open.action_failure.is_some() {
+            if !may_be_sent || !matches!(open.step.kind, StepKind::Drive(_)) || open.action_failure.is_some()
+            {
                 continue;
             }
             let action = state.actions().find(|action| action.action_id == open.step.id);

@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use crate::message::{State, excerpt};
 use crate::report::{Failure, Reading, Report, Trouble};
-use crate::task::{Command, Node, Step, Task, Vehicle};
+use crate::step::{Command, Node, Step, StepKind, Vehicle};
 use contact::Contact;
 pub(crate) use contact::{Input, Output, Setup};
 use orders::{Order, is_own_order};
@@ -155,7 +155,7 @@ impl Master {
             self.steps.clear();
             self.order = None;
         }
-        if let Task::Drive(drive) = &step.task {
+        if let StepKind::Drive(drive) = &step.kind {
             for node in [&drive.from, &drive.to] {
                 if !self.nodes.iter().chain(&self.added_nodes).any(|known| known.place == node.place) {
                     self.added_nodes.push(node.clone());
@@ -260,12 +260,12 @@ impl Master {
             self.steps.iter_mut().for_each(Open::follow_failure);
             self.last_failed = Some(step.id.clone());
         }
-        match (&step.task, &failure) {
+        match (&step.kind, &failure) {
             // If it was settled otherwise meanwhile, the end is ignored.
             _ if self.told.doubt.is_some() || stage == Stage::Untracked => {
                 self.told.reading = Reading::default()
             }
-            (Task::Drive(drive), None) => self.told.reading.place = Some(drive.to.place.clone()),
+            (StepKind::Drive(drive), None) => self.told.reading.place = Some(drive.to.place.clone()),
             _ if reading.place.is_some() => self.told.reading.place.clone_from(&reading.place),
             _ => {}
         }
@@ -347,7 +347,8 @@ impl Open {
 
     /// A move fails only when the vehicle stands, so no later one can happen. Work that may have been sent needs proof.
     fn follow_failure(&mut self) {
-        let is_untracked_move = self.stage == Stage::Untracked && matches!(self.step.task, Task::Drive(_));
+        let is_untracked_move =
+            self.stage == Stage::Untracked && matches!(self.step.kind, StepKind::Drive(_));
         if is_untracked_move || self.stage == Stage::Waiting {
             self.stage = Stage::Withheld(Failure::Predecessor);
         }

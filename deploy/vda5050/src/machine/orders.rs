@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::{Master, Open, Stage};
 use crate::message::{Limits, OrderMessage, Publication, State, VehicleError};
 use crate::report::Failure;
-use crate::task::{Node, Step, Task};
+use crate::step::{Node, Step, StepKind};
 
 /// No order is sent before this time. By then each vehicle's place is observed, and steps into it are stopped.
 pub(super) const FIRST_ORDER: Duration = Duration::from_secs(1);
@@ -27,7 +27,7 @@ const REJECTIONS: [&str; 4] = ["validationError", "orderError", "orderUpdateErro
 /// Where the step's target depends on the battery's level, the id has that level too. So the vehicle's state still shows
 /// it after a restart of the master control.
 fn order_id(step: &Step, battery: Option<f64>) -> String {
-    let is_relative = matches!(&step.task, Task::Work(work) if work.refill.factor != 0.0);
+    let is_relative = matches!(&step.kind, StepKind::Work(work) if work.refill.factor != 0.0);
     let level = battery.filter(|_| is_relative).map(|level| format!("{LEVEL_MARK}{level:.1}"));
     format!("{ORDER_PREFIX}{}{}", step.id, level.unwrap_or_default())
 }
@@ -150,8 +150,8 @@ impl Master {
             return state.is_automatic();
         }
         // A vehicle that shows no order at all may have done the work, and been restarted since.
-        let is_safe = matches!(first.step.task, Task::Drive(_)) || !state.order_id.is_empty();
-        let is_at_origin = |node: &Node| first.step.task.origin().is_none_or(|it| it.place == node.place);
+        let is_safe = matches!(first.step.kind, StepKind::Drive(_)) || !state.order_id.is_empty();
+        let is_at_origin = |node: &Node| first.step.kind.origin().is_none_or(|it| it.place == node.place);
         is_safe && state.is_automatic() && self.stands_at(state).is_some_and(is_at_origin)
     }
 
@@ -176,7 +176,7 @@ impl Master {
         let Some(last) = sent.checked_sub(1).map(|last| &self.steps[last]) else {
             return Some((self.stands_at(state)?.clone(), 0));
         };
-        let (Task::Drive(drive), Stage::Sent(end)) = (&last.step.task, &last.stage) else { return None };
+        let (StepKind::Drive(drive), Stage::Sent(end)) = (&last.step.kind, &last.stage) else { return None };
         Some((drive.to.clone(), *end))
     }
 
@@ -187,8 +187,8 @@ impl Master {
             Some(order) => (order.id.clone(), order.update + 1),
             None => (order_id(next, state.battery.percent), 0),
         };
-        let legs = match &next.task {
-            Task::Work(_) if sent == 0 => vec![next],
+        let legs = match &next.kind {
+            StepKind::Work(_) if sent == 0 => vec![next],
             _ => route(&self.steps, sent, &first, self.contact.limits, state),
         };
         if legs.is_empty() {
@@ -232,13 +232,13 @@ fn route<'a>(
     limits: Limits,
     state: &State,
 ) -> Vec<&'a Step> {
-    let origins = steps.range(..sent).filter_map(|open| open.step.task.origin());
+    let origins = steps.range(..sent).filter_map(|open| open.step.kind.origin());
     let mut left = BTreeSet::from_iter(origins.map(|node| &node.place));
     let base = steps.iter().take(limits.edges.unwrap_or(usize::MAX));
     let mut route = Vec::new();
     let mut end = first;
     for open in base.skip(sent).take_while(|open| open.stage == Stage::Waiting) {
-        let Task::Drive(drive) = &open.step.task else { break };
+        let StepKind::Drive(drive) = &open.step.kind else { break };
         if drive.from.place != end.place || left.contains(&drive.to.place) || state.edge_for(drive).is_none()
         {
             break;

@@ -6,7 +6,7 @@ use super::orders::{is_own_order, level_in_order, shows_order_of};
 use super::{Master, Open, Stage, takeover};
 use crate::message::{ActionStatus, State};
 use crate::report::{Failure, Reading, Report, Trouble};
-use crate::task::{Action, Drive, Node, Task, Work};
+use crate::step::{Action, Drive, Node, StepKind, Work};
 
 /// How long a step waits for a vehicle that has no trouble and still cannot be sent an order.
 const READINESS: Duration = Duration::from_secs(30);
@@ -28,12 +28,12 @@ enum Outcome {
 impl Master {
     pub(super) fn end_steps(&mut self, now: Duration, state: &State, trouble: Option<&Trouble>) {
         while let Some(first) = self.steps.front() {
-            let outcome = match (first.stage.clone(), first.step.task.clone()) {
+            let outcome = match (first.stage.clone(), first.step.kind.clone()) {
                 (Stage::Withheld(failure), _) => Outcome::Failed(failure),
-                (Stage::Waiting, task) => self.waiting(now, &task, state, trouble),
-                (Stage::Sent(_), Task::Drive(_)) => self.tracked_move(state),
-                (Stage::Untracked, Task::Drive(drive)) => self.untracked_move(now, &drive, state),
-                (Stage::Sent(_) | Stage::Untracked, Task::Work(work)) => self.work(now, &work, state),
+                (Stage::Waiting, kind) => self.waiting(now, &kind, state, trouble),
+                (Stage::Sent(_), StepKind::Drive(_)) => self.tracked_move(state),
+                (Stage::Untracked, StepKind::Drive(drive)) => self.untracked_move(now, &drive, state),
+                (Stage::Sent(_) | Stage::Untracked, StepKind::Work(work)) => self.work(now, &work, state),
             };
             let battery = state.battery.percent;
             match outcome {
@@ -54,16 +54,22 @@ impl Master {
         }
     }
 
-    fn waiting(&mut self, now: Duration, task: &Task, state: &State, trouble: Option<&Trouble>) -> Outcome {
+    fn waiting(
+        &mut self,
+        now: Duration,
+        kind: &StepKind,
+        state: &State,
+        trouble: Option<&Trouble>,
+    ) -> Outcome {
         if let Some(trouble) = trouble {
             return Outcome::Failed(Failure::Unavailable(trouble.clone()));
         }
-        if let (Some(node), Some(origin)) = (self.stands_at(state), task.origin())
+        if let (Some(node), Some(origin)) = (self.stands_at(state), kind.origin())
             && node.place != origin.place
         {
             return Outcome::Failed(Failure::Elsewhere(node.place.clone()));
         }
-        if matches!(task, Task::Drive(drive) if state.edge_for(drive).is_none()) {
+        if matches!(kind, StepKind::Drive(drive) if state.edge_for(drive).is_none()) {
             return Outcome::Failed(Failure::UnknownLoad);
         }
         match now >= *self.steps[0].waits_since.get_or_insert(now) + READINESS {
@@ -73,8 +79,8 @@ impl Master {
     }
 
     fn tracked_move(&mut self, state: &State) -> Outcome {
-        let is_passed = |open: &Open| match (&open.step.task, &open.stage) {
-            (Task::Drive(drive), Stage::Sent(end)) => state.has_just_passed(&drive.to, *end),
+        let is_passed = |open: &Open| match (&open.step.kind, &open.stage) {
+            (StepKind::Drive(drive), Stage::Sent(end)) => state.has_just_passed(&drive.to, *end),
             _ => false,
         };
         let is_shown = self.order.as_ref().is_some_and(|order| order.id == state.order_id);
@@ -91,7 +97,7 @@ impl Master {
     /// The vehicle finishes whatever base it has. Where it then stands shows which moves it has made.
     fn untracked_move(&mut self, now: Duration, drive: &Drive, state: &State) -> Outcome {
         let is_begun_work =
-            |open: &Open| matches!(open.step.task, Task::Work(_)) && shows_order_of(state, &open.step);
+            |open: &Open| matches!(open.step.kind, StepKind::Work(_)) && shows_order_of(state, &open.step);
         if self.steps.iter().any(is_begun_work) {
             return Outcome::Done;
         }
@@ -104,7 +110,7 @@ impl Master {
         }
         let ends_here = |open: &Open| {
             open.stage == Stage::Untracked
-                && matches!(&open.step.task, Task::Drive(it) if it.to.place == *place)
+                && matches!(&open.step.kind, StepKind::Drive(it) if it.to.place == *place)
         };
         match *place != drive.from.place && self.steps.iter().any(ends_here) {
             true => Outcome::Done,

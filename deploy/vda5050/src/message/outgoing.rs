@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 
 use super::state::TOLERANCE;
 use super::{State, Version};
-use crate::task::{Action, Node, Step, Task};
+use crate::step::{Action, Node, Step, StepKind};
 
 /// A vehicle that stands nearer to the first node than this, in metres, needs no allowed deviation.
 const EXACT: f64 = 0.05;
@@ -91,9 +91,9 @@ fn node(node: &Node, sequence: u64, state: &State) -> Value {
 ///
 /// Work is on a repetition of the node: vda5050-sdk never begins an action on a node that it has traversed already.
 fn leg<'a>(step: &'a Step, from: &'a Node, sequence: u64, version: Version, state: &State) -> Leg<'a> {
-    let (to, id) = match &step.task {
-        Task::Drive(drive) => (&drive.to, state.edge_for(drive).unwrap_or(&drive.edge).to_owned()),
-        Task::Work(_) => (from, format!("{0}-{0}", from.id)),
+    let (to, id) = match &step.kind {
+        StepKind::Drive(drive) => (&drive.to, state.edge_for(drive).unwrap_or(&drive.edge).to_owned()),
+        StepKind::Work(_) => (from, format!("{0}-{0}", from.id)),
     };
     let mut edge = json!({"edgeId": id, "sequenceId": sequence, "released": true, "actions": []});
     let mut end = node(to, sequence + 1, state);
@@ -101,14 +101,14 @@ fn leg<'a>(step: &'a Step, from: &'a Node, sequence: u64, version: Version, stat
         edge["startNodeId"] = json!(from.id);
         edge["endNodeId"] = json!(to.id);
     }
-    match &step.task {
-        Task::Drive(drive) => {
+    match &step.kind {
+        StepKind::Drive(drive) => {
             if let Some(speed) = drive.max_speed {
                 edge[if version == Version::V3_0 { "maximumSpeed" } else { "maxSpeed" }] = json!(speed);
             }
             edge["actions"] = drive.action.iter().map(|it| action(&step.id, it, version)).collect();
         }
-        Task::Work(work) => end["actions"] = json!([action(&step.id, &work.action, version)]),
+        StepKind::Work(work) => end["actions"] = json!([action(&step.id, &work.action, version)]),
     }
     Leg { edge, end, to }
 }

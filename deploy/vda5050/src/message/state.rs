@@ -7,7 +7,7 @@ use std::fmt;
 use serde::{Deserialize, Deserializer};
 
 use super::excerpt;
-use crate::task::{Drive, Node};
+use crate::step::{Drive, Node};
 
 /// So far from a node a vehicle still stands at it, in metres.
 pub(super) const TOLERANCE: f64 = 0.5;

@@ -9,7 +9,7 @@ use super::login::Login;
 use super::session::Session;
 use crate::machine::{Input, Master, STARTUP, Setup};
 use crate::report::{Report, Trouble};
-use crate::task::{Command, Vehicle};
+use crate::step::{Command, Vehicle};
 
 /// A survey tries the broker for so long, since a script may have started it just before.
 const BROKER_START: Duration = Duration::from_secs(1);

@@ -57,8 +57,8 @@ impl VehicleLink {
 
     /// The step, or else its id.
     fn step(&self, Assignment { id, action, args, after, .. }: Assignment) -> Result<Step, String> {
-        match self.site.task(&self.robot, &action, &args) {
-            Some(task) => Ok(Step { id, after, task }),
+        match self.site.step_kind(&self.robot, &action, &args) {
+            Some(kind) => Ok(Step { id, after, kind }),
             None => Err(id),
         }
     }

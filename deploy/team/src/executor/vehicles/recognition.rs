@@ -220,7 +220,7 @@ fn refill(battery: &Battery, action: &Name) -> Option<Refill> {
 
 #[cfg(test)]
 mod tests {
-    use lamma_vda5050::{Reading, Task};
+    use lamma_vda5050::{Reading, StepKind};
 
     use super::*;
 
@@ -262,11 +262,11 @@ mod tests {
         let site = site(DOMAIN).unwrap();
         let told = |robot: &str, step: &str| {
             let words = Vec::from_iter(step.split(' ').map(String::from));
-            match site.task(robot, &words[0], &words[1..]).unwrap() {
-                Task::Drive(it) => {
+            match site.step_kind(robot, &words[0], &words[1..]).unwrap() {
+                StepKind::Drive(it) => {
                     format!("{} to {} on {} at {:?}", it.from.id, it.to.id, it.edge, it.max_speed)
                 }
-                Task::Work(it) => format!("{} at {}", it.action.action_type, it.at.unwrap().id),
+                StepKind::Work(it) => format!("{} at {}", it.action.action_type, it.at.unwrap().id),
             }
         };
         assert_eq!(told("c1", "roll south north"), "North to Point 7 on Path 1 at Some(0.5)");

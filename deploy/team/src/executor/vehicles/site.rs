@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lamma_vda5050::{Action, Drive, Node, Reading, Refill, Task, Vehicle, Work};
+use lamma_vda5050::{Action, Drive, Node, Reading, Refill, StepKind, Vehicle, Work};
 use lamma_world::internal::{LayoutAction, LayoutEdge};
 use serde::{Deserialize, Serialize};
 
@@ -126,7 +126,7 @@ impl Site {
     }
 
     /// `None` if it cannot be told what the action means for this robot.
-    pub(super) fn task(&self, robot: &str, action: &str, args: &[String]) -> Option<Task> {
+    pub(super) fn step_kind(&self, robot: &str, action: &str, args: &[String]) -> Option<StepKind> {
         let action = action.to_lowercase();
         let node = |argument: &Argument| match argument {
             Argument::Position(at) => args.get(*at).map(|place| self.node(place)),
@@ -136,7 +136,7 @@ impl Site {
             Skill::Move { from, to } => {
                 let (from, to) = (node(from)?, node(to)?);
                 let lane = self.lanes.get(&format!("{} {}", from.place, to.place));
-                Task::Drive(Drive {
+                StepKind::Drive(Drive {
                     edge: lane.map_or_else(|| format!("{}-{}", from.id, to.id), |lane| lane.id.clone()),
                     loaded_edge: lane.and_then(|lane| lane.loaded_id.clone()),
                     max_speed: lane.and_then(|lane| lane.max_speed),
@@ -149,7 +149,7 @@ impl Site {
                 let at = at.as_ref().and_then(node);
                 let unlisted = || Action { action_type: action_type.clone(), parameters: BTreeMap::new() };
                 let action = self.listed_action(&action, at.as_ref()).unwrap_or_else(unlisted);
-                Task::Work(Work { at, action, refill: *refill })
+                StepKind::Work(Work { at, action, refill: *refill })
             }
         })
     }

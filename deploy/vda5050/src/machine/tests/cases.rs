@@ -6,7 +6,7 @@ use super::{Bench, drive, step, work};
 use crate::machine::Input;
 use crate::message::Publication;
 use crate::report::Report;
-use crate::task::{Action, Command, Drive, Refill, Task, Work};
+use crate::step::{Action, Command, Drive, Refill, StepKind, Work};
 
 /// The vehicle is found and observed.
 fn ready(version: &'static str) -> Bench {
@@ -111,12 +111,12 @@ fn a_rejected_update_fails_when_the_base_has_run_out() {
 
 #[test]
 fn a_second_rejection_in_the_same_words_is_one_too() {
-    for task in [drive(0, 1), work("pick", 0)] {
+    for kind in [drive(0, 1), work("pick", 0)] {
         let mut bench = ready("2.0.0");
         bench.model.rejects = Some("noRouteError");
         bench.model.is_terse = true;
         for id in ["a", "b"] {
-            bench.start(id, None, task.clone());
+            bench.start(id, None, kind.clone());
             bench.run(3.0);
             assert_eq!(
                 bench.said(),
@@ -140,10 +140,10 @@ fn an_order_that_is_lost_after_a_rejection_is_repeated() {
     assert_eq!(bench.said(), ["a done"]);
 }
 
-fn drive_with(from: usize, to: usize, change: impl FnOnce(&mut Drive)) -> Task {
-    let Task::Drive(mut drive) = drive(from, to) else { unreachable!() };
+fn drive_with(from: usize, to: usize, change: impl FnOnce(&mut Drive)) -> StepKind {
+    let StepKind::Drive(mut drive) = drive(from, to) else { unreachable!() };
     change(&mut drive);
-    Task::Drive(drive)
+    StepKind::Drive(drive)
 }
 
 #[test]
@@ -204,17 +204,17 @@ fn a_failed_action_on_an_edge_fails_its_move_once_the_vehicle_stands() {
 
 #[test]
 fn a_relative_refill_keeps_its_target_through_a_restart() {
-    let Task::Work(full) = work("startCharging", 0) else { unreachable!() };
-    let task = Task::Work(Work { refill: Refill { constant: 20.0, factor: 1.0 }, ..full });
+    let StepKind::Work(full) = work("startCharging", 0) else { unreachable!() };
+    let kind = StepKind::Work(Work { refill: Refill { constant: 20.0, factor: 1.0 }, ..full });
     // It has charged by a part, or by all and has stopped.
     for seconds in [1.5, 4.0] {
         let mut bench = ready("2.0.0");
-        bench.start("a", None, task.clone());
+        bench.start("a", None, kind.clone());
         bench.run(seconds);
         assert_eq!(bench.orders[0]["orderId"], "lamma-a:from-50.0");
         bench.restart_master();
         bench.reports.clear();
-        bench.master.command(bench.now, Command::Recover(step("a", None, task.clone())));
+        bench.master.command(bench.now, Command::Recover(step("a", None, kind.clone())));
         bench.run(15.0);
         let said = bench.said();
         assert!(said.contains(&"a done".to_owned()), "{said:?}");

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::{Input, Master, Output, Setup};
 use crate::message::Publication;
 use crate::report::Report;
-use crate::task::{Action, Command, Drive, Node, Refill, Step, Task, Vehicle, Work};
+use crate::step::{Action, Command, Drive, Node, Refill, Step, StepKind, Vehicle, Work};
 use model::{Model, position};
 
 const TICK: Duration = Duration::from_millis(100);
@@ -25,8 +25,8 @@ fn node(number: usize) -> Node {
     Node { place: format!("p{number}"), position: Some(position(&id)), id, map: None }
 }
 
-fn drive(from: usize, to: usize) -> Task {
-    Task::Drive(Drive {
+fn drive(from: usize, to: usize) -> StepKind {
+    StepKind::Drive(Drive {
         from: node(from),
         to: node(to),
         edge: format!("e{from}{to}"),
@@ -36,13 +36,13 @@ fn drive(from: usize, to: usize) -> Task {
     })
 }
 
-fn work(action_type: &str, at: usize) -> Task {
+fn work(action_type: &str, at: usize) -> StepKind {
     let action = Action { action_type: action_type.into(), parameters: Default::default() };
-    Task::Work(Work { at: Some(node(at)), action, refill: Refill::FULL })
+    StepKind::Work(Work { at: Some(node(at)), action, refill: Refill::FULL })
 }
 
-fn step(id: &str, after: Option<&str>, task: Task) -> Step {
-    Step { id: id.into(), after: after.map(String::from), task }
+fn step(id: &str, after: Option<&str>, kind: StepKind) -> Step {
+    Step { id: id.into(), after: after.map(String::from), kind }
 }
 
 struct Bench {
@@ -109,8 +109,8 @@ impl Bench {
         }
     }
 
-    fn start(&mut self, id: &str, after: Option<&str>, task: Task) {
-        self.master.command(self.now, Command::Start(step(id, after, task)));
+    fn start(&mut self, id: &str, after: Option<&str>, kind: StepKind) {
+        self.master.command(self.now, Command::Start(step(id, after, kind)));
     }
 
     fn tick(&mut self) {

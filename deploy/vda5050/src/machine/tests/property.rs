@@ -8,7 +8,7 @@ use super::{Bench, NODES, drive, step, work};
 use crate::machine::Input;
 use crate::message::Publication;
 use crate::report::{Reading, Report, Trouble};
-use crate::task::{Command, Step, Task};
+use crate::step::{Command, Step, StepKind};
 
 const FAULTY_TICKS: u32 = 600;
 const CALM_TICKS: u32 = 900;
@@ -33,21 +33,21 @@ fn number(place: &str) -> usize {
 
 impl Judge {
     fn grant(&mut self, bench: &mut Bench, ahead: usize) {
-        let from = match self.open.back().map(|step| &step.task) {
+        let from = match self.open.back().map(|step| &step.kind) {
             None => self.place,
-            Some(Task::Drive(drive)) => number(&drive.to.place),
-            Some(Task::Work(_)) => return,
+            Some(StepKind::Drive(drive)) => number(&drive.to.place),
+            Some(StepKind::Work(_)) => return,
         };
         if self.is_in_doubt || self.is_unavailable || self.is_voiding || self.open.len() >= ahead {
             return;
         }
-        let task = match bench.draw(8) {
+        let kind = match bench.draw(8) {
             0 | 1 => work("pick", from),
             2 | 3 => drive(from, (from + NODES - 1) % NODES),
             _ => drive(from, (from + 1) % NODES),
         };
         self.granted += 1;
-        let step = step(&format!("s{}", self.granted), self.open.back().map(|last| last.id.as_str()), task);
+        let step = step(&format!("s{}", self.granted), self.open.back().map(|last| last.id.as_str()), kind);
         self.open.push_back(step.clone());
         bench.master.command(bench.now, Command::Start(step));
     }
@@ -61,12 +61,14 @@ impl Judge {
             Report::Ended { id, failure, reading } => {
                 let step = self.open.pop_front().unwrap();
                 assert_eq!(step.id, id, "steps end in order");
-                match (&step.task, &failure) {
-                    (Task::Drive(drive), None) => {
+                match (&step.kind, &failure) {
+                    (StepKind::Drive(drive), None) => {
                         assert!(bench.model.entered.contains(&drive.edge), "{id} is not done");
                         self.place = number(&drive.to.place);
                     }
-                    (Task::Work(_), None) => assert!(bench.model.finished.contains(&id), "{id} is not done"),
+                    (StepKind::Work(_), None) => {
+                        assert!(bench.model.finished.contains(&id), "{id} is not done")
+                    }
                     (_, Some(_)) => drop(self.failed.insert(id)),
                 }
                 self.done += usize::from(failure.is_none());
@@ -90,7 +92,7 @@ impl Judge {
 
     /// The vehicle has entered an edge just now.
     fn check_edge(&self, edge: &str) {
-        let is_granted = |step: &Step| matches!(&step.task, Task::Drive(drive) if drive.edge == edge);
+        let is_granted = |step: &Step| matches!(&step.kind, StepKind::Drive(drive) if drive.edge == edge);
         assert!(self.open.iter().any(is_granted), "{edge} is not reserved");
     }
 

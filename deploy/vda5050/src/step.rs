@@ -97,24 +97,24 @@ impl Refill {
 /// The content of a step.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "a vehicle has a few steps at a time")]
-pub enum Task {
+pub enum StepKind {
     /// A move.
     Drive(Drive),
     /// Anything else.
     Work(Work),
 }
 
-impl Task {
+impl StepKind {
     /// Where the vehicle must be when it begins.
     pub(crate) fn origin(&self) -> Option<&Node> {
         match self {
-            Task::Drive(drive) => Some(&drive.from),
-            Task::Work(work) => work.at.as_ref(),
+            StepKind::Drive(drive) => Some(&drive.from),
+            StepKind::Work(work) => work.at.as_ref(),
         }
     }
 }
 
-/// One attempt at a task.
+/// One attempt at a move or at other work.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
     /// Never used twice. The ids of orders and actions are made of it.
@@ -122,7 +122,7 @@ pub struct Step {
     /// The open move that must succeed first. Nothing follows work that is still open.
     pub after: Option<String>,
     /// What is to be done.
-    pub task: Task,
+    pub kind: StepKind,
 }
 
 /// The requests of `docs/executors.md`.
