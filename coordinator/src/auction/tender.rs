@@ -1,7 +1,7 @@
 //! The auction for the scheduler: robots bid for each lot on an outline of the map, and all lots are awarded at once.
 //!
 //! One bid stands for every robot that can do the same steps, so robots of another kind are asked only while they have no
-//! part in a lot. Winners that have not bid, and those of a central plan's legs, then plan their task themselves.
+//! part in a lot. Winners that have not bid, and those of a central plan's legs, then plan their subjob themselves.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -210,7 +210,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn awarded(self, solution: &Solution) -> Vec<BidRecord> {
         let mut bid_records = self.bid_records;
         let included_in = &self.catalogue.included_in;
-        for (id, robot) in &solution.tasks {
+        for (id, robot) in &solution.subjobs {
             let record = &mut bid_records[id.job];
             record.winners.extend((!record.is_kept).then_some(self.catalogue.analysis.members[*robot]));
         }
@@ -448,14 +448,14 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    /// Has the robots plan the legs of central plans, and those that have not bid their first task. Says whether all did.
+    /// Has the robots plan the legs of central plans, and those that have not bid their first subjob. Says whether all did.
     async fn confirm(&mut self, solution: &Solution) -> bool {
         let mut calls: Vec<Confirmation> = Vec::new();
         let mut busy = BTreeSet::new();
-        for &(id, robot) in solution.tasks.iter().filter(|(id, _)| !self.bid_records[id.job].is_kept) {
+        for &(id, robot) in solution.subjobs.iter().filter(|(id, _)| !self.bid_records[id.job].is_kept) {
             busy.insert(robot);
             if self.central.contains(&JobId(id.job)) || !self.asked.contains(&robot) {
-                let call = self.catalogue.confirmation(JobId(id.job), id.recipe, id.task, robot);
+                let call = self.catalogue.confirmation(JobId(id.job), id.recipe, id.subjob, robot);
                 self.asked.extend(call.as_ref().map(|call| call.robot));
                 calls.extend(call);
             }

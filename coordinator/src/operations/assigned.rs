@@ -30,9 +30,9 @@ impl Catalogue<'_> {
         recipes[job].retain(|recipe| duration(analysis, paths, recipe, robot).is_some());
         for recipe in &mut recipes[job] {
             let leader = leader(analysis, recipe);
-            for task in recipe.tasks.iter_mut().filter(|task| Some(task.robot) == leader) {
-                task.modes.retain(|mode| mode.robots.contains(&robot));
-                task.modes.iter_mut().for_each(|mode| mode.robots = vec![robot]);
+            for subjob in recipe.subjobs.iter_mut().filter(|subjob| Some(subjob.robot) == leader) {
+                subjob.modes.retain(|mode| mode.robots.contains(&robot));
+                subjob.modes.iter_mut().for_each(|mode| mode.robots = vec![robot]);
             }
         }
     }
@@ -40,8 +40,9 @@ impl Catalogue<'_> {
 
 /// Among the robots of a recipe's chain: the one that holds the load, else the first that moves, else the first.
 fn leader(analysis: &Analysis<'_>, recipe: &Recipe) -> Option<RobotId> {
-    let first = recipe.tasks.iter().min_by_key(|task| (!task.is_loaded, !analysis.map.is_mobile(task.robot)));
-    first.map(|task| task.robot)
+    let first =
+        recipe.subjobs.iter().min_by_key(|subjob| (!subjob.is_loaded, !analysis.map.is_mobile(subjob.robot)));
+    first.map(|subjob| subjob.robot)
 }
 
 /// Of a recipe with this robot in the leader's place. `None` if it cannot take that place.
@@ -49,12 +50,12 @@ fn duration(analysis: &Analysis<'_>, paths: &mut Paths<'_>, recipe: &Recipe, rob
     let leader = leader(analysis, recipe)?;
     let mut here = analysis.map.starts[robot].filter(|_| analysis.map.is_mobile(robot));
     let mut total = 0;
-    for task in &recipe.tasks {
-        if task.robot != leader {
-            total += task.modes.iter().map(work).min()?;
+    for subjob in &recipe.subjobs {
+        if subjob.robot != leader {
+            total += subjob.modes.iter().map(work).min()?;
             continue;
         }
-        let own = task.modes.iter().filter(|mode| mode.robots.contains(&robot));
+        let own = subjob.modes.iter().filter(|mode| mode.robots.contains(&robot));
         let with_travel = |mode: &Mode| {
             let (travel, end) = travel(paths, analysis.map.graph_of[robot], here, mode)?;
             Some((travel + work(mode), end))

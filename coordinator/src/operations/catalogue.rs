@@ -42,7 +42,7 @@ pub(crate) struct Catalogue<'a> {
     wanting: BTreeMap<&'a Literal, Vec<JobId>>,
 }
 
-/// A task that its robot is asked to plan itself.
+/// A subjob that its robot is asked to plan itself.
 pub(crate) struct Confirmation {
     pub robot: RobotId,
     pub excerpt: Excerpt,
@@ -89,7 +89,8 @@ impl<'a> Catalogue<'a> {
     /// The robots that have a part in some recipe of a job, and can get there.
     pub fn able(&self, job: JobId) -> BTreeSet<RobotId> {
         let map = &self.analysis.map;
-        let modes = self.recipes[job].iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
+        let modes =
+            self.recipes[job].iter().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes);
         let able = modes.flat_map(|mode| {
             // Kinds of robot may have different facts for one place.
             let has_places = |&robot: &RobotId| {
@@ -125,7 +126,10 @@ impl<'a> Catalogue<'a> {
         let actions = |chain: &Chain| Vec::from_iter(chain.acts().map(|act| act.action.clone()));
         let covers = |recipe: &Recipe| {
             let has = |robot: &RobotId| {
-                recipe.tasks.iter().all(|task| task.modes.iter().any(|mode| mode.robots.contains(robot)))
+                recipe
+                    .subjobs
+                    .iter()
+                    .all(|subjob| subjob.modes.iter().any(|mode| mode.robots.contains(robot)))
             };
             actions(&recipe.chain) == actions(&chain) && chain.robots().iter().all(has)
         };
@@ -276,28 +280,28 @@ impl<'a> Catalogue<'a> {
         (each, others.into_iter().chain(stations.into_iter().take(COALITION)).collect())
     }
 
-    /// The call in which a robot plans a task of a recipe, from the state in which the task starts.
+    /// The call in which a robot plans a subjob of a recipe, from the state in which the subjob starts.
     pub fn confirmation(
         &mut self,
         job: JobId,
         recipe: usize,
-        task: usize,
+        subjob: usize,
         robot: RobotId,
     ) -> Option<Confirmation> {
         let analysis = self.analysis;
         let goal = &self.goals[job];
-        let Recipe { chain, tasks, .. } = &self.recipes[job][recipe];
-        let task = &tasks[task];
-        let first = &task.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];
-        if self.carriers[job].is_some() || task.is_joint || task.outcome.is_empty() {
+        let Recipe { chain, subjobs, .. } = &self.recipes[job][recipe];
+        let subjob = &subjobs[subjob];
+        let first = &subjob.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];
+        if self.carriers[job].is_some() || subjob.is_joint || subjob.outcome.is_empty() {
             return None;
         }
         let start = self.sandbox.log.len();
-        for (robot, work) in &chain.steps[..task.steps[0]] {
+        for (robot, work) in &chain.steps[..subjob.steps[0]] {
             super::chain::replay(analysis, &mut self.sandbox, *robot, work);
         }
         let outcome =
-            GroundCondition::And(task.outcome.iter().cloned().map(GroundCondition::Literal).collect());
+            GroundCondition::And(subjob.outcome.iter().cloned().map(GroundCondition::Literal).collect());
         let mut lot = Lot::new(analysis.model, goal.lot.subgoal, outcome);
         lot.objects.extend(goal.things.iter().cloned());
         let at = analysis.map.starts[robot].or(first.demands.place);

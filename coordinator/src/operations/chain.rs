@@ -1,4 +1,4 @@
-//! The work steps of a plan for one job, and their division into tasks.
+//! The work steps of a plan for one job, and their division into subjobs.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -71,7 +71,7 @@ impl Demands {
     }
 }
 
-/// Measures the steps of one robot's task, in order.
+/// Measures the steps of one robot's subjob, in order.
 #[derive(Clone)]
 pub(super) struct Meter<'a> {
     pub analysis: &'a Analysis<'a>,
@@ -79,7 +79,7 @@ pub(super) struct Meter<'a> {
     pub robot: RobotId,
     /// Whether the robot holds the job's object at the start.
     pub is_loaded: bool,
-    /// Its facts that the task has changed so far.
+    /// Its facts that the subjob has changed so far.
     pub changed: Vec<GroundAtom>,
 }
 

@@ -47,8 +47,8 @@ pub(crate) struct Budget<'a> {
 pub(crate) struct Solution {
     /// Valid one after the other.
     pub acts: Vec<GroundAct>,
-    /// The first operation of each task, with its robot.
-    pub tasks: Vec<(OperationId, RobotId)>,
+    /// The first operation of each subjob, with its robot.
+    pub subjobs: Vec<(OperationId, RobotId)>,
     /// For each robot: the first place that it has to be at.
     pub targets: Vec<Option<Place>>,
     /// The jobs that have a recipe and fit nowhere.
@@ -218,7 +218,7 @@ impl Scheduled<'_> {
         if let Some(robot) = frame.reserves.stranded(analysis, &replay.state) {
             return Err(Unfit::Stranded { robot: analysis.name(robot).clone() });
         }
-        let tasks = RobotId::each(stops).flat_map(|(robot, stops)| {
+        let subjobs = RobotId::each(stops).flat_map(|(robot, stops)| {
             stops.iter().filter_map(move |stop| Some((stop.operation.filter(|id| id.index == 0)?, robot)))
         });
         let ends = starts.iter().map(|start| match start.what {
@@ -233,7 +233,7 @@ impl Scheduled<'_> {
             makespan,
             is_dispatched: false,
             acts: replay.acts,
-            tasks: tasks.collect(),
+            subjobs: subjobs.collect(),
             targets: stops.iter().zip(&frame.ends).map(target).collect(),
             left_out: self.left_out.clone(),
         };
@@ -256,7 +256,8 @@ impl Scheduled<'_> {
             let Ok((solution, end)) = self.replayed(&stops, traffic.starts(&stops, &routes)) else {
                 continue;
             };
-            if solution.tasks.iter().all(|(id, _)| self.goals[id.job].lot.holds(self.analysis.model, &end)) {
+            if solution.subjobs.iter().all(|(id, _)| self.goals[id.job].lot.holds(self.analysis.model, &end))
+            {
                 return Some(Solution { is_dispatched: true, ..solution });
             }
         }

@@ -18,7 +18,7 @@ impl Catalogue<'_> {
 
     fn demands(&self) -> impl Iterator<Item = &Demands> {
         let modes =
-            self.recipes.iter().flatten().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
+            self.recipes.iter().flatten().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes);
         modes.flat_map(|mode| &mode.operations).map(|operation| &operation.demands)
     }
 
@@ -41,7 +41,8 @@ impl Catalogue<'_> {
     }
 
     fn hand_overs(&self) -> Option<String> {
-        let is_shared = |recipe: &Recipe| recipe.tasks.iter().any(|task| task.robot != recipe.tasks[0].robot);
+        let is_shared =
+            |recipe: &Recipe| recipe.subjobs.iter().any(|subjob| subjob.robot != recipe.subjobs[0].robot);
         let jobs = self.recipes.iter().filter(|recipes| recipes.iter().any(is_shared)).count();
         (jobs > 0).then(|| format!("in {jobs} of {}", count(self.recipes.len(), "job")))
     }

@@ -1,7 +1,7 @@
 //! Between PDDL and the scheduler: bids become jobs of operations, and a schedule becomes steps again.
 //!
-//! A bid is a plan on an outline of the map. Without its travel it is a *chain* of work steps, which is cut into *tasks*
-//! where another robot could take over. Replaying a task for each group of robots gives its *modes*, and with them the
+//! A bid is a plan on an outline of the map. Without its travel it is a *chain* of work steps, which is cut into *subjobs*
+//! where another robot could take over. Replaying a subjob for each group of robots gives its *modes*, and with them the
 //! loads, windows and shared resources of each operation.
 
 mod analysis;

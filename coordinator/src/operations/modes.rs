@@ -1,4 +1,4 @@
-//! The ways in which each group of robots can do a task, found by replaying it with other robots, stations and docks.
+//! The ways in which each group of robots can do a subjob, found by replaying it with other robots, stations and docks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::Literal;
 use lamma_planner::interpreter::Outcome;
-use lamma_schedule::TaskOperation;
+use lamma_schedule::SubjobOperation;
 use lamma_structure::{Paths, Place, RobotId};
 
 use super::analysis::{Analysis, Goal};
@@ -15,25 +15,25 @@ use super::demands::{Capacities, Demands, Meter};
 use super::sandbox::{Sandbox, instances};
 use super::unfit::Unfit;
 
-/// Instances that are tried for one step, and modes of a task for one group.
+/// Instances that are tried for one step, and modes of a subjob for one group.
 const MOST_INSTANCES: usize = 12;
 const MOST_MODES: usize = 12;
 
 /// One way to do a job.
 pub(super) struct Recipe {
     pub chain: Chain,
-    pub tasks: Vec<Task>,
+    pub subjobs: Vec<Subjob>,
     /// The facts that it changes for good.
     pub changes: BTreeSet<Literal>,
 }
 
-pub(super) struct Task {
+pub(super) struct Subjob {
     /// The robot that has it in the chain.
     pub robot: RobotId,
     /// For each operation: its step in the chain.
     pub steps: Vec<usize>,
     pub modes: Vec<Mode>,
-    pub after: Vec<(usize, TaskOperation)>,
+    pub after: Vec<(usize, SubjobOperation)>,
     pub apart: Vec<usize>,
     /// What later steps or the goal need of it.
     pub outcome: Vec<Literal>,
@@ -89,20 +89,20 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let changes = changed.map(|delta| now(&delta.atom)).collect();
         self.sandbox.roll_back(start);
         let steps = steps.ok_or_else(|| Unfit::InvalidBid { goal: self.goal.text() });
-        let tasks = steps.and_then(|steps| self.tasks(&chain, &steps, carrier));
+        let subjobs = steps.and_then(|steps| self.subjobs(&chain, &steps, carrier));
         self.sandbox.roll_back(start);
         // An action that fits no pattern is the cause behind whatever it has led to.
         let cause = |unfit| self.analysis.unfit_among(chain.acts().map(|act| &act.action)).unwrap_or(unfit);
-        let tasks = tasks.map_err(cause)?;
-        Ok(Recipe { chain, tasks, changes })
+        let subjobs = subjobs.map_err(cause)?;
+        Ok(Recipe { chain, subjobs, changes })
     }
 
-    fn tasks(
+    fn subjobs(
         &mut self,
         chain: &Chain,
         steps: &[Replayed],
         carrier: Option<RobotId>,
-    ) -> Result<Vec<Task>, Unfit> {
+    ) -> Result<Vec<Subjob>, Unfit> {
         let shared = steps.iter().find(|step| step.robots.len() > 1);
         if !self.analysis.model.partners_are_busy && shared.is_some() {
             return Err(Unfit::BusyPartner { action: action_of(shared) });
@@ -110,7 +110,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let parts = parts(self.analysis, self.goal, steps, carrier)?;
         let holds = holds(self.analysis, &Vec::from_iter(steps));
         let mut done = 0;
-        let mut tasks: Vec<Task> = Vec::new();
+        let mut subjobs: Vec<Subjob> = Vec::new();
         for part in &parts {
             let first = part.steps[0];
             let last = part.steps[part.steps.len() - 1];
@@ -118,7 +118,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 self.sandbox.redo(delta);
             }
             done = first;
-            let mut task = Task {
+            let mut subjob = Subjob {
                 robot: part.robot,
                 steps: part
                     .steps
@@ -127,22 +127,25 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                     .collect(),
                 modes: Vec::new(),
                 after: Vec::new(),
-                apart: (0..tasks.len()).filter(|&other| tasks[other].steps.last() >= Some(&first)).collect(),
+                apart: (0..subjobs.len())
+                    .filter(|&other| subjobs[other].steps.last() >= Some(&first))
+                    .collect(),
                 outcome: self.outcome(part, steps),
-                is_loaded: carrier == Some(part.robot) && tasks.iter().all(|task| task.robot != part.robot),
+                is_loaded: carrier == Some(part.robot)
+                    && subjobs.iter().all(|subjob| subjob.robot != part.robot),
                 is_joint: last - first >= part.steps.len()
                     || part.steps.iter().any(|&at| steps[at].robots.len() > 1),
             };
             let no_mode = || Unfit::NoMode { action: action_of(steps.get(first)) };
-            task.modes = self.modes(chain, steps, part, &task).ok_or_else(no_mode)?;
+            subjob.modes = self.modes(chain, steps, part, &subjob).ok_or_else(no_mode)?;
             let is_within = |hold: &&Hold| {
-                !task.is_joint && part.steps.contains(&hold.taken) && part.steps.contains(&hold.given)
+                !subjob.is_joint && part.steps.contains(&hold.taken) && part.steps.contains(&hold.given)
             };
             for hold in holds.iter().filter(|hold| !is_within(hold)) {
                 let own = |step: usize| {
-                    task.steps.iter().position(|&at| at == step && steps[at].robots[0] == part.robot)
+                    subjob.steps.iter().position(|&at| at == step && steps[at].robots[0] == part.robot)
                 };
-                for mode in &mut task.modes {
+                for mode in &mut subjob.modes {
                     if let Some(at) = own(hold.taken) {
                         mode.operations[at].demands.takes.push(hold.resource.clone());
                     }
@@ -151,10 +154,10 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                     }
                 }
             }
-            tasks.push(task);
+            subjobs.push(subjob);
         }
-        link(&mut tasks, steps).ok_or_else(|| Unfit::NoMode { action: action_of(steps.first()) })?;
-        Ok(tasks)
+        link(&mut subjobs, steps).ok_or_else(|| Unfit::NoMode { action: action_of(steps.first()) })?;
+        Ok(subjobs)
     }
 
     /// The changes of a part that the goal or a later step reads, or that a later step takes back.
@@ -186,14 +189,20 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         self.goal.lot.objects.contains(self.analysis.name(robot))
     }
 
-    fn modes(&mut self, chain: &Chain, steps: &[Replayed], part: &Part, task: &Task) -> Option<Vec<Mode>> {
+    fn modes(
+        &mut self,
+        chain: &Chain,
+        steps: &[Replayed],
+        part: &Part,
+        subjob: &Subjob,
+    ) -> Option<Vec<Mode>> {
         let mut groups: BTreeMap<usize, Vec<RobotId>> = BTreeMap::new();
-        if task.is_loaded || self.is_named(part.robot) {
+        if subjob.is_loaded || self.is_named(part.robot) {
             groups.insert(0, vec![part.robot]);
         } else {
             let own = (!chain.kept.is_empty()).then_some(part.robot);
             let robots: BTreeSet<RobotId> = self.goal.eligible.iter().copied().chain(own).collect();
-            let suits = |robot: &RobotId| !task.is_joint || self.groups[*robot] == self.groups[part.robot];
+            let suits = |robot: &RobotId| !subjob.is_joint || self.groups[*robot] == self.groups[part.robot];
             for robot in robots.into_iter().filter(suits) {
                 groups.entry(self.groups[robot]).or_default().push(robot);
             }
@@ -206,17 +215,17 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 analysis: self.analysis,
                 goal: self.goal,
                 robot,
-                is_loaded: task.is_loaded,
+                is_loaded: subjob.is_loaded,
                 changed: Vec::new(),
             };
             let mut found = Vec::new();
-            if task.is_joint {
+            if subjob.is_joint {
                 found.push(self.as_planned(meter, chain, steps, part)?);
             } else {
                 self.explore(
                     Trial { meter, steps: Vec::new(), operations: Vec::new() },
                     &work,
-                    task,
+                    subjob,
                     &mut found,
                 );
             }
@@ -274,7 +283,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         &mut self,
         mut trial: Trial<'_>,
         work: &[&Work],
-        task: &Task,
+        subjob: &Subjob,
         found: &mut Vec<Vec<Operation>>,
     ) {
         let Some((next, rest)) = work.split_first() else {
@@ -286,7 +295,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 known.iter().zip(&trial.operations).all(|(a, b)| a.demands == b.demands)
             };
             let holds = |literal: &Literal| self.sandbox.state.facts.contains(&literal.atom) == literal.holds;
-            if task.outcome.iter().all(holds) && !found.iter().any(is_same) {
+            if subjob.outcome.iter().all(holds) && !found.iter().any(is_same) {
                 found.push(trial.operations);
             }
             return;
@@ -316,7 +325,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 }
                 longer.steps.push(step);
                 longer.operations.push(Operation { work: Some(work), demands });
-                self.explore(longer, rest, task, found);
+                self.explore(longer, rest, subjob, found);
                 self.sandbox.roll_back(start);
             }
         }
@@ -352,23 +361,23 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
     }
 }
 
-/// Orders the operations of different tasks as their steps are in the chain. A robot that takes part in another's step
+/// Orders the operations of different subjobs as their steps are in the chain. A robot that takes part in another's step
 /// arrives before it, and is free after it.
-fn link(tasks: &mut [Task], steps: &[Replayed]) -> Option<()> {
-    let mut previous: Option<TaskOperation> = None;
+fn link(subjobs: &mut [Subjob], steps: &[Replayed]) -> Option<()> {
+    let mut previous: Option<SubjobOperation> = None;
     for (at, step) in steps.iter().enumerate() {
         let find = |&robot: &RobotId| {
-            let mut own = tasks.iter().enumerate().filter(|(_, task)| task.robot == robot);
-            own.find_map(|(task, own)| {
-                Some(TaskOperation { task, index: own.steps.iter().position(|&step| step == at)? })
+            let mut own = subjobs.iter().enumerate().filter(|(_, subjob)| subjob.robot == robot);
+            own.find_map(|(subjob, own)| {
+                Some(SubjobOperation { subjob, index: own.steps.iter().position(|&step| step == at)? })
             })
         };
         let operations = step.robots.iter().map(find).collect::<Option<Vec<_>>>()?;
         let (&lead, partners) = operations.split_first()?;
-        let earlier = previous.replace(lead).filter(|previous| previous.task != lead.task);
-        tasks[lead.task].after.extend(earlier.iter().chain(partners).map(|&other| (lead.index, other)));
+        let earlier = previous.replace(lead).filter(|previous| previous.subjob != lead.subjob);
+        subjobs[lead.subjob].after.extend(earlier.iter().chain(partners).map(|&other| (lead.index, other)));
         for partner in partners {
-            tasks[partner.task].after.push((partner.index + 1, lead));
+            subjobs[partner.subjob].after.push((partner.index + 1, lead));
         }
     }
     Some(())

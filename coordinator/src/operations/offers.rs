@@ -61,7 +61,7 @@ impl Catalogue<'_> {
             let robots = recipe.chain.robots();
             robots.len() == 1
                 && carrier.is_none_or(|carrier| robots.contains(&carrier))
-                && recipe.tasks.iter().all(|task| !task.is_joint)
+                && recipe.subjobs.iter().all(|subjob| !subjob.is_joint)
         };
         let usable = Vec::from_iter(self.recipes[job].iter().filter(is_usable));
         let stages = |recipe: &&Recipe| {

@@ -9,7 +9,7 @@ use lamma_structure::{Battery, Edge, Interval, Paths, Place, Refill, RobotId, Ti
 
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
-use super::modes::{Mode, Recipe, Task};
+use super::modes::{Mode, Recipe, Subjob};
 use super::reserve::Reserves;
 use super::resources::Resources;
 
@@ -47,7 +47,7 @@ pub(crate) struct Frame {
 /// A problem, and what its numbers stand for.
 pub(super) struct Translation<'a> {
     pub problem: schedule::Problem,
-    /// For each job, recipe and task: the modes of the problem.
+    /// For each job, recipe and subjob: the modes of the problem.
     modes: Vec<Vec<Vec<Vec<&'a Mode>>>>,
     /// The edge of each passage.
     pub passages: Vec<&'a Edge>,
@@ -55,7 +55,7 @@ pub(super) struct Translation<'a> {
 
 impl<'a> Translation<'a> {
     pub fn mode(&self, id: OperationId) -> &'a Mode {
-        self.modes[id.job][id.recipe][id.task][id.mode]
+        self.modes[id.job][id.recipe][id.subjob][id.mode]
     }
 
     pub fn operation(&self, id: OperationId) -> &'a super::modes::Operation {
@@ -63,7 +63,7 @@ impl<'a> Translation<'a> {
     }
 
     pub fn spec(&self, id: OperationId) -> &schedule::Operation {
-        &self.problem.jobs[id.job].recipes[id.recipe].tasks[id.task].modes[id.mode].operations[id.index]
+        &self.problem.jobs[id.job].recipes[id.recipe].subjobs[id.subjob].modes[id.mode].operations[id.index]
     }
 }
 
@@ -92,9 +92,9 @@ pub(super) fn translate<'a>(
         let mut job = schedule::Job::default();
         let mut modes = Vec::new();
         for recipe in recipes {
-            let (tasks, own): (Vec<_>, Vec<_>) =
-                recipe.tasks.iter().map(|task| translator.task(task, *deadline)).unzip();
-            job.recipes.push(schedule::Recipe { tasks });
+            let (subjobs, own): (Vec<_>, Vec<_>) =
+                recipe.subjobs.iter().map(|subjob| translator.subjob(subjob, *deadline)).unzip();
+            job.recipes.push(schedule::Recipe { subjobs });
             modes.push(own);
         }
         translation.problem.jobs.push(job);
@@ -145,7 +145,7 @@ impl<'a> Translator<'a> {
             mobile.flat_map(|robot| [map.starts[robot], frame.ends[robot]]).flatten().collect();
         let mut limited: BTreeMap<(&Counter, bool), usize> = BTreeMap::new();
         for recipes in jobs {
-            let modes = recipes.iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
+            let modes = recipes.iter().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes);
             for demands in modes.flat_map(|mode| &mode.operations).map(|operation| &operation.demands) {
                 places.extend(demands.place.iter().chain(&demands.exit));
 
@@ -185,11 +185,11 @@ impl<'a> Translator<'a> {
         Load(std::array::from_fn(|at| self.dimensions.get(at).map_or(0.0, signed)))
     }
 
-    /// A task with a mode for each unit of its resources and each combination of its operations' windows.
-    fn task(&mut self, task: &'a Task, deadline: Option<Time>) -> (schedule::Task, Vec<&'a Mode>) {
+    /// A subjob with a mode for each unit of its resources and each combination of its operations' windows.
+    fn subjob(&mut self, subjob: &'a Subjob, deadline: Option<Time>) -> (schedule::Subjob, Vec<&'a Mode>) {
         let mut modes = Vec::new();
         let mut origins = Vec::new();
-        let choices = task
+        let choices = subjob
             .modes
             .iter()
             .flat_map(|mode| (0..self.resources.choices(mode)).map(move |choice| (mode, choice)));
@@ -202,7 +202,7 @@ impl<'a> Translator<'a> {
                 let mut plain = self.operation(mode, at, choice);
                 held += plain.takes.len() as isize - plain.gives.len() as isize;
                 plain.tied = at + 1 < mode.operations.len()
-                    && (held > 0 || task.is_joint || !self.settings.interleaves);
+                    && (held > 0 || subjob.is_joint || !self.settings.interleaves);
                 let latest = deadline.map_or(NEVER, |deadline| deadline + 1 - plain.duration);
                 let within = |before: &Vec<schedule::Operation>, window: &Interval| {
                     let own = schedule::Operation {
@@ -220,7 +220,7 @@ impl<'a> Translator<'a> {
                     .flat_map(|before| operation.demands.windows.iter().map(move |window| (before, window)));
                 let longer: Vec<_> =
                     pairs.filter_map(|(before, window)| within(before, window)).take(MOST_WINDOWS).collect();
-                // A mode that no window allows stays, so that the task has one; the scheduler finds it impossible.
+                // A mode that no window allows stays, so that the subjob has one; the scheduler finds it impossible.
                 let never = schedule::Operation { latest: -1, ..plain.clone() };
                 timed = if longer.is_empty() {
                     vec![[timed.swap_remove(0), vec![never]].concat()]
@@ -231,13 +231,13 @@ impl<'a> Translator<'a> {
             origins.extend(timed.iter().map(|_| mode));
             modes.extend(timed.into_iter().map(|operations| schedule::Mode { group, operations }));
         }
-        (schedule::Task { modes, after: task.after.clone(), apart: task.apart.clone() }, origins)
+        (schedule::Subjob { modes, after: subjob.after.clone(), apart: subjob.apart.clone() }, origins)
     }
 
     fn operation(&self, mode: &Mode, at: usize, choice: usize) -> schedule::Operation {
         let Demands { duration, cost, energy, least_level, loads, limits, takes, gives, exit, .. } =
             &mode.operations[at].demands;
-        // A step that needs no place is done where the task's previous or next one is.
+        // A step that needs no place is done where the subjob's previous or next one is.
         let earlier = mode.operations[..at].iter().rev().filter_map(|operation| operation.demands.exit);
         let later = mode.operations[at..].iter().filter_map(|operation| operation.demands.place);
         let place = mode.operations[at].demands.place.or(earlier.chain(later).next());
@@ -379,16 +379,16 @@ impl<'a> Translator<'a> {
 
     /// A robot starts with the facts taken that its carried jobs give back.
     fn start_with_loads(&self, jobs: &[Vec<Recipe>], robots: &mut [schedule::Robot]) {
-        let tasks = jobs.iter().filter_map(|recipes| recipes.first()).flat_map(|recipe| &recipe.tasks);
-        for task in tasks.filter(|task| task.is_loaded) {
-            let loads = || task.modes[0].operations.iter().flat_map(|operation| &operation.demands.loads);
+        let subjobs = jobs.iter().filter_map(|recipes| recipes.first()).flat_map(|recipe| &recipe.subjobs);
+        for subjob in subjobs.filter(|subjob| subjob.is_loaded) {
+            let loads = || subjob.modes[0].operations.iter().flat_map(|operation| &operation.demands.loads);
             let given = |counter: &Counter| {
                 loads()
                     .filter(|load| load.0 == *counter && matches!(counter, Counter::Facts(_)))
                     .map(|load| load.1)
                     .sum()
             };
-            robots[task.robot].load = robots[task.robot].load - self.load(given);
+            robots[subjob.robot].load = robots[subjob.robot].load - self.load(given);
         }
     }
 }
@@ -398,10 +398,11 @@ fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut
     let mut kept: Vec<(usize, OperationId, RobotId)> = Vec::new();
     for (job, recipes) in jobs.iter().enumerate() {
         let Some(recipe) = recipes.first().filter(|recipe| !recipe.chain.kept.is_empty()) else { continue };
-        let own = recipe.tasks.iter().enumerate().map(|(task, spec)| {
-            let mode =
-                translation.modes[job][0][task].iter().position(|mode| mode.robots.contains(&spec.robot))?;
-            let id = move |index| OperationId { job, recipe: 0, task, mode, index };
+        let own = recipe.subjobs.iter().enumerate().map(|(subjob, spec)| {
+            let mode = translation.modes[job][0][subjob]
+                .iter()
+                .position(|mode| mode.robots.contains(&spec.robot))?;
+            let id = move |index| OperationId { job, recipe: 0, subjob, mode, index };
             Some(
                 spec.steps
                     .iter()

@@ -18,10 +18,10 @@ impl<'a> Resources<'a> {
     pub fn new(map: &'a Map, jobs: &'a [Vec<Recipe>]) -> Self {
         let mut users: BTreeMap<&GroundAtom, (BTreeSet<usize>, usize)> = BTreeMap::new();
         for (job, recipes) in jobs.iter().enumerate() {
-            for mode in recipes.iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes) {
+            for mode in recipes.iter().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes) {
                 let demands = || mode.operations.iter().map(|operation| &operation.demands);
                 for (taker, resource) in demands().flat_map(|own| own.takes.iter().map(move |it| (own, it))) {
-                    // What another task gives back must be the same unit, so there is only one.
+                    // What another subjob gives back must be the same unit, so there is only one.
                     let is_returned = demands().any(|own| own.gives.contains(resource));
                     let pool = taker.pools.iter().find(|(counter, _)| is_returned && counter == resource);
                     let (jobs, units) = users.entry(resource).or_insert((BTreeSet::new(), MOST_UNITS));

@@ -53,19 +53,19 @@ pub(super) fn stops(
     for (robot, activities) in RobotId::each(&schedule.activities) {
         for activity in activities {
             if let Kind::Operation(id) = activity.kind {
-                doers.insert((id.job, id.task), robot);
+                doers.insert((id.job, id.subjob), robot);
             }
         }
     }
-    // The robots of a step are those that have got the tasks which share it.
+    // The robots of a step are those that have got the subjobs which share it.
     let cast = |id: OperationId, act: &GroundAct| {
-        let tasks = &jobs[id.job][id.recipe].tasks;
-        let step = tasks[id.task].steps[id.index];
+        let subjobs = &jobs[id.job][id.recipe].subjobs;
+        let step = subjobs[id.subjob].steps[id.index];
         let doer = |arg: &Name| {
-            let task = tasks
+            let subjob = subjobs
                 .iter()
-                .position(|task| task.steps.contains(&step) && analysis.name(task.robot) == arg)?;
-            Some(analysis.name(*doers.get(&(id.job, task))?).clone())
+                .position(|subjob| subjob.steps.contains(&step) && analysis.name(subjob.robot) == arg)?;
+            Some(analysis.name(*doers.get(&(id.job, subjob))?).clone())
         };
         GroundAct {
             action: act.action.clone(),

@@ -9,7 +9,7 @@ use super::analysis::Analysis;
 use super::problem::Translation;
 use super::stops::Stop;
 
-/// Each robot's stops, cut wherever it has no task open. `None` if robots wait for each other, ride lifts, have batteries
+/// Each robot's stops, cut wherever it has no subjob open. `None` if robots wait for each other, ride lifts, have batteries
 /// or shifts, or work without moving: such work depends on more than who is near.
 pub(super) fn trips(
     analysis: &Analysis<'_>,
@@ -22,22 +22,22 @@ pub(super) fn trips(
     }
     let mut trips: Vec<Trip> = Vec::new();
     for (robot, stops) in RobotId::each(stops) {
-        let mut open_tasks = 0;
+        let mut open_subjobs = 0;
         for (index, stop) in stops.iter().enumerate() {
             let id = stop.operation?;
             if !stop.after.is_empty() || stop.place != stop.exit || !analysis.map.is_mobile(robot) {
                 return None;
             }
             let mode = translation.mode(id);
-            if open_tasks == 0 {
+            if open_subjobs == 0 {
                 let candidates = mode.robots.iter().map(|robot| robot.0).collect();
                 trips.push(Trip { robot: robot.0, stops: index..index, candidates });
             }
             let trip = trips.last_mut()?;
             trip.stops.end = index + 1;
             trip.candidates.retain(|&robot| mode.robots.binary_search(&RobotId(robot)).is_ok());
-            open_tasks += usize::from(id.index == 0);
-            open_tasks -= usize::from(id.index + 1 == mode.operations.len());
+            open_subjobs += usize::from(id.index == 0);
+            open_subjobs -= usize::from(id.index + 1 == mode.operations.len());
         }
     }
     Some(trips).filter(|trips| trips.iter().any(|trip| trip.candidates.len() > 1))

@@ -1,4 +1,4 @@
-//! The first timeline: jobs of several tasks are appended to the routes, and resources serve first who comes first.
+//! The first timeline: jobs of several subjobs are appended to the routes, and resources serve first who comes first.
 
 use crate::edit::{Edit, Turn};
 use crate::events::{Action, Itinerary, TAGS};
@@ -7,9 +7,9 @@ use crate::problem::Time;
 use crate::route::{Progress, Route, evaluate};
 use crate::timeline::{Clock, EventId, Timeline, Times};
 
-/// A task at the end of a robot's route.
+/// A subjob at the end of a robot's route.
 struct Choice {
-    task: usize,
+    subjob: usize,
     mode: usize,
     robot: usize,
     after: Progress,
@@ -17,7 +17,7 @@ struct Choice {
     ends: Vec<Time>,
 }
 
-/// Appends the jobs that are in no route yet, each task to the robot that ends it soonest. Gives them in that order.
+/// Appends the jobs that are in no route yet, each subjob to the robot that ends it soonest. Gives them in that order.
 pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<usize> {
     let mut is_routed = vec![false; model.jobs.len()];
     for &op in routes.iter().flat_map(|route| &route.operations) {
@@ -27,10 +27,10 @@ pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<usiz
         routes.iter().map(|route| route.gaps[route.operations.len()].before).collect();
     let mut appended = Vec::new();
     for job in (0..model.jobs.len()).filter(|&job| !is_routed[job]) {
-        let chains = model.jobs[job].recipes.iter().filter(|tasks| tasks.len() > 1);
-        let plans = chains.filter_map(|tasks| {
-            tasks.clone().try_fold(Vec::new(), |mut chosen, task| {
-                chosen.push(choose(model, routes, &progress, &chosen, task)?);
+        let chains = model.jobs[job].recipes.iter().filter(|subjobs| subjobs.len() > 1);
+        let plans = chains.filter_map(|subjobs| {
+            subjobs.clone().try_fold(Vec::new(), |mut chosen, subjob| {
+                chosen.push(choose(model, routes, &progress, &chosen, subjob)?);
                 Some(chosen)
             })
         });
@@ -51,17 +51,17 @@ fn choose(
     routes: &[Route],
     progress: &[Progress],
     chosen: &[Choice],
-    task: usize,
+    subjob: usize,
 ) -> Option<Choice> {
     let end_of = |step: usize| {
         let mut operations = chosen.iter().flat_map(|c| model.modes[c.mode].operations.clone().zip(&c.ends));
         operations.find(|(op, _)| model.operations[*op].step == step).map_or(0, |(_, end)| *end)
     };
     let mut candidates = Vec::new();
-    for mode in model.tasks[task].modes.clone() {
+    for mode in model.subjobs[subjob].modes.clone() {
         for &robot in model.robots_of(mode) {
             let own = || chosen.iter().filter(|choice| choice.robot == robot);
-            if own().any(|choice| model.tasks[task].apart.contains(&choice.task)) {
+            if own().any(|choice| model.subjobs[subjob].apart.contains(&choice.subjob)) {
                 continue;
             }
             let mut after = own().next_back().map_or(progress[robot], |c| c.after);
@@ -72,7 +72,7 @@ fn choose(
                 after.time = after.time.max(released + operation.spec.duration);
                 ends.push(after.time);
             }
-            candidates.push(Choice { task, mode, robot, after, ends });
+            candidates.push(Choice { subjob, mode, robot, after, ends });
         }
     }
     candidates.sort_by_key(|choice| choice.after.time);

@@ -17,8 +17,8 @@ pub(crate) enum Turn {
     AsBefore,
     /// The same, but not before the robot can be there.
     NotBeforeArrival,
-    /// The same, but the takes of this task wait for this time instead.
-    Moved { task: usize, time: Time },
+    /// The same, but the takes of this subjob wait for this time instead.
+    Moved { subjob: usize, time: Time },
 }
 
 /// What a change has replaced. The timeline's times remain those from before the change.
@@ -124,10 +124,10 @@ impl Edit {
                     let known =
                         self.turns.binary_search_by_key(&tag, |turn| turn.0).ok().map(|at| self.turns[at].1);
                     let operation = itinerary.operations.get(itinerary.activities[event.activity].position);
-                    let task = operation.map(|&op| model.operations[op].task);
+                    let subjob = operation.map(|&op| model.operations[op].subjob);
                     let priority = match turn {
                         Turn::AsBefore => known.unwrap_or(now),
-                        Turn::Moved { task: moved, time } if task == Some(moved) => now.max(time),
+                        Turn::Moved { subjob: moved, time } if subjob == Some(moved) => now.max(time),
                         Turn::NotBeforeArrival | Turn::Moved { .. } => now.max(known.unwrap_or(0)),
                     };
                     last = priority.max(last + 1);

@@ -160,7 +160,7 @@ impl Inserter {
             if !visit_all(model, network, &mut progress, head.clone()) {
                 continue;
             }
-            // By the triangle inequality, the rest of the task makes nothing better.
+            // By the triangle inequality, the rest of the subjob makes nothing better.
             if gap.finish(network, &progress).is_none_or(|outcome| weighing.of(outcome) - base >= least) {
                 continue;
             }

@@ -1,4 +1,4 @@
-//! The problem with its operations, modes and tasks numbered in flat lists.
+//! The problem with its operations, modes and subjobs numbered in flat lists.
 
 use std::ops::Range;
 
@@ -8,9 +8,9 @@ pub(crate) struct Model<'a> {
     pub problem: &'a Problem,
     pub operations: Vec<FlatOperation>,
     pub modes: Vec<FlatMode>,
-    pub tasks: Vec<FlatTask>,
+    pub subjobs: Vec<FlatSubjob>,
     pub jobs: Vec<FlatJob>,
-    /// The number of steps. A step is the same operation in all modes of a task.
+    /// The number of steps. A step is the same operation in all modes of a subjob.
     pub steps: usize,
     /// Whether robots may have to wait for each other.
     pub is_coupled: bool,
@@ -21,11 +21,11 @@ pub(crate) struct Model<'a> {
 pub(crate) struct FlatOperation {
     pub spec: Operation,
     pub id: OperationId,
-    pub task: usize,
+    pub subjob: usize,
     pub step: usize,
-    /// Steps of other tasks that end before it starts.
+    /// Steps of other subjobs that end before it starts.
     pub after: Vec<usize>,
-    /// Whether a step of another task waits for it.
+    /// Whether a step of another subjob waits for it.
     pub is_awaited: bool,
 }
 
@@ -36,16 +36,16 @@ pub(crate) struct FlatMode {
     pub split: usize,
 }
 
-pub(crate) struct FlatTask {
+pub(crate) struct FlatSubjob {
     pub modes: Range<usize>,
-    /// Tasks that need another robot.
+    /// Subjobs that need another robot.
     pub apart: Vec<usize>,
 }
 
 pub(crate) struct FlatJob {
-    /// The tasks of each recipe.
+    /// The subjobs of each recipe.
     pub recipes: Vec<Range<usize>>,
-    /// The modes of the recipes that have a single task.
+    /// The modes of the recipes that have a single subjob.
     pub solo_modes: Vec<usize>,
     /// Whether it is in the initial routes, and stays there.
     pub is_fixed: bool,
@@ -65,7 +65,7 @@ impl<'a> Model<'a> {
             problem,
             operations: Vec::new(),
             modes: Vec::new(),
-            tasks: Vec::new(),
+            subjobs: Vec::new(),
             jobs: Vec::new(),
             steps: 0,
             is_coupled: false,
@@ -74,8 +74,8 @@ impl<'a> Model<'a> {
         for (job, spec) in problem.jobs.iter().enumerate() {
             let recipes: Vec<_> =
                 (0..spec.recipes.len()).map(|recipe| model.add_recipe(job, recipe)).collect();
-            let solo = recipes.iter().filter(|tasks| tasks.len() == 1);
-            let solo_modes = solo.flat_map(|tasks| model.tasks[tasks.start].modes.clone()).collect();
+            let solo = recipes.iter().filter(|subjobs| subjobs.len() == 1);
+            let solo_modes = solo.flat_map(|subjobs| model.subjobs[subjobs.start].modes.clone()).collect();
             model.jobs.push(FlatJob { recipes, solo_modes, is_fixed: false });
         }
         for robot in &problem.robots {
@@ -89,31 +89,31 @@ impl<'a> Model<'a> {
     }
 
     fn add_recipe(&mut self, job: usize, recipe: usize) -> Range<usize> {
-        let tasks = &self.problem.jobs[job].recipes[recipe].tasks;
-        let first_task = self.tasks.len();
+        let subjobs = &self.problem.jobs[job].recipes[recipe].subjobs;
+        let first_subjob = self.subjobs.len();
         let mut first_steps = Vec::new();
-        for task in tasks {
+        for subjob in subjobs {
             first_steps.push(self.steps);
-            self.steps += task.modes.first().map_or(0, |mode| mode.operations.len());
+            self.steps += subjob.modes.first().map_or(0, |mode| mode.operations.len());
         }
-        let awaited: Vec<usize> = tasks
+        let awaited: Vec<usize> = subjobs
             .iter()
-            .flat_map(|task| &task.after)
-            .map(|(_, op)| first_steps[op.task] + op.index)
+            .flat_map(|subjob| &subjob.after)
+            .map(|(_, op)| first_steps[op.subjob] + op.index)
             .collect();
-        for (task, spec) in tasks.iter().enumerate() {
+        for (subjob, spec) in subjobs.iter().enumerate() {
             let first_mode = self.modes.len();
             for (mode, way) in spec.modes.iter().enumerate() {
                 let first = self.operations.len();
                 for (index, operation) in way.operations.iter().enumerate() {
                     let earlier = spec.after.iter().filter(|(own, _)| *own == index);
-                    let step = first_steps[task] + index;
+                    let step = first_steps[subjob] + index;
                     self.operations.push(FlatOperation {
                         spec: operation.clone(),
-                        id: OperationId { job, recipe, task, mode, index },
-                        task: first_task + task,
+                        id: OperationId { job, recipe, subjob, mode, index },
+                        subjob: first_subjob + subjob,
                         step,
-                        after: earlier.map(|(_, op)| first_steps[op.task] + op.index).collect(),
+                        after: earlier.map(|(_, op)| first_steps[op.subjob] + op.index).collect(),
                         is_awaited: awaited.contains(&step),
                     });
                 }
@@ -124,16 +124,16 @@ impl<'a> Model<'a> {
                     split: first + split(&way.operations),
                 });
             }
-            let later = (0..tasks.len()).filter(|&other| tasks[other].apart.contains(&task));
-            let apart = spec.apart.iter().copied().chain(later).map(|other| first_task + other).collect();
-            self.tasks.push(FlatTask { modes: first_mode..self.modes.len(), apart });
+            let later = (0..subjobs.len()).filter(|&other| subjobs[other].apart.contains(&subjob));
+            let apart = spec.apart.iter().copied().chain(later).map(|other| first_subjob + other).collect();
+            self.subjobs.push(FlatSubjob { modes: first_mode..self.modes.len(), apart });
         }
-        first_task..self.tasks.len()
+        first_subjob..self.subjobs.len()
     }
 
     fn number(&self, id: &OperationId) -> usize {
-        let task = &self.tasks[self.jobs[id.job].recipes[id.recipe].start + id.task];
-        self.modes[task.modes.start + id.mode].operations.start + id.index
+        let subjob = &self.subjobs[self.jobs[id.job].recipes[id.recipe].start + id.subjob];
+        self.modes[subjob.modes.start + id.mode].operations.start + id.index
     }
 
     pub fn network(&self, robot: usize) -> &'a Network {
@@ -148,14 +148,14 @@ impl<'a> Model<'a> {
         self.operations[operation].id.job
     }
 
-    /// The mean duration of an operation, by the first mode of each task.
+    /// The mean duration of an operation, by the first mode of each subjob.
     pub fn mean_duration(&self) -> f64 {
         let first = self.operations.iter().filter(|op| op.id.mode == 0);
         first.map(|op| op.spec.duration).sum::<Time>() as f64 / self.steps.max(1) as f64
     }
 }
 
-/// Other work may go after the operations at a task's first site.
+/// Other work may go after the operations at a subjob's first site.
 fn split(operations: &[Operation]) -> usize {
     let apart = |pair: &[Operation]| !pair[0].tied && pair[1].site != pair[0].exit;
     operations.windows(2).position(apart).map_or(operations.len(), |at| at + 1)

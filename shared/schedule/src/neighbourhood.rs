@@ -18,17 +18,17 @@ struct Parameters {
     other_vehicle: f64,
     /// Of the changes to an order, the share that move takes forward.
     earlier_turn: f64,
-    /// Of the tasks that are moved to another time, the share whose takes wait for that time.
+    /// Of the subjobs that are moved to another time, the share whose takes wait for that time.
     waiting: f64,
-    /// Of the exchanges, the share with a task at about the same time.
+    /// Of the exchanges, the share with a subjob at about the same time.
     simultaneous: f64,
     /// Of the shifts within a route, the share that go to a later position.
     later: f64,
-    /// Of the tasks of a new recipe, the share that stay with their robot.
+    /// Of the subjobs of a new recipe, the share that stay with their robot.
     same_robot: f64,
     /// The most operations that a shift passes.
     longest_shift: usize,
-    /// Robots that are compared for a task, at most.
+    /// Robots that are compared for a subjob, at most.
     tournament: usize,
     /// The most takes that move together on a resource with set-up times, and the farthest move on one without.
     longest_run: usize,
@@ -37,7 +37,7 @@ struct Parameters {
     adjacent: f64,
     /// Of so many relocations, one keeps its time.
     keeps_time_one_in: usize,
-    /// The longest wait of a relocated task after its predecessors, as a multiple of its present wait.
+    /// The longest wait of a relocated subjob after its predecessors, as a multiple of its present wait.
     longest_wait: f64,
     /// Where either is possible, the share of changes whose takes keep their turn.
     same_turn: f64,
@@ -75,7 +75,7 @@ struct Visit {
     position: usize,
 }
 
-/// Where a task could go.
+/// Where a subjob could go.
 struct Placement {
     robot: usize,
     mode: usize,
@@ -95,10 +95,10 @@ pub(crate) struct Neighbourhood<'a> {
 
 impl<'a> Neighbourhood<'a> {
     pub fn new(model: &'a Model<'a>, timeline: &Timeline) -> Self {
-        let choices = |task: usize| {
-            model.tasks[task].modes.clone().map(|mode| model.robots_of(mode).len()).sum::<usize>()
+        let choices = |subjob: usize| {
+            model.subjobs[subjob].modes.clone().map(|mode| model.robots_of(mode).len()).sum::<usize>()
         };
-        let has_choice = (0..model.tasks.len()).any(|task| choices(task) > 1);
+        let has_choice = (0..model.subjobs.len()).any(|subjob| choices(subjob) > 1);
         let jobs_share_a_robot = timeline.itineraries.iter().any(|itinerary| {
             itinerary.operations.windows(2).any(|pair| model.job_of(pair[0]) != model.job_of(pair[1]))
         });
@@ -208,18 +208,18 @@ impl<'a> Neighbourhood<'a> {
         &self.model.operations[timeline.itineraries[visit.robot].operations[visit.position]]
     }
 
-    /// When a task's first operation starts.
-    fn start(&self, timeline: &Timeline, edit: &Edit, robot: usize, task: usize) -> Option<Time> {
+    /// When a subjob's first operation starts.
+    fn start(&self, timeline: &Timeline, edit: &Edit, robot: usize, subjob: usize) -> Option<Time> {
         let itinerary = edit.original(timeline, robot);
         let entry = itinerary.activities.iter().find(|entry| {
             matches!(entry.kind, Kind::Operation(_))
-                && self.model.operations[itinerary.operations[entry.position]].task == task
+                && self.model.operations[itinerary.operations[entry.position]].subjob == subjob
         })?;
         Some(timeline.times.start(self.model, robot, entry))
     }
 
-    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: usize, task: usize) {
-        edit.route(timeline, robot).retain(|&op| self.model.operations[op].task != task);
+    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: usize, subjob: usize) {
+        edit.route(timeline, robot).retain(|&op| self.model.operations[op].subjob != subjob);
     }
 
     fn insert(&self, timeline: &mut Timeline, edit: &mut Edit, placement: &Placement) {
@@ -228,7 +228,7 @@ impl<'a> Neighbourhood<'a> {
         route.splice(at..at, self.model.modes[placement.mode].operations.clone());
     }
 
-    /// The task in a robot's route, in the first gap at about `time` where there is room for it.
+    /// The subjob in a robot's route, in the first gap at about `time` where there is room for it.
     fn place(
         &self,
         timeline: &Timeline,
@@ -242,8 +242,8 @@ impl<'a> Neighbourhood<'a> {
         let first = &own[0];
         let last = &own[own.len() - 1];
         let present = &timeline.itineraries[robot].operations;
-        let apart = &model.tasks[first.task].apart;
-        if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].task)) {
+        let apart = &model.subjobs[first.subjob].apart;
+        if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].subjob)) {
             return None;
         }
         let spec = &model.problem.robots[robot];
@@ -278,16 +278,16 @@ impl<'a> Neighbourhood<'a> {
         Some(Placement { robot, mode, before, estimate: work + detour + wait })
     }
 
-    /// The best of a few random robots and modes for a task.
+    /// The best of a few random robots and modes for a subjob.
     fn tournament(
         &self,
         timeline: &Timeline,
         edit: &Edit,
         random: &mut Random,
-        task: usize,
+        subjob: usize,
         time: Time,
     ) -> Option<Placement> {
-        let modes = &self.model.tasks[task].modes;
+        let modes = &self.model.subjobs[subjob].modes;
         let robots = self.model.robots_of(modes.start).len() * modes.len();
         let entries = (0..=random.below(PARAMETERS.tournament.min(robots))).filter_map(|_| {
             let mode = modes.start + random.below(modes.len());
@@ -297,15 +297,15 @@ impl<'a> Neighbourhood<'a> {
         entries.min_by_key(|placement| placement.estimate)
     }
 
-    /// A random mode in which this robot can do the task.
-    fn mode_for(&self, random: &mut Random, robot: usize, task: usize) -> Option<usize> {
-        let modes = &self.model.tasks[task].modes;
+    /// A random mode in which this robot can do the subjob.
+    fn mode_for(&self, random: &mut Random, robot: usize, subjob: usize) -> Option<usize> {
+        let modes = &self.model.subjobs[subjob].modes;
         let offset = random.below(modes.len());
         let mut rotated = (0..modes.len()).map(|at| modes.start + (at + offset) % modes.len());
         rotated.find(|&mode| self.model.robots_of(mode).binary_search(&robot).is_ok())
     }
 
-    /// Gives a task to any robot, at about the same time or at another.
+    /// Gives a subjob to any robot, at about the same time or at another.
     fn relocate(
         &self,
         timeline: &mut Timeline,
@@ -313,9 +313,9 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let task = self.operation(timeline, visit).task;
-        let start = self.start(timeline, edit, visit.robot, task)?;
-        let first = self.model.modes[self.model.tasks[task].modes.start].operations.start;
+        let subjob = self.operation(timeline, visit).subjob;
+        let start = self.start(timeline, edit, visit.robot, subjob)?;
+        let first = self.model.modes[self.model.subjobs[subjob].modes.start].operations.start;
         let awaited =
             self.model.operations[first].after.iter().filter_map(|&step| timeline.times.signals[step]);
         let released = awaited.map(|(end, _)| end).max();
@@ -327,17 +327,17 @@ impl<'a> Neighbourhood<'a> {
             ),
             (_, None) => ((random.unit() * timeline.times.makespan() as f64) as Time, true),
         };
-        self.remove(timeline, edit, visit.robot, task);
-        let placement = self.tournament(timeline, edit, random, task, time)?;
+        self.remove(timeline, edit, visit.robot, subjob);
+        let placement = self.tournament(timeline, edit, random, subjob, time)?;
         self.insert(timeline, edit, &placement);
         Some(if is_moved && random.chance(PARAMETERS.waiting) {
-            Turn::Moved { task, time }
+            Turn::Moved { subjob, time }
         } else {
             any_turn(random)
         })
     }
 
-    /// Swaps two tasks of two robots, or of one.
+    /// Swaps two subjobs of two robots, or of one.
     fn exchange(
         &self,
         timeline: &mut Timeline,
@@ -345,9 +345,9 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let task = self.operation(timeline, visit).task;
-        let start = self.start(timeline, edit, visit.robot, task)?;
-        let rival = self.tournament(timeline, edit, random, task, start)?;
+        let subjob = self.operation(timeline, visit).subjob;
+        let start = self.start(timeline, edit, visit.robot, subjob)?;
+        let rival = self.tournament(timeline, edit, random, subjob, start)?;
         let operations = &timeline.itineraries[rival.robot].operations;
         let near = operations.iter().position(|&op| Some(op) == rival.before).unwrap_or(operations.len());
         let position = if random.chance(PARAMETERS.simultaneous) {
@@ -356,13 +356,13 @@ impl<'a> Neighbourhood<'a> {
             random.below(operations.len())
         };
         let other = &self.model.operations[*operations.get(position)?];
-        if other.task == task || self.model.jobs[other.id.job].is_fixed {
+        if other.subjob == subjob || self.model.jobs[other.id.job].is_fixed {
             return None;
         }
-        let other_start = self.start(timeline, edit, rival.robot, other.task)?;
-        let other_mode = self.mode_for(random, visit.robot, other.task)?;
-        self.remove(timeline, edit, visit.robot, task);
-        self.remove(timeline, edit, rival.robot, other.task);
+        let other_start = self.start(timeline, edit, rival.robot, other.subjob)?;
+        let other_mode = self.mode_for(random, visit.robot, other.subjob)?;
+        self.remove(timeline, edit, visit.robot, subjob);
+        self.remove(timeline, edit, rival.robot, other.subjob);
         let first = self.place(timeline, edit, rival.robot, rival.mode, other_start)?;
         let second = self.place(timeline, edit, visit.robot, other_mode, start)?;
         for placement in if other_start < start { [first, second] } else { [second, first] } {
@@ -371,7 +371,7 @@ impl<'a> Neighbourhood<'a> {
         Some(any_turn(random))
     }
 
-    /// Moves one operation past a few of other tasks in its route.
+    /// Moves one operation past a few of other subjobs in its route.
     fn shift(
         &self,
         timeline: &mut Timeline,
@@ -379,7 +379,7 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let task = self.operation(timeline, visit).task;
+        let subjob = self.operation(timeline, visit).subjob;
         let at = visit.position;
         let goes_further = random.below(2);
         let distance = 1 + goes_further * random.below(PARAMETERS.longest_shift);
@@ -388,7 +388,7 @@ impl<'a> Neighbourhood<'a> {
         let passed = timeline.itineraries[visit.robot].operations.get(span.clone())?;
         let is_blocked =
             |&op: &usize| self.model.problem.initial_first && self.model.jobs[self.model.job_of(op)].is_fixed;
-        if passed.iter().filter(|&&op| self.model.operations[op].task == task).count() > 1
+        if passed.iter().filter(|&&op| self.model.operations[op].subjob == subjob).count() > 1
             || passed.iter().any(is_blocked)
         {
             return None;
@@ -414,22 +414,22 @@ impl<'a> Neighbourhood<'a> {
         let recipes = &self.model.jobs[id.job].recipes;
         let new = (id.recipe + 1 + random.below(recipes.len() - 1)) % recipes.len();
         let mut old = Vec::new();
-        for task in recipes[id.recipe].clone() {
+        for subjob in recipes[id.recipe].clone() {
             let does = |robot: &usize| {
                 timeline.itineraries[*robot]
                     .operations
                     .iter()
-                    .any(|&op| self.model.operations[op].task == task)
+                    .any(|&op| self.model.operations[op].subjob == subjob)
             };
             let robot = (0..timeline.itineraries.len()).find(does)?;
-            old.push((robot, self.start(timeline, edit, robot, task)?));
-            self.remove(timeline, edit, robot, task);
+            old.push((robot, self.start(timeline, edit, robot, subjob)?));
+            self.remove(timeline, edit, robot, subjob);
         }
-        for (at, task) in recipes[new].clone().enumerate() {
+        for (at, subjob) in recipes[new].clone().enumerate() {
             let (robot, time) = old[at.min(old.len() - 1)];
-            let same = self.mode_for(random, robot, task).filter(|_| random.chance(PARAMETERS.same_robot));
+            let same = self.mode_for(random, robot, subjob).filter(|_| random.chance(PARAMETERS.same_robot));
             let same = same.and_then(|mode| self.place(timeline, edit, robot, mode, time));
-            let placement = same.or_else(|| self.tournament(timeline, edit, random, task, time))?;
+            let placement = same.or_else(|| self.tournament(timeline, edit, random, subjob, time))?;
             self.insert(timeline, edit, &placement);
         }
         Some(Turn::NotBeforeArrival)

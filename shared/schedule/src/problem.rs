@@ -105,30 +105,30 @@ pub struct Job {
 #[derive(Clone, Debug, Default)]
 pub struct Recipe {
     /// All are carried out. They are in the order of their first operations.
-    pub tasks: Vec<Task>,
+    pub subjobs: Vec<Subjob>,
 }
 
-/// Operations that one robot does, in order.
+/// The part of a job that one robot does: operations, in order.
 #[derive(Clone, Debug, Default)]
-pub struct Task {
+pub struct Subjob {
     /// Exactly one is carried out. All have the same number of operations, at least one.
     pub modes: Vec<Mode>,
-    /// Pairs of one of its operations and an operation of another task that ends before it starts.
-    pub after: Vec<(usize, TaskOperation)>,
-    /// Earlier tasks that overlap with it, and so need another robot.
+    /// Pairs of one of its operations and an operation of another subjob that ends before it starts.
+    pub after: Vec<(usize, SubjobOperation)>,
+    /// Earlier subjobs that overlap with it, and so need another robot.
     pub apart: Vec<usize>,
 }
 
 /// An operation within a recipe, in whichever mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct TaskOperation {
-    /// An index into [`Recipe::tasks`].
-    pub task: usize,
+pub struct SubjobOperation {
+    /// An index into [`Recipe::subjobs`].
+    pub subjob: usize,
     /// An index into [`Mode::operations`].
     pub index: usize,
 }
 
-/// How the robots of one group do a task.
+/// How the robots of one group do a subjob.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mode {
     /// An index into [`Problem::groups`].
@@ -164,7 +164,7 @@ pub struct Operation {
     pub takes: Vec<usize>,
     /// Resources that it gives back at its end.
     pub gives: Vec<usize>,
-    /// Whether the task's next operation must be the robot's next.
+    /// Whether the subjob's next operation must be the robot's next.
     pub tied: bool,
 }
 
@@ -195,7 +195,7 @@ impl Operation {
 pub struct OperationId {
     pub job: usize,
     pub recipe: usize,
-    pub task: usize,
+    pub subjob: usize,
     pub mode: usize,
     pub index: usize,
 }

@@ -27,8 +27,8 @@ fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
         initial: Vec::new(),
     };
     let job = |operations| {
-        let task = Task { modes: vec![Mode { group: 0, operations }], ..Task::default() };
-        Job { recipes: vec![Recipe { tasks: vec![task] }] }
+        let subjob = Subjob { modes: vec![Mode { group: 0, operations }], ..Subjob::default() };
+        Job { recipes: vec![Recipe { subjobs: vec![subjob] }] }
     };
     Problem {
         robots: vec![robot; robots],
@@ -134,7 +134,7 @@ fn random_schedules_respect_travel_loads_windows_and_resources() {
             let mut load = Load::default();
             for activity in activities {
                 let Kind::Operation(id) = activity.kind else { panic!("{activity:?}") };
-                let operation = &problem.jobs[id.job].recipes[0].tasks[0].modes[0].operations[id.index];
+                let operation = &problem.jobs[id.job].recipes[0].subjobs[0].modes[0].operations[id.index];
                 let arrival = free + 10 * operation.site.abs_diff(at) as Time;
                 assert!(activity.start >= arrival.max(operation.earliest), "seed {seed}");
                 assert!(load.fits(&operation.most_load), "seed {seed}");
