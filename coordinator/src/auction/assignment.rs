@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_schedule::{
-    ANYWHERE, Effort, Job, Kind, Leg, Load, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, Task,
+    ANYWHERE, Effort, Job, Kind, Leg, Load, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, Subjob,
 };
 use lamma_structure::Clock;
 
@@ -129,7 +129,7 @@ impl Assignment {
             };
             let modes: Vec<Mode> = users.into_iter().map(mode).collect();
             let recipe =
-                (!modes.is_empty()).then(|| Recipe { tasks: vec![Task { modes, ..Task::default() }] });
+                (!modes.is_empty()).then(|| Recipe { subjobs: vec![Subjob { modes, ..Subjob::default() }] });
             Job { recipes: Vec::from_iter(recipe) }
         };
         let jobs = self.jobs.iter().map(job).collect();

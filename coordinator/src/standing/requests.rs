@@ -215,7 +215,7 @@ impl Standing {
             });
         }
         if let Some(gone) = self.pending_removals().find(|name| named.contains(name)) {
-            return Err(ConditionError::BeingRemoved { what, object: gone.clone() });
+            return Err(ConditionError::BeingRemoved { what, object: gone });
         }
         Ok(())
     }

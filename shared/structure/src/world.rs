@@ -81,8 +81,8 @@ impl Statics<'_> {
         match expression {
             GroundExpr::Number(_) => {}
             GroundExpr::Operation(_, operands) => {
-                for o in operands {
-                    self.fold_number(o);
+                for operand in operands {
+                    self.fold_number(operand);
                 }
             }
             GroundExpr::Value(function) => {

@@ -29,7 +29,7 @@ pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
     match &args.what {
         None => {
             let program = campaign::of(args)?;
-            let options = ExperimentOptions {
+            let options = Options {
                 out: args.out.as_deref(),
                 runs: args.common.run_dir.as_deref(),
                 jobs: args.jobs,
@@ -46,7 +46,7 @@ pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
 }
 
 /// How an experiment is run and told, whatever it is.
-struct ExperimentOptions<'a> {
+struct Options<'a> {
     out: Option<&'a Path>,
     runs: Option<&'a Path>,
     jobs: Option<u16>,
@@ -61,8 +61,7 @@ fn read(file: &Path) -> Result<Program, Failure> {
 
 fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
     let program = read(&args.file)?;
-    let options =
-        ExperimentOptions { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format };
+    let options = Options { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format };
     if args.dry_run { dry_run(program, &options) } else { carry_out(program, &options) }
 }
 
@@ -86,7 +85,7 @@ fn frozen(args: &SuiteArgs) -> Result<u8, Failure> {
     let program = suite::program(args)?;
     carry_out(
         program,
-        &ExperimentOptions { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format },
+        &Options { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format },
     )
 }
 
@@ -97,7 +96,7 @@ fn jobs(asked: Option<u16>) -> usize {
 }
 
 /// Checks all that can be checked before something runs, and opens the experiment's folder.
-fn prepare(program: &Program, options: &ExperimentOptions<'_>) -> Result<Workspace, Failure> {
+fn prepare(program: &Program, options: &Options<'_>) -> Result<Workspace, Failure> {
     let plan = &program.plan;
     plan.check()?;
     let mut identity = format!("{}{:?}{:?}{:?}", program.text, plan.seeds, plan.arms, plan.policies);
@@ -128,7 +127,7 @@ fn prepare(program: &Program, options: &ExperimentOptions<'_>) -> Result<Workspa
     Ok(Workspace { log, runs, jobs: jobs(options.jobs) })
 }
 
-fn carry_out(program: Program, options: &ExperimentOptions<'_>) -> Result<u8, Failure> {
+fn carry_out(program: Program, options: &Options<'_>) -> Result<u8, Failure> {
     let start = Instant::now();
     let place = prepare(&program, options)?;
     let Program { plan, expect, unread, .. } = program;
@@ -223,10 +222,10 @@ fn listing(experiment: &Experiment) -> Table {
 }
 
 /// Makes the clean runs only, and says what the campaign would be.
-fn dry_run(mut program: Program, options: &ExperimentOptions<'_>) -> Result<u8, Failure> {
+fn dry_run(mut program: Program, options: &Options<'_>) -> Result<u8, Failure> {
     let folder =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
-    let place = prepare(&program, &ExperimentOptions { out: None, runs: Some(folder.path()), ..*options })?;
+    let place = prepare(&program, &Options { out: None, runs: Some(folder.path()), ..*options })?;
     let seeds = program.plan.seeds.clone();
     // Tasks hardly differ in length between seeds: one of them tells.
     program.plan.seeds.truncate(1);
@@ -303,10 +302,7 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
     let runs: Option<PathBuf> = args.run_dir.clone();
     // Standard output is for the result alone.
     eprintln!("run {} was {}", args.run, word("verdict"));
-    carry_out(
-        program,
-        &ExperimentOptions { out: None, runs: runs.as_deref(), jobs: Some(1), format: args.format },
-    )
+    carry_out(program, &Options { out: None, runs: runs.as_deref(), jobs: Some(1), format: args.format })
 }
 
 /// The command that this process was started with.
