@@ -21,6 +21,8 @@ use crate::plan::team_plan::ground_act;
 const STATIONS: usize = 7;
 /// The most robots in one central search.
 const COALITION: usize = 16;
+/// How much a place says about the job that a kept step belongs to, where any other object counts 1.
+const PLACE_WEIGHT: f64 = 0.1;
 
 pub(crate) struct Catalogue<'a> {
     pub analysis: &'a Analysis<'a>,
@@ -40,7 +42,7 @@ pub(crate) struct Catalogue<'a> {
     wanting: BTreeMap<&'a Literal, Vec<JobId>>,
 }
 
-/// A task that its robot is asked to plan itself.
+/// A subjob that its robot is asked to plan itself.
 pub(crate) struct Confirmation {
     pub robot: RobotId,
     pub excerpt: Excerpt,
@@ -52,10 +54,9 @@ impl<'a> Catalogue<'a> {
         let sandbox = Sandbox::new(analysis);
         let mut wanting: BTreeMap<&Literal, Vec<JobId>> = BTreeMap::new();
         for (job, goal) in JobId::each(goals) {
-            requirements(&goal.lot.ground)
-                .into_iter()
-                .take(1)
-                .for_each(|literal| wanting.entry(literal).or_default().push(job));
+            if let Some(&literal) = requirements(&goal.lot.ground).first() {
+                wanting.entry(literal).or_default().push(job);
+            }
         }
         Catalogue {
             included_in: vec![None; goals.len()],
@@ -88,7 +89,8 @@ impl<'a> Catalogue<'a> {
     /// The robots that have a part in some recipe of a job, and can get there.
     pub fn able(&self, job: JobId) -> BTreeSet<RobotId> {
         let map = &self.analysis.map;
-        let modes = self.recipes[job].iter().flat_map(|recipe| &recipe.tasks).flat_map(|task| &task.modes);
+        let modes =
+            self.recipes[job].iter().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes);
         let able = modes.flat_map(|mode| {
             // Kinds of robot may have different facts for one place.
             let has_places = |&robot: &RobotId| {
@@ -124,7 +126,10 @@ impl<'a> Catalogue<'a> {
         let actions = |chain: &Chain| Vec::from_iter(chain.acts().map(|act| act.action.clone()));
         let covers = |recipe: &Recipe| {
             let has = |robot: &RobotId| {
-                recipe.tasks.iter().all(|task| task.modes.iter().any(|mode| mode.robots.contains(robot)))
+                recipe
+                    .subjobs
+                    .iter()
+                    .all(|subjob| subjob.modes.iter().any(|mode| mode.robots.contains(robot)))
             };
             actions(&recipe.chain) == actions(&chain) && chain.robots().iter().all(has)
         };
@@ -172,7 +177,9 @@ impl<'a> Catalogue<'a> {
         let backwards = Vec::from_iter(forwards.iter().rev().copied());
         [forwards, backwards].into_iter().all(|order| {
             let start = self.sandbox.log.len();
-            order.into_iter().for_each(|job| self.suppose(job));
+            for job in order {
+                self.suppose(job);
+            }
             let is_reached = lots.iter().all(|lot| lot.holds(self.analysis.model, &self.sandbox.state));
             self.sandbox.roll_back(start);
             is_reached
@@ -197,9 +204,12 @@ impl<'a> Catalogue<'a> {
         let analysis = self.analysis;
         let mut jobs_of: BTreeMap<&Name, Vec<JobId>> = BTreeMap::new();
         for (job, goal) in JobId::each(self.goals) {
-            goal.lot.objects.iter().for_each(|object| jobs_of.entry(object).or_default().push(job));
+            for object in &goal.lot.objects {
+                jobs_of.entry(object).or_default().push(job);
+            }
         }
-        let (mut chains, mut broken) = (BTreeMap::<JobId, Chain>::new(), BTreeSet::new());
+        let mut chains = BTreeMap::<JobId, Chain>::new();
+        let mut broken = BTreeSet::new();
         for (position, step) in kept.iter().enumerate() {
             let act: GroundAct = ground_act(&step.act);
             if analysis.omitted.contains(&act.action) {
@@ -207,8 +217,11 @@ impl<'a> Catalogue<'a> {
             }
             let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();
             for (object, jobs) in act.args.iter().filter_map(|arg| jobs_of.get_key_value(arg)) {
-                let weight = if analysis.places.contains(*object) { 0.1 } else { 1.0 } / jobs.len() as f64;
-                jobs.iter().for_each(|&job| *scores.entry(job).or_default() += weight);
+                let weight =
+                    if analysis.places.contains(*object) { PLACE_WEIGHT } else { 1.0 } / jobs.len() as f64;
+                for &job in jobs {
+                    *scores.entry(job).or_default() += weight;
+                }
             }
             let Some((job, _)) = scores.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
             match analysis.robot_of(step.member) {
@@ -267,28 +280,28 @@ impl<'a> Catalogue<'a> {
         (each, others.into_iter().chain(stations.into_iter().take(COALITION)).collect())
     }
 
-    /// The call in which a robot plans a task of a recipe, from the state in which the task starts.
+    /// The call in which a robot plans a subjob of a recipe, from the state in which the subjob starts.
     pub fn confirmation(
         &mut self,
         job: JobId,
         recipe: usize,
-        task: usize,
+        subjob: usize,
         robot: RobotId,
     ) -> Option<Confirmation> {
         let analysis = self.analysis;
         let goal = &self.goals[job];
-        let Recipe { chain, tasks, .. } = &self.recipes[job][recipe];
-        let task = &tasks[task];
-        let first = &task.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];
-        if self.carriers[job].is_some() || task.is_joint || task.outcome.is_empty() {
+        let Recipe { chain, subjobs, .. } = &self.recipes[job][recipe];
+        let subjob = &subjobs[subjob];
+        let first = &subjob.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];
+        if self.carriers[job].is_some() || subjob.is_joint || subjob.outcome.is_empty() {
             return None;
         }
         let start = self.sandbox.log.len();
-        for (robot, work) in &chain.steps[..task.steps[0]] {
+        for (robot, work) in &chain.steps[..subjob.steps[0]] {
             super::chain::replay(analysis, &mut self.sandbox, *robot, work);
         }
         let outcome =
-            GroundCondition::And(task.outcome.iter().cloned().map(GroundCondition::Literal).collect());
+            GroundCondition::And(subjob.outcome.iter().cloned().map(GroundCondition::Literal).collect());
         let mut lot = Lot::new(analysis.model, goal.lot.subgoal, outcome);
         lot.objects.extend(goal.things.iter().cloned());
         let at = analysis.map.starts[robot].or(first.demands.place);

@@ -14,11 +14,11 @@ use super::admission::rank;
 use super::api::State;
 use super::jobs::StandingJob;
 use super::store::{Key, Open};
-use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress};
+use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchable};
 use crate::dispatch::RollingPlan;
 use crate::machine::phase::CancelOnDrop;
 use crate::machine::service::Activity;
-use crate::machine::work::{Task, Work};
+use crate::machine::work::{Work, WorkKind};
 use crate::mission::bans::Ban;
 use crate::mission::understand::{Subgoal, Understanding};
 use crate::operations::{Offer, Survey};
@@ -34,7 +34,7 @@ const TIGHT_STEPS: f64 = 64.0;
 /// After enquiries that have all been in vain, the next one is put off for at most so many rounds.
 const LONGEST_PAUSE: u32 = 32;
 
-type Bidding = Auction<'static, Result<Offers, String>>;
+type Bidding = Auction<'static, Result<Offers, Undispatchable>>;
 
 #[derive(Default)]
 pub(super) struct Enquiries {
@@ -165,7 +165,9 @@ impl Standing {
             self.dispatching.has_news = true;
             return;
         };
-        self.dispatching.plan.iter_mut().for_each(|plan| plan.is_outdated = false);
+        if let Some(plan) = &mut self.dispatching.plan {
+            plan.is_outdated = false;
+        }
         let mut request = self.core.request_from(state, &task, &BTreeSet::new());
         request.expansions = request.expansions.min(EXPANSIONS);
         let cancel = CancelOnDrop::default();
@@ -181,7 +183,7 @@ impl Standing {
         let enquiries = &mut self.dispatching.enquiries;
         enquiries.count = enquiries.count.wrapping_add(1);
         let job = JobId(FIRST_JOB + u64::from(enquiries.count));
-        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(Task::Enquire(auction, bids)))));
+        self.outputs.push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Enquire(auction, bids)))));
         Awaited::Worker(job)
     }
 
@@ -191,12 +193,18 @@ impl Standing {
         if let Awaited::Worker(job) = running.awaited {
             self.outputs.push_back(Output::Cancel(job));
         }
-        self.dispatching.plan.iter_mut().for_each(|plan| plan.is_outdated = true);
+        if let Some(plan) = &mut self.dispatching.plan {
+            plan.is_outdated = true;
+        }
         self.dispatching.has_news = true;
     }
 
     /// The worker has come back with the enquiry.
-    pub(super) fn enquired(&mut self, job: JobId, progress: Progress<'static, Result<Offers, String>>) {
+    pub(super) fn enquired(
+        &mut self,
+        job: JobId,
+        progress: Progress<'static, Result<Offers, Undispatchable>>,
+    ) {
         let is_awaited = |running: &mut Running| matches!(running.awaited, Awaited::Worker(id) if id == job);
         let Some(mut running) = self.dispatching.enquiries.running.take_if(is_awaited) else { return };
         running.awaited = match progress {
@@ -240,13 +248,13 @@ impl Standing {
         self.dispatching.advanced_at = None;
     }
 
-    fn take_offers(&mut self, missions: &[Key], setting: Setting, offers: Result<Offers, String>) {
+    fn take_offers(&mut self, missions: &[Key], setting: Setting, offers: Result<Offers, Undispatchable>) {
         self.scheduling.stale = true;
         self.dispatching.has_news = true;
         let Offers { survey, state, missions: jobs } = match offers {
             Ok(offers) => offers,
             Err(why) => {
-                self.dispatching.enquiries.refusal = Some((setting, why));
+                self.dispatching.enquiries.refusal = Some((setting, why.to_string()));
                 return;
             }
         };

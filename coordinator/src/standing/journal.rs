@@ -6,11 +6,11 @@ use lamma_protocol::internal::Output;
 use lamma_protocol::{AgentId, Epoch};
 use serde::{Deserialize, Serialize};
 
-use super::Standing;
 use super::api::{Event, MissionStatus, State};
 use super::conversation;
 use super::lineup::Lineup;
 use super::store::{Changes, Store};
+use super::{JournalMismatch, Standing};
 use crate::machine::service::Activity;
 
 /// Bytes of changes after which a snapshot is written.
@@ -110,14 +110,19 @@ impl Standing {
         self.outputs.push_back(Output::Persist(record));
     }
 
-    pub(super) fn replay<'a>(&mut self, records: impl IntoIterator<Item = &'a str>) -> Result<(), String> {
-        let (mut core, mut off_duty) = (None, BTreeSet::new());
+    pub(super) fn replay<'a>(
+        &mut self,
+        records: impl IntoIterator<Item = &'a str>,
+    ) -> Result<(), JournalMismatch> {
+        let mut core = None;
+        let mut off_duty = BTreeSet::new();
         for record in records {
             self.journalled.bytes += record.len();
-            let contents = match serde_json::from_str(record).map_err(|e| e.to_string())? {
+            let contents = match serde_json::from_str(record).map_err(|e| JournalMismatch(e.to_string()))? {
                 Record::Changed(contents) => contents,
                 Record::Whole(contents) => {
-                    (self.store, self.journalled.bytes) = Default::default();
+                    self.store = Default::default();
+                    self.journalled.bytes = 0;
                     self.dialogue.conversation = conversation::Conversation::default();
                     contents
                 }
@@ -130,9 +135,11 @@ impl Standing {
             off_duty = contents.off_duty;
             core = contents.core.or(core).filter(|_| !contents.start_over);
         }
-        off_duty.into_iter().for_each(|agent| self.core.set_off_duty(agent, true));
+        for agent in off_duty {
+            self.core.set_off_duty(agent, true);
+        }
         if let Some((record, lineup)) = core {
-            self.core.restore(&record)?;
+            self.core.restore(&record).map_err(JournalMismatch)?;
             self.lineup = lineup;
         }
         let planned = self.lineup.missions();

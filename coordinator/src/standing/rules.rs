@@ -7,9 +7,9 @@ use lamma_protocol::internal::{MonitorRecord, OperatorInput, Output};
 use super::Standing;
 use super::api::{Answer, Notice, Rejection, RuleStatus, RuleText, Ticket};
 use super::jobs::StandingJob;
-use super::requests::{check_id, check_text};
+use super::requests::{ConditionError, check_id, check_text};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
-use crate::machine::work::{Task, Work};
+use crate::machine::work::{Work, WorkKind};
 
 /// Below the ids of the other jobs beside the coordinator's, and far above its own.
 const READING_JOB: JobId = JobId(1 << 62);
@@ -75,7 +75,7 @@ impl Standing {
         match text {
             RuleText::Constraint(constraint) => {
                 check_text(&constraint)?;
-                self.check_constraint(&constraint).map_err(Rejection::BadRequest)?;
+                self.check_constraint(&constraint)?;
                 self.impose(
                     ticket,
                     OperatorInput::AddRule { id, constraint, source: None, prohibitions: Vec::new() },
@@ -90,22 +90,20 @@ impl Standing {
                 let state = self.core.world_state().unwrap_or_default();
                 let reading =
                     RuleReading { text: instruction.trim().into(), state, team: self.core.team().clone() };
-                self.outputs
-                    .push_back(Output::Spawn(READING_JOB, StandingJob::Core(Work(Task::ReadRule(reading)))));
+                self.outputs.push_back(Output::Spawn(
+                    READING_JOB,
+                    StandingJob::Core(Work(WorkKind::ReadRule(reading))),
+                ));
                 self.unread_rule = Some(UnreadRule { ticket, id, instruction });
             }
         }
         Ok(None)
     }
 
-    fn check_constraint(&self, text: &str) -> Result<(), String> {
-        let formula = parse_constraint(text).map_err(|report| report.to_string())?;
+    fn check_constraint(&self, text: &str) -> Result<(), ConditionError> {
+        let formula = parse_constraint(text)?;
         if !only_forbids(&formula) || formula.hard().is_empty() {
-            return Err(
-                "a rule is made of `always`, `at-most-once` and `sometime-before`, with `and` and `forall`; \
-                        what has to be done is a mission, for `lamma submit`"
-                    .into(),
-            );
+            return Err(ConditionError::NoRule);
         }
         self.check_condition(&formula.conditions(), text, "rule")
     }

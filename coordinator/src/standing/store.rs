@@ -58,7 +58,8 @@ pub(super) struct Open {
     /// More urgent missions that finished while this was the oldest behind them.
     pub overtaken: u32,
     /// How often in a row a plan that included it was not found.
-    pub misfits: u32,
+    #[serde(rename = "misfits")]
+    pub failed_planning_rounds: u32,
     /// The missions that it could not be planned with.
     pub behind: BTreeSet<Key>,
     /// A search has to tell whether it is possible by itself.
@@ -264,7 +265,7 @@ impl Store {
             attempts: BTreeSet::new(),
             failures: 0,
             overtaken: 0,
-            misfits: 0,
+            failed_planning_rounds: 0,
             behind: BTreeSet::new(),
             needs_check: false,
             origins: None,
@@ -361,7 +362,9 @@ impl Store {
         if self.get(key).is_some_and(|mission| !mission.is(state) || mission.status.reason != reason) {
             self.edit(key, |mission| {
                 mission.since = now;
-                (mission.status.state, mission.status.reason, mission.status.outcome) = (state, reason, None);
+                mission.status.state = state;
+                mission.status.reason = reason;
+                mission.status.outcome = None;
             });
         }
     }

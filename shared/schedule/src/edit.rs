@@ -5,6 +5,11 @@ use crate::model::Model;
 use crate::problem::Time;
 use crate::timeline::{EventId, Timeline};
 
+/// The work of rebuilding a route, and of each of its operations without and with recharging, in events passed.
+const ROUTE_WORK: usize = 10;
+const OPERATION_WORK: usize = 6;
+const RECHARGING_WORK: usize = 25;
+
 /// When the takes of changed routes get their turn.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Turn {
@@ -12,8 +17,8 @@ pub(crate) enum Turn {
     AsBefore,
     /// The same, but not before the robot can be there.
     NotBeforeArrival,
-    /// The same, but the takes of this task wait for this time instead.
-    Moved { task: usize, time: Time },
+    /// The same, but the takes of this subjob wait for this time instead.
+    Moved { subjob: usize, time: Time },
 }
 
 /// What a change has replaced. The timeline's times remain those from before the change.
@@ -119,10 +124,10 @@ impl Edit {
                     let known =
                         self.turns.binary_search_by_key(&tag, |turn| turn.0).ok().map(|at| self.turns[at].1);
                     let operation = itinerary.operations.get(itinerary.activities[event.activity].position);
-                    let task = operation.map(|&op| model.operations[op].task);
+                    let subjob = operation.map(|&op| model.operations[op].subjob);
                     let priority = match turn {
                         Turn::AsBefore => known.unwrap_or(now),
-                        Turn::Moved { task: moved, time } if task == Some(moved) => now.max(time),
+                        Turn::Moved { subjob: moved, time } if subjob == Some(moved) => now.max(time),
                         Turn::NotBeforeArrival | Turn::Moved { .. } => now.max(known.unwrap_or(0)),
                     };
                     last = priority.max(last + 1);
@@ -140,7 +145,8 @@ impl Edit {
     pub fn work(&self, timeline: &Timeline) -> usize {
         let routes = self.itineraries.iter().map(|&(robot, _)| &timeline.itineraries[robot]);
         let recharging = |route: &Itinerary| route.activities.len() > route.operations.len();
-        routes.map(|route| 10 + route.operations.len() * if recharging(route) { 25 } else { 6 }).sum()
+        let per_operation = |route| if recharging(route) { RECHARGING_WORK } else { OPERATION_WORK };
+        routes.map(|route| ROUTE_WORK + route.operations.len() * per_operation(route)).sum()
     }
 
     pub fn keep(&mut self) {

@@ -18,16 +18,29 @@ struct Parameters {
     other_vehicle: f64,
     /// Of the changes to an order, the share that move takes forward.
     earlier_turn: f64,
-    /// Of the tasks that are moved to another time, the share whose takes wait for that time.
+    /// Of the subjobs that are moved to another time, the share whose takes wait for that time.
     waiting: f64,
-    /// Of the exchanges, the share with a task at about the same time.
+    /// Of the exchanges, the share with a subjob at about the same time.
     simultaneous: f64,
     /// Of the shifts within a route, the share that go to a later position.
     later: f64,
-    /// Of the tasks of a new recipe, the share that stay with their robot.
+    /// Of the subjobs of a new recipe, the share that stay with their robot.
     same_robot: f64,
-    /// Robots that are compared for a task, at most.
+    /// The most operations that a shift passes.
+    longest_shift: usize,
+    /// Robots that are compared for a subjob, at most.
     tournament: usize,
+    /// The most takes that move together on a resource with set-up times, and the farthest move on one without.
+    longest_run: usize,
+    reach: usize,
+    /// Of the changes to an order, the share that pass only the neighbour.
+    adjacent: f64,
+    /// Of so many relocations, one keeps its time.
+    keeps_time_one_in: usize,
+    /// The longest wait of a relocated subjob after its predecessors, as a multiple of its present wait.
+    longest_wait: f64,
+    /// Where either is possible, the share of changes whose takes keep their turn.
+    same_turn: f64,
 }
 
 const PARAMETERS: Parameters = Parameters {
@@ -39,8 +52,21 @@ const PARAMETERS: Parameters = Parameters {
     simultaneous: 0.6,
     later: 0.4,
     same_robot: 0.7,
+    longest_shift: 3,
     tournament: 8,
+    longest_run: 3,
+    reach: 3,
+    adjacent: 0.5,
+    keeps_time_one_in: 3,
+    longest_wait: 1.3,
+    same_turn: 0.5,
 };
+
+/// A draw below `ROUTE_CHANGES` picks the change to a route: the first that applies and whose bound is above the draw.
+const RECIPE_BELOW: usize = 3;
+const EXCHANGE_BELOW: usize = 7;
+const SHIFT_BELOW: usize = 10;
+const ROUTE_CHANGES: usize = 20;
 
 /// An operation by its position in a robot's route.
 #[derive(Clone, Copy)]
@@ -49,7 +75,7 @@ struct Visit {
     position: usize,
 }
 
-/// Where a task could go.
+/// Where a subjob could go.
 struct Placement {
     robot: usize,
     mode: usize,
@@ -69,10 +95,10 @@ pub(crate) struct Neighbourhood<'a> {
 
 impl<'a> Neighbourhood<'a> {
     pub fn new(model: &'a Model<'a>, timeline: &Timeline) -> Self {
-        let choices = |task: usize| {
-            model.tasks[task].modes.clone().map(|mode| model.robots_of(mode).len()).sum::<usize>()
+        let choices = |subjob: usize| {
+            model.subjobs[subjob].modes.clone().map(|mode| model.robots_of(mode).len()).sum::<usize>()
         };
-        let has_choice = (0..model.tasks.len()).any(|task| choices(task) > 1);
+        let has_choice = (0..model.subjobs.len()).any(|subjob| choices(subjob) > 1);
         let jobs_share_a_robot = timeline.itineraries.iter().any(|itinerary| {
             itinerary.operations.windows(2).any(|pair| model.job_of(pair[0]) != model.job_of(pair[1]))
         });
@@ -133,11 +159,11 @@ impl<'a> Neighbourhood<'a> {
         let Some(visit) = visit else { return false };
         let job =
             &self.model.jobs[self.model.job_of(timeline.itineraries[visit.robot].operations[visit.position])];
-        let turn = match random.below(20) {
+        let turn = match random.below(ROUTE_CHANGES) {
             _ if job.is_fixed => None,
-            0..=2 if job.recipes.len() > 1 => self.change_recipe(timeline, edit, random, visit),
-            0..=6 => self.exchange(timeline, edit, random, visit),
-            7..=9 => self.shift(timeline, edit, random, visit),
+            0..RECIPE_BELOW if job.recipes.len() > 1 => self.change_recipe(timeline, edit, random, visit),
+            0..EXCHANGE_BELOW => self.exchange(timeline, edit, random, visit),
+            EXCHANGE_BELOW..SHIFT_BELOW => self.shift(timeline, edit, random, visit),
             _ => self.relocate(timeline, edit, random, visit),
         };
         turn.is_some_and(|turn| edit.finish(self.model, timeline, turn))
@@ -164,8 +190,9 @@ impl<'a> Neighbourhood<'a> {
         let order = edit.order(timeline, resource);
         let at = order.iter().position(|other| *other == take)?;
         // Set-up times reward long moves of whole runs; without them, most gains are between neighbours.
-        let (length, reach) = if has_setup { (1 + random.below(3), order.len()) } else { (1, 3) };
-        let distance = if random.chance(0.5) { 1 } else { 1 + random.below(reach) };
+        let length = if has_setup { 1 + random.below(PARAMETERS.longest_run) } else { 1 };
+        let reach = if has_setup { order.len() } else { PARAMETERS.reach };
+        let distance = if random.chance(PARAMETERS.adjacent) { 1 } else { 1 + random.below(reach) };
         if random.chance(PARAMETERS.earlier_turn) {
             let first = at.checked_sub(distance)?;
             let end = (at + length).min(order.len());
@@ -181,18 +208,18 @@ impl<'a> Neighbourhood<'a> {
         &self.model.operations[timeline.itineraries[visit.robot].operations[visit.position]]
     }
 
-    /// When a task's first operation starts.
-    fn start(&self, timeline: &Timeline, edit: &Edit, robot: usize, task: usize) -> Option<Time> {
+    /// When a subjob's first operation starts.
+    fn start(&self, timeline: &Timeline, edit: &Edit, robot: usize, subjob: usize) -> Option<Time> {
         let itinerary = edit.original(timeline, robot);
         let entry = itinerary.activities.iter().find(|entry| {
             matches!(entry.kind, Kind::Operation(_))
-                && self.model.operations[itinerary.operations[entry.position]].task == task
+                && self.model.operations[itinerary.operations[entry.position]].subjob == subjob
         })?;
         Some(timeline.times.start(self.model, robot, entry))
     }
 
-    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: usize, task: usize) {
-        edit.route(timeline, robot).retain(|&op| self.model.operations[op].task != task);
+    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: usize, subjob: usize) {
+        edit.route(timeline, robot).retain(|&op| self.model.operations[op].subjob != subjob);
     }
 
     fn insert(&self, timeline: &mut Timeline, edit: &mut Edit, placement: &Placement) {
@@ -201,7 +228,7 @@ impl<'a> Neighbourhood<'a> {
         route.splice(at..at, self.model.modes[placement.mode].operations.clone());
     }
 
-    /// The task in a robot's route, in the first gap at about `time` where there is room for it.
+    /// The subjob in a robot's route, in the first gap at about `time` where there is room for it.
     fn place(
         &self,
         timeline: &Timeline,
@@ -215,15 +242,17 @@ impl<'a> Neighbourhood<'a> {
         let first = &own[0];
         let last = &own[own.len() - 1];
         let present = &timeline.itineraries[robot].operations;
-        let apart = &model.tasks[first.task].apart;
-        if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].task)) {
+        let apart = &model.subjobs[first.subjob].apart;
+        if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].subjob)) {
             return None;
         }
         let spec = &model.problem.robots[robot];
         let itinerary = edit.original(timeline, robot);
         let closed = if model.problem.initial_first { spec.initial.len() } else { 0 };
-        let (mut at, mut free, mut load, mut tied): (_, _, Load, _) =
-            (spec.start, spec.ready, spec.load, false);
+        let mut at = spec.start;
+        let mut free = spec.ready;
+        let mut load: Load = spec.load;
+        let mut tied = false;
         let mut before = None;
         for entry in itinerary.activities.iter().filter(|entry| matches!(entry.kind, Kind::Operation(_))) {
             let number = itinerary.operations[entry.position];
@@ -249,16 +278,16 @@ impl<'a> Neighbourhood<'a> {
         Some(Placement { robot, mode, before, estimate: work + detour + wait })
     }
 
-    /// The best of a few random robots and modes for a task.
+    /// The best of a few random robots and modes for a subjob.
     fn tournament(
         &self,
         timeline: &Timeline,
         edit: &Edit,
         random: &mut Random,
-        task: usize,
+        subjob: usize,
         time: Time,
     ) -> Option<Placement> {
-        let modes = &self.model.tasks[task].modes;
+        let modes = &self.model.subjobs[subjob].modes;
         let robots = self.model.robots_of(modes.start).len() * modes.len();
         let entries = (0..=random.below(PARAMETERS.tournament.min(robots))).filter_map(|_| {
             let mode = modes.start + random.below(modes.len());
@@ -268,15 +297,15 @@ impl<'a> Neighbourhood<'a> {
         entries.min_by_key(|placement| placement.estimate)
     }
 
-    /// A random mode in which this robot can do the task.
-    fn mode_for(&self, random: &mut Random, robot: usize, task: usize) -> Option<usize> {
-        let modes = &self.model.tasks[task].modes;
+    /// A random mode in which this robot can do the subjob.
+    fn mode_for(&self, random: &mut Random, robot: usize, subjob: usize) -> Option<usize> {
+        let modes = &self.model.subjobs[subjob].modes;
         let offset = random.below(modes.len());
         let mut rotated = (0..modes.len()).map(|at| modes.start + (at + offset) % modes.len());
         rotated.find(|&mode| self.model.robots_of(mode).binary_search(&robot).is_ok())
     }
 
-    /// Gives a task to any robot, at about the same time or at another.
+    /// Gives a subjob to any robot, at about the same time or at another.
     fn relocate(
         &self,
         timeline: &mut Timeline,
@@ -284,30 +313,31 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let task = self.operation(timeline, visit).task;
-        let start = self.start(timeline, edit, visit.robot, task)?;
-        let first = self.model.modes[self.model.tasks[task].modes.start].operations.start;
+        let subjob = self.operation(timeline, visit).subjob;
+        let start = self.start(timeline, edit, visit.robot, subjob)?;
+        let first = self.model.modes[self.model.subjobs[subjob].modes.start].operations.start;
         let awaited =
             self.model.operations[first].after.iter().filter_map(|&step| timeline.times.signals[step]);
         let released = awaited.map(|(end, _)| end).max();
-        let (time, is_moved) = match (random.below(3), released) {
+        let (time, is_moved) = match (random.below(PARAMETERS.keeps_time_one_in), released) {
             (0, _) => (start, false),
-            (_, Some(released)) => {
-                (released + (random.unit() * 1.3 * (start - released) as f64) as Time, true)
-            }
+            (_, Some(released)) => (
+                released + (random.unit() * PARAMETERS.longest_wait * (start - released) as f64) as Time,
+                true,
+            ),
             (_, None) => ((random.unit() * timeline.times.makespan() as f64) as Time, true),
         };
-        self.remove(timeline, edit, visit.robot, task);
-        let placement = self.tournament(timeline, edit, random, task, time)?;
+        self.remove(timeline, edit, visit.robot, subjob);
+        let placement = self.tournament(timeline, edit, random, subjob, time)?;
         self.insert(timeline, edit, &placement);
         Some(if is_moved && random.chance(PARAMETERS.waiting) {
-            Turn::Moved { task, time }
+            Turn::Moved { subjob, time }
         } else {
             any_turn(random)
         })
     }
 
-    /// Swaps two tasks of two robots, or of one.
+    /// Swaps two subjobs of two robots, or of one.
     fn exchange(
         &self,
         timeline: &mut Timeline,
@@ -315,9 +345,9 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let task = self.operation(timeline, visit).task;
-        let start = self.start(timeline, edit, visit.robot, task)?;
-        let rival = self.tournament(timeline, edit, random, task, start)?;
+        let subjob = self.operation(timeline, visit).subjob;
+        let start = self.start(timeline, edit, visit.robot, subjob)?;
+        let rival = self.tournament(timeline, edit, random, subjob, start)?;
         let operations = &timeline.itineraries[rival.robot].operations;
         let near = operations.iter().position(|&op| Some(op) == rival.before).unwrap_or(operations.len());
         let position = if random.chance(PARAMETERS.simultaneous) {
@@ -326,13 +356,13 @@ impl<'a> Neighbourhood<'a> {
             random.below(operations.len())
         };
         let other = &self.model.operations[*operations.get(position)?];
-        if other.task == task || self.model.jobs[other.id.job].is_fixed {
+        if other.subjob == subjob || self.model.jobs[other.id.job].is_fixed {
             return None;
         }
-        let other_start = self.start(timeline, edit, rival.robot, other.task)?;
-        let other_mode = self.mode_for(random, visit.robot, other.task)?;
-        self.remove(timeline, edit, visit.robot, task);
-        self.remove(timeline, edit, rival.robot, other.task);
+        let other_start = self.start(timeline, edit, rival.robot, other.subjob)?;
+        let other_mode = self.mode_for(random, visit.robot, other.subjob)?;
+        self.remove(timeline, edit, visit.robot, subjob);
+        self.remove(timeline, edit, rival.robot, other.subjob);
         let first = self.place(timeline, edit, rival.robot, rival.mode, other_start)?;
         let second = self.place(timeline, edit, visit.robot, other_mode, start)?;
         for placement in if other_start < start { [first, second] } else { [second, first] } {
@@ -341,7 +371,7 @@ impl<'a> Neighbourhood<'a> {
         Some(any_turn(random))
     }
 
-    /// Moves one operation past a few of other tasks in its route.
+    /// Moves one operation past a few of other subjobs in its route.
     fn shift(
         &self,
         timeline: &mut Timeline,
@@ -349,15 +379,16 @@ impl<'a> Neighbourhood<'a> {
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let task = self.operation(timeline, visit).task;
+        let subjob = self.operation(timeline, visit).subjob;
         let at = visit.position;
-        let distance = 1 + random.below(2) * random.below(3);
+        let goes_further = random.below(2);
+        let distance = 1 + goes_further * random.below(PARAMETERS.longest_shift);
         let forward = random.chance(PARAMETERS.later);
         let span = if forward { at..at + distance + 1 } else { at.checked_sub(distance)?..at + 1 };
         let passed = timeline.itineraries[visit.robot].operations.get(span.clone())?;
         let is_blocked =
             |&op: &usize| self.model.problem.initial_first && self.model.jobs[self.model.job_of(op)].is_fixed;
-        if passed.iter().filter(|&&op| self.model.operations[op].task == task).count() > 1
+        if passed.iter().filter(|&&op| self.model.operations[op].subjob == subjob).count() > 1
             || passed.iter().any(is_blocked)
         {
             return None;
@@ -383,22 +414,22 @@ impl<'a> Neighbourhood<'a> {
         let recipes = &self.model.jobs[id.job].recipes;
         let new = (id.recipe + 1 + random.below(recipes.len() - 1)) % recipes.len();
         let mut old = Vec::new();
-        for task in recipes[id.recipe].clone() {
+        for subjob in recipes[id.recipe].clone() {
             let does = |robot: &usize| {
                 timeline.itineraries[*robot]
                     .operations
                     .iter()
-                    .any(|&op| self.model.operations[op].task == task)
+                    .any(|&op| self.model.operations[op].subjob == subjob)
             };
             let robot = (0..timeline.itineraries.len()).find(does)?;
-            old.push((robot, self.start(timeline, edit, robot, task)?));
-            self.remove(timeline, edit, robot, task);
+            old.push((robot, self.start(timeline, edit, robot, subjob)?));
+            self.remove(timeline, edit, robot, subjob);
         }
-        for (at, task) in recipes[new].clone().enumerate() {
+        for (at, subjob) in recipes[new].clone().enumerate() {
             let (robot, time) = old[at.min(old.len() - 1)];
-            let same = self.mode_for(random, robot, task).filter(|_| random.chance(PARAMETERS.same_robot));
+            let same = self.mode_for(random, robot, subjob).filter(|_| random.chance(PARAMETERS.same_robot));
             let same = same.and_then(|mode| self.place(timeline, edit, robot, mode, time));
-            let placement = same.or_else(|| self.tournament(timeline, edit, random, task, time))?;
+            let placement = same.or_else(|| self.tournament(timeline, edit, random, subjob, time))?;
             self.insert(timeline, edit, &placement);
         }
         Some(Turn::NotBeforeArrival)
@@ -406,7 +437,7 @@ impl<'a> Neighbourhood<'a> {
 }
 
 fn any_turn(random: &mut Random) -> Turn {
-    if random.chance(0.5) { Turn::AsBefore } else { Turn::NotBeforeArrival }
+    if random.chance(PARAMETERS.same_turn) { Turn::AsBefore } else { Turn::NotBeforeArrival }
 }
 
 fn any_visit(timeline: &Timeline, random: &mut Random) -> Option<Visit> {

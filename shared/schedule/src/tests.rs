@@ -27,8 +27,8 @@ fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
         initial: Vec::new(),
     };
     let job = |operations| {
-        let task = Task { modes: vec![Mode { group: 0, operations }], ..Task::default() };
-        Job { recipes: vec![Recipe { tasks: vec![task] }] }
+        let subjob = Subjob { modes: vec![Mode { group: 0, operations }], ..Subjob::default() };
+        Job { recipes: vec![Recipe { subjobs: vec![subjob] }] }
     };
     Problem {
         robots: vec![robot; robots],
@@ -70,8 +70,12 @@ fn a_full_robot_takes_a_job_after_it_has_set_its_load_down() {
 #[test]
 fn an_idle_robot_at_the_base_takes_the_second_trip() {
     let mut problem = problem(2, 3, vec![delivery(1, 2, 2.0); 4]);
-    problem.robots.iter_mut().for_each(|robot| robot.end = 1);
-    problem.networks[0].legs.iter_mut().for_each(|leg| leg.cost = leg.time as f32);
+    for robot in &mut problem.robots {
+        robot.end = 1;
+    }
+    for leg in &mut problem.networks[0].legs {
+        leg.cost = leg.time as f32;
+    }
     problem.makespan_weight = 1e-9;
     let schedule = solved(&problem);
     assert_eq!((schedule.cost, schedule.makespan), (40.0, 24));
@@ -82,8 +86,12 @@ fn hundreds_of_jobs_for_the_least_cost_share_trips_with_their_neighbours() {
     // Ten parcels for each of 21 sites, and room for ten: the best plan has one trip to each.
     let jobs = (0..210).map(|job| delivery(1, 2 + job % 21, 10.0)).collect();
     let mut problem = problem(25, 23, jobs);
-    problem.robots.iter_mut().for_each(|robot| robot.end = 1);
-    problem.networks[0].legs.iter_mut().for_each(|leg| leg.cost = leg.time as f32);
+    for robot in &mut problem.robots {
+        robot.end = 1;
+    }
+    for leg in &mut problem.networks[0].legs {
+        leg.cost = leg.time as f32;
+    }
     problem.makespan_weight = 1e-9;
     let schedule = solve(&problem, Effort { factor: 0.1, seed: 0, stop: &|| false }).unwrap();
     assert!(schedule.left_out.is_empty() && schedule.cost <= 1.02 * 4620.0, "{}", schedule.cost);
@@ -135,7 +143,7 @@ fn random_schedules_respect_travel_loads_windows_and_resources() {
             let mut load = Load::default();
             for activity in activities {
                 let Kind::Operation(id) = activity.kind else { panic!("{activity:?}") };
-                let operation = &problem.jobs[id.job].recipes[0].tasks[0].modes[0].operations[id.index];
+                let operation = &problem.jobs[id.job].recipes[0].subjobs[0].modes[0].operations[id.index];
                 let arrival = free + 10 * operation.site.abs_diff(at) as Time;
                 assert!(activity.start >= arrival.max(operation.earliest), "seed {seed}");
                 assert!(load.fits(&operation.most_load), "seed {seed}");
