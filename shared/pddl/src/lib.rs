@@ -19,6 +19,7 @@ pub mod codes;
 mod constraints;
 pub mod diagnostic;
 pub mod durative;
+mod encoding;
 mod formula;
 mod hidden;
 mod layout;
@@ -42,6 +43,7 @@ pub mod internal {
         ActionPreference, Clock, Compiled, ConstrainedDomain, ConstrainedProblem, Constraint, Formula, Hints,
         Phase, Preference, Task, TaskConstraints, Tracked, compile, preserves, released,
     };
+    pub use crate::encoding::decode;
     pub use crate::formula::{
         Objects, State, all, any, ground, normalised, not, reads, substitute, terms, with_object,
     };
@@ -50,7 +52,6 @@ pub mod internal {
         parse_constrained_domain, parse_constrained_problem, parse_constraint, parse_effect,
         without_constraints,
     };
-    pub use crate::source::decode;
 }
 
 pub use check::{check_domain, check_problem, check_timed_problem};
