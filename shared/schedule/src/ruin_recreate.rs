@@ -7,7 +7,7 @@
 use crate::effort::Effort;
 use crate::insertion::{Inserter, Insertion, Weighing};
 use crate::model::Model;
-use crate::problem::{NEVER, Time};
+use crate::problem::{NEVER, Operation, Time};
 use crate::random::Random;
 use crate::route::Route;
 
@@ -170,7 +170,9 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let routes: Vec<Route> = routes.collect::<Option<_>>()?;
     let mut current = Solution { routes, robot_of: vec![None; model.jobs.len()], left_out: Vec::new() };
     let mut search = Search::new(model, random, &current);
-    let bound = search.jobs.iter().map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
+    // The end of a job that needs unloading comes from one order of the unloads, and so bounds nothing.
+    let bounding = search.jobs.iter().filter(|&&job| !search.needs_unloading[job]);
+    let bound = bounding.map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
     search.removed = search.jobs.clone();
     search.removed.sort_by_key(|&job| (search.needs_unloading[job], std::cmp::Reverse(search.alone[job])));
     search.recreate(&mut current, &Weighing::new(model, bound, PARAMETERS.first_squarings), false);
@@ -232,12 +234,16 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     Some(best.routes)
 }
 
+fn first_operation<'a>(model: &'a Model<'_>, job: usize) -> &'a Operation {
+    let mode = &model.modes[model.jobs[job].solo_modes[0]];
+    &model.operations[mode.operations.start].spec
+}
+
 /// The routes with those of the jobs that begin by setting a load down.
 fn unloaded(model: &Model<'_>, routes: &[Route], jobs: &[usize], weighing: &Weighing) -> Vec<Route> {
     let mut routes = routes.to_vec();
     for &job in jobs {
-        let opening = &model.operations[model.modes[model.jobs[job].solo_modes[0]].operations.start].spec;
-        if opening.load.0.iter().any(|&amount| amount < 0.0)
+        if first_operation(model, job).load.0.iter().any(|&amount| amount < 0.0)
             && let Some(insertion) = Inserter::default().best(model, &routes, job, weighing, |_| true, None)
         {
             let mut route = routes[insertion.robot].clone();
@@ -362,8 +368,7 @@ impl<'a> Search<'a> {
 
     fn order_removed(&mut self) {
         let model = self.model;
-        let opening =
-            |job: usize| &model.operations[model.modes[model.jobs[job].solo_modes[0]].operations.start].spec;
+        let opening = |job: usize| first_operation(model, job);
         self.random.shuffle(&mut self.removed);
         match self.random.pick(&ORDERS) {
             Order::HeaviestFirst => {
