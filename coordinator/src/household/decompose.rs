@@ -69,12 +69,16 @@ pub fn interpret_in_household(
     Interpreted::asking(Clarification { question: question.into(), ..Clarification::default() }, Vec::new())
 }
 
-/// Whether both are the same mission, or neither is one.
+/// Whether both are the same mission, or offer the same ones.
 fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
     match (&one.understood, &other.understood) {
         (Understood::Yes(one), Understood::Yes(other)) => one.asks_the_same(other),
         (Understood::Yes(_), _) | (_, Understood::Yes(_)) => false,
-        _ => true,
+        _ => {
+            let mut pairs = one.candidates.iter().zip(&other.candidates);
+            one.candidates.len() == other.candidates.len()
+                && pairs.all(|(one, other)| one.mission.asks_the_same(&other.mission))
+        }
     }
 }
 

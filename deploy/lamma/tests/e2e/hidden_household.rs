@@ -93,6 +93,13 @@ fn an_instruction_that_depends_on_unseen_places_is_asked_back() {
 }
 
 #[test]
+fn no_offered_reading_names_items_by_their_assumed_places() {
+    let (code, result) = run("Put everything that is in the sink into the fridge", &[]);
+    assert_eq!(result["outcome"], "needs_clarification", "{code} {result}");
+    assert!(result["reason"].as_str().unwrap().contains("nobody has seen"), "{result}");
+}
+
+#[test]
 fn a_benchmark_is_measured_against_full_knowledge_and_claims_no_bound() {
     let folder = Folder::new("hide-bench");
     let args = ["bench", "--tasks", TASKS, "--only", "compound-0", "--goals-given", "--hide", "--out", "out"];
