@@ -226,9 +226,9 @@ fn unsafe_code_is_only_in_the_bus_and_in_the_readers_arithmetic() {
         let own = file.starts_with("shared/bus/src")
             || file == "coordinator/network/src/algebra.rs"
             || file == "tests/tests/architecture/mod.rs";
-        let has = code(&text)
-            .lines()
-            .any(|l| l.contains("unsafe {") || l.contains("unsafe fn") || l.contains("allow(unsafe_code)"));
+        let code = without_strings(&code(&text));
+        let mut words = code.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+        let has = words.any(|word| word == "unsafe") || code.contains("allow(unsafe_code)");
         assert!(own || !has, "{file} has unsafe code: it belongs into the bus, behind a safe function");
     }
 }

@@ -32,11 +32,12 @@ impl Mark {
     /// By the replay of the run's record.
     pub(super) fn of(trial: &Trial, twin: &Twin, deadline: Option<f64>) -> Mark {
         let Trial { audit, result, evidence, .. } = trial;
-        let (why, is_unsafe) = (trial.failure(&twin.early), audit.violation.is_some());
+        let why = trial.failure(&twin.early);
+        let is_unsafe = audit.violation.is_some();
         let in_time = audit.parts.iter().filter(|part| is_in_time(part, deadline, &audit.overdue));
         Mark {
             goals: audit.parts.len(),
-            goals_in_time: if audit.violation.is_some() { 0 } else { in_time.count() },
+            goals_in_time: if is_unsafe { 0 } else { in_time.count() },
             makespan: why.is_none().then_some(result.plan.makespan),
             is_unsafe,
             outcome: result.outcome,
