@@ -147,7 +147,7 @@ pub struct CommonArgs {
     #[arg(long, default_value_t = 120.0, value_parser = seconds, help_heading = "Execution")]
     pub time_limit: f64,
     /// Work that goes into a plan: quick, normal or thorough. It is counted, so plans do not depend on the host
-    /// [default: normal; thorough for `bench --codmap`].
+    /// unless a time limit ends a search [default: normal; thorough for `bench --codmap`].
     #[arg(long, value_name = "LEVEL", help_heading = "Planning")]
     pub effort: Option<lamma_coordinator::Effort>,
     /// Time for a better plan and a lower bound, in seconds. Each second multiplies the scheduler's effort, too

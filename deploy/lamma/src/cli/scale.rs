@@ -25,7 +25,7 @@ pub struct ScaleArgs {
     /// A world's folder; the team of size N is its first N robots.
     #[arg(long, value_name = "DIR")]
     pub world: Option<PathBuf>,
-    /// A shipped world, generated for each size and seed: warehouse, hospital or assembly.
+    /// A shipped world, generated for each size and seed: warehouse, hospital, assembly or traffic.
     #[arg(long, value_name = "NAME")]
     pub example: Option<Shipped>,
     /// Goals of the shipped world for each robot.
