@@ -36,6 +36,8 @@ pub(crate) struct Analysis<'a> {
     pub omitted: Vec<Name>,
     /// Under hidden state: how much of what is sought can be expected at each place.
     pub finds: BTreeMap<Place, f64>,
+    /// Under hidden state: the graphs and numbers of the edges that may turn out to be closed.
+    pub doubtful_edges: BTreeSet<(usize, usize)>,
     /// Discoveries move jobs, so those that are kept may change their robots.
     pub has_hidden_state: bool,
 }
@@ -167,6 +169,7 @@ impl<'a> Analysis<'a> {
             relevant: model.premises.clone(),
             omitted: Vec::new(),
             finds: super::searching::expected_finds(request, model, map),
+            doubtful_edges: super::searching::doubtful_edges(request, model, map),
             has_hidden_state: request.uncertainty.is_some(),
             model,
             world,

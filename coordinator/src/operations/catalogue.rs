@@ -62,7 +62,9 @@ impl<'a> Catalogue<'a> {
             included_in: vec![None; goals.len()],
             wanting,
             recipes: goals.iter().map(|_| Vec::new()).collect(),
-            paths: Paths::new(&analysis.map, &analysis.model.objective).preferring(&analysis.finds),
+            paths: Paths::new(&analysis.map, &analysis.model.objective)
+                .preferring(&analysis.finds)
+                .doubting(analysis.doubtful_edges.clone()),
             capacities: Capacities::new(),
             groups: analysis.groups(&sandbox.state),
             carriers: goals.iter().map(|goal| index.carrier(goal)).collect(),

@@ -1,9 +1,9 @@
-//! Search on a map: what there is to be seen at each place, and where robots without a job go.
+//! Search on a map: what there is to be seen at each place, which moves are in doubt, and where spare robots go.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_structure::{Map, Paths, Place, RobotId, anonymous};
+use lamma_structure::{Edge, Map, Paths, Place, RobotId, anonymous};
 
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -25,6 +25,21 @@ pub(super) fn expected_finds(request: &Request, model: &Model, map: &Map) -> BTr
         }
     }
     finds
+}
+
+/// The graphs and numbers of the edges whose move depends on a fact that nobody has seen.
+pub(super) fn doubtful_edges(request: &Request, model: &Model, map: &Map) -> BTreeSet<(usize, usize)> {
+    let mut doubtful = BTreeSet::new();
+    let Some(uncertainty) = &request.uncertainty else { return doubtful };
+    let is_doubtful = |edge: &Edge| {
+        let Ok(action) = model.interpreter.instantiate(&edge.act) else { return false };
+        action.precondition.literals().iter().any(|literal| uncertainty.unknown.contains(&literal.atom))
+    };
+    for (number, graph) in map.graphs.iter().enumerate() {
+        let edges = graph.edges.iter().enumerate().filter(|(_, edge)| is_doubtful(edge));
+        doubtful.extend(edges.map(|(edge, _)| (number, edge)));
+    }
+    doubtful
 }
 
 /// Pairs spare robots with places, those with most expected finds for the time of the way first.

@@ -1,7 +1,7 @@
 //! Best ways on a map, by Dijkstra's algorithm from each target that is asked for.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use crate::clock::Time;
 use crate::ids::Place;
@@ -12,6 +12,8 @@ use crate::objective::Objective;
 const TIE_BREAK: f64 = 1e-9;
 /// What passing a preferred place saves at most, in ticks. It only decides between ways that are equally good.
 const PREFERENCE: f64 = 1e-3;
+/// The chance that a doubtful edge is open. Any value from 0.25 to 0.7 gives about the same makespans.
+const OPEN: f64 = 0.5;
 const NO_EDGE: u32 = u32::MAX;
 
 /// The sums along a way. It is small, since there is one for each place and target.
@@ -34,12 +36,32 @@ struct Arc {
     cost: f64,
 }
 
+/// How many of the best ways from a place can be expected to be open.
+#[derive(Clone, Copy, Default)]
+struct OpenWays {
+    all: f64,
+    /// Those that begin with the chosen edge.
+    chosen: f64,
+}
+
+impl OpenWays {
+    /// Counts the ways that begin with one more edge, and says whether that edge is now the chosen one.
+    fn add(&mut self, ways: f64) -> bool {
+        let is_chosen = ways > self.chosen;
+        self.all += ways;
+        self.chosen = self.chosen.max(ways);
+        is_chosen
+    }
+}
+
 /// The ways to the targets that have been asked for.
 pub struct Paths<'a> {
     map: &'a Map,
     per_tick: f64,
     /// By place, how much it is preferred; empty if none is.
     preferences: Vec<f64>,
+    /// The graphs and numbers of the edges that may turn out to be closed.
+    doubtful: BTreeSet<(usize, usize)>,
     /// By graph and place: the edges that end there.
     incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
     /// By graph and target: the way from each place.
@@ -53,6 +75,7 @@ impl<'a> Paths<'a> {
             map,
             per_tick: objective.per_tick(map.clock).max(TIE_BREAK),
             preferences: Vec::new(),
+            doubtful: BTreeSet::new(),
             incoming: BTreeMap::new(),
             trees: BTreeMap::new(),
         }
@@ -66,6 +89,13 @@ impl<'a> Paths<'a> {
             self.preferences[*place] = value.min(1.0);
         }
         self
+    }
+
+    /// Of equally good ways, those are taken that leave most others open if some of these edges are closed. An edge is
+    /// given by its graph and its number.
+    #[must_use]
+    pub fn doubting(self, doubtful: BTreeSet<(usize, usize)>) -> Self {
+        Paths { doubtful, ..self }
     }
 
     /// For each place: the way to the target, if there is one.
@@ -98,6 +128,11 @@ impl<'a> Paths<'a> {
                 vec![PathTotals { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
             let mut weights = vec![f64::INFINITY; ways.len()];
             let mut passed = vec![0.0; self.preferences.len()];
+            let has_doubts = !self.doubtful.is_empty();
+            let mut open_ways = vec![OpenWays::default(); if has_doubts { ways.len() } else { 0 }];
+            if has_doubts {
+                open_ways[target].all = 1.0;
+            }
             ways[target].time = 0;
             weights[target] = 0.0;
             // The bits of floats that are not negative are ordered as their values.
@@ -115,7 +150,21 @@ impl<'a> Paths<'a> {
                     let weight = cost + per_tick * (time as f64 - PREFERENCE * preferred);
                     // A move that takes no time must not make a way better.
                     let weight = weight.max(weights[place]);
-                    if weight < weights[from] && time < Time::from(u32::MAX) {
+                    if weight > weights[from] || time >= Time::from(u32::MAX) {
+                        continue;
+                    }
+                    let is_shorter = weight < weights[from];
+                    let mut is_safer = false;
+                    // A tie by a move that takes no time may lead in a circle.
+                    if has_doubts && (is_shorter || weight > weights[place]) {
+                        if is_shorter {
+                            open_ways[from] = OpenWays::default();
+                        }
+                        let is_doubtful = self.doubtful.contains(&(graph, arc.edge as usize));
+                        let onward = open_ways[place].all * if is_doubtful { OPEN } else { 1.0 };
+                        is_safer = open_ways[from].add(onward);
+                    }
+                    if is_shorter || is_safer {
                         let energy = edges[arc.edge as usize].energy as f32 + rest.energy;
                         ways[from] =
                             PathTotals { time: time as u32, cost: cost as f32, energy, first: arc.edge };
@@ -123,6 +172,8 @@ impl<'a> Paths<'a> {
                         if let Some(passed) = passed.get_mut(from.0) {
                             *passed = preferred;
                         }
+                    }
+                    if is_shorter {
                         open.push(Reverse((weight.to_bits(), from)));
                     }
                 }
@@ -143,4 +194,49 @@ fn arcs(graph: &Graph) -> Vec<Vec<Arc>> {
         }
     };
     graph.incoming.iter().map(|numbers| numbers.iter().map(arc).collect()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::ast::GroundAtom;
+    use lamma_planner::GroundAct;
+
+    use super::*;
+
+    /// Three ways of three moves lead from place 0 to place 5: one by place 1, and two by place 2.
+    const LANES: [(usize, usize); 7] = [(0, 1), (0, 2), (1, 3), (2, 3), (2, 4), (3, 5), (4, 5)];
+
+    fn way(doubtful: impl IntoIterator<Item = usize>) -> Vec<usize> {
+        let mut graph = Graph { incoming: vec![Vec::new(); 6], ..Graph::default() };
+        for (from, to) in LANES {
+            graph.incoming[to].push(graph.edges.len());
+            graph.edges.push(Edge {
+                from: Place(from),
+                to: Place(to),
+                act: GroundAct { action: "drive".into(), args: Vec::new() },
+                leaving: None,
+                time: 1,
+                preparation: 0,
+                vacates_at_start: true,
+                cost: 0.0,
+                energy: 0.0,
+                lane: None,
+                ride: None,
+                restrictions: Vec::new(),
+            });
+        }
+        let map =
+            Map { places: vec![GroundAtom::new("at", ["p"]); 6], graphs: vec![graph], ..Map::default() };
+        let doubtful = doubtful.into_iter().map(|edge| (0, edge)).collect();
+        let mut paths = Paths::new(&map, &Objective::default()).doubting(doubtful);
+        paths.edges(0, Place(0), Place(5)).map(|(_, edge)| edge.to.0).collect()
+    }
+
+    #[test]
+    fn of_equally_short_ways_the_one_with_most_open_alternatives_is_taken() {
+        assert_eq!(way([]), [1, 3, 5]);
+        assert_eq!(way(0..7), [2, 3, 5]);
+        assert_eq!(way([5]), [2, 4, 5]);
+        assert_eq!(way([1, 3, 4, 6]), [1, 3, 5]);
+    }
 }
