@@ -40,6 +40,8 @@ pub struct Map {
     pub shifts: Vec<Interval>,
     /// The shared vehicles.
     pub vehicles: Vec<Vehicle>,
+    /// For each function: the first of its numbers that a move needs and that has no value.
+    pub(crate) missing_numbers: BTreeMap<Name, GroundAtom>,
 }
 
 /// A set of places with limited room.

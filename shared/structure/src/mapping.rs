@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Condition, Effect, GroundAtom};
 use lamma_pddl::durative::Moment;
-use lamma_planner::interpreter::Outcome;
+use lamma_planner::interpreter::{Outcome, Unmet};
 use lamma_planner::{GroundAction, Interpreter, Literal};
 
 use crate::actions::{atoms, objects_in};
@@ -227,13 +227,17 @@ impl<'a> Mapper<'a> {
                     .statics
                     .instantiate(interpreter, &act)
                     .filter(|action| !action.precondition.is_false());
-                let Some((mut edge, gates)) = action.as_ref().and_then(|action| self.edge(action)) else {
-                    continue;
-                };
-                if let Some((battery, action)) = battery.as_mut().zip(action) {
+                let Some(action) = action else { continue };
+                if let Err(Unmet::Undefined(number)) = action.duration.value(&world.state.values) {
+                    self.note_missing(number);
+                }
+                let Some((mut edge, gates)) = self.edge(&action) else { continue };
+                if let Some(battery) = &mut battery {
                     let (energy, least) = battery.demand(&robot.name, &action, world.state);
                     edge.energy = energy;
                     battery.floor = battery.floor.max(least - energy);
+                } else if !roles.batteries.is_empty() {
+                    self.note_missing_charge(&action);
                 }
                 if crowded.contains(&schema.name) {
                     self.map.room.entry(edge.to).or_insert((self.map.places[edge.to].clone(), 1));
@@ -252,6 +256,20 @@ impl<'a> Mapper<'a> {
         let mut edges = self.passable(gated, &enablers);
         self.time_setups(&mut edges, &enablers);
         Ok((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
+    }
+
+    fn note_missing(&mut self, number: GroundAtom) {
+        self.map.missing_numbers.entry(number.predicate.clone()).or_insert(number);
+    }
+
+    /// For the move of a robot that has no charge in the state.
+    fn note_missing_charge(&mut self, action: &GroundAction) {
+        for number in margins(&action.precondition).into_iter().flat_map(|margin| margin.factors.into_keys())
+        {
+            if self.map.roles.batteries.contains_key(&number.predicate) {
+                self.note_missing(number);
+            }
+        }
     }
 
     /// Replaces the moves into each cabin by trips through it. One with a robot in it stays a place.

@@ -56,6 +56,7 @@ impl Structure {
             ("lifts", self.lifts(world)),
             ("batteries", self.batteries()),
             ("time windows", self.time_windows()),
+            ("missing numbers", self.missing_numbers()),
         ];
         all.into_iter().filter_map(|(kind, text)| Some(Finding { kind, text: text? })).collect()
     }
@@ -134,6 +135,12 @@ impl Structure {
         let shared = quoted(held.map(|atom| &atom.predicate)).map(|held| format!(", which holds {held}"));
         let functions = quoted(roles.batteries.keys())?;
         Some(format!("{functions}, refilled by {refills}{}", shared.unwrap_or_default()))
+    }
+
+    fn missing_numbers(&self) -> Option<String> {
+        let numbers = self.map.missing_numbers.values().map(ToString::to_string);
+        let examples = numbers.reduce(|list, number| format!("{list}, {number}"))?;
+        Some(format!("moves are impossible while :init has no value for numbers such as {examples}"))
     }
 
     fn time_windows(&self) -> Option<String> {

@@ -64,6 +64,20 @@ fn a_map_has_one_way_lanes_with_their_times() {
 }
 
 #[test]
+fn a_travel_time_or_a_charge_without_a_value_is_named() {
+    let missing = |world: &lamma_world::World| {
+        let findings = analyse(world, |world| Structure::at_start(world).unwrap().findings(world));
+        findings.into_iter().find(|finding| finding.kind == "missing numbers").map(|finding| finding.text)
+    };
+    for (pattern, number) in [("map", "(travel-time shelf hall)"), ("charger", "(charge r2)")] {
+        let mut world = load(pattern);
+        assert_eq!(missing(&world), None, "{pattern}");
+        world.task.init.retain(|element| !element.to_string().contains(number));
+        assert!(missing(&world).is_some_and(|text| text.ends_with(number)), "{pattern}");
+    }
+}
+
+#[test]
 fn places_of_a_narrow_aisle_have_room_for_one() {
     let map = map("narrow-aisle");
     let room = |name| map.room[&place(&map, name)].1;
