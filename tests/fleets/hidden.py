@@ -2,8 +2,9 @@
 """Measures `lamma run` on worlds with hidden totes or blocked lanes, against a greedy search on the same seeds.
 
 The ratio is lamma's mean makespan divided by the greedy search's. The clairvoyant makespan is the best that a local
-search finds with full knowledge. CPU time is that of all of lamma's processes, start and execution included, divided by
-the number of plans. The exit code is 1 if a run does not reach its goal.
+search finds with full knowledge. CPU time is that of all of lamma's processes. "A plan" divides that of the whole run by
+its plans. "A repair" first subtracts a run with `--reveal`, which starts, plans once and executes, and divides by the
+further plans. The exit code is 1 if a run does not reach its goal.
 """
 
 import argparse
@@ -46,6 +47,15 @@ class Run:
     clairvoyant: int
     plans: int
     cpu_s: float
+    revealed_cpu_s: float
+
+
+def measured(lamma: program.Lamma, folder: Path, *options: str) -> tuple[subprocess.CompletedProcess[str], float]:
+    """A run of the world in this folder, and its CPU seconds."""
+    usage = [sys.executable, "-I", "-S", str(Path(__file__).resolve().with_name("usage.py")), "usage.txt"]
+    command = [lamma.path, "run", "--world=.", "--format=json", "--time-limit=600", *options]
+    done = subprocess.run([*usage, *command], cwd=folder, capture_output=True, text=True, check=False)
+    return done, float((folder / "usage.txt").read_text().split()[0])
 
 
 def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
@@ -53,9 +63,7 @@ def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         hidden_worlds.write(world, folder, hide=True)
-        measured = [sys.executable, "-I", "-S", str(Path(__file__).resolve().with_name("usage.py")), "usage.txt"]
-        command = [lamma.path, "run", "--world=.", "--format=json", "--run-dir=run", "--time-limit=600"]
-        done = subprocess.run([*measured, *command], cwd=folder, capture_output=True, text=True, check=False)
+        done, cpu_s = measured(lamma, folder, "--run-dir=run")
         result = program.result_of(done)
         if "plan" not in result:
             raise SystemExit(f"seed {seed}: {result['reason']}")
@@ -68,7 +76,8 @@ def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
             greedy=hidden_worlds.search(world, informed=False),
             clairvoyant=hidden_worlds.clairvoyant(world)[1],
             plans=sum(json.loads(entry)["kind"] == "plan" for entry in entries),
-            cpu_s=float((folder / "usage.txt").read_text().split()[0]),
+            cpu_s=cpu_s,
+            revealed_cpu_s=measured(lamma, folder, "--run-dir=revealed", "--reveal")[1],
         )
 
 
@@ -84,6 +93,7 @@ def line(name: str, runs: list[Run]) -> str:
         f"{makespan / greedy:.3f}",
         f"{mean(it.plans for it in runs):.0f}",
         f"{sum(it.cpu_s for it in runs) / max(1, sum(it.plans for it in runs)):.2f}",
+        f"{sum(it.cpu_s - it.revealed_cpu_s for it in runs) / max(1, sum(it.plans - 1 for it in runs)):.2f}",
     ]
     return f"| {' | '.join(cells)} |"
 
@@ -98,8 +108,8 @@ def main() -> int:
     if unknown := [name for name in args.rows if name not in ROWS]:
         parser.error(f"there is no row {unknown[0]}")
     lamma = program.find(args.lamma)
-    print("| Worlds | Reached | lamma | Greedy | Clairvoyant | lamma ÷ greedy | Plans | CPU s a plan |")
-    print("|---|--:|--:|--:|--:|--:|--:|--:|")
+    print("| Worlds | Reached | lamma | Greedy | Clairvoyant | lamma ÷ greedy | Plans | CPU s a plan | a repair |")
+    print("|---|--:|--:|--:|--:|--:|--:|--:|--:|")
     all_reached = True
     for name in args.rows or ROWS:
         seeds = range(args.first_seed, args.first_seed + (args.seeds or ROWS[name].seeds))
