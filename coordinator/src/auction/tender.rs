@@ -18,7 +18,7 @@ use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
     Whereabouts, solve,
 };
-use crate::plan::request::{KeptStep, LeftOut, Scope};
+use crate::plan::request::{KeptStep, LeftOut, Request, Scope};
 
 /// Up to so many bids, everybody is asked.
 const SMALL: usize = 32;
@@ -30,6 +30,9 @@ const MOST_UNFIT: f64 = 0.25;
 const INSTANCES: usize = 200_000;
 /// The share of the effort that is spent where most of the plan is kept.
 const REPAIR: f64 = 0.1;
+/// The next discovery will replace a repair. So its rounds stop growing at so many jobs, until it has this part of its share.
+const PROVISIONAL_JOBS: f64 = 12.0;
+const LEAST_PROVISIONAL: f64 = 0.1;
 
 /// The bids of one auction.
 struct Tender<'a, 'm> {
@@ -68,7 +71,9 @@ pub(super) async fn hold(
     let frame = tender.frame(&lots, ending);
     let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
     let budget = Budget {
-        factor: request.effort.factor() * bought * if kept.is_empty() { 1.0 } else { REPAIR },
+        factor: request.effort.factor()
+            * bought
+            * if kept.is_empty() { 1.0 } else { repair_share(request, goals.len()) },
         is_online: request.is_online,
         countdown: countdown.left().map_or(countdown, |left| Countdown::from(left / 2)),
         cancel: market.task.cancel,
@@ -95,6 +100,15 @@ pub(super) async fn hold(
     market.scheduled_steps += trial.steps.len();
     market.draft.append(trial);
     Ok(())
+}
+
+/// The share of the effort that the repair of a plan for so many jobs gets.
+fn repair_share(request: &Request, jobs: usize) -> f64 {
+    if request.uncertainty.as_ref().is_none_or(|uncertainty| uncertainty.unknown.is_empty()) {
+        return REPAIR;
+    }
+    // The scheduler's rounds grow with the square of the jobs.
+    REPAIR * (PROVISIONAL_JOBS / jobs as f64).powi(2).clamp(LEAST_PROVISIONAL, 1.0)
 }
 
 /// What the scheduler makes of a world and of the bids for some lots.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_structure::{Edge, Map, Paths, Place, RobotId, anonymous};
+use lamma_structure::{Edge, Map, Paths, Place, RobotId, anonymous, symbols};
 
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -31,6 +31,10 @@ pub(super) fn expected_finds(request: &Request, model: &Model, map: &Map) -> BTr
 pub(super) fn doubtful_edges(request: &Request, model: &Model, map: &Map) -> BTreeSet<(usize, usize)> {
     let mut doubtful = BTreeSet::new();
     let Some(uncertainty) = &request.uncertainty else { return doubtful };
+    let moves = model.team.domain.actions.iter().filter(|action| map.roles.moves.contains(&action.name));
+    if !moves.flat_map(symbols).any(|symbol| uncertainty.hidden.0.contains_key(symbol)) {
+        return doubtful;
+    }
     let is_doubtful = |edge: &Edge| {
         let Ok(action) = model.interpreter.instantiate(&edge.act) else { return false };
         action.precondition.literals().iter().any(|literal| uncertainty.unknown.contains(&literal.atom))
