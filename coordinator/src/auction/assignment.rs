@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_schedule::{
-    ANYWHERE, Effort, Job, Kind, Leg, Load, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, Subjob,
+    ANYWHERE, Effort, Job, Kind, Leg, Load, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, RobotId,
+    Site, Subjob,
 };
 use lamma_structure::Clock;
 
@@ -64,7 +65,7 @@ impl Assignment {
             for activity in activities {
                 let Kind::Operation(operation) = activity.kind else { continue };
                 let end = clock.units(activity.start + activity.duration);
-                slots.push(Slot { job: operation.job, robot, start, time: end - start });
+                slots.push(Slot { job: operation.job.0, robot, start, time: end - start });
                 start = end;
             }
         }
@@ -78,12 +79,12 @@ impl Assignment {
             |estimate: &Estimate| f64::from(estimate.times.iter().copied().fold(f32::MAX, f32::min));
         let shortest: Vec<f64> = self.estimates.iter().map(shortest).collect();
         let mut situations: Vec<usize> = self.estimates.iter().map(|estimate| estimate.exit).collect();
-        let mut starts: BTreeMap<usize, usize> = BTreeMap::new();
+        let mut starts: BTreeMap<usize, Site> = BTreeMap::new();
         let robot = |start: &Start| Robot {
             network: 0,
             start: *starts.entry(start.situation).or_insert_with(|| {
                 situations.push(start.situation);
-                situations.len()
+                Site(situations.len())
             }),
             end: ANYWHERE,
             ready: clock.ticks(start.ready),
@@ -96,28 +97,27 @@ impl Assignment {
             initial: Vec::new(),
         };
         let robots: Vec<Robot> = self.robots.iter().map(robot).collect();
-        let sites = situations.len() + 1;
-        let mut legs = vec![Leg::default(); sites * sites];
-        for (from, &situation) in (1..).zip(&situations) {
-            for (to, (estimate, shortest)) in (1..).zip(self.estimates.iter().zip(&shortest)) {
+        let mut network = Network::new(situations.len() + 1);
+        for (from, &situation) in (1..).map(Site).zip(&situations) {
+            for (to, (estimate, shortest)) in (1..).map(Site).zip(self.estimates.iter().zip(&shortest)) {
                 let way = f64::from(estimate.times[situation]) - shortest;
                 let leg = || Leg { time: clock.ticks(way).min(NEVER) as u32, ..Leg::default() };
-                legs[from * sites + to] = if way.is_finite() { leg() } else { Leg::IMPOSSIBLE };
+                *network.leg_mut(from, to) = if way.is_finite() { leg() } else { Leg::IMPOSSIBLE };
             }
         }
-        let mut groups: Vec<Vec<usize>> = Vec::new();
-        let mut known: BTreeMap<Vec<usize>, usize> = BTreeMap::new();
+        let mut groups: Vec<Vec<RobotId>> = Vec::new();
+        let mut known: BTreeMap<Vec<RobotId>, usize> = BTreeMap::new();
         let job = |estimates: &Vec<Option<u32>>| {
-            let mut users: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-            for (robot, estimate) in estimates.iter().enumerate() {
+            let mut users: BTreeMap<usize, Vec<RobotId>> = BTreeMap::new();
+            for (robot, estimate) in RobotId::each(estimates) {
                 if let Some(estimate) =
                     estimate.map(|at| at as usize).filter(|&at| shortest[at] < f64::from(f32::MAX))
                 {
                     users.entry(estimate).or_default().push(robot);
                 }
             }
-            let mode = |(estimate, robots): (usize, Vec<usize>)| {
-                let operation = Operation::at(estimate + 1, clock.ticks(shortest[estimate]).max(1));
+            let mode = |(estimate, robots): (usize, Vec<RobotId>)| {
+                let operation = Operation::at(Site(estimate + 1), clock.ticks(shortest[estimate]).max(1));
                 let group = *known.entry(robots).or_insert_with_key(|robots| {
                     groups.push(robots.clone());
                     groups.len() - 1
@@ -137,7 +137,7 @@ impl Assignment {
             robots,
             groups,
             jobs,
-            networks: vec![Network { sites, legs, ..Network::default() }],
+            networks: vec![network],
             makespan_weight: makespan_weight(self.time_price * clock.units(1)),
             ..Problem::default()
         }

@@ -468,8 +468,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         let mut busy = BTreeSet::new();
         for &(id, robot) in solution.subjobs.iter().filter(|(id, _)| !self.bid_records[id.job].is_kept) {
             busy.insert(robot);
-            if self.central.contains(&JobId(id.job)) || !self.asked.contains(&robot) {
-                let call = self.catalogue.confirmation(JobId(id.job), id.recipe, id.subjob, robot);
+            if self.central.contains(&id.job) || !self.asked.contains(&robot) {
+                let call = self.catalogue.confirmation(id.job, id.recipe, id.subjob, robot);
                 self.asked.extend(call.as_ref().map(|call| call.robot));
                 calls.extend(call);
             }

@@ -138,8 +138,7 @@ fn attempt(
     let schedule =
         &lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
     let stops = stops(analysis, recipes, translation, schedule);
-    let left_out =
-        schedule.left_out.iter().copied().map(JobId).filter(|&job| !recipes[job].is_empty()).collect();
+    let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
     let frame = &with_searchers(frame, analysis, paths, &stops);
     let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
     if !analysis.map.has_traffic() {

@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 
 use lamma_schedule as schedule;
 use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, OperationId, Site};
-use lamma_structure::{Battery, Edge, Interval, Paths, Place, Refill, RobotId, Time, personal};
+use lamma_structure::{Battery, Edge, Interval, JobId, Paths, Place, Refill, RobotId, Time, personal};
 
 use super::analysis::Analysis;
 use super::demands::{Counter, Demands};
@@ -124,7 +124,7 @@ pub(super) fn translate<'a>(
         vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
     for (robots, group) in translator.groups {
-        problem.groups[group] = robots.iter().map(|robot| robot.0).collect();
+        problem.groups[group] = robots.to_vec();
     }
     problem.makespan_weight = makespan_weight(analysis.model.objective.per_tick(analysis.map.clock));
     problem.robots = robots;
@@ -167,7 +167,7 @@ impl<'a> Translator<'a> {
         Translator {
             analysis,
             settings: Settings { interleaves, ..settings },
-            sites: places.into_iter().zip(1..).collect(),
+            sites: places.into_iter().zip((1..).map(Site)).collect(),
             resources: Resources::new(map, jobs),
             dimensions,
             groups: BTreeMap::new(),
@@ -270,9 +270,7 @@ impl<'a> Translator<'a> {
         passages: &mut Vec<&'a Edge>,
     ) -> schedule::Network {
         let map = &self.analysis.map;
-        let sites = self.sites.len() + 1;
-        let mut network =
-            schedule::Network { sites, legs: vec![Leg::default(); sites * sites], ..Default::default() };
+        let mut network = schedule::Network::new(self.sites.len() + 1);
         let mut rides: BTreeMap<(Place, Place), Vec<schedule::Passage>> = BTreeMap::new();
         for edge in &map.graphs[graph].edges {
             if let Some(ride) = edge.ride {
@@ -297,7 +295,7 @@ impl<'a> Translator<'a> {
                     energy: way.energy,
                     journey: None,
                 });
-                network.legs[origin * sites + target] = leg.unwrap_or(Leg::IMPOSSIBLE);
+                *network.leg_mut(origin, target) = leg.unwrap_or(Leg::IMPOSSIBLE);
             }
         }
         for ((&from, &origin), (&to, &target)) in pairs.take_while(|_| !rides.is_empty()) {
@@ -315,8 +313,7 @@ impl<'a> Translator<'a> {
             }
             if !journey.rides.is_empty() {
                 network.journeys.push(journey);
-                network.legs[origin * sites + target].journey =
-                    NonZeroU32::new(network.journeys.len() as u32);
+                network.leg_mut(origin, target).journey = NonZeroU32::new(network.journeys.len() as u32);
             }
         }
         if let Some(battery) = &map.graphs[graph].battery {
@@ -396,7 +393,7 @@ impl<'a> Translator<'a> {
 /// Makes the kept steps the robots' initial routes.
 fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut [schedule::Robot]) {
     let mut kept: Vec<(usize, OperationId, RobotId)> = Vec::new();
-    for (job, recipes) in jobs.iter().enumerate() {
+    for (job, recipes) in JobId::each(jobs) {
         let Some(recipe) = recipes.first().filter(|recipe| !recipe.chain.kept.is_empty()) else { continue };
         let own = recipe.subjobs.iter().enumerate().map(|(subjob, spec)| {
             let mode = translation.modes[job][0][subjob]

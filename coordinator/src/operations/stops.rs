@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
 use lamma_schedule::{Activity, ActivityId, Kind, OperationId, Schedule};
-use lamma_structure::{Edge, Interval, Paths, Place, RobotId, Time};
+use lamma_structure::{Edge, Interval, JobId, Paths, Place, RobotId, Time};
 
 use super::analysis::Analysis;
 use super::chain::Work;
@@ -49,7 +49,7 @@ pub(super) fn stops(
     translation: &Translation<'_>,
     schedule: &Schedule,
 ) -> Vec<Vec<Stop>> {
-    let mut doers: BTreeMap<(usize, usize), RobotId> = BTreeMap::new();
+    let mut doers: BTreeMap<(JobId, usize), RobotId> = BTreeMap::new();
     for (robot, activities) in RobotId::each(&schedule.activities) {
         for activity in activities {
             if let Kind::Operation(id) = activity.kind {

@@ -209,7 +209,7 @@ impl<'a> Traffic<'a> {
             after: stop
                 .after
                 .iter()
-                .map(|other| traffic::StopId { robot: other.robot, stop: other.index })
+                .map(|other| traffic::StopId { robot: other.robot.0, stop: other.index })
                 .collect(),
             planned: stop.start,
             energy: stop.energy + reserve(stop.exit) - reserve(stop.place),

@@ -2,6 +2,7 @@
 
 use crate::edit::{Edit, Turn};
 use crate::events::{Action, Itinerary, TAGS};
+use crate::ids::{JobId, RobotId};
 use crate::model::Model;
 use crate::problem::Time;
 use crate::route::{Progress, Route, evaluate};
@@ -11,14 +12,14 @@ use crate::timeline::{Clock, EventId, Timeline, Times};
 struct Choice {
     subjob: usize,
     mode: usize,
-    robot: usize,
+    robot: RobotId,
     after: Progress,
     /// When each of its operations ends.
     ends: Vec<Time>,
 }
 
 /// Appends the jobs that are in no route yet, each subjob to the robot that ends it soonest. Gives them in that order.
-pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<usize> {
+pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<JobId> {
     let mut is_routed = vec![false; model.jobs.len()];
     for &op in routes.iter().flat_map(|route| &route.operations) {
         is_routed[model.job_of(op)] = true;
@@ -26,7 +27,7 @@ pub(crate) fn append_chains(model: &Model<'_>, routes: &mut [Route]) -> Vec<usiz
     let mut progress: Vec<Progress> =
         routes.iter().map(|route| route.gaps[route.operations.len()].before).collect();
     let mut appended = Vec::new();
-    for job in (0..model.jobs.len()).filter(|&job| !is_routed[job]) {
+    for job in JobId::all(model.jobs.len()).filter(|&job| !is_routed[job]) {
         let chains = model.jobs[job].recipes.iter().filter(|subjobs| subjobs.len() > 1);
         let plans = chains.filter_map(|subjobs| {
             subjobs.clone().try_fold(Vec::new(), |mut chosen, subjob| {
@@ -85,7 +86,7 @@ fn choose(
 }
 
 /// The timeline of these routes; `None` if it ends in a deadlock.
-pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[usize]) -> Option<Timeline> {
+pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[JobId]) -> Option<Timeline> {
     // Rides are spread evenly over vehicles that go the same way.
     let vehicles: Vec<u8> =
         (0..(model.steps + routes.len()) * TAGS).map(|tag| (tag / TAGS * 7 % 251) as u8).collect();
@@ -116,14 +117,14 @@ fn first_come(
     model: &Model<'_>,
     itineraries: &[Itinerary],
     times: &Times,
-    ranked: &[usize],
+    ranked: &[JobId],
 ) -> Vec<Vec<EventId>> {
     let mut rank_of = vec![0; model.jobs.len()];
     for (&job, rank) in ranked.iter().zip(1..) {
         rank_of[job] = rank;
     }
     let mut takes = vec![Vec::new(); model.problem.resources.len()];
-    for (robot, itinerary) in itineraries.iter().enumerate() {
+    for (robot, itinerary) in RobotId::each(itineraries) {
         let mut held = 0_usize;
         let mut since = 0;
         for (index, event) in itinerary.events.iter().enumerate() {
@@ -151,12 +152,12 @@ fn first_come(
 /// The timeline without the jobs that miss a window because they wait for others.
 pub(crate) fn without_late_jobs(model: &Model<'_>, mut timeline: Timeline) -> Option<Timeline> {
     while let Some(late) = timeline.times.late {
-        let itinerary = &timeline.itineraries[late.robot as usize];
-        let activity = itinerary.activities.get(itinerary.events[late.index as usize].activity);
+        let itinerary = &timeline.itineraries[late.robot()];
+        let activity = itinerary.activities.get(itinerary.events[late.index()].activity);
         let operation = activity.and_then(|activity| itinerary.operations.get(activity.position));
         let job = model.job_of(*operation.or(itinerary.operations.last())?);
         let mut edit = Edit::default();
-        for robot in 0..timeline.itineraries.len() {
+        for robot in RobotId::all(timeline.itineraries.len()) {
             if timeline.itineraries[robot].operations.iter().any(|&op| model.job_of(op) == job) {
                 edit.route(&mut timeline, robot).retain(|&op| model.job_of(op) != job);
             }

@@ -1,6 +1,7 @@
 //! A change to a timeline that can be undone.
 
 use crate::events::{Action, Itinerary};
+use crate::ids::RobotId;
 use crate::model::Model;
 use crate::problem::Time;
 use crate::timeline::{EventId, Timeline};
@@ -24,7 +25,7 @@ pub(crate) enum Turn {
 /// What a change has replaced. The timeline's times remain those from before the change.
 #[derive(Default)]
 pub(crate) struct Edit {
-    itineraries: Vec<(usize, Itinerary)>,
+    itineraries: Vec<(RobotId, Itinerary)>,
     orders: Vec<(usize, Vec<EventId>)>,
     vehicle: Option<(usize, u8)>,
     /// Buffers to be reused.
@@ -37,7 +38,7 @@ pub(crate) struct Edit {
 
 impl Edit {
     /// A robot's operations, to be changed. [`Edit::finish`] must follow.
-    pub fn route<'t>(&mut self, timeline: &'t mut Timeline, robot: usize) -> &'t mut Vec<usize> {
+    pub fn route<'t>(&mut self, timeline: &'t mut Timeline, robot: RobotId) -> &'t mut Vec<usize> {
         let itinerary = &mut timeline.itineraries[robot];
         if !self.is_changed(robot) {
             let mut copy = self.spare_itineraries.pop().unwrap_or_default();
@@ -48,7 +49,7 @@ impl Edit {
     }
 
     /// A robot's itinerary as it was.
-    pub fn original<'t>(&'t self, timeline: &'t Timeline, robot: usize) -> &'t Itinerary {
+    pub fn original<'t>(&'t self, timeline: &'t Timeline, robot: RobotId) -> &'t Itinerary {
         let saved = self.itineraries.iter().find(|(changed, _)| *changed == robot);
         saved.map_or(&timeline.itineraries[robot], |(_, itinerary)| itinerary)
     }
@@ -67,7 +68,7 @@ impl Edit {
         self.vehicle = Some((tag, std::mem::replace(&mut timeline.vehicles[tag], vehicle)));
     }
 
-    pub fn is_changed(&self, robot: usize) -> bool {
+    pub fn is_changed(&self, robot: RobotId) -> bool {
         self.itineraries.iter().any(|(changed, _)| *changed == robot)
     }
 
@@ -102,7 +103,7 @@ impl Edit {
             let order = &mut timeline.orders[resource];
             let old = &self.orders[self.orders.len() - 1].1;
             order.clear();
-            for &other in old.iter().filter(|other| !self.is_changed(other.robot as usize)) {
+            for &other in old.iter().filter(|other| !self.is_changed(other.robot())) {
                 while let Some(take) = new.next_if(|take| take.1 < timeline.times.at(other).time) {
                     order.push(take.2);
                 }
@@ -113,7 +114,7 @@ impl Edit {
         true
     }
 
-    fn estimate_takes(&mut self, model: &Model<'_>, timeline: &Timeline, robot: usize, turn: Turn) {
+    fn estimate_takes(&mut self, model: &Model<'_>, timeline: &Timeline, robot: RobotId, turn: Turn) {
         let itinerary = &timeline.itineraries[robot];
         let mut now = model.problem.robots[robot].ready;
         let mut last = -1;

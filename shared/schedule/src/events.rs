@@ -1,7 +1,8 @@
 //! A route as the events at which its robot may wait for another, with the fixed delays between them.
 
+use crate::ids::{RobotId, Site};
 use crate::model::{Model, resolve};
-use crate::problem::{NEVER, Network, OperationId, Site, Time};
+use crate::problem::{NEVER, Network, OperationId, Time};
 use crate::recharging::Recharge;
 use crate::route::evaluate;
 
@@ -83,7 +84,7 @@ pub(crate) struct Itinerary {
 impl Itinerary {
     /// Recomputes the events from the operations. `vehicles` says by tag which one a ride takes. Says whether the route is
     /// possible.
-    pub fn update(&mut self, model: &Model<'_>, robot: usize, vehicles: &[u8]) -> bool {
+    pub fn update(&mut self, model: &Model<'_>, robot: RobotId, vehicles: &[u8]) -> bool {
         let Some((outcome, recharges)) = evaluate(model, robot, &self.operations) else { return false };
         self.events.clear();
         self.activities.clear();
@@ -97,7 +98,7 @@ impl Itinerary {
         let mut recharges = recharges.iter().peekable();
         for position in 0..=writer.itinerary.operations.len() {
             let number = writer.itinerary.operations.get(position).copied();
-            let step = number.map_or(model.steps + robot, |number| model.operations[number].step);
+            let step = number.map_or(model.steps + robot.0, |number| model.operations[number].step);
             writer.position = position;
             writer.tag = step * TAGS;
             writer.rides = 0;

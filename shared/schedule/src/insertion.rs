@@ -1,7 +1,8 @@
 //! The best place for a job in the routes.
 
+use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::model::{FlatMode, Model, Outcome};
-use crate::problem::{ANYWHERE, NEVER, Network, Robot, Site, Time};
+use crate::problem::{NEVER, Network, Robot, Time};
 use crate::random::Random;
 use crate::route::{Progress, Route, evaluate};
 
@@ -37,7 +38,7 @@ impl Weighing {
 /// A mode's operations in a route: those before its split in one gap, the others in the same or a later one.
 #[derive(Clone, Copy)]
 pub(crate) struct Insertion {
-    pub robot: usize,
+    pub robot: RobotId,
     mode: usize,
     first: usize,
     second: usize,
@@ -72,9 +73,9 @@ impl Inserter {
         &mut self,
         model: &Model<'_>,
         routes: &[Route],
-        job: usize,
+        job: JobId,
         weighing: &Weighing,
-        is_tried: impl Fn(usize) -> bool,
+        is_tried: impl Fn(RobotId) -> bool,
         mut random: Option<&mut Random>,
     ) -> Option<Insertion> {
         let mut best: Option<Insertion> = None;
@@ -213,7 +214,7 @@ fn spare_robot<'a>(model: &Model<'a>, routes: &[Route], mode: usize, site: Site)
     if site == ANYWHERE || *split == operations.end {
         return None;
     }
-    let is_spare = |&&robot: &&usize| {
+    let is_spare = |&&robot: &&RobotId| {
         let spec = &model.problem.robots[robot];
         let is_unlimited = spec.charge.is_infinite() && spec.horizon >= NEVER;
         spec.start == site && spec.end == site && is_unlimited && routes[robot].operations.is_empty()

@@ -11,6 +11,7 @@ mod construction;
 mod edit;
 mod effort;
 mod events;
+mod ids;
 mod insertion;
 mod model;
 mod neighbourhood;
@@ -26,6 +27,7 @@ mod timeline;
 
 pub use effort::Effort;
 pub use events::Kind;
+pub use ids::{ANYWHERE, JobId, RobotId, Site};
 pub use problem::*;
 pub use random::Random;
 pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};

@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use crate::problem::{ANYWHERE, Leg, Network, Operation, OperationId, Problem, Site, Time};
+use crate::ids::{ANYWHERE, JobId, RobotId, Site};
+use crate::problem::{Network, Operation, OperationId, Problem, Time};
 
 pub(crate) struct Model<'a> {
     pub problem: &'a Problem,
@@ -71,7 +72,7 @@ impl<'a> Model<'a> {
             is_coupled: false,
             initial: Vec::new(),
         };
-        for (job, spec) in problem.jobs.iter().enumerate() {
+        for (job, spec) in JobId::each(&problem.jobs) {
             let recipes: Vec<_> =
                 (0..spec.recipes.len()).map(|recipe| model.add_recipe(job, recipe)).collect();
             let solo = recipes.iter().filter(|subjobs| subjobs.len() == 1);
@@ -88,7 +89,7 @@ impl<'a> Model<'a> {
         model
     }
 
-    fn add_recipe(&mut self, job: usize, recipe: usize) -> Range<usize> {
+    fn add_recipe(&mut self, job: JobId, recipe: usize) -> Range<usize> {
         let subjobs = &self.problem.jobs[job].recipes[recipe].subjobs;
         let first_subjob = self.subjobs.len();
         let mut first_steps = Vec::new();
@@ -136,15 +137,15 @@ impl<'a> Model<'a> {
         self.modes[subjob.modes.start + id.mode].operations.start + id.index
     }
 
-    pub fn network(&self, robot: usize) -> &'a Network {
+    pub fn network(&self, robot: RobotId) -> &'a Network {
         &self.problem.networks[self.problem.robots[robot].network]
     }
 
-    pub fn robots_of(&self, mode: usize) -> &'a [usize] {
+    pub fn robots_of(&self, mode: usize) -> &'a [RobotId] {
         &self.problem.groups[self.modes[mode].group]
     }
 
-    pub fn job_of(&self, operation: usize) -> usize {
+    pub fn job_of(&self, operation: usize) -> JobId {
         self.operations[operation].id.job
     }
 
@@ -159,13 +160,6 @@ impl<'a> Model<'a> {
 fn split(operations: &[Operation]) -> usize {
     let apart = |pair: &[Operation]| !pair[0].tied && pair[1].site != pair[0].exit;
     operations.windows(2).position(apart).map_or(operations.len(), |at| at + 1)
-}
-
-impl Network {
-    #[inline]
-    pub(crate) fn leg(&self, from: Site, to: Site) -> Leg {
-        self.legs[from * self.sites + to]
-    }
 }
 
 /// `site`, or where the robot is if that is anywhere.

@@ -2,10 +2,10 @@
 
 use crate::edit::{Edit, Turn};
 use crate::events::{Action, Kind};
+use crate::ids::{ANYWHERE, RobotId};
 use crate::model::Model;
-use crate::problem::{ANYWHERE, Load, Time};
+use crate::problem::{Load, Time};
 use crate::random::Random;
-
 use crate::timeline::{EventId, Timeline};
 
 /// How often each kind of change is tried.
@@ -71,13 +71,13 @@ const ROUTE_CHANGES: usize = 20;
 /// An operation by its position in a robot's route.
 #[derive(Clone, Copy)]
 struct Visit {
-    robot: usize,
+    robot: RobotId,
     position: usize,
 }
 
 /// Where a subjob could go.
 struct Placement {
-    robot: usize,
+    robot: RobotId,
     mode: usize,
     /// The operation that it would go before, if any.
     before: Option<usize>,
@@ -123,12 +123,12 @@ impl<'a> Neighbourhood<'a> {
         self.critical_visits.clear();
         let times = &timeline.times;
         let itineraries = &timeline.itineraries;
-        let last = (0..times.ends.len()).max_by_key(|&robot| times.ends[robot]);
+        let last = RobotId::all(times.ends.len()).max_by_key(|&robot| times.ends[robot]);
         let last = last.map(|robot| EventId::new(robot, itineraries[robot].events.len()));
         let mut next = times.late.or(last);
         while let Some(end) = next {
-            let robot = end.robot as usize;
-            let index = end.index as usize;
+            let robot = end.robot();
+            let index = end.index();
             let itinerary = &itineraries[robot];
             let position = |event: usize| {
                 let activity =
@@ -179,12 +179,12 @@ impl<'a> Neighbourhood<'a> {
             let order = timeline.orders.get(random.below(timeline.orders.len()))?;
             *order.get(random.below(order.len()))?
         };
-        let event = timeline.itineraries[take.robot as usize].events[take.index as usize];
+        let event = timeline.itineraries[take.robot()].events[take.index()];
         let Action::Take { resource, tag, .. } = event.action else { return None };
         let has_setup = !self.model.problem.resources[resource].setup.is_empty();
         if has_setup && self.model.problem.resources.len() > 1 && random.chance(PARAMETERS.other_vehicle) {
             edit.set_vehicle(timeline, tag, random.below(256) as u8);
-            edit.route(timeline, take.robot as usize);
+            edit.route(timeline, take.robot());
             return edit.finish(self.model, timeline, Turn::AsBefore).then_some(());
         }
         let order = edit.order(timeline, resource);
@@ -209,7 +209,7 @@ impl<'a> Neighbourhood<'a> {
     }
 
     /// When a subjob's first operation starts.
-    fn start(&self, timeline: &Timeline, edit: &Edit, robot: usize, subjob: usize) -> Option<Time> {
+    fn start(&self, timeline: &Timeline, edit: &Edit, robot: RobotId, subjob: usize) -> Option<Time> {
         let itinerary = edit.original(timeline, robot);
         let entry = itinerary.activities.iter().find(|entry| {
             matches!(entry.kind, Kind::Operation(_))
@@ -218,7 +218,7 @@ impl<'a> Neighbourhood<'a> {
         Some(timeline.times.start(self.model, robot, entry))
     }
 
-    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: usize, subjob: usize) {
+    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: RobotId, subjob: usize) {
         edit.route(timeline, robot).retain(|&op| self.model.operations[op].subjob != subjob);
     }
 
@@ -233,7 +233,7 @@ impl<'a> Neighbourhood<'a> {
         &self,
         timeline: &Timeline,
         edit: &Edit,
-        robot: usize,
+        robot: RobotId,
         mode: usize,
         time: Time,
     ) -> Option<Placement> {
@@ -298,7 +298,7 @@ impl<'a> Neighbourhood<'a> {
     }
 
     /// A random mode in which this robot can do the subjob.
-    fn mode_for(&self, random: &mut Random, robot: usize, subjob: usize) -> Option<usize> {
+    fn mode_for(&self, random: &mut Random, robot: RobotId, subjob: usize) -> Option<usize> {
         let modes = &self.model.subjobs[subjob].modes;
         let offset = random.below(modes.len());
         let mut rotated = (0..modes.len()).map(|at| modes.start + (at + offset) % modes.len());
@@ -415,13 +415,13 @@ impl<'a> Neighbourhood<'a> {
         let new = (id.recipe + 1 + random.below(recipes.len() - 1)) % recipes.len();
         let mut old = Vec::new();
         for subjob in recipes[id.recipe].clone() {
-            let does = |robot: &usize| {
+            let does = |robot: &RobotId| {
                 timeline.itineraries[*robot]
                     .operations
                     .iter()
                     .any(|&op| self.model.operations[op].subjob == subjob)
             };
-            let robot = (0..timeline.itineraries.len()).find(does)?;
+            let robot = RobotId::all(timeline.itineraries.len()).find(does)?;
             old.push((robot, self.start(timeline, edit, robot, subjob)?));
             self.remove(timeline, edit, robot, subjob);
         }
@@ -441,7 +441,7 @@ fn any_turn(random: &mut Random) -> Turn {
 }
 
 fn any_visit(timeline: &Timeline, random: &mut Random) -> Option<Visit> {
-    let robot = random.below(timeline.itineraries.len());
-    let count = timeline.itineraries.get(robot)?.operations.len();
+    let robot = RobotId(random.below(timeline.itineraries.len()));
+    let count = timeline.itineraries.get(robot.0)?.operations.len();
     (count > 0).then(|| Visit { robot, position: random.below(count) })
 }

@@ -1,14 +1,11 @@
 //! The scheduler's input: robots, jobs and their operations, travel, and shared resources.
 
+use crate::ids::{JobId, RobotId, Site};
+
 /// A point in time or a duration, in ticks.
 pub type Time = i64;
 /// The latest time. A leg that is impossible takes longer than this.
 pub const NEVER: Time = u32::MAX as Time - 1;
-
-/// A place that matters, as an index into [`Network::legs`].
-pub type Site = usize;
-/// Wherever the robot is. Legs to and from this site are empty.
-pub const ANYWHERE: Site = 0;
 
 /// How many kinds of load a robot can have.
 pub const DIMENSIONS: usize = 4;
@@ -54,7 +51,7 @@ pub struct Problem {
     /// The team.
     pub robots: Vec<Robot>,
     /// Sets of robots that can do the same operations in the same time.
-    pub groups: Vec<Vec<usize>>,
+    pub groups: Vec<Vec<RobotId>>,
     /// The work.
     pub jobs: Vec<Job>,
     /// One for each way of getting around.
@@ -193,7 +190,7 @@ impl Operation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[expect(missing_docs, reason = "each field is an index into the list of that name")]
 pub struct OperationId {
-    pub job: usize,
+    pub job: JobId,
     pub recipe: usize,
     pub subjob: usize,
     pub mode: usize,
@@ -203,7 +200,7 @@ pub struct OperationId {
 /// How some robots travel and recharge.
 #[derive(Clone, Debug, Default)]
 pub struct Network {
-    /// The number of sites, [`ANYWHERE`] included.
+    /// The number of sites, [`ANYWHERE`](crate::ANYWHERE) included.
     pub sites: usize,
     /// The best way from each site to each, by origin. They obey the triangle inequality.
     pub legs: Vec<Leg>,
@@ -211,6 +208,24 @@ pub struct Network {
     pub journeys: Vec<Journey>,
     /// Where and how the battery is filled.
     pub chargers: Vec<Charger>,
+}
+
+impl Network {
+    /// A network of so many sites whose legs are all empty.
+    pub fn new(sites: usize) -> Self {
+        Network { sites, legs: vec![Leg::default(); sites * sites], ..Network::default() }
+    }
+
+    #[inline]
+    pub(crate) fn leg(&self, from: Site, to: Site) -> Leg {
+        self.legs[from.0 * self.sites + to.0]
+    }
+
+    /// The leg between two sites, to be changed.
+    #[inline]
+    pub fn leg_mut(&mut self, from: Site, to: Site) -> &mut Leg {
+        &mut self.legs[from.0 * self.sites + to.0]
+    }
 }
 
 /// The way from one site to another. It is small, since there is one for each pair.

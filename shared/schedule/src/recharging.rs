@@ -2,8 +2,9 @@
 //! other beats in both time and charge (the fixed-route vehicle charging problem: Montoya et al., "The electric vehicle
 //! routing problem with nonlinear charging function", Transp. Res. B 103, 2017).
 
+use crate::ids::{RobotId, Site};
 use crate::model::{Model, Outcome, resolve};
-use crate::problem::{Charger, NEVER, Network, Operation, Site, Time};
+use crate::problem::{Charger, NEVER, Network, Operation, Time};
 
 /// Labels that are kept at each operation.
 const MOST_LABELS: usize = 6;
@@ -74,7 +75,7 @@ impl Label {
 }
 
 /// The energy that a robot keeps at the end of its route.
-pub(crate) fn reserve(model: &Model<'_>, robot: usize, at: Site) -> f64 {
+pub(crate) fn reserve(model: &Model<'_>, robot: RobotId, at: Site) -> f64 {
     let spec = &model.problem.robots[robot];
     let way = if spec.keeps_reserve { to_charger(model.network(robot), at) + spec.spare } else { 0.0 };
     way.max(spec.final_charge)
@@ -90,7 +91,7 @@ fn to_charger(network: &Network, at: Site) -> f64 {
 /// The best recharging for a route, with at most two chargers between two operations.
 pub(crate) fn plan(
     model: &Model<'_>,
-    robot: usize,
+    robot: RobotId,
     operations: &[usize],
 ) -> Option<(Outcome, Vec<Recharge>)> {
     let network = model.network(robot);

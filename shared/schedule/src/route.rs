@@ -4,8 +4,9 @@
 //! time (Vidal et al., "A hybrid genetic algorithm with adaptive diversity management for a large class of vehicle routing
 //! problems with time-windows", Comput. Oper. Res. 40, 2013).
 
+use crate::ids::{ANYWHERE, RobotId, Site};
 use crate::model::{Model, Outcome, resolve};
-use crate::problem::{ANYWHERE, Load, Network, Operation, Site, Time};
+use crate::problem::{Load, Network, Operation, Time};
 use crate::recharging::{self, Recharge};
 
 /// A robot part of the way along a route, without recharging.
@@ -19,7 +20,7 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    pub fn start(model: &Model<'_>, robot: usize) -> Self {
+    pub fn start(model: &Model<'_>, robot: RobotId) -> Self {
         let robot = &model.problem.robots[robot];
         Progress { at: robot.start, time: robot.ready, cost: 0.0, energy: 0.0, load: robot.load }
     }
@@ -51,7 +52,7 @@ impl Progress {
 /// The outcome of a route and the recharging that it needs; `None` if it is impossible.
 pub(crate) fn evaluate(
     model: &Model<'_>,
-    robot: usize,
+    robot: RobotId,
     operations: &[usize],
 ) -> Option<(Outcome, Vec<Recharge>)> {
     let network = model.network(robot);
@@ -117,9 +118,8 @@ impl Gap {
     }
 }
 
-#[derive(Default)]
 pub(crate) struct Route {
-    pub robot: usize,
+    pub robot: RobotId,
     pub operations: Vec<usize>,
     /// One before each operation, and one at the end.
     pub gaps: Vec<Gap>,
@@ -141,8 +141,8 @@ impl Clone for Route {
 }
 
 impl Route {
-    pub fn new(model: &Model<'_>, robot: usize, operations: Vec<usize>) -> Option<Self> {
-        let mut route = Route { robot, operations, ..Route::default() };
+    pub fn new(model: &Model<'_>, robot: RobotId, operations: Vec<usize>) -> Option<Self> {
+        let mut route = Route { robot, operations, gaps: Vec::new(), outcome: Outcome::default() };
         route.update(model).then_some(route)
     }
 

@@ -5,6 +5,7 @@
 //! vehicle routing problems", Transp. Sci. 54, 2020).
 
 use crate::effort::Effort;
+use crate::ids::{JobId, RobotId};
 use crate::insertion::{Inserter, Insertion, Weighing};
 use crate::model::Model;
 use crate::problem::{NEVER, Operation, Time};
@@ -104,8 +105,8 @@ const ORDERS: [Order; 10] = {
 struct Solution {
     routes: Vec<Route>,
     /// For each job.
-    robot_of: Vec<Option<usize>>,
-    left_out: Vec<usize>,
+    robot_of: Vec<Option<RobotId>>,
+    left_out: Vec<JobId>,
 }
 
 impl Solution {
@@ -132,7 +133,7 @@ impl Solution {
     }
 
     /// Copies what differs from `other`: these routes and jobs.
-    fn adopt(&mut self, other: &Solution, robots: &[usize], jobs: &[usize]) {
+    fn adopt(&mut self, other: &Solution, robots: &[RobotId], jobs: &[JobId]) {
         for &robot in robots {
             self.routes[robot].clone_from(&other.routes[robot]);
         }
@@ -148,16 +149,16 @@ struct Search<'a> {
     random: &'a mut Random,
     inserter: Inserter,
     /// The jobs that may be moved.
-    jobs: Vec<usize>,
+    jobs: Vec<JobId>,
     /// For each job: its end if it were the only one, its nearest jobs, and in how many rounds it was left out.
     alone: Vec<Time>,
-    neighbours: Vec<Vec<usize>>,
+    neighbours: Vec<Vec<JobId>>,
     absences: Vec<u64>,
     /// For each job: whether it fits only after a robot has set down the load with which it starts.
     needs_unloading: Vec<bool>,
     /// What the present round has changed.
-    touched: Vec<usize>,
-    removed: Vec<usize>,
+    touched: Vec<RobotId>,
+    removed: Vec<JobId>,
     /// Whether jobs are tried only in the routes of their neighbours, and for each robot whether its route is one.
     stays_near: bool,
     is_near: Vec<bool>,
@@ -165,8 +166,7 @@ struct Search<'a> {
 
 /// The best routes found; `None` if an initial route is impossible.
 pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random) -> Option<Vec<Route>> {
-    let routes =
-        model.initial.iter().enumerate().map(|(robot, route)| Route::new(model, robot, route.clone()));
+    let routes = RobotId::each(&model.initial).map(|(robot, route)| Route::new(model, robot, route.clone()));
     let routes: Vec<Route> = routes.collect::<Option<_>>()?;
     let mut current = Solution { routes, robot_of: vec![None; model.jobs.len()], left_out: Vec::new() };
     let mut search = Search::new(model, random, &current);
@@ -234,13 +234,13 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     Some(best.routes)
 }
 
-fn first_operation<'a>(model: &'a Model<'_>, job: usize) -> &'a Operation {
+fn first_operation<'a>(model: &'a Model<'_>, job: JobId) -> &'a Operation {
     let mode = &model.modes[model.jobs[job].solo_modes[0]];
     &model.operations[mode.operations.start].spec
 }
 
 /// The routes with those of the jobs that begin by setting a load down.
-fn unloaded(model: &Model<'_>, routes: &[Route], jobs: &[usize], weighing: &Weighing) -> Vec<Route> {
+fn unloaded(model: &Model<'_>, routes: &[Route], jobs: &[JobId], weighing: &Weighing) -> Vec<Route> {
     let mut routes = routes.to_vec();
     for &job in jobs {
         if first_operation(model, job).load.0.iter().any(|&amount| amount < 0.0)
@@ -264,7 +264,7 @@ impl<'a> Search<'a> {
         // With such a scale, the earliest end wins.
         let weighing = Weighing::new(model, 1, 0);
         let mut unfit = Vec::new();
-        for job in (0..model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
+        for job in JobId::all(model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
             if let Some(insertion) = inserter.best(model, &start.routes, job, &weighing, |_| true, None) {
                 alone[job] = insertion.outcome.end;
                 jobs.push(job);
@@ -287,7 +287,7 @@ impl<'a> Search<'a> {
         }
         let mut neighbours = vec![Vec::new(); model.jobs.len()];
         for &job in &jobs {
-            let mut near: Vec<(Time, usize)> =
+            let mut near: Vec<(Time, JobId)> =
                 jobs.iter().map(|&other| (distance(model, job, other), other)).collect();
             if near.len() > PARAMETERS.neighbours {
                 near.select_nth_unstable(PARAMETERS.neighbours);
@@ -352,7 +352,7 @@ impl<'a> Search<'a> {
             for job in route.operations[first..first + length].iter().map(|&op| model.job_of(op)) {
                 self.removed.extend(solution.robot_of[job].take().map(|_| job));
             }
-            let stays = |job: usize| model.jobs[job].is_fixed || solution.robot_of[job].is_some();
+            let stays = |job: JobId| model.jobs[job].is_fixed || solution.robot_of[job].is_some();
             route.operations.retain(|&op| stays(model.job_of(op)));
             self.touched.push(robot);
             self.inserter.work += UPDATE_WORK * route.operations.len() as u64;
@@ -368,7 +368,7 @@ impl<'a> Search<'a> {
 
     fn order_removed(&mut self) {
         let model = self.model;
-        let opening = |job: usize| first_operation(model, job);
+        let opening = |job: JobId| first_operation(model, job);
         self.random.shuffle(&mut self.removed);
         match self.random.pick(&ORDERS) {
             Order::HeaviestFirst => {
@@ -413,7 +413,7 @@ impl<'a> Search<'a> {
     }
 
     /// The best insertion into an empty route, one that this round has changed, or one of the job's nearest neighbours.
-    fn best_near(&mut self, solution: &Solution, job: usize, weighing: &Weighing) -> Option<Insertion> {
+    fn best_near(&mut self, solution: &Solution, job: JobId, weighing: &Weighing) -> Option<Insertion> {
         if !self.stays_near || self.random.chance(PARAMETERS.far_share) {
             return None;
         }
@@ -447,7 +447,7 @@ impl<'a> Search<'a> {
 }
 
 /// How far apart two jobs begin and end.
-fn distance(model: &Model<'_>, a: usize, b: usize) -> Time {
+fn distance(model: &Model<'_>, a: JobId, b: JobId) -> Time {
     let [mode, other] = [a, b].map(|job| model.jobs[job].solo_modes[0]);
     let Some(&robot) = model.robots_of(mode).first() else { return NEVER };
     let [own, other] = [mode, other].map(|mode| &model.operations[model.modes[mode].operations.clone()]);

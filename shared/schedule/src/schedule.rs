@@ -1,6 +1,7 @@
 //! The scheduler's output: what each robot does when, and whom it waits for.
 
 use crate::events::{Action, Kind};
+use crate::ids::{JobId, RobotId};
 use crate::model::Model;
 use crate::problem::Time;
 use crate::timeline::Timeline;
@@ -11,7 +12,7 @@ pub struct Schedule {
     /// For each robot, in order.
     pub activities: Vec<Vec<Activity>>,
     /// The jobs that are not done.
-    pub left_out: Vec<usize>,
+    pub left_out: Vec<JobId>,
     /// When the last robot is done.
     pub makespan: Time,
     /// The sum of all costs.
@@ -35,7 +36,7 @@ pub struct Activity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActivityId {
     /// Whose.
-    pub robot: usize,
+    pub robot: RobotId,
     /// Which of its activities.
     pub index: usize,
 }
@@ -44,7 +45,7 @@ impl Schedule {
     pub(crate) fn of(model: &Model<'_>, Timeline { itineraries, times, .. }: &Timeline) -> Self {
         let mut is_done = vec![false; model.jobs.len()];
         let mut activities = Vec::new();
-        for (robot, itinerary) in itineraries.iter().enumerate() {
+        for (robot, itinerary) in RobotId::each(itineraries) {
             for &op in &itinerary.operations {
                 is_done[model.job_of(op)] = true;
             }
@@ -60,20 +61,17 @@ impl Schedule {
                     let activity = &mut own[event.activity];
                     activity.start -= moment.setup;
                     activity.duration += moment.setup;
-                    let other = moment.follows.map(|other| (other.robot as usize, other.index as usize));
-                    activity.after.extend(other.filter(|(other, _)| *other != robot).map(
-                        |(robot, event)| ActivityId {
-                            robot,
-                            index: itineraries[robot].events[event].activity,
-                        },
-                    ));
+                    if let Some(other) = moment.follows.filter(|other| other.robot() != robot) {
+                        let index = itineraries[other.robot()].events[other.index()].activity;
+                        activity.after.push(ActivityId { robot: other.robot(), index });
+                    }
                 }
             }
             activities.push(own);
         }
         Schedule {
             activities,
-            left_out: (0..is_done.len()).filter(|&job| !is_done[job]).collect(),
+            left_out: JobId::all(is_done.len()).filter(|&job| !is_done[job]).collect(),
             makespan: times.makespan(),
             cost: itineraries.iter().map(|itinerary| itinerary.cost).sum(),
         }

@@ -6,7 +6,7 @@ fn line(sites: usize) -> Network {
     let leg = |at: usize| {
         let from = at / sites;
         let to = at % sites;
-        let length = if from == ANYWHERE || to == ANYWHERE { 0 } else { from.abs_diff(to) };
+        let length = if Site(from) == ANYWHERE || Site(to) == ANYWHERE { 0 } else { from.abs_diff(to) };
         Leg { time: 10 * length as u32, cost: 0.0, energy: length as f32, journey: None }
     };
     Network { sites, legs: (0..sites * sites).map(leg).collect(), ..Network::default() }
@@ -15,7 +15,7 @@ fn line(sites: usize) -> Network {
 fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
     let robot = Robot {
         network: 0,
-        start: 1,
+        start: Site(1),
         end: ANYWHERE,
         ready: 0,
         horizon: NEVER,
@@ -32,7 +32,7 @@ fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
     };
     Problem {
         robots: vec![robot; robots],
-        groups: vec![(0..robots).collect()],
+        groups: vec![RobotId::all(robots).collect()],
         jobs: jobs.into_iter().map(job).collect(),
         networks: vec![line(sites)],
         makespan_weight: 1.0,
@@ -40,10 +40,10 @@ fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
     }
 }
 
-fn delivery(from: Site, to: Site, capacity: f64) -> Vec<Operation> {
+fn delivery(from: usize, to: usize, capacity: f64) -> Vec<Operation> {
     let load = |amount| Load([amount, 0.0, 0.0, 0.0]);
-    let pick = Operation { load: load(1.0), most_load: load(capacity - 1.0), ..Operation::at(from, 1) };
-    vec![pick, Operation { load: load(-1.0), ..Operation::at(to, 1) }]
+    let pick = Operation { load: load(1.0), most_load: load(capacity - 1.0), ..Operation::at(Site(from), 1) };
+    vec![pick, Operation { load: load(-1.0), ..Operation::at(Site(to), 1) }]
 }
 
 fn solved(problem: &Problem) -> Schedule {
@@ -71,7 +71,7 @@ fn a_full_robot_takes_a_job_after_it_has_set_its_load_down() {
 fn an_idle_robot_at_the_base_takes_the_second_trip() {
     let mut problem = problem(2, 3, vec![delivery(1, 2, 2.0); 4]);
     for robot in &mut problem.robots {
-        robot.end = 1;
+        robot.end = Site(1);
     }
     for leg in &mut problem.networks[0].legs {
         leg.cost = leg.time as f32;
@@ -87,7 +87,7 @@ fn hundreds_of_jobs_for_the_least_cost_share_trips_with_their_neighbours() {
     let jobs = (0..210).map(|job| delivery(1, 2 + job % 21, 10.0)).collect();
     let mut problem = problem(25, 23, jobs);
     for robot in &mut problem.robots {
-        robot.end = 1;
+        robot.end = Site(1);
     }
     for leg in &mut problem.networks[0].legs {
         leg.cost = leg.time as f32;
@@ -100,13 +100,19 @@ fn hundreds_of_jobs_for_the_least_cost_share_trips_with_their_neighbours() {
 #[test]
 fn a_robot_recharges_only_where_it_must() {
     for (charge, recharges) in [(5.0, 0), (3.0, 1)] {
-        let mut problem = problem(1, 7, vec![vec![Operation::at(6, 1)]]);
+        let mut problem = problem(1, 7, vec![vec![Operation::at(Site(6), 1)]]);
         problem.robots[0].charge = charge;
         let fixed = |constant| OfCharge { constant, factor: 0.0 };
         let charge = fixed(10.0);
         let duration = fixed(100.0);
-        let charger =
-            Charger { site: 3, most_charge: f64::INFINITY, charge, duration, cost: 0.0, holds: Vec::new() };
+        let charger = Charger {
+            site: Site(3),
+            most_charge: f64::INFINITY,
+            charge,
+            duration,
+            cost: 0.0,
+            holds: Vec::new(),
+        };
         problem.networks[0].chargers.push(charger);
         assert_eq!(solved(&problem).makespan, 51 + 100 * recharges);
     }
@@ -114,8 +120,8 @@ fn a_robot_recharges_only_where_it_must() {
 
 #[test]
 fn a_job_whose_window_closes_too_soon_is_left_out() {
-    let by = |latest| vec![Operation { latest, ..Operation::at(4, 1) }];
-    assert_eq!(solved(&problem(1, 5, vec![by(30), by(29)])).left_out, [1]);
+    let by = |latest| vec![Operation { latest, ..Operation::at(Site(4), 1) }];
+    assert_eq!(solved(&problem(1, 5, vec![by(30), by(29)])).left_out, [JobId(1)]);
 }
 
 #[test]
@@ -138,13 +144,13 @@ fn random_schedules_respect_travel_loads_windows_and_resources() {
         let mut uses = Vec::new();
         let mut done = 0;
         for activities in &schedule.activities {
-            let mut at = 1;
+            let mut at = Site(1);
             let mut free = 0;
             let mut load = Load::default();
             for activity in activities {
                 let Kind::Operation(id) = activity.kind else { panic!("{activity:?}") };
                 let operation = &problem.jobs[id.job].recipes[0].subjobs[0].modes[0].operations[id.index];
-                let arrival = free + 10 * operation.site.abs_diff(at) as Time;
+                let arrival = free + 10 * operation.site.0.abs_diff(at.0) as Time;
                 assert!(activity.start >= arrival.max(operation.earliest), "seed {seed}");
                 assert!(load.fits(&operation.most_load), "seed {seed}");
                 at = operation.site;

@@ -2,19 +2,31 @@
 //! disjunctive graph.
 
 use crate::events::{Action, Entry, Itinerary};
+use crate::ids::RobotId;
 use crate::model::Model;
 use crate::problem::Time;
 
-/// An event of a robot.
+/// An event of a robot. It is small, since the search copies many.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct EventId {
-    pub robot: u32,
-    pub index: u32,
+    robot: u32,
+    index: u32,
 }
 
 impl EventId {
-    pub fn new(robot: usize, index: usize) -> Self {
-        EventId { robot: robot as u32, index: index as u32 }
+    pub fn new(robot: RobotId, index: usize) -> Self {
+        EventId { robot: robot.0 as u32, index: index as u32 }
+    }
+
+    #[inline]
+    pub fn robot(self) -> RobotId {
+        RobotId(self.robot as usize)
+    }
+
+    /// Its position among its robot's events.
+    #[inline]
+    pub fn index(self) -> usize {
+        self.index as usize
     }
 }
 
@@ -54,14 +66,14 @@ pub(crate) struct Times {
 
 impl Times {
     pub fn at(&self, event: EventId) -> &Moment {
-        &self.moments[event.robot as usize][event.index as usize]
+        &self.moments[event.robot()][event.index()]
     }
 
     pub fn makespan(&self) -> Time {
         self.ends.iter().copied().max().unwrap_or(0)
     }
 
-    pub fn start(&self, model: &Model<'_>, robot: usize, activity: &Entry) -> Time {
+    pub fn start(&self, model: &Model<'_>, robot: RobotId, activity: &Entry) -> Time {
         let last = activity.events.checked_sub(1).map(|event| self.moments[robot][event].time);
         last.unwrap_or(model.problem.robots[robot].ready) + activity.offset
     }
@@ -81,9 +93,9 @@ struct Use {
 #[derive(Default)]
 pub(crate) struct Clock {
     resources: Vec<Use>,
-    runnable: Vec<usize>,
+    runnable: Vec<RobotId>,
     /// Robots that wait, each with the step that it waits for.
-    waiting: Vec<(usize, usize)>,
+    waiting: Vec<(RobotId, usize)>,
 }
 
 impl Clock {
@@ -102,7 +114,7 @@ impl Clock {
             .extend(problem.resources.iter().map(|spec| Use { state: spec.state, ..Use::default() }));
         self.waiting.clear();
         self.runnable.clear();
-        self.runnable.extend((0..itineraries.len()).rev());
+        self.runnable.extend(RobotId::all(itineraries.len()).rev());
         times.moments.resize(itineraries.len(), Vec::new());
         for moments in &mut times.moments {
             moments.clear();
@@ -159,13 +171,13 @@ impl Clock {
                 let used = &mut self.resources[resource];
                 let turn = used.turn + usize::from(used.is_held);
                 *used = Use { turn, is_held: false, free: time, state, given: Some(id) };
-                self.runnable.extend(orders[resource].get(turn).map(|next| next.robot as usize));
+                self.runnable.extend(orders[resource].get(turn).map(|next| next.robot()));
                 Some(at_once)
             }
             (Action::Take { .. } | Action::Give { .. }, None) => Some(at_once),
             (Action::Await(step), _) => {
                 let Some((end, signal)) = times.signals[step] else {
-                    self.waiting.push((id.robot as usize, step));
+                    self.waiting.push((id.robot(), step));
                     return None;
                 };
                 Some(Moment { time: time.max(end), setup: 0, follows: Some(signal), waited: end > time })

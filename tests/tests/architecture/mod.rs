@@ -26,7 +26,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "lamma-bidding",
         &["lamma-pddl", "lamma-planner", "lamma-protocol", "lamma-structure", "lamma-timeline"],
     ),
-    ("lamma-structure", &["lamma-pddl", "lamma-planner"]),
+    ("lamma-structure", &["lamma-pddl", "lamma-planner", "lamma-schedule"]),
     ("lamma-schedule", &[]),
     ("lamma-timeline", &["lamma-pddl", "lamma-schedule"]),
     ("lamma-traffic", &["lamma-schedule"]),
