@@ -27,6 +27,8 @@ const ONLINE_ROUTING: f64 = 2e4;
 /// many jobs in all, and so many times at most.
 const RESTARTED_JOBS: usize = 64;
 const MOST_RESTARTS: usize = 8;
+/// With fewer jobs than this, one schedule is enough.
+const LEAST_RESTARTED_JOBS: usize = 3;
 /// Where traffic makes the schedule so many times longer, the router chooses the robots, with this share of its effort.
 const CROWDED: f64 = 1.5;
 const DISPATCHING: f64 = 0.3;
@@ -77,8 +79,10 @@ pub(crate) fn solve(
     let keeps_routes = has_kept && !catalogue.analysis.has_hidden_state;
     let mut settings = Settings { keeps_routes, keeps_reserve: has_chargers, interleaves: true };
     let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
-    let is_worth_it =
-        catalogue.analysis.map.has_traffic() && jobs > 2 && budget.factor >= 1.0 && !budget.is_online;
+    let is_worth_it = catalogue.analysis.map.has_traffic()
+        && jobs >= LEAST_RESTARTED_JOBS
+        && budget.factor >= 1.0
+        && !budget.is_online;
     let restarts = if is_worth_it { (RESTARTED_JOBS / jobs).clamp(1, MOST_RESTARTS) } else { 1 };
     let mut best: Option<Solution> = None;
     let mut failure = Unfit::InvalidPlan;

@@ -44,6 +44,8 @@ const PARAMETERS: Parameters = Parameters {
 /// The work of a proposal, and of keeping a best timeline for each of its events, in events passed.
 const PROPOSAL_WORK: f64 = 10.0;
 const COPY_WORK: f64 = 4.0;
+/// The work of timing a robot's start and end, in events passed.
+const ROBOT_WORK: usize = 2;
 /// Changes between two looks at whether to stop.
 const STOP_INTERVAL: u64 = 256;
 
@@ -74,7 +76,8 @@ pub(crate) fn search(
     let mut times = Times::default();
     let mut edit = Edit::default();
     let mut neighbourhood = Neighbourhood::new(model, &timeline);
-    let events: usize = timeline.itineraries.iter().map(|itinerary| itinerary.events.len() + 2).sum();
+    let events: usize =
+        timeline.itineraries.iter().map(|itinerary| itinerary.events.len() + ROBOT_WORK).sum();
     let mut work = 0.0;
     let Cooling { hot, cold } =
         if neighbourhood.changes_routes() { PARAMETERS.routes } else { PARAMETERS.orders };

@@ -8,6 +8,11 @@ use crate::problem::Time;
 use crate::route::{Progress, Route, evaluate};
 use crate::timeline::{Clock, EventId, Timeline, Times};
 
+/// The first choice of vehicle advances by a stride from step to step. Primes spread the rides evenly over the
+/// vehicles that go the same way.
+const VEHICLE_STRIDE: usize = 7;
+const VEHICLE_MODULUS: usize = 251;
+
 /// A subjob at the end of a robot's route.
 struct Choice {
     subjob: usize,
@@ -87,9 +92,8 @@ fn choose(
 
 /// The timeline of these routes; `None` if it ends in a deadlock.
 pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[JobId]) -> Option<Timeline> {
-    // Rides are spread evenly over vehicles that go the same way.
-    let vehicles: Vec<u8> =
-        (0..(model.steps + routes.len()) * TAGS).map(|tag| (tag / TAGS * 7 % 251) as u8).collect();
+    let tags = 0..(model.steps + routes.len()) * TAGS;
+    let vehicles: Vec<u8> = tags.map(|tag| (tag / TAGS * VEHICLE_STRIDE % VEHICLE_MODULUS) as u8).collect();
     let itineraries = routes.iter().map(|route| {
         let mut itinerary = Itinerary { operations: route.operations.clone(), ..Itinerary::default() };
         itinerary.update(model, route.robot, &vehicles).then_some(itinerary)

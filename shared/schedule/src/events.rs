@@ -8,6 +8,8 @@ use crate::route::evaluate;
 
 /// Takes that one step can have: its own, those of a recharge, and rides on the way to it.
 pub(crate) const TAGS: usize = 4;
+const RECHARGE_TAG: usize = 1;
+const FIRST_RIDE_TAG: usize = 2;
 
 /// The kinds of activity.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -153,7 +155,7 @@ impl Writer<'_> {
         let Some(journey) = leg.journey else { return self.pass(Time::from(leg.time)) };
         let journey = &network.journeys[journey.get() as usize - 1];
         for ride in &journey.rides {
-            let tag = self.tag + 2 + self.rides % (TAGS - 2);
+            let tag = self.tag + FIRST_RIDE_TAG + self.rides % (TAGS - FIRST_RIDE_TAG);
             let passage = ride.vehicles[usize::from(self.vehicles[tag]) % ride.vehicles.len()];
             self.rides += 1;
             self.pass(ride.approach);
@@ -168,7 +170,7 @@ impl Writer<'_> {
         let charger = &self.network.chargers[recharge.charger];
         self.travel(charger.site);
         for &resource in &charger.holds {
-            self.event(Action::Take { resource, state: 0, tag: self.tag + 1 }, 0);
+            self.event(Action::Take { resource, state: 0, tag: self.tag + RECHARGE_TAG }, 0);
         }
         let Recharge { charger: number, repeats, duration, charge, .. } = *recharge;
         self.activity(Kind::Recharge { charger: number, repeats, charge }, duration);

@@ -67,6 +67,8 @@ const RECIPE_BELOW: usize = 3;
 const EXCHANGE_BELOW: usize = 7;
 const SHIFT_BELOW: usize = 10;
 const ROUTE_CHANGES: usize = 20;
+/// A ride's choice is any byte. It counts modulo the number of vehicles that go its way.
+const VEHICLE_CHOICES: usize = 256;
 
 /// An operation by its position in a robot's route.
 #[derive(Clone, Copy)]
@@ -183,7 +185,7 @@ impl<'a> Neighbourhood<'a> {
         let Action::Take { resource, tag, .. } = event.action else { return None };
         let has_setup = !self.model.problem.resources[resource].setup.is_empty();
         if has_setup && self.model.problem.resources.len() > 1 && random.chance(PARAMETERS.other_vehicle) {
-            edit.set_vehicle(timeline, tag, random.below(256) as u8);
+            edit.set_vehicle(timeline, tag, random.below(VEHICLE_CHOICES) as u8);
             edit.route(timeline, take.robot());
             return edit.finish(self.model, timeline, Turn::AsBefore).then_some(());
         }

@@ -9,6 +9,8 @@ pub const NEVER: Time = u32::MAX as Time - 1;
 
 /// How many kinds of load a robot can have.
 pub const DIMENSIONS: usize = 4;
+/// Loads are sums of floats, so they may exceed a limit by rounding.
+const LOAD_TOLERANCE: f64 = 1e-9;
 
 /// What a robot carries: weight, volume, occupied slots.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -25,7 +27,7 @@ impl Load {
 
     /// Whether it is within the limit in every dimension.
     pub fn fits(&self, limit: &Load) -> bool {
-        self.0.iter().zip(limit.0).fold(true, |fits, (load, limit)| fits & (*load <= limit + 1e-9))
+        self.0.iter().zip(limit.0).fold(true, |fits, (load, limit)| fits & (*load <= limit + LOAD_TOLERANCE))
     }
 }
 

@@ -17,11 +17,15 @@ struct Parameters {
     /// The default effort: rounds for each pair of jobs, and positions looked at in all.
     rounds_per_pair: f64,
     work: f64,
+    /// The share of the effort that routes get where annealing on the timeline follows.
+    coupled_share: f64,
     /// How much longer the search goes on while jobs are left out.
     persistence: f64,
     /// Jobs removed in a round on average, and from one route at most.
     mean_removed: usize,
     longest_string: usize,
+    /// A long route counts as several: it may lose a further string for each so many operations.
+    operations_per_string: usize,
     /// A second bound on the strings of a round, drawn below this, makes small rounds commoner.
     string_bound: usize,
     /// The shares of rounds that begin at a job of the longest route, and that remove jobs from anywhere.
@@ -48,9 +52,11 @@ struct Parameters {
 const PARAMETERS: Parameters = Parameters {
     rounds_per_pair: 25.0,
     work: 6e7,
+    coupled_share: 0.5,
     persistence: 5.0,
     mean_removed: 10,
     longest_string: 10,
+    operations_per_string: 20,
     string_bound: 16,
     critical_share: 0.3,
     scattered_share: 0.15,
@@ -179,8 +185,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let mut candidate = current.clone();
     let mut best = current.clone();
     let count = search.jobs.len() as f64;
-    // Annealing on the timeline gets the other half.
-    let factor = if model.is_coupled { effort.factor / 2.0 } else { effort.factor };
+    let factor = if model.is_coupled { effort.factor * PARAMETERS.coupled_share } else { effort.factor };
     let rounds = factor * PARAMETERS.rounds_per_pair * count * (count - 1.0);
     // For the makespan, the best robot for a job is often a distant one with little to do.
     let is_for_cost = current.cost()
@@ -321,10 +326,10 @@ impl<'a> Search<'a> {
         self.removed.append(&mut solution.left_out);
         let busy = solution.routes.iter().filter(|route| !route.operations.is_empty());
         let longest = self.jobs.len().div_ceil(busy.clone().count().max(1)).min(PARAMETERS.longest_string);
-        let strings = 1 + self
-            .random
-            .below(4 * PARAMETERS.mean_removed / (1 + longest) - 1)
-            .min(self.random.below(PARAMETERS.string_bound));
+        // The number of strings and their lengths are both drawn evenly, so each is half of its bound on average.
+        let most_strings = 4 * PARAMETERS.mean_removed / (1 + longest) - 1;
+        let drawn = self.random.below(most_strings);
+        let strings = 1 + drawn.min(self.random.below(PARAMETERS.string_bound));
         let last = busy
             .max_by_key(|route| route.outcome.end)
             .filter(|_| self.random.chance(PARAMETERS.critical_share));
@@ -341,9 +346,8 @@ impl<'a> Search<'a> {
             };
             let Some(robot) = solution.robot_of[job] else { continue };
             let route = &mut solution.routes[robot];
-            // A long route counts as several.
             let cuts = self.touched.iter().filter(|&&other| other == robot).count();
-            if cuts > route.operations.len() / (2 * PARAMETERS.longest_string) {
+            if cuts > route.operations.len() / PARAMETERS.operations_per_string {
                 continue;
             }
             let length = 1 + self.random.below(longest.min(route.operations.len()));
