@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, GroundAction, Literal};
-use lamma_structure::{Place, RobotId, margins};
+use lamma_structure::{Place, RobotId, compared};
 
 use super::analysis::{Analysis, Goal};
 use super::outline::Excerpt;
@@ -149,8 +149,7 @@ pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
     let mut holds: Vec<Hold> = Vec::new();
     for (taken, step) in steps.iter().enumerate() {
         let Some(action) = &step.action else { continue };
-        let mut read: BTreeSet<GroundAtom> =
-            margins(&action.precondition).into_iter().flat_map(|m| m.factors.into_keys()).collect();
+        let mut read: BTreeSet<GroundAtom> = compared(&action.precondition).collect();
         read.extend(action.precondition.literals().into_iter().map(|literal| literal.atom.clone()));
         for effect in &action.effects {
             let (Outcome::Literal(Literal { atom, .. }) | Outcome::Assign(_, atom, _)) = &effect.outcome;

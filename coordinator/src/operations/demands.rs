@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAction, WorldState};
-use lamma_structure::{Interval, Place, RobotId, Time, anonymous, margins, requirements, units};
+use lamma_structure::{Interval, Place, RobotId, Time, anonymous, compared, margins, requirements, units};
 
 use super::analysis::{Analysis, Goal};
 use super::sandbox::{Delta, Sandbox};
@@ -114,10 +114,9 @@ impl Meter<'_> {
         }
         let windows = analysis.windows.starts(&analysis.world, action, duration);
         let cost = analysis.model.objective.cost(action);
-        let compared =
-            margins(&action.precondition).into_iter().flat_map(|margin| margin.factors.into_keys());
         let pool = |counter: GroundAtom| Some((units(action, &counter, &state.values)?, counter));
-        let pools = compared.filter(|counter| analysis.is_shared(counter)).filter_map(pool);
+        let pools =
+            compared(&action.precondition).filter(|counter| analysis.is_shared(counter)).filter_map(pool);
         let demands = Demands {
             pools: pools.map(|(units, counter)| (counter, units)).collect(),
             duration,

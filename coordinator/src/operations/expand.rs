@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{Countdown, GroundAct, WorldState};
 use lamma_schedule::{Effort, OperationId, Schedule};
-use lamma_structure::{JobId, Paths, Place, RobotId, Time, margins, requirements};
+use lamma_structure::{JobId, Paths, Place, RobotId, Time, compared, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
@@ -308,9 +309,8 @@ impl Replay<'_> {
     fn failure(&self, act: &GroundAct, robot: RobotId) -> Unfit {
         let action = act.action.clone();
         let Some(step) = self.analysis.action(act, robot) else { return Unfit::StepFails { action } };
-        let mut compared =
-            margins(&step.precondition).into_iter().flat_map(|margin| margin.factors.into_keys());
-        if let Some(number) = compared.find(|number| !self.state.values.contains_key(number)) {
+        let has_no_value = |number: &GroundAtom| !self.state.values.contains_key(number);
+        if let Some(number) = compared(&step.precondition).find(has_no_value) {
             return Unfit::NoValue { action, number };
         }
         let mut missing = requirements(&step.precondition);

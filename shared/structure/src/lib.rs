@@ -47,7 +47,7 @@ pub use enablers::Enablers;
 pub use ids::{JobId, Place, RobotId};
 pub use join::{Binding, Join};
 pub use layout::Layout;
-pub use linear::{Linear, margins, shift, units};
+pub use linear::{Linear, compared, margins, shift, units};
 pub use map::{Edge, Graph, Map, Ride, Vehicle, Zone};
 pub use mapping::symbols;
 pub use objective::{Objective, UnusableMetric};

@@ -99,6 +99,11 @@ pub fn margins(condition: &GroundCondition) -> Vec<Linear> {
     }
 }
 
+/// The functions in a condition's [`margins`], in their order and with repetitions.
+pub fn compared(condition: &GroundCondition) -> impl Iterator<Item = GroundAtom> + use<> {
+    margins(condition).into_iter().flat_map(|margin| margin.factors.into_keys())
+}
+
 /// What an action adds to a function, in terms of the values before it. Conditional effects count.
 pub fn shift(action: &GroundAction, function: &GroundAtom) -> Option<Linear> {
     action.effects.iter().try_fold(Linear::default(), |sum, effect| match &effect.outcome {

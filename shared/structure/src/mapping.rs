@@ -15,7 +15,7 @@ use crate::clock::Time;
 use crate::enablers::Enablers;
 use crate::ids::Place;
 use crate::join::Join;
-use crate::linear::{Linear, margins, repetitions, shift};
+use crate::linear::{Linear, compared, margins, repetitions, shift};
 use crate::map::{Edge, Graph, Map, Ride, Vehicle};
 use crate::objective::Objective;
 use crate::reserves::reserves;
@@ -264,8 +264,7 @@ impl<'a> Mapper<'a> {
 
     /// For the move of a robot that has no charge in the state.
     fn note_missing_charge(&mut self, action: &GroundAction) {
-        for number in margins(&action.precondition).into_iter().flat_map(|margin| margin.factors.into_keys())
-        {
+        for number in compared(&action.precondition) {
             if self.map.roles.batteries.contains_key(&number.predicate) {
                 self.note_missing(number);
             }
