@@ -54,14 +54,19 @@ impl OpenWays {
     }
 }
 
-/// The ways to the targets that have been asked for.
-pub struct Paths<'a> {
-    map: &'a Map,
+/// What makes one way better than another.
+struct Criteria {
     per_tick: f64,
     /// By place, how much it is preferred; empty if none is.
     preferences: Vec<f64>,
     /// The graphs and numbers of the edges that may turn out to be closed.
     doubtful: BTreeSet<(usize, usize)>,
+}
+
+/// The ways to the targets that have been asked for.
+pub struct Paths<'a> {
+    map: &'a Map,
+    criteria: Criteria,
     /// By graph and place: the edges that end there.
     incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
     /// By graph and target: the way from each place.
@@ -71,22 +76,20 @@ pub struct Paths<'a> {
 impl<'a> Paths<'a> {
     /// Ways that are best by this objective.
     pub fn new(map: &'a Map, objective: &Objective) -> Self {
-        Paths {
-            map,
+        let criteria = Criteria {
             per_tick: objective.per_tick(map.clock).max(TIE_BREAK),
             preferences: Vec::new(),
             doubtful: BTreeSet::new(),
-            incoming: BTreeMap::new(),
-            trees: BTreeMap::new(),
-        }
+        };
+        Paths { map, criteria, incoming: BTreeMap::new(), trees: BTreeMap::new() }
     }
 
     /// Of equally good ways, those are taken whose places have most of these values, which count up to 1 each.
     #[must_use]
     pub fn preferring(mut self, values: &BTreeMap<Place, f64>) -> Self {
         for (place, value) in values {
-            self.preferences.resize(self.map.places.len(), 0.0);
-            self.preferences[*place] = value.min(1.0);
+            self.criteria.preferences.resize(self.map.places.len(), 0.0);
+            self.criteria.preferences[*place] = value.min(1.0);
         }
         self
     }
@@ -94,8 +97,9 @@ impl<'a> Paths<'a> {
     /// Of equally good ways, those are taken that leave most others open if some of these edges are closed. An edge is
     /// given by its graph and its number.
     #[must_use]
-    pub fn doubting(self, doubtful: BTreeSet<(usize, usize)>) -> Self {
-        Paths { doubtful, ..self }
+    pub fn doubting(mut self, doubtful: BTreeSet<(usize, usize)>) -> Self {
+        self.criteria.doubtful = doubtful;
+        self
     }
 
     /// For each place: the way to the target, if there is one.
@@ -119,67 +123,108 @@ impl<'a> Paths<'a> {
     }
 
     fn tree(&mut self, graph: usize, target: Place) -> &[PathTotals] {
-        let map = self.map;
-        let per_tick = self.per_tick;
         self.trees.entry((graph, target)).or_insert_with(|| {
-            let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&map.graphs[graph]));
-            let edges = &map.graphs[graph].edges;
-            let mut ways =
-                vec![PathTotals { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE }; map.places.len()];
-            let mut weights = vec![f64::INFINITY; ways.len()];
-            let mut passed = vec![0.0; self.preferences.len()];
-            let has_doubts = !self.doubtful.is_empty();
-            let mut open_ways = vec![OpenWays::default(); if has_doubts { ways.len() } else { 0 }];
-            if has_doubts {
-                open_ways[target].all = 1.0;
-            }
-            ways[target].time = 0;
-            weights[target] = 0.0;
-            // The bits of floats that are not negative are ordered as their values.
-            let mut open = BinaryHeap::from([Reverse((0, target))]);
-            while let Some(Reverse((bits, place))) = open.pop() {
-                if bits > weights[place].to_bits() {
-                    continue;
-                }
-                let rest = ways[place];
-                let preferred = passed.get(place.0).map_or(0.0, |later| later + self.preferences[place]);
-                for arc in &incoming[place] {
-                    let from = Place(arc.from as usize);
-                    let time = arc.time + Time::from(rest.time);
-                    let cost = arc.cost + f64::from(rest.cost);
-                    let weight = cost + per_tick * (time as f64 - PREFERENCE * preferred);
-                    // A move that takes no time must not make a way better.
-                    let weight = weight.max(weights[place]);
-                    if weight > weights[from] || time >= Time::from(u32::MAX) {
-                        continue;
-                    }
-                    let is_shorter = weight < weights[from];
-                    let mut is_safer = false;
-                    // A tie by a move that takes no time may lead in a circle.
-                    if has_doubts && (is_shorter || weight > weights[place]) {
-                        if is_shorter {
-                            open_ways[from] = OpenWays::default();
-                        }
-                        let is_doubtful = self.doubtful.contains(&(graph, arc.edge as usize));
-                        let onward = open_ways[place].all * if is_doubtful { OPEN } else { 1.0 };
-                        is_safer = open_ways[from].add(onward);
-                    }
-                    if is_shorter || is_safer {
-                        let energy = edges[arc.edge as usize].energy as f32 + rest.energy;
-                        ways[from] =
-                            PathTotals { time: time as u32, cost: cost as f32, energy, first: arc.edge };
-                        weights[from] = weight;
-                        if let Some(passed) = passed.get_mut(from.0) {
-                            *passed = preferred;
-                        }
-                    }
-                    if is_shorter {
-                        open.push(Reverse((weight.to_bits(), from)));
-                    }
-                }
-            }
-            ways
+            let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&self.map.graphs[graph]));
+            Search::new(self.map, &self.criteria, graph, target).run(incoming)
         })
+    }
+}
+
+/// Dijkstra's algorithm, backwards from one target. Each list has an entry for each place.
+struct Search<'a> {
+    criteria: &'a Criteria,
+    graph: usize,
+    edges: &'a [Edge],
+    ways: Vec<PathTotals>,
+    weights: Vec<f64>,
+    /// The sum of the preferences after the place; empty if there are none.
+    passed: Vec<f64>,
+    /// Empty if no edge is doubtful.
+    open_ways: Vec<OpenWays>,
+    /// By the bits of the weight: those of floats that are not negative are ordered as their values.
+    queue: BinaryHeap<Reverse<(u64, Place)>>,
+}
+
+impl<'a> Search<'a> {
+    fn new(map: &'a Map, criteria: &'a Criteria, graph: usize, target: Place) -> Self {
+        let no_way = PathTotals { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE };
+        let mut ways = vec![no_way; map.places.len()];
+        ways[target].time = 0;
+        let mut weights = vec![f64::INFINITY; ways.len()];
+        weights[target] = 0.0;
+        let mut open_ways = Vec::new();
+        if !criteria.doubtful.is_empty() {
+            open_ways.resize(ways.len(), OpenWays::default());
+            open_ways[target].all = 1.0;
+        }
+        Search {
+            criteria,
+            graph,
+            edges: &map.graphs[graph].edges,
+            ways,
+            weights,
+            passed: vec![0.0; criteria.preferences.len()],
+            open_ways,
+            queue: BinaryHeap::from([Reverse((0, target))]),
+        }
+    }
+
+    fn run(mut self, incoming: &[Vec<Arc>]) -> Vec<PathTotals> {
+        while let Some(Reverse((bits, place))) = self.queue.pop() {
+            if bits <= self.weights[place].to_bits() {
+                self.relax(place, &incoming[place]);
+            }
+        }
+        self.ways
+    }
+
+    /// Offers the way from a place to the origins of the edges that end there.
+    fn relax(&mut self, place: Place, arcs: &[Arc]) {
+        let rest = self.ways[place];
+        let rest_weight = self.weights[place];
+        let per_tick = self.criteria.per_tick;
+        let preferred =
+            self.passed.get(place.0).map_or(0.0, |later| later + self.criteria.preferences[place]);
+        for arc in arcs {
+            let from = Place(arc.from as usize);
+            let time = arc.time + Time::from(rest.time);
+            let cost = arc.cost + f64::from(rest.cost);
+            let weight = cost + per_tick * (time as f64 - PREFERENCE * preferred);
+            // A move that takes no time must not make a way better.
+            let weight = weight.max(rest_weight);
+            if weight > self.weights[from] || time >= Time::from(u32::MAX) {
+                continue;
+            }
+            let is_shorter = weight < self.weights[from];
+            let mut is_safer = false;
+            // A tie by a move that takes no time may lead in a circle.
+            if !self.open_ways.is_empty() && (is_shorter || weight > rest_weight) {
+                is_safer = self.count_open_ways(arc, place, is_shorter);
+            }
+            if is_shorter || is_safer {
+                let energy = self.edges[arc.edge as usize].energy as f32 + rest.energy;
+                self.ways[from] =
+                    PathTotals { time: time as u32, cost: cost as f32, energy, first: arc.edge };
+                self.weights[from] = weight;
+                if let Some(passed) = self.passed.get_mut(from.0) {
+                    *passed = preferred;
+                }
+            }
+            if is_shorter {
+                self.queue.push(Reverse((weight.to_bits(), from)));
+            }
+        }
+    }
+
+    /// Counts the open ways that begin with an edge to a place, and says whether that edge is now the chosen one.
+    fn count_open_ways(&mut self, arc: &Arc, place: Place, is_shorter: bool) -> bool {
+        let from = Place(arc.from as usize);
+        if is_shorter {
+            self.open_ways[from] = OpenWays::default();
+        }
+        let is_doubtful = self.criteria.doubtful.contains(&(self.graph, arc.edge as usize));
+        let onward = self.open_ways[place].all * if is_doubtful { OPEN } else { 1.0 };
+        self.open_ways[from].add(onward)
     }
 }
 
