@@ -18,7 +18,8 @@ use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
     Whereabouts, solve,
 };
-use crate::plan::request::{KeptStep, LeftOut, Request, Scope};
+use crate::plan::request::{KeptStep, LeftOut, Scope};
+use crate::plan::uncertainty::Uncertainty;
 
 /// Up to so many bids, everybody is asked.
 const SMALL: usize = 32;
@@ -73,7 +74,7 @@ pub(super) async fn hold(
     let budget = Budget {
         factor: request.effort.factor()
             * bought
-            * if kept.is_empty() { 1.0 } else { repair_share(request, goals.len()) },
+            * if kept.is_empty() { 1.0 } else { repair_share(request.uncertainty.as_deref(), goals.len()) },
         is_online: request.is_online,
         countdown: countdown.left().map_or(countdown, |left| Countdown::from(left / 2)),
         cancel: market.task.cancel,
@@ -103,8 +104,8 @@ pub(super) async fn hold(
 }
 
 /// The share of the effort that the repair of a plan for so many jobs gets.
-fn repair_share(request: &Request, jobs: usize) -> f64 {
-    if request.uncertainty.as_ref().is_none_or(|uncertainty| uncertainty.unknown.is_empty()) {
+fn repair_share(uncertainty: Option<&Uncertainty>, jobs: usize) -> f64 {
+    if uncertainty.is_none_or(|uncertainty| uncertainty.unknown.is_empty()) {
         return REPAIR;
     }
     // The scheduler's rounds grow with the square of the jobs.
@@ -485,5 +486,37 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
         let bids = self.send(calls.iter().map(|call| (call.robot, &call.excerpt)).collect()).await;
         bids.iter().all(Result::is_ok)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use lamma_pddl::ast::GroundAtom;
+
+    use super::*;
+
+    fn uncertainty(unknown: &[GroundAtom]) -> Uncertainty {
+        Uncertainty {
+            hidden: Arc::default(),
+            unknown: unknown.iter().cloned().collect(),
+            not_found: Vec::new(),
+            may_prove: false,
+            may_search: true,
+        }
+    }
+
+    #[test]
+    fn a_repair_gets_its_whole_share_where_nothing_is_unknown() {
+        assert_eq!(repair_share(None, 100), REPAIR);
+        assert_eq!(repair_share(Some(&uncertainty(&[])), 100), REPAIR);
+    }
+
+    #[test]
+    fn a_repair_that_a_discovery_will_replace_gets_less_beyond_twelve_jobs() {
+        let uncertainty = uncertainty(&[GroundAtom::new("at", ["tote1", "bay1"])]);
+        let shares = [0, 12, 24, 100].map(|jobs| repair_share(Some(&uncertainty), jobs));
+        assert_eq!(shares, [REPAIR, REPAIR, REPAIR / 4.0, REPAIR * LEAST_PROVISIONAL]);
     }
 }
