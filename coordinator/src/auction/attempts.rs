@@ -17,7 +17,7 @@ use crate::plan::keep::kept_plan;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::{LeftOut, Request};
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 
 /// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
 const QUICK: u64 = 5_000;
@@ -102,8 +102,9 @@ impl<'a> Attempts<'a> {
 
     /// A market without bids or steps.
     pub fn market(&self) -> Market<'a> {
-        let task = Task::new(self.request, self.model, self.lots.clone(), self.cancel);
-        let mut market = Market::new(Task { left_out: self.dropped.clone(), ..task }, self.exchange);
+        let task = DecomposedTask::new(self.request, self.model, self.lots.clone(), self.cancel);
+        let mut market =
+            Market::new(DecomposedTask { left_out: self.dropped.clone(), ..task }, self.exchange);
         market.expansions = market.expansions.min(QUICK);
         market.allocator = self.allocator;
         market

@@ -18,7 +18,7 @@ use crate::plan::constraints::judge;
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::{Hinted, Planned, Request};
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::TeamPlan;
 use crate::proof::refute::refute;
 
@@ -113,7 +113,8 @@ async fn attempt(
 fn refute_in_time(written: &Request, cancel: &AtomicBool) -> Option<String> {
     let request = (!written.timing.is_empty()).then(|| written.with_hints(Hints::Necessary))?.ok()?;
     let model = Model::new(&request).ok()?;
-    let task = Task::new(&request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
+    let task =
+        DecomposedTask::new(&request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     match plan_jointly(&task, Countdown::from(LONGEST_PROOF.min(written.time / 4))) {
         Err(NoAllocation::Infeasible(why)) => Some(request.hinted.as_ref()?.explain(&why)),
         _ => None,

@@ -22,7 +22,7 @@ use crate::operations::Unfit;
 use crate::plan::Plan;
 use crate::plan::allocation::Cut;
 use crate::plan::request::{Request, Scope};
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 
 /// How many robots search side by side. They share the effort.
 const SEARCHERS: usize = 2;
@@ -150,13 +150,13 @@ fn probe_effort(market: &Market<'_>, plan: &Plan, has_choice: bool) -> Option<u6
 
 /// A valid plan, and the task that it reaches.
 struct Checked<'a> {
-    task: Task<'a>,
+    task: DecomposedTask<'a>,
     plan: Plan,
     value: f64,
 }
 
 /// The objective with the penalties, and the makespan as the tie-break.
-fn value(task: &Task<'_>, plan: &Plan) -> f64 {
+fn value(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
     let score = plan.score(task.model);
     score.objective + task.penalties(&plan.end) + 1e-9 * score.makespan
 }

@@ -19,7 +19,7 @@ use crate::plan::focus::{Focus, problem};
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
 use crate::proof::refute::Prover;
 
@@ -52,7 +52,7 @@ pub(super) struct BidRecord {
 
 /// The calls and bids of one attempt to auction all lots, and the steps awarded so far.
 pub(super) struct Market<'a> {
-    pub task: Task<'a>,
+    pub task: DecomposedTask<'a>,
     /// Those of the task.
     pub request: &'a Request,
     pub model: &'a Model,
@@ -82,7 +82,7 @@ pub(super) struct Market<'a> {
 }
 
 impl<'a> Market<'a> {
-    pub fn new(task: Task<'a>, exchange: &'a Exchange) -> Self {
+    pub fn new(task: DecomposedTask<'a>, exchange: &'a Exchange) -> Self {
         let (request, model) = (task.request, task.model);
         Market {
             focus: Focus::new(model),

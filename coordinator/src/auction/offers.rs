@@ -14,7 +14,7 @@ use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey, Unfit};
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 
 /// Missions to bid for.
 #[derive(Debug)]
@@ -68,7 +68,7 @@ async fn bid_for(
 ) -> Result<(Arc<Survey>, Vec<Option<Vec<Offer>>>), Undispatchable> {
     let model = Model::new(request)?;
     let lots = lots(&model, &request.subgoals, request.cut).unwrap_or_default();
-    let market = Market::new(Task::new(request, &model, lots, cancel), exchange);
+    let market = Market::new(DecomposedTask::new(request, &model, lots, cancel), exchange);
     let lots = &market.task.lots;
     let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref())?;
     let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));

@@ -16,7 +16,7 @@ use crate::plan::allocation::{Allocation, Cut, NoAllocation, PackageSpec};
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::{Effort, Request};
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::{PackageEnd, TeamPlan};
 use crate::team::Team;
 
@@ -73,7 +73,7 @@ pub fn plan_timed(
         ..Request::new(input.team.clone(), input.team.state(input.facts.clone()))
     };
     let model = Model::new(&request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
-    let task = Task::new(&request, &model, lots(&model, &request.subgoals, Cut::Whole)?, cancel);
+    let task = DecomposedTask::new(&request, &model, lots(&model, &request.subgoals, Cut::Whole)?, cancel);
     let plan = optimise::plan_jointly(&task, Countdown::from(Duration::from_millis(input.time_ms)))?;
     Ok(JointPlan::of(plan.schedule, &input.goal, plan.end.facts, plan.bound))
 }

@@ -18,7 +18,7 @@ use crate::plan::focus::Focus;
 use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
@@ -103,7 +103,8 @@ fn improved(
     cancel: &AtomicBool,
 ) -> Option<Combined> {
     let model = Model::new(request).ok()?;
-    let task = Task::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
+    let task =
+        DecomposedTask::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     let draft = Draft::of(&model, merger.steps.iter().map(|step| &step.action.act))?;
     let plan = Plan {
         schedule: given.plan.clone(),

@@ -11,7 +11,7 @@ use crate::mission::result::Origin;
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::draft::Draft;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::proof::bound::JointTask;
 use crate::proof::reason::{Obstacles, why_infeasible, with_causes};
 use crate::team::problem::joint_problem;
@@ -79,7 +79,10 @@ fn cheapest(space: &Space<'_>) -> Option<lamma_planner::Plan> {
 }
 
 /// The grounded task and a plan for it, where the robots have none.
-pub(super) fn search(task: &Task<'_>, countdown: Countdown) -> Result<(JointTask, Plan), NoAllocation> {
+pub(super) fn search(
+    task: &DecomposedTask<'_>,
+    countdown: Countdown,
+) -> Result<(JointTask, Plan), NoAllocation> {
     let (team, request, goal) = (&*task.model.team, task.request, task.final_goal().goal);
     let (available, facts) = (&request.available[..], &request.state.facts);
     let limits = || Limits { time: countdown.left(), memory_bytes: Some(MEMORY), ..Limits::default() };

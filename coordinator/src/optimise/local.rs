@@ -10,7 +10,7 @@ use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits};
 use super::temporal::{self, MEMORY};
 use crate::mission::result::Origin;
 use crate::plan::Plan;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::plan::timed::{TimedTask, dispatch};
 use crate::proof::bound::JointTask;
 
@@ -26,7 +26,12 @@ const PER_STEP_PAIR: f64 = 100_000.0;
 const MOST_WORK: f64 = 400_000_000.0;
 
 /// The plan or a better one. The search gives up on a scheduler's plan unless it gains at once.
-pub(crate) fn improve_locally(task: &Task<'_>, plan: Plan, is_scheduled: bool, countdown: Countdown) -> Plan {
+pub(crate) fn improve_locally(
+    task: &DecomposedTask<'_>,
+    plan: Plan,
+    is_scheduled: bool,
+    countdown: Countdown,
+) -> Plan {
     let (model, request) = (task.model, task.request);
     let is_open = request.improvement.is_some() && request.kept.is_empty() && task.left_out.is_empty();
     let is_small = request.available.len() <= MOST_ROBOTS
@@ -49,7 +54,7 @@ pub(crate) fn improve_locally(task: &Task<'_>, plan: Plan, is_scheduled: bool, c
     }
 }
 
-fn search(task: &Task<'_>, plan: &Plan, is_scheduled: bool, countdown: Countdown) -> Option<Plan> {
+fn search(task: &DecomposedTask<'_>, plan: &Plan, is_scheduled: bool, countdown: Countdown) -> Option<Plan> {
     let (model, request) = (task.model, task.request);
     let goal = task.final_goal().goal;
     let limits =

@@ -11,17 +11,17 @@ use lamma_planner::{FactId, GroundCondition, Literal, Milestone, Need, OperatorI
 use super::space::Space;
 use crate::plan::allocation::{AllocationRule, Cut};
 use crate::plan::lots::Lot;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 
 /// Whether the steps may be chosen anew: the goal is divided, and no sub-goal is over before the end.
-pub(super) fn may_replan(task: &Task<'_>) -> bool {
+pub(super) fn may_replan(task: &DecomposedTask<'_>) -> bool {
     let mut subgoals = task.request.subgoals.iter();
     task.request.cut == Cut::Parts
         && subgoals.all(|subgoal| subgoal.lasting || subgoal.goal == Condition::TRUE)
 }
 
 /// What is wanted of a sub-goal.
-fn goal_of(task: &Task<'_>, subgoal: usize) -> GroundCondition {
+fn goal_of(task: &DecomposedTask<'_>, subgoal: usize) -> GroundCondition {
     Lot::all(task.wanted().map(|lot| &task.lots[lot]).filter(|lot| lot.subgoal == subgoal)).ground
 }
 
@@ -35,7 +35,7 @@ struct Reservation {
 
 impl Reserved {
     /// A sub-goal about a thing repeats what earlier ones ask of it: that stays theirs.
-    pub fn of(task: &Task<'_>) -> Self {
+    pub fn of(task: &DecomposedTask<'_>) -> Self {
         let (mut earlier, mut reservations) = (BTreeSet::new(), Vec::new());
         for subgoal in 0..task.request.subgoals.len() {
             let goal = goal_of(task, subgoal);

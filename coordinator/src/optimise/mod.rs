@@ -16,7 +16,7 @@ use lamma_planner::Countdown;
 
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 pub(crate) use local::improve_locally;
 pub(crate) use space::Hints;
 use space::Space;
@@ -41,7 +41,12 @@ const OPTIMISERS: [&dyn Optimiser; 4] =
     [&joint::JointSearch, &windows::Windows, &shortest::Shortest, &relocation::Relocation];
 
 /// The plan or a better one, with a lower bound.
-pub(crate) fn improve(task: &Task<'_>, plan: Plan, hints: &Hints<'_>, countdown: Countdown) -> Plan {
+pub(crate) fn improve(
+    task: &DecomposedTask<'_>,
+    plan: Plan,
+    hints: &Hints<'_>,
+    countdown: Countdown,
+) -> Plan {
     match Space::around(task, &plan, hints, countdown) {
         Some(space) => optimise(&space, plan, &OPTIMISERS),
         None => plan,
@@ -49,7 +54,7 @@ pub(crate) fn improve(task: &Task<'_>, plan: Plan, hints: &Hints<'_>, countdown:
 }
 
 /// One search for the whole team and the whole final goal. "Infeasible" is proved of the task as written.
-pub(crate) fn plan_jointly(task: &Task<'_>, countdown: Countdown) -> Result<Plan, NoAllocation> {
+pub(crate) fn plan_jointly(task: &DecomposedTask<'_>, countdown: Countdown) -> Result<Plan, NoAllocation> {
     if temporal::is_needed(task) {
         return temporal::search(task, countdown, None);
     }

@@ -14,7 +14,7 @@ use crate::plan::draft::Draft;
 use crate::plan::eliminate::without_needless_errands;
 use crate::plan::focus::Focus;
 use crate::plan::request::Effort;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::proof::bound::JointTask;
 use crate::team::Team;
 
@@ -39,7 +39,7 @@ pub(crate) struct Hints<'a> {
 
 /// The task for some of the robots, grounded.
 pub(super) struct Space<'a> {
-    pub task: &'a Task<'a>,
+    pub task: &'a DecomposedTask<'a>,
     pub members: Vec<usize>,
     /// The team and the state without the other robots.
     pub team: Team,
@@ -52,7 +52,12 @@ pub(super) struct Space<'a> {
 
 impl<'a> Space<'a> {
     /// `None` if the task is too large to be worth it.
-    pub fn around(task: &'a Task<'a>, plan: &Plan, hints: &Hints<'_>, countdown: Countdown) -> Option<Self> {
+    pub fn around(
+        task: &'a DecomposedTask<'a>,
+        plan: &Plan,
+        hints: &Hints<'_>,
+        countdown: Countdown,
+    ) -> Option<Self> {
         let (model, request) = (task.model, task.request);
         let solver_limits = request.improvement.as_ref().filter(|_| !plan.steps.is_empty())?;
         let is_thorough = request.effort == Effort::Thorough;
@@ -85,7 +90,7 @@ impl<'a> Space<'a> {
     }
 
     /// The space of a task that is grounded for everybody already.
-    pub fn whole(task: &'a Task<'a>, joint: JointTask, countdown: Countdown) -> Self {
+    pub fn whole(task: &'a DecomposedTask<'a>, joint: JointTask, countdown: Countdown) -> Self {
         let request = task.request;
         Space {
             task,
@@ -157,7 +162,7 @@ fn shortlist(plan: &Plan, bidders: &[usize]) -> Option<Vec<usize>> {
 }
 
 /// The time that was bought, and at most half of what is left: the plan is still to be carried out.
-fn share_of(task: &Task<'_>, countdown: Countdown) -> Countdown {
+fn share_of(task: &DecomposedTask<'_>, countdown: Countdown) -> Countdown {
     let times = [task.request.extra_time(), countdown.left().map(|left| left / 2)];
     Countdown::from(times.into_iter().flatten().min().unwrap_or(Duration::MAX))
 }

@@ -12,7 +12,7 @@ use crate::mission::result::Origin;
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::draft::Draft;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
 use crate::plan::timed::{TimedTask, dispatch};
 use crate::proof::reason::{Obstacles, with_causes};
@@ -24,7 +24,7 @@ use crate::team::problem::joint_problem;
 pub(super) const MEMORY: usize = 3 << 30;
 
 /// Whether the task has durations, timed literals, or numbers other than costs.
-pub(super) fn is_needed(task: &Task<'_>) -> bool {
+pub(super) fn is_needed(task: &DecomposedTask<'_>) -> bool {
     let (model, goal) = (task.model, task.final_goal().goal);
     !model.timing.is_empty()
         || compares_numbers(&goal)
@@ -33,7 +33,7 @@ pub(super) fn is_needed(task: &Task<'_>) -> bool {
 
 /// A robot does one step at a time, unless no such plan is found. Each search ends after so many `expansions`.
 pub(super) fn search(
-    task: &Task<'_>,
+    task: &DecomposedTask<'_>,
     countdown: Countdown,
     expansions: Option<u64>,
 ) -> Result<Plan, NoAllocation> {
@@ -60,7 +60,7 @@ pub(super) fn search(
 }
 
 pub(super) fn steps(
-    task: &Task<'_>,
+    task: &DecomposedTask<'_>,
     timed: &TimedTask<'_>,
     constraints: Constraints<'_>,
     limits: &Limits,

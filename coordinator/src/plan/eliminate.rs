@@ -6,7 +6,7 @@ use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, WorldState};
 
 use super::draft::Draft;
-use super::task::Task;
+use super::task::DecomposedTask;
 
 /// Up to so many steps, needless ones are looked for. The search is quadratic.
 const SHORT: usize = 400;
@@ -14,7 +14,7 @@ const SHORT: usize = 400;
 const VERY_SHORT: usize = 40;
 
 /// The plan without steps that it works without, such as the way to a door that another robot has opened.
-pub(crate) fn without_needless_steps(task: &Task<'_>, draft: Draft) -> Draft {
+pub(crate) fn without_needless_steps(task: &DecomposedTask<'_>, draft: Draft) -> Draft {
     let model = task.model;
     let (mut steps, mut before, mut at) = (draft.steps.clone(), model.start.clone(), 0);
     let apply =
@@ -46,7 +46,7 @@ pub(crate) fn without_needless_steps(task: &Task<'_>, draft: Draft) -> Draft {
 
 /// The same, where a step may also be needed only by accident: a shortest schedule is free to have one robot put a
 /// bowl into the fridge, and another reach the fridge by going to the bowl.
-pub(crate) fn without_needless_errands(task: &Task<'_>, draft: Draft) -> Draft {
+pub(crate) fn without_needless_errands(task: &DecomposedTask<'_>, draft: Draft) -> Draft {
     let draft = without_needless_steps(task, draft);
     let direct = (draft.steps.len() <= VERY_SHORT).then(|| with_direct_moves(task, &draft)).flatten();
     let direct = direct.map(|direct| without_needless_steps(task, direct));
@@ -54,7 +54,7 @@ pub(crate) fn without_needless_errands(task: &Task<'_>, draft: Draft) -> Draft {
 }
 
 /// The plan in which moves go to what their robot's next step names, where that works; `None` if none changes.
-fn with_direct_moves(task: &Task<'_>, draft: &Draft) -> Option<Draft> {
+fn with_direct_moves(task: &DecomposedTask<'_>, draft: &Draft) -> Option<Draft> {
     let (mut acts, mut changed): (Vec<GroundAct>, _) = (draft.acts().cloned().collect(), None);
     for (at, step) in draft.steps.iter().enumerate() {
         let own = &step.action.act;

@@ -36,12 +36,12 @@ use crate::mission::result::Origin;
 use draft::Draft;
 use model::Model;
 use order::{Demands, order};
-use task::Task;
+use task::DecomposedTask;
 use team_plan::{TeamPlan, ground_act, team_plan};
 use timed::ScheduleError;
 use trace::Trace;
 
-/// A valid plan for a [`Task`].
+/// A valid plan for a [`DecomposedTask`].
 pub(crate) struct Plan {
     /// In a valid order.
     pub steps: Vec<TeamStep>,
@@ -70,7 +70,7 @@ pub(crate) struct Score {
 
 impl Plan {
     /// Starts each step as early as the steps that it depends on allow.
-    pub fn new(task: &Task<'_>, draft: Draft, origin: Origin) -> Result<Plan, Invalid> {
+    pub fn new(task: &DecomposedTask<'_>, draft: Draft, origin: Origin) -> Result<Plan, Invalid> {
         let (model, request, goal) = (task.model, task.request, task.final_goal());
         let invalid = |why: String| Invalid { why, lots: BTreeSet::new() };
         let trace = task.trace(&draft.steps, &draft.state);
@@ -100,7 +100,12 @@ impl Plan {
     }
 
     /// The plan of steps that have their times already, and may have to overlap.
-    pub fn with_times(task: &Task<'_>, schedule: TeamPlan, end: WorldState, origin: Origin) -> Plan {
+    pub fn with_times(
+        task: &DecomposedTask<'_>,
+        schedule: TeamPlan,
+        end: WorldState,
+        origin: Origin,
+    ) -> Plan {
         let steps = schedule.timeline.iter().filter_map(|step| task.model.step(&ground_act(&step.act)));
         let steps: Vec<TeamStep> = steps.collect();
         let mut trace = Trace::new(task.model, &task.request.subgoals, &task.lots, &steps);

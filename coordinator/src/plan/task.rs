@@ -12,9 +12,9 @@ use super::model::Model;
 use super::request::{LeftOut, Request};
 use super::trace::Trace;
 
-/// A request, cut into lots.
+/// A planning request whose goal is decomposed into lots.
 #[derive(Clone)]
-pub(crate) struct Task<'a> {
+pub(crate) struct DecomposedTask<'a> {
     pub request: &'a Request,
     pub model: &'a Model,
     pub cancel: &'a AtomicBool,
@@ -27,7 +27,7 @@ pub(crate) struct Task<'a> {
     pub notes: Vec<String>,
 }
 
-impl<'a> Task<'a> {
+impl<'a> DecomposedTask<'a> {
     pub fn new(request: &'a Request, model: &'a Model, lots: Vec<Lot>, cancel: &'a AtomicBool) -> Self {
         let (mut named, mut notes) = (BTreeMap::new(), Vec::new());
         for (index, subgoal) in request.subgoals.iter().enumerate().filter(|(_, s)| !s.meant_for.is_empty()) {
@@ -41,7 +41,7 @@ impl<'a> Task<'a> {
                 named.insert(index, meant);
             }
         }
-        Task { request, model, cancel, lots, left_out: BTreeMap::new(), named, notes }
+        DecomposedTask { request, model, cancel, lots, left_out: BTreeMap::new(), named, notes }
     }
 
     /// The lots that the plan is to reach.

@@ -14,14 +14,14 @@ use super::Plan;
 use super::draft::Draft;
 use super::lots::Lot;
 use super::request::LeftOut;
-use super::task::Task;
+use super::task::DecomposedTask;
 use super::timed::{TimedTask, dispatch};
 use super::trace::Trace;
 use crate::mission::result::Origin;
 
 const OUT_OF_ORDER: &str = "the parts of the mission are not reached in their order";
 
-impl Task<'_> {
+impl DecomposedTask<'_> {
     pub fn on_timelines(&self) -> lamma_timeline::Task {
         let (request, model) = (self.request, self.model);
         let robot = |&member: &usize| Robot {
@@ -263,7 +263,7 @@ mod tests {
         let is_accepted = |earlier: usize, later: usize| {
             let mut request = request.clone();
             request.subgoals[later].after = vec![earlier];
-            Task::new(&request, &model, lots.clone(), &cancel).orderings(&acts).is_ok()
+            DecomposedTask::new(&request, &model, lots.clone(), &cancel).orderings(&acts).is_ok()
         };
         assert!(is_accepted(0, 1));
         assert!(!is_accepted(1, 0));

@@ -14,7 +14,7 @@ use crate::plan::focus::Focus;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
-use crate::plan::task::Task;
+use crate::plan::task::DecomposedTask;
 
 /// The largest task that is searched for a proof, in instances of actions and effects, and in bytes for a reason.
 const INSTANCES: usize = 400_000;
@@ -30,7 +30,8 @@ pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
     }
     let request = &request;
     let model = Model::new(request).ok()?;
-    let task = Task::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
+    let task =
+        DecomposedTask::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     let prover = Prover { task: &task, focus: &Focus::new(&model), expansions: request.expansions };
     let quick = task.lasting().find_map(|lot| prover.refute_quickly(&task.lots[lot]));
     let why = quick.or_else(|| prover.refute_together(task.lasting().collect()))?;
@@ -39,7 +40,7 @@ pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
 
 /// Looks for proofs about the lots of a task.
 pub(crate) struct Prover<'a> {
-    pub task: &'a Task<'a>,
+    pub task: &'a DecomposedTask<'a>,
     pub focus: &'a Focus,
     /// The limit of one search.
     pub expansions: u64,
