@@ -1,5 +1,6 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
+//! `caveats` asks about work that is postponed, withdrawn or only mentioned.
 //! `constraints` takes prohibitions, exceptions, descriptions, deadlines and statements out of the text.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
@@ -7,6 +8,7 @@
 //! The programs in `training/` make the weights. Everything is deterministic.
 
 pub(crate) mod answer;
+mod caveats;
 mod clauses;
 pub(crate) mod commands;
 mod conditions;
@@ -122,7 +124,9 @@ impl Offline {
             return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
         }
         let room = Room::new(&request.objects);
-        let constraints = constraints::Constraints::of(request);
+        let mut instruction = said.to_owned();
+        let caveats = caveats::Caveats::extract(&mut instruction);
+        let constraints = constraints::Constraints::of(&Request { instruction, ..request.clone() });
         let (called, names) = robots::reworded(constraints.rest(), &request.robots);
         let (plain, mut notes) = self.lexicon.reworded(&called.text, &room);
         let pipeline = pipeline::Pipeline {
@@ -136,6 +140,7 @@ impl Offline {
             reading = Reading::default();
         }
         constraints.impose(&mut reading, &plain.text, &room);
+        caveats.report(&mut reading);
         for (called, name) in robots::CALLED.iter().zip(&names) {
             reading.gaps.iter_mut().for_each(|gap| *gap = gap.replace(called, name));
         }

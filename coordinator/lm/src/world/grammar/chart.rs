@@ -58,8 +58,14 @@ impl Input for Vec<Word> {
         self
     }
 
-    fn terminal(&self, _: &'static str, _: usize) -> Vec<Edge> {
-        Vec::new()
+    fn terminal(&self, name: &'static str, at: usize) -> Vec<Edge> {
+        let is_one = |word: &Word| match name {
+            "any" => word.text.starts_with(char::is_alphanumeric),
+            "numeral" => word.value().is_some(),
+            "ended" => word.is_past() || word.is_a(name),
+            class => word.is_a(class),
+        };
+        Vec::from_iter(self.get(at).is_some_and(is_one).then(|| Edge::new(at + 1, 0, Vec::new())))
     }
 
     fn rated_as(&self, _: &str) -> Option<&'static str> {

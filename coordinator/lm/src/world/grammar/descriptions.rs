@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 
 use super::acts::{Act, Argument};
 use super::group::{Count, Group};
@@ -153,6 +154,10 @@ impl World<'_> {
             None if act.has("implicit") => scope.referents.first().ok_or(Unread::Context)?.clone(),
             None => {
                 let (_, condition) = Linker::new(self, &act, true).condition(&[])?;
+                // "The bed is organic" is about one bed, not about any.
+                if matches!(condition, Condition::Exists(..) | Condition::Forall(..)) {
+                    return Err("say of which object that is meant".into());
+                }
                 return Ok((self.holds(&condition) != act.is_negated, Vec::new()));
             }
         };

@@ -11,7 +11,7 @@ use super::group::{Count, Group};
 use super::mission::{Clause, Doubt, Mission};
 use super::outdated::overlap;
 use super::prohibitions::contrary;
-use super::scope::Effects;
+use super::scope::{Effects, Goal};
 use super::sentence::{Sentence, gap_cost};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
@@ -208,6 +208,9 @@ impl<'a> Walk<'a> {
         if clause.has("correct") && !clause.has("too") {
             self.correct(&mut clause, &node.span);
         }
+        if !clause.has("numbered") && self.reassigns(&clause) {
+            self.doubt(&node.span, "another robot has been named for the same goal", false);
+        }
         if clause.is_work() {
             self.place(&mut clause);
         }
@@ -226,6 +229,16 @@ impl<'a> Walk<'a> {
             self.distribute(self.mission.clauses.len() - 1, &crew)?;
         }
         Ok(())
+    }
+
+    /// Whether a clause repeats a goal of the last one for other robots, without saying that it corrects it.
+    fn reassigns(&self, clause: &Clause) -> bool {
+        let Some(last) = self.mission.clauses.last().filter(|last| !last.is_void) else { return false };
+        let is_reassigned = |old: &Goal| {
+            let mut repeats = clause.effects.goals.iter().filter(|new| new.condition == old.condition);
+            !old.robots.is_empty() && repeats.any(|new| !new.robots.is_empty() && new.robots != old.robots)
+        };
+        !clause.has("branch") && last.effects.goals.iter().any(is_reassigned)
     }
 
     /// "Send them to different places: one to the hall, …" says the same again, and more exactly.
@@ -561,6 +574,7 @@ impl<'a> Walk<'a> {
     /// "Goal 2, after goal 1: …" says all there is to say of its order.
     fn step(&mut self, node: &Node) -> Result<(), Unread> {
         let index = self.mission.clauses.len();
+        self.links.push("numbered");
         self.clause(node.get("clause").ok_or(Unread::Context)?)?;
         let earlier =
             Vec::from_iter(node.all("after").flat_map(|after| after.numbers()).map(|it| it as usize));

@@ -8,6 +8,7 @@
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `prohibitions` |
 //! | sentences to a mission | `discourse`, `asides`, `mission` |
+//! | what the household's network would pass over | `caveats` |
 //! | a mission to English | `generate`, `read_back`, `samples` |
 //!
 //! A sentence counts only if one reading accounts for all its words. Where readings tie, or the best one is in doubt,
@@ -16,6 +17,7 @@
 mod acts;
 mod advice;
 mod asides;
+pub(crate) mod caveats;
 mod chart;
 mod descriptions;
 mod discourse;

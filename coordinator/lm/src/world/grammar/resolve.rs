@@ -137,8 +137,10 @@ impl World<'_> {
         act.marks.retain(|mark| ["state", "terse", "keep", "agent", "please"].contains(mark));
         act.marks.extend(&fragment.marks);
         act.is_negated = fragment.is_negated;
-        act.agent =
-            fragment.agent.clone().or(act.agent.filter(|_| previous.has("agent") || scope.is_correction));
+        // "Ada seals keg 1; Bo, keg 2"
+        let addressed = scope.agent.clone().filter(|_| previous.has("agent"));
+        let earlier = act.agent.filter(|_| previous.has("agent") || scope.is_correction);
+        act.agent = fragment.agent.clone().or(addressed).or(earlier);
         let mut replaced = Vec::new();
         for new in &fragment.arguments {
             let (at, group) = self.counterpart(new, &previous.arguments, &replaced).ok_or(Unread::Context)?;

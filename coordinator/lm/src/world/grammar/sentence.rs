@@ -311,6 +311,7 @@ impl<'a> Sentence<'a> {
             "number" => word.value().is_some() && !self.is_suffix(at),
             "counted" => word.is_plural() && self.is_plain(at),
             "plain" => self.is_plain(at),
+            "any" => word.text.starts_with(char::is_alphanumeric),
             "formula" => word.text.starts_with('`'),
             class => word.is_a(class),
         }

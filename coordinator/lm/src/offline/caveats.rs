@@ -1,0 +1,75 @@
+//! The network finds goals in any text. What postpones, withdraws or only mentions them leads to a question instead.
+
+use super::clauses::{is_remark, segments};
+use super::nouns::nouns;
+use super::reading::Reading;
+use super::text::{blank, listed, words};
+use crate::world::grammar::caveats::{Caveat, caveats};
+
+/// A time after one of these belongs to a reason.
+const REASONS: &str = "so as because since";
+/// "It should be open when I come back" says by when, so the work can start now.
+const WISHES: &str = "should must want like expect sure better";
+
+/// What was found in an instruction.
+#[derive(Default)]
+pub struct Caveats {
+    notes: Vec<String>,
+    /// The reading may be right in spite of them, so it is offered.
+    doubts: Vec<String>,
+    gaps: Vec<String>,
+    /// They count only against a command: "I hate it when I get home in the dark" is a hint.
+    times: Vec<String>,
+}
+
+impl Caveats {
+    /// Finds them, and blanks the words about what is not the team's work.
+    pub fn extract(text: &mut String) -> Self {
+        let mut found = Self::default();
+        let said = text.clone();
+        let segments = segments(&said);
+        for (caveat, bytes) in caveats(&said) {
+            let quoted =
+                |why: &str| format!("\"{}\" ({why})", said[bytes.clone()].trim_start_matches([',', ' ']));
+            let clause = segments.iter().find(|it| it.contains(&bytes.start)).unwrap_or(&bytes);
+            let before = &said[clause.start..bytes.start];
+            let is_story = is_remark(before) || has_word(before, REASONS);
+            let names_object = !nouns(&said[bytes.clone()]).is_empty();
+            match caveat {
+                Caveat::Later if is_story || !ends_with_object(before) => {}
+                Caveat::Awaited if is_story || names_object || has_word(&said, WISHES) => {}
+                Caveat::Later | Caveat::Awaited => found.times.push(quoted("the work would start now")),
+                Caveat::Withdrawn if nouns(&said[..bytes.start]).is_empty() => {}
+                Caveat::Withdrawn => found.gaps.push(quoted("it may withdraw work: say what is left to do")),
+                Caveat::Reference => found.doubts.push(quoted("name the object that is meant")),
+                Caveat::Negated => found.gaps.push(quoted("say what is wanted instead")),
+                Caveat::Mentioned => found.gaps.push(quoted("it may be no command")),
+                Caveat::Own => {
+                    found.notes.push(quoted("it asks for nothing"));
+                    blank(text, &bytes);
+                }
+            }
+        }
+        found
+    }
+
+    /// Adds them to the reading of the rest.
+    pub fn report(self, reading: &mut Reading) {
+        reading.notes.extend(self.notes);
+        reading.gaps.extend(self.doubts);
+        // No part of the reading is offered or assumed: any of it may be what is postponed or withdrawn.
+        let times = if reading.hint { Vec::new() } else { self.times };
+        if !self.gaps.is_empty() || !times.is_empty() {
+            *reading = Reading { gaps: [self.gaps, times].concat(), ..Reading::default() };
+        }
+    }
+}
+
+fn has_word(text: &str, list: &str) -> bool {
+    words(text).into_iter().any(|(from, to)| listed(list, &text[from..to].to_lowercase()))
+}
+
+/// "Slice the tomato", "turn the TV on"
+fn ends_with_object(text: &str) -> bool {
+    nouns(text).last().is_some_and(|noun| ["", "on", "off", "up"].contains(&text[noun.span.end..].trim()))
+}

@@ -1,0 +1,79 @@
+//! Finds the words that postpone, withdraw or only mention work: the lines `Caveat` of the grammar.
+
+use std::ops::Range;
+
+use super::chart::Chart;
+use super::rules::ENGLISH;
+use super::sentence::{is_end, tokens};
+
+/// What the words say of the work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Caveat {
+    /// "Tomorrow"
+    Later,
+    /// "When the guests arrive"
+    Awaited,
+    /// "Forget it"
+    Withdrawn,
+    /// "The latter"
+    Reference,
+    /// "No point slicing it"
+    Negated,
+    /// "He keeps putting it there"
+    Mentioned,
+    /// "So I can slice it": these words ask for nothing.
+    Own,
+}
+
+impl Caveat {
+    fn of_role(role: &str) -> Option<Self> {
+        Some(match role {
+            "later" => Caveat::Later,
+            "awaited" => Caveat::Awaited,
+            "withdrawn" => Caveat::Withdrawn,
+            "reference" => Caveat::Reference,
+            "negated" => Caveat::Negated,
+            "mentioned" => Caveat::Mentioned,
+            "own" => Caveat::Own,
+            _ => return None,
+        })
+    }
+}
+
+/// The caveats of a text, each with its bytes.
+pub fn caveats(text: &str) -> Vec<(Caveat, Range<usize>)> {
+    let pattern = ENGLISH.category("Caveat");
+    let mut found = Vec::new();
+    for sentence in tokens(text).split(is_end) {
+        let words = sentence.to_vec();
+        let mut chart = Chart::new(&ENGLISH, &words);
+        let mut at = 0;
+        while at < words.len() {
+            let Some(longest) = chart.edges_from(&pattern, at).pop() else {
+                at += 1;
+                continue;
+            };
+            let bytes = words[at].span.start..words[longest.end - 1].span.end;
+            found.extend(Caveat::of_role(longest.nodes[0].label).map(|caveat| (caveat, bytes)));
+            at = longest.end;
+        }
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_longest_match_counts() {
+        assert_eq!(caveats("Go. Seal it tomorrow"), [(Caveat::Later, 12..20)]);
+        assert_eq!(caveats("Seal it for tomorrow"), []);
+    }
+
+    #[test]
+    fn what_has_happened_is_not_waited_for() {
+        assert_eq!(caveats("when I get home")[0].0, Caveat::Awaited);
+        assert_eq!(caveats("when I came home"), []);
+    }
+}
