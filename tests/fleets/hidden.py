@@ -58,6 +58,14 @@ def measured(lamma: program.Lamma, folder: Path, *options: str) -> tuple[subproc
     return done, float((folder / "usage.txt").read_text().split()[0])
 
 
+def revealed_cpu_s(lamma: program.Lamma, folder: Path) -> float:
+    """The CPU seconds of the same run with nothing hidden."""
+    done, cpu_s = measured(lamma, folder, "--run-dir=revealed", "--reveal")
+    if done.returncode != 0:
+        raise SystemExit(f"the run with --reveal failed: {done.stdout}{done.stderr}")
+    return cpu_s
+
+
 def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
     world = hidden_worlds.generate(row.size, row.robots, row.totes, row.candidates, row.skew, row.blocked, seed)
     with tempfile.TemporaryDirectory() as name:
@@ -77,7 +85,7 @@ def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
             clairvoyant=hidden_worlds.clairvoyant(world)[1],
             plans=sum(json.loads(entry)["kind"] == "plan" for entry in entries),
             cpu_s=cpu_s,
-            revealed_cpu_s=measured(lamma, folder, "--run-dir=revealed", "--reveal")[1],
+            revealed_cpu_s=revealed_cpu_s(lamma, folder),
         )
 
 
