@@ -67,7 +67,7 @@ pub use usage::{Ledger, Spent, Usage};
 /// For the other crates of the workspace; no part of the API.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::offline::constraints::{Constraints, Prohibition};
+    pub use crate::offline::parsed::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
     pub use crate::world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
     pub use crate::world::dialogue::follow_up::{back, only_names, same_for};

@@ -3,7 +3,7 @@
 use super::clauses::{is_remark, segments};
 use super::nouns::nouns;
 use super::reading::Reading;
-use super::text::{blank, listed, words};
+use super::text::{blank, has_word};
 use crate::world::grammar::caveats::{Caveat, caveats};
 
 /// A time after one of these belongs to a reason.
@@ -48,6 +48,8 @@ impl Caveats {
                     found.notes.push(quoted("it asks for nothing"));
                     blank(text, &bytes);
                 }
+                // `audit` sees to the others, where the grammar has not.
+                _ => {}
             }
         }
         found
@@ -63,10 +65,6 @@ impl Caveats {
             *reading = Reading { gaps: [self.gaps, times].concat(), ..Reading::default() };
         }
     }
-}
-
-fn has_word(text: &str, list: &str) -> bool {
-    words(text).into_iter().any(|(from, to)| listed(list, &text[from..to].to_lowercase()))
 }
 
 /// "Slice the tomato", "turn the TV on"

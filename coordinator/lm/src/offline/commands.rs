@@ -101,6 +101,11 @@ pub fn command(clause: &Clause, room: &Room<'_>, robots: &[String]) -> Option<Ve
     })
 }
 
+/// The first command for a state, with `X` for its objects.
+pub fn plain_command(state: &str) -> Option<&'static str> {
+    COMMANDS.iter().find(|(own, _)| *own == state)?.1.split('|').next()
+}
+
 fn state(pattern: &str) -> Option<&'static str> {
     let asks = |(state, commands): &&(&str, &str)| {
         commands.split('|').any(|command| command == pattern)

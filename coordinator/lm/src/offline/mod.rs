@@ -1,18 +1,18 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
 //! `caveats` asks about work that is postponed, withdrawn or only mentioned.
-//! `constraints` takes prohibitions, exceptions, descriptions, deadlines and statements out of the text.
+//! `parsed` has the grammar read the text, or else its prohibitions, exceptions, descriptions, deadlines and reports.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
-//! compares the result with what the `tagger` says was requested. `subtasks` makes goals of it, and `answer` acts or asks.
+//! compares the result with what the `tagger` says was requested, and `audit` with the words. `subtasks` makes goals of it, and `answer` acts or asks.
 //! The programs in `training/` make the weights. Everything is deterministic.
 
 pub(crate) mod answer;
+mod audit;
 mod caveats;
 mod clauses;
 pub(crate) mod commands;
 mod conditions;
-pub(crate) mod constraints;
 mod counts;
 mod coverage;
 mod gloss;
@@ -20,6 +20,7 @@ mod instances;
 pub(crate) mod instruments;
 mod lexicon;
 mod nouns;
+pub(crate) mod parsed;
 mod pipeline;
 pub(crate) mod reading;
 pub(crate) mod robots;
@@ -43,6 +44,7 @@ pub use gloss::{Clues, Gloss, LooseNoun};
 use lamma_network::tokens::is_invisible;
 use lamma_network::weights::Weights;
 use lexicon::Lexicon;
+use parsed::Constraints;
 use reading::Reading;
 use room::{Room, spaced};
 use states::Label;
@@ -126,30 +128,58 @@ impl Offline {
         let room = Room::new(&request.objects);
         let mut instruction = said.to_owned();
         let caveats = caveats::Caveats::extract(&mut instruction);
-        let constraints = constraints::Constraints::of(&Request { instruction, ..request.clone() });
-        let (called, names) = robots::reworded(constraints.rest(), &request.robots);
-        let (plain, mut notes) = self.lexicon.reworded(&called.text, &room);
+        let constraints = Constraints::of(&Request { instruction, ..request.clone() });
+        let (mut reading, names) = self.reading(&constraints, request, &room);
+        caveats.report(&mut reading);
+        let notes = [std::mem::take(&mut reading.notes), constraints.notes].concat();
+        answer::answer(reading, notes, request, &names, &room)
+    }
+
+    /// The grammar's reading or the network's, and the robots that it counts.
+    fn reading(
+        &self,
+        constraints: &Constraints,
+        request: &Request,
+        room: &Room<'_>,
+    ) -> (Reading, Vec<String>) {
+        let rest = &constraints.rest;
+        let (called, names) = robots::reworded(&rest.text, &request.robots);
+        let (plain, notes) = self.lexicon.reworded(&called.text, room);
         let pipeline = pipeline::Pipeline {
-            room: &room,
+            room,
             robots: &names,
-            network: &|text| self.read_text(text, &room),
+            network: &|text| self.read_text(text, room),
             tagger: &|text| self.network.tagger.tags(text, self.network.weights),
         };
-        let mut reading = self.situations(&plain.text, &room).unwrap_or_else(|| pipeline.read(&plain.text));
-        if !constraints.rest().contains(char::is_alphanumeric) {
+        let situation = self.situations(&plain.text, room);
+        // The user's own words go before the grammar's. So do plain commands, unless they miss an order.
+        let is_better = |parsed: &Reading| {
+            let misses_order = |own: Reading| own.order.is_empty() && !parsed.order.is_empty();
+            situation.is_none() && notes.is_empty() && pipeline.plain(&plain.text).is_none_or(misses_order)
+        };
+        let mut parsed = constraints.complete.clone().filter(is_better);
+        parsed.iter_mut().for_each(|parsed| constraints.impose(parsed, &plain.text, room));
+        if let Some(parsed) = parsed.take_if(|_| constraints.is_decisive) {
+            return (parsed, constraints.team.clone());
+        }
+        let mut reading = situation.unwrap_or_else(|| pipeline.read(&plain.text));
+        if !rest.text.contains(char::is_alphanumeric) {
             reading = Reading::default();
         }
-        constraints.impose(&mut reading, &plain.text, &room);
-        caveats.report(&mut reading);
+        constraints.impose(&mut reading, &plain.text, room);
+        audit::audit(&mut reading, &plain.text, names.len(), room);
+        if let Some(parsed) = parsed.filter(|parsed| audit::is_better(parsed, &reading)) {
+            return (parsed, constraints.team.clone());
+        }
         for (called, name) in robots::CALLED.iter().zip(&names) {
             reading.gaps.iter_mut().for_each(|gap| *gap = gap.replace(called, name));
         }
-        for wish in &mut reading.wishes {
-            let original = |at: usize| constraints.original(called.original(plain.original(at)));
-            wish.said.iter_mut().for_each(|at| *at = original(*at).min(said.len()));
-        }
-        notes.extend(constraints.notes.iter().cloned());
-        answer::answer(reading, notes, request, &names, &room)
+        let original =
+            |at: usize| rest.original(called.original(plain.original(at))).min(request.instruction.len());
+        reading.wishes.iter_mut().flat_map(|wish| &mut wish.said).for_each(|at| *at = original(*at));
+        audit::reports(&mut reading, &constraints.reports, &request.instruction);
+        reading.notes.splice(0..0, notes);
+        (reading, names)
     }
 
     /// The object types and properties that the words of a text may stand for.

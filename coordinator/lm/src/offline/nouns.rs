@@ -60,6 +60,17 @@ impl Noun {
         squash(self.kinds[0]) == self.name
     }
 
+    /// Its words in the text, without the numbers.
+    pub fn unnumbered<'t>(&self, text: &'t str) -> &'t str {
+        let said = &text[self.span.clone()];
+        let is_label = |&(from, to): &(usize, usize)| {
+            let word = said[from..to].to_lowercase();
+            from > 0 && (word == "number" || number(&word).is_some())
+        };
+        let end = words(said).into_iter().find(is_label).map_or(said.len(), |(from, _)| from);
+        said[..end].trim_end_matches(|c: char| !c.is_alphabetic())
+    }
+
     /// The types of the scene that it may mean. An armchair does not stand in for a sofa, but it is a chair.
     pub fn candidates<'r>(&self, room: &Room<'r>) -> Vec<&'r str> {
         let strict = self.is_exact() && !listed("cup shelf desktop stool curtains", self.name);

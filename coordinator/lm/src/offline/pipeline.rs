@@ -60,7 +60,7 @@ impl Pipeline<'_> {
     }
 
     /// The reading of a text that has only plain commands.
-    fn plain(&self, text: &str) -> Option<Reading> {
+    pub fn plain(&self, text: &str) -> Option<Reading> {
         let stage = |clause: &Clause| {
             Some(Stage { reading: self.command(clause)?, then: clause.then, after: Vec::new() })
         };

@@ -42,6 +42,10 @@ pub fn words(text: &str) -> Vec<(usize, usize)> {
     found
 }
 
+pub fn has_word(text: &str, list: &str) -> bool {
+    words(text).into_iter().any(|(from, to)| listed(list, &text[from..to].to_lowercase()))
+}
+
 /// Only the letters and digits of a text, in lower case: "Cell phone" and "cellphone" are one.
 pub fn squash(text: &str) -> String {
     text.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()

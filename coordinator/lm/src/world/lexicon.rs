@@ -25,9 +25,9 @@ struct Lexicon {
 }
 
 /// Their words are not inflected: "even" is no form of "evening", nor "waiting" of the "wait" that withholds.
-const UNINFLECTED: [&str; 12] = [
-    "ended", "boundary", "pause", "function", "finite", "withheld", "period", "manner", "unusable",
-    "ordinal", "particle", "harmless",
+const UNINFLECTED: [&str; 13] = [
+    "wishing", "ended", "boundary", "pause", "function", "finite", "withheld", "period", "manner",
+    "unusable", "ordinal", "particle", "harmless",
 ];
 
 impl Lexicon {

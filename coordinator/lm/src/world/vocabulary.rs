@@ -29,6 +29,8 @@ pub struct Vocabulary {
     pub(super) phrases: Vec<(Signature, String)>,
     /// An instruction is a standing rule, and need not name anything to do.
     pub(super) is_for_rule: bool,
+    /// The nouns of the household, which has its own dictionary, with their objects.
+    pub(super) nouns: Option<Vec<(String, Vec<Name>)>>,
 }
 
 impl Vocabulary {
@@ -46,6 +48,7 @@ impl Vocabulary {
             aliases: BTreeMap::new(),
             phrases: Vec::new(),
             is_for_rule: false,
+            nouns: None,
         }
     }
 
@@ -137,6 +140,15 @@ impl Vocabulary {
     #[must_use]
     pub fn with_abilities(self, abilities: BTreeMap<Name, Vec<Name>>) -> Self {
         Self { abilities, ..self }
+    }
+
+    /// The same for a household: only these nouns name kinds, and "the drawer" is any drawer.
+    pub(crate) fn of_household(self, nouns: Vec<(String, Vec<Name>)>) -> Self {
+        Self { nouns: Some(nouns), ..self }
+    }
+
+    pub(super) fn is_household(&self) -> bool {
+        self.nouns.is_some()
     }
 
     /// Whether an object can be the value of a parameter.

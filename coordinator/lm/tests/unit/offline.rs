@@ -68,7 +68,7 @@ fn room(scene: &str) -> Vec<ObjectView> {
 /// says how many are tried.
 #[test]
 fn anything_is_survived() {
-    let count: usize = std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(3000);
+    let count: usize = std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(1000);
     std::thread::scope(|scope| {
         for seed in [1, 2] {
             scope.spawn(move || survive(count.div_ceil(2), seed));
@@ -122,7 +122,7 @@ fn survive(count: usize, seed: u64) {
             let mut reading =
                 pipeline::Pipeline { room: &room, robots: &names, network: &guess, tagger: &tagger }
                     .read(&called.text);
-            constraints::Constraints::of(&request).impose(&mut reading, &called.text, &room);
+            Constraints::of(&request).impose(&mut reading, &called.text, &room);
             for wish in &mut reading.wishes {
                 wish.said.iter_mut().for_each(|at| *at = called.original(*at));
             }

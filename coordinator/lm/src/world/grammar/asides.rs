@@ -9,6 +9,7 @@ use super::acts::{Act, Argument};
 use super::discourse::Walk;
 use super::group::{Count, Group};
 use super::mission::{Clause, Remark};
+use super::outline::Content;
 use super::scope::{Effects, Goal};
 use super::tree::Node;
 use super::world::Unread;
@@ -21,11 +22,12 @@ impl Walk<'_> {
         match part.label {
             "addressed" | "crew" => self.crew(part)?,
             "idle" => self.idle(part)?,
+            "report" => self.mission.facts.push(text),
             "hazard" => self.hazard(part)?,
             "exception" => self.exception(part)?,
             "remark" => self.remark(part),
             "limit" => {
-                let time = self.world.time(part)?;
+                let time = self.deadline(part)?;
                 let own = &mut self.mission.clauses[self.start..];
                 own.iter_mut().for_each(|clause| clause.deadline = clause.deadline.or(Some(time)));
                 self.mission.deadline = self.mission.deadline.or(own.is_empty().then_some(time));
@@ -154,6 +156,7 @@ impl Walk<'_> {
             goals.retain(|goal| !is_excepted(goal) || back > 0 && !goal.is_described);
             is_named_before |= goals.iter().any(is_excepted);
         }
+        self.record(&part.span, Content::Exception(group.excepted));
         if is_named_before {
             self.doubt(&part.span, "an earlier clause asks for it by name", false);
         }

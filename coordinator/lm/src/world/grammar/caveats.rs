@@ -23,6 +23,20 @@ pub enum Caveat {
     Mentioned,
     /// "So I can slice it": these words ask for nothing.
     Own,
+    /// "Without"
+    Restricted,
+    /// "Instead of"
+    Contrasted,
+    /// "Except"
+    Excepted,
+    /// "Sliced already"
+    Reported,
+    /// "Nine steps"
+    Timed,
+    /// "Before that"
+    Unordered,
+    /// "In different drawers"
+    Distributed,
 }
 
 impl Caveat {
@@ -35,6 +49,13 @@ impl Caveat {
             "negated" => Caveat::Negated,
             "mentioned" => Caveat::Mentioned,
             "own" => Caveat::Own,
+            "restricted" => Caveat::Restricted,
+            "contrasted" => Caveat::Contrasted,
+            "excepted" => Caveat::Excepted,
+            "reported" => Caveat::Reported,
+            "timed" => Caveat::Timed,
+            "unordered" => Caveat::Unordered,
+            "distributed" => Caveat::Distributed,
             _ => return None,
         })
     }

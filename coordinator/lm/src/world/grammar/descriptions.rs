@@ -91,6 +91,9 @@ impl World<'_> {
         let sorts = |objects: &mut dyn Iterator<Item = &Name>| {
             BTreeSet::from_iter(objects.map(|it| self.names.sort(it)))
         };
+        let place = |object: &Name| self.containers(object).first().copied();
+        let shared = BTreeSet::from_iter(others.iter().filter(|_| role == "near").filter_map(|it| place(it)));
+        let is_beside = |subject: &Name| place(subject).is_some_and(|it| shared.contains(it));
         let wanted = sorts(&mut others.iter().copied());
         let test = |subject: &Name| match role {
             "is" => others.contains(subject),
@@ -100,7 +103,10 @@ impl World<'_> {
                         && !self.is_place(subject)
                         && self.containers(subject).is_empty()
             }
-            "near" => is_in(subject) || linked.contains(subject) && !others.contains(subject),
+            "near" => {
+                is_in(subject)
+                    || (linked.contains(subject) || is_beside(subject)) && !others.contains(subject)
+            }
             _ => linked.contains(subject) || is_in(subject),
         };
         let truths = Vec::from_iter(subjects.iter().map(test));

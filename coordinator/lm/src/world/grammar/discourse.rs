@@ -7,9 +7,11 @@ use std::rc::Rc;
 use lamma_pddl::ast::{Comparison, Condition};
 
 use super::acts::Act;
+use super::chart::Edge;
 use super::group::{Count, Group};
 use super::mission::{Clause, Doubt, Mission};
 use super::outdated::overlap;
+use super::outline::Content;
 use super::prohibitions::contrary;
 use super::scope::{Effects, Goal};
 use super::sentence::{Sentence, gap_cost};
@@ -39,6 +41,8 @@ pub struct Walk<'a> {
     other_branch: Range<usize>,
     /// A deadline that leads the clauses.
     due: Option<f64>,
+    /// The token up to which islands have been taken.
+    pub scanned: usize,
     /// The marks that the sentence has had.
     seen: BTreeSet<&'static str>,
 }
@@ -59,17 +63,23 @@ impl<'a> Walk<'a> {
             is_chain: false,
             other_branch: 0..0,
             due: None,
+            scanned: 0,
             seen: BTreeSet::new(),
         }
     }
 
-    pub fn read(mut self, parts: &[Rc<Node>]) -> (Cost, Mission) {
+    pub fn read(mut self, edge: &Edge) -> (Cost, Mission) {
+        let parts = &edge.nodes;
         // Robots stay addressed into the next sentence only if it goes on with "then".
         if parts.first().is_none_or(|first| !["then", "finally"].contains(&first.label)) {
             self.mission.scope.agent = None;
         }
         let gaps = self.mission.gaps.len();
-        self.parts(parts);
+        if self.world.vocabulary.is_household() {
+            parts.iter().for_each(|part| self.outlined(part, edge.cost));
+        } else {
+            self.parts(parts);
+        }
         // Only clauses that are understood can be told apart without a joint.
         if self.seen.contains("run_on") && self.mission.gaps.len() > gaps {
             self.cost += gap_cost(&(0..self.sentence.tokens.len()));
@@ -88,7 +98,7 @@ impl<'a> Walk<'a> {
         (self.cost, self.mission)
     }
 
-    fn parts(&mut self, parts: &[Rc<Node>]) {
+    pub fn parts(&mut self, parts: &[Rc<Node>]) {
         for part in parts {
             if part.span.is_empty() {
                 self.links.push(part.label);
@@ -107,12 +117,18 @@ impl<'a> Walk<'a> {
             "order" => self.order(part)?,
             "if" => self.condition(part)?,
             "step" => self.step(part)?,
-            "due" => self.due = Some(self.world.time(part)?),
+            "due" => self.due = Some(self.deadline(part)?),
             "leading" => self.mission.scope.exception = Some(part.clone()),
             "gap" => self.gap(&part.span, None),
             _ => self.aside(part)?,
         }
         Ok(())
+    }
+
+    pub fn deadline(&mut self, limit: &Node) -> Result<f64, Unread> {
+        let time = self.world.time(limit)?;
+        self.record(&limit.span, Content::Deadline(Some(time)));
+        Ok(time)
     }
 
     pub fn gap(&mut self, span: &Range<usize>, why: Option<Unread>) {
@@ -193,7 +209,7 @@ impl<'a> Walk<'a> {
         marks.extend(reading.children.iter().filter(|it| it.children.is_empty()).map(|it| it.label));
         marks.extend(reading.get("to").filter(|to| to.has("different")).map(|_| "to_different"));
         self.seen.extend(&marks);
-        let limit = reading.get("limit").map(|limit| self.world.time(limit)).transpose()?;
+        let limit = reading.get("limit").map(|limit| self.deadline(limit)).transpose()?;
         let by_then = marks
             .contains(&"by_then")
             .then(|| self.mission.event.take().ok_or(Unread::Context))

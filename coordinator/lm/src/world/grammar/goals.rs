@@ -183,7 +183,8 @@ impl World<'_> {
                 .next()
                 .ok_or_else(|| format!("it is not known where {object} is"))?;
             // "Bring it back" undoes the one move before it.
-            if self.moves_of(object, scope).len() > usize::from(is_return) {
+            let moves = self.moves_of(object, scope).len();
+            if moves > usize::from(is_return) || is_return && moves == 0 && self.vocabulary.is_household() {
                 found.doubts.push(OUTDATED.to_owned());
             }
             found.absorb(leg(Group::of(vec![object.clone()]), Group::of(vec![home.clone()]))?, stage);
@@ -582,6 +583,17 @@ impl World<'_> {
                 }
                 if candidates.len() > count {
                     candidates.truncate(count);
+                    let is_known = group.has("the") && scope.mentioned.contains(&candidates[0]);
+                    let sort = self.names.sort(&candidates[0]);
+                    if group.has("the")
+                        && !is_known
+                        && group.objects.iter().any(|it| self.names.sort(it) != sort)
+                    {
+                        found.doubts.push(format!("say which of {}", listed(&group.objects)));
+                    }
+                    if !is_known && self.vocabulary.is_household() && self.is_whole_kind(group) {
+                        found.arbitrary.extend(candidates.iter().cloned());
+                    }
                     found.notes.push(format!("the choice was left open: {} taken", listed(&candidates)));
                 }
             }
@@ -608,6 +620,12 @@ impl Chooser<'_, '_> {
             if act.is_negated && matches!(group.count, Count::Some(1)) {
                 group.count = Count::All;
             }
+            let (spare, candidates): (Vec<_>, Vec<_>) =
+                candidates.into_iter().partition(|it| group.spare.contains(it) && !act.is_negated);
+            let sort = |object: &Name| self.world.names.sort(object);
+            found.arbitrary.extend(
+                candidates.iter().filter(|it| spare.iter().any(|other| sort(other) == sort(it))).cloned(),
+            );
             group.objects = match group.count {
                 Count::Some(_) if act.is_negated => return Err("a count cannot be forbidden".into()),
                 Count::Some(_) => candidates,
@@ -729,7 +747,10 @@ impl Chooser<'_, '_> {
         };
         let is_choice = ranked.len() > count;
         ranked.sort_by_cached_key(|(holds, object)| {
-            is_choice.then(|| (self.scope.untouched.contains(object), is_taken(object), *holds != is_wish))
+            let is_known = group.has("the") && self.scope.mentioned.contains(*object);
+            is_choice.then(|| {
+                (self.scope.untouched.contains(object), !is_known, is_taken(object), *holds != is_wish)
+            })
         });
         let possible = ranked.iter().filter(|(_, it)| self.scope.is_trial || self.is_possible(&tuple(it)));
         let candidates = possible.take(count + 1).map(|(_, object)| (*object).clone()).collect();

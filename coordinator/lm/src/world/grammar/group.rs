@@ -27,11 +27,13 @@ pub struct Group {
     pub count: Count,
     /// The objects were not named one by one, so those that do not fit the clause are not meant.
     pub is_described: bool,
-    /// The marks of its phrase: `none`, `different`, `exactly`, `only`, `bare`, `own`.
+    /// The marks of its phrase: `none`, `different`, `exactly`, `only`, `bare`, `own`; `the` if any will do though one is spoken of.
     pub marks: Vec<&'static str>,
     /// The kind from which they are taken.
     pub kind: Rc<[Name]>,
     pub excepted: Vec<Name>,
+    /// In "the fork and the vase", the vases but one. Only a negation or an exception means them too.
+    pub spare: Vec<Name>,
     /// For `own`: the relation that leads from each object to its own.
     pub relation: Vec<Word>,
     pub cost: Cost,

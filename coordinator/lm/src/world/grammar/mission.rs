@@ -74,6 +74,10 @@ pub struct Mission {
     pub doubts: Vec<Doubt>,
     pub gaps: Vec<String>,
     pub is_no_command: bool,
+    /// In the household: it has words that the network may find a wish in.
+    pub is_open: bool,
+    /// Only in the household.
+    pub parts: Vec<super::outline::Part>,
 }
 
 impl Clause {

@@ -8,7 +8,7 @@
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `prohibitions` |
 //! | sentences to a mission | `discourse`, `asides`, `mission` |
-//! | what the household's network would pass over | `caveats` |
+//! | the household, whose network reads the rest | `outline`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `samples` |
 //!
 //! A sentence counts only if one reading accounts for all its words. Where readings tie, or the best one is in doubt,
@@ -30,6 +30,7 @@ mod mission;
 mod names;
 mod numbers;
 mod outdated;
+pub(crate) mod outline;
 mod phrases;
 mod prohibitions;
 mod read_back;
@@ -92,6 +93,10 @@ struct Reading {
     draft: Draft,
     doubts: Vec<Doubt>,
     is_no_command: bool,
+    is_open: bool,
+    parts: Vec<outline::Part>,
+    /// The objects for which any other of their kind would do.
+    arbitrary: BTreeSet<Name>,
 }
 
 /// The sentences of an instruction with their parses.
@@ -129,11 +134,14 @@ impl<'a> Parsed<'a> {
             mission.doubts.push(Doubt { text, is_no_command: true });
         }
         let is_no_command = mission.is_no_command || mission.question.is_some();
+        let (parts, is_open) = (std::mem::take(&mut mission.parts), mission.is_open);
+        let arbitrary = mission.clauses.iter().flat_map(|it| it.effects.arbitrary.clone()).collect();
         let (mut draft, doubts) = mission.draft(self.world);
         if self.world.vocabulary.domain.types.is_empty() {
             draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
         }
-        Reading { draft, is_no_command: is_no_command || doubts.iter().any(|it| it.is_no_command), doubts }
+        let is_no_command = is_no_command || doubts.iter().any(|it| it.is_no_command);
+        Reading { draft, doubts, is_no_command, is_open, parts, arbitrary }
     }
 
     fn mission(&self, pick: usize, untouched: BTreeSet<Name>) -> Mission {
@@ -154,7 +162,7 @@ impl<'a> Parsed<'a> {
             if best.first().is_some_and(|(cost, _)| *cost < edge.cost) {
                 break;
             }
-            let (cost, read) = Walk::new(self.world, sentence, mission.clone()).read(&edge.nodes);
+            let (cost, read) = Walk::new(self.world, sentence, mission.clone()).read(edge);
             let cost = cost + edge.cost;
             best.retain(|(other, _)| *other <= cost);
             let is_rival = |(other, own): &(_, Mission)| {
@@ -168,7 +176,10 @@ impl<'a> Parsed<'a> {
         let read = if count == 0 { mission } else { best.swap_remove(mission.scope.pick.min(count - 1)).1 };
         let mut walk = Walk::new(self.world, sentence, read);
         match count {
-            0 => walk.gap(&whole, edges.is_none().then(|| "the sentence is too long: split it".into())),
+            0 => {
+                walk.gap(&whole, edges.is_none().then(|| "the sentence is too long: split it".into()));
+                walk.islands(&whole, false);
+            }
             1 => {}
             _ => walk.doubt(&whole, "it can be read in several ways", false),
         }
@@ -214,7 +225,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
             "The instruction is too complex to be read at once. What shall be done first?".into(),
         );
     }
-    let Reading { mut draft, doubts, is_no_command } = parsed.reading(0);
+    let Reading { mut draft, doubts, is_no_command, .. } = parsed.reading(0);
     let has_gaps = !draft.gaps.is_empty();
     let doubts = doubts.into_iter().map(|doubt| doubt.text);
     // What may be no command at all is not assumed to be one.

@@ -120,6 +120,10 @@ impl Names {
             let one = std::slice::from_ref(object);
             for name in vocabulary.spellings(object).map(words) {
                 own.add(&name, OWN, one);
+                if vocabulary.is_household() {
+                    labels.add(&name[name.len().saturating_sub(1)..], OWN, one);
+                    continue;
+                }
                 let head = name.iter().rposition(is_noun);
                 for (at, word) in name.iter().enumerate() {
                     let word_alone = &name[at..=at];
@@ -139,7 +143,9 @@ impl Names {
                 }
             }
         }
-        for (kind, objects) in members.iter().filter(|(kind, _)| **kind != "object") {
+        for (kind, objects) in
+            members.iter().filter(|(kind, _)| **kind != "object" && !vocabulary.is_household())
+        {
             for name in vocabulary.spellings(kind).map(words).filter(|name| is_kind(name, vocabulary)) {
                 kinds.add(&name, OWN, objects);
                 // A floor scrubber is also a scrubber, and a trolley bot a trolley.
@@ -149,9 +155,15 @@ impl Names {
             }
         }
         let places = places(vocabulary);
-        add_general_kinds(&mut kinds, vocabulary, &places);
-        own.add_synonyms();
-        kinds.add_synonyms();
+        if let Some(nouns) = &vocabulary.nouns {
+            nouns.iter().for_each(|(noun, objects)| kinds.add(&words(noun), OWN, objects));
+            let robots = Vec::from_iter(vocabulary.robots.iter().cloned());
+            words("robot bot").into_iter().for_each(|noun| kinds.add(&[noun], OWN, &robots));
+        } else {
+            add_general_kinds(&mut kinds, vocabulary, &places);
+            own.add_synonyms();
+            kinds.add_synonyms();
+        }
         let order = HashMap::from_iter(vocabulary.objects.declared.iter().map(|it| &it.name).zip(0..));
         let [own, kinds, labels, initials] = [own, kinds, labels, initials].map(|draft| draft.finish(&order));
         Names { own, kinds, labels, initials, spelt, places, sorts }

@@ -46,7 +46,11 @@ impl World<'_> {
             if scope.is_trial {
                 return Err(Unread::Context);
             }
+            let count = group.objects.len();
             group.objects.retain(|object| !scope.mentioned.contains(object));
+            if self.vocabulary.is_household() && group.objects.len() == count && group.count == Count::One {
+                return Err(Unread::Context);
+            }
         }
         for test in phrase.all("test") {
             self.restrict(&mut group, test, scope)?;
@@ -67,7 +71,39 @@ impl World<'_> {
                 ordinal.rank().and_then(|at| group.objects.get(at)).filter(|_| group.count == Count::One);
             group.objects = vec![object.ok_or("it is not clear which are meant")?.clone()];
         }
+        if self.vocabulary.is_household() {
+            self.in_household(&mut group, phrase)?;
+        }
         Ok(group)
+    }
+
+    /// People rarely mind which drawer "the drawer" is.
+    fn in_household(&self, group: &mut Group, phrase: &Node) -> Result<(), Unread> {
+        // "A clean plate" may have to be washed first.
+        if phrase.has("attributive")
+            && (group.objects.is_empty() || group.objects.len() == group.kind.len())
+            && !phrase.has("thing")
+        {
+            return Err(Unread::Unlikely);
+        }
+        // "Put everything on the plate" says where it goes.
+        if phrase.has("thing") && (!phrase.has("test") || group.objects.is_empty()) {
+            return Err(Unread::Unlikely);
+        }
+        // The only apple is as good as named.
+        group.is_described &= group.count != Count::One || group.kind.len() != 1 || group.objects.len() != 1;
+        // "Everything on the desk" is what can be carried.
+        if phrase.has("thing") && !group.objects.iter().all(|it| self.is_place(it)) {
+            group.objects.retain(|it| !self.is_place(it));
+        }
+        if phrase.has("final") {
+            group.objects.drain(..group.objects.len().saturating_sub(1));
+        }
+        if group.count == Count::One && group.objects.len() > 1 {
+            group.count = Count::Some(1);
+            group.marks.push("the");
+        }
+        Ok(())
     }
 
     fn head(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
@@ -89,6 +125,9 @@ impl World<'_> {
         if let Some(located) = phrase.get("where") {
             let located = self.group(located, scope)?;
             let place = self.whereabouts(&located)?;
+            if kind.is_some_and(|kind| !place.objects.iter().all(|it| kind.objects.contains(it))) {
+                return Err(format!("{} is somewhere else", located.objects[0]).into());
+            }
             let is_outdated = !phrase.has("past") && !self.moves_of(&located.objects[0], scope).is_empty();
             return Ok(Group { doubt: is_outdated.then(|| OUTDATED.to_owned()), ..place });
         }
@@ -122,6 +161,11 @@ impl World<'_> {
         self.pronoun(phrase, scope)
     }
 
+    /// Whether a group has the objects of one type, and all of them.
+    pub fn is_whole_kind(&self, group: &Group) -> bool {
+        group.objects.first().is_some_and(|first| *self.kind_of(first) == *group.objects)
+    }
+
     fn kind_of(&self, object: &Name) -> Rc<[Name]> {
         let sort = self.names.sort(object);
         self.objects().filter(|other| self.names.sort(other) == sort).cloned().collect()
@@ -131,7 +175,18 @@ impl World<'_> {
         let mut all = Group::default();
         let mut seen = BTreeSet::new();
         for member in phrase.all("member") {
-            let group = self.group(member, scope)?;
+            let mut group = self.group(member, scope)?;
+            if let Count::Some(count) = group.count
+                && self.vocabulary.is_household()
+                && self.is_whole_kind(&group)
+                && !phrase.has("some")
+            {
+                group
+                    .objects
+                    .sort_by_key(|it| !scope.mentioned.contains(it) || !group.marks.contains(&"the"));
+                all.spare.extend(group.objects.iter().skip(count).cloned());
+                group.count = Count::All;
+            }
             let is_definite = group.count == Count::All || group.objects.len() == 1;
             let is_nested = phrase.has("some") && !group.is_described && group.objects.len() > 1;
             if is_nested
@@ -270,7 +325,13 @@ impl World<'_> {
         {
             return Err(Unread::Unlikely);
         }
-        if objects.is_empty() {
+        // In the household, types do not tell the fork from the mug that it was put in.
+        let recent = objects.iter().take(if phrase.has("them") { 2 } else { scope.recent });
+        let (places, things): (BTreeSet<_>, BTreeSet<_>) =
+            recent.filter(|it| !self.is_robot(it)).partition(|it| self.is_place(it));
+        let is_ambiguous =
+            !phrase.has("there") && (things.len() > 1 || things.is_empty() && places.len() > 1);
+        if objects.is_empty() || self.vocabulary.is_household() && is_ambiguous {
             return Err(Unread::Context);
         }
         Ok(Group { count: Count::First, is_described: true, ..Group::of(objects) })

@@ -101,6 +101,16 @@ impl World<'_> {
         for goal in std::mem::take(&mut found.goals) {
             let ended = contrary(goal.condition.clone());
             match (self.holds(&goal.condition), act.amount.is_some()) {
+                // In the household it is a goal as well. "Leave the fridge closed" is about the end alone.
+                (true, false) if self.vocabulary.is_household() => {
+                    found.forbidden.extend(
+                        against_effects(&ended, &[], self.vocabulary)
+                            .into_iter()
+                            .filter(|_| !act.has("left")),
+                    );
+                    found.unwanted.push(ended);
+                    found.goals.push(goal);
+                }
                 (true, true) => found.invariants.push(goal.condition),
                 (true, false) => {
                     found.forbidden.extend(against_effects(&ended, &[], self.vocabulary));
@@ -133,6 +143,12 @@ impl World<'_> {
             act.has("state") || act.has("terse") || act.words.iter().any(|word| word.is_form_of("leave"));
         let mut plain = act.clone();
         plain.words.retain(|word| !word.is_form_of("leave") || act.only_moves());
+        // "Don't leave the tap running" allows its use, which "the tap must not be turned on" does not.
+        let is_passive = !act.has("left")
+            && !act.has("keep")
+            && plain.words.len() == act.words.len()
+            && act.words.iter().any(Word::is_past_participle);
+        let is_about_the_end = self.vocabulary.is_household() && (is_state || act.has("keep")) && !is_passive;
         let mut found = self.reached(&plain, scope, true)?;
         for goal in std::mem::take(&mut found.goals) {
             let ended = contrary(goal.condition.clone());
@@ -141,7 +157,10 @@ impl World<'_> {
                 return Err("no action has that effect".into());
             }
             let can_end = is_number || !against_effects(&ended, &[], self.vocabulary).is_empty();
-            if self.holds(&goal.condition) && can_end && (is_state || is_number) {
+            if is_about_the_end && self.moved(&goal.condition).is_none() {
+                found.unwanted.push(goal.condition.clone());
+                found.goals.push(Goal { condition: ended, robots: Vec::new(), ..goal });
+            } else if self.holds(&goal.condition) && can_end && (is_state || is_number) {
                 found.goals.push(Goal { condition: ended, robots: Vec::new(), ..goal });
             } else if is_number {
                 found.invariants.push(ended);
@@ -266,7 +285,9 @@ impl World<'_> {
             found.idle = objects.to_vec();
             return Ok(found);
         }
-        for action in &self.vocabulary.domain.actions {
+        // One may go to the fridge without using it.
+        let uses = |action: &&Action| !self.vocabulary.is_household() || ends(action).is_none();
+        for action in self.vocabulary.domain.actions.iter().filter(uses) {
             for (at, param) in action.params.iter().enumerate().filter(|(at, _)| !leaves(action, *at)) {
                 for object in objects.iter().filter(|object| self.vocabulary.fits(object, param)) {
                     let mut pattern = any_of(action);

@@ -62,6 +62,8 @@ pub struct Effects {
     pub untouched: Vec<Name>,
     /// Robots that are not to work, unless another clause gives them work.
     pub idle: Vec<Name>,
+    /// The objects for which any other of their kind would do.
+    pub arbitrary: Vec<Name>,
     pub notes: Vec<String>,
     /// Why the user has to confirm it.
     pub doubts: Vec<String>,
@@ -78,6 +80,7 @@ impl Effects {
         self.unwanted.extend(other.unwanted);
         self.untouched.extend(other.untouched);
         self.idle.extend(other.idle);
+        self.arbitrary.extend(other.arbitrary);
         self.notes.extend(other.notes);
         self.doubts.extend(other.doubts);
         self.referents = other.referents;

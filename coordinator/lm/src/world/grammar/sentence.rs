@@ -1,6 +1,6 @@
 //! A sentence as tokens, with the terminals that the world finds in it.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
 use std::ops::Range;
 use std::rc::Rc;
@@ -46,6 +46,8 @@ pub struct Sentence<'a> {
     pub ratings: RefCell<HashMap<u64, Cost>>,
     /// The phrases that meant nothing, and why.
     failures: RefCell<Vec<(Range<usize>, String)>>,
+    /// In the household, the lines `Island` from each token on, the longest first.
+    islands: OnceCell<Vec<Vec<Rc<Node>>>>,
 }
 
 /// What it costs to leave tokens unread: more than any reading of them.
@@ -130,24 +132,38 @@ impl<'a> Sentence<'a> {
                 tokens[at] = Word::new(&meant, tokens[at].span.clone());
             }
         }
-        let (terminals, ratings, failures) = Default::default();
-        Sentence { world, source, tokens, is_question: false, slips, terminals, ratings, failures }
+        let (terminals, ratings, failures, islands) = Default::default();
+        Sentence { world, source, tokens, is_question: false, slips, terminals, ratings, failures, islands }
     }
 
     /// The readings, the cheapest first; `None` if the sentence takes too much work. That is added to `work`.
     pub fn parse(&self, work: &mut usize) -> Option<Vec<Edge>> {
         let mut chart = Chart::new(&ENGLISH, self);
         let found = chart.parse(&ENGLISH.category("Sentence"));
+        if self.world.vocabulary.is_household() {
+            let from = |at| {
+                let mut edges = chart.edges_from(&ENGLISH.category("Island"), at);
+                edges.sort_by_key(|edge| (std::cmp::Reverse(edge.end), edge.cost));
+                edges.into_iter().filter_map(|edge| edge.nodes.first().cloned()).collect()
+            };
+            self.islands.get_or_init(|| (0..self.tokens.len()).map(from).collect());
+        }
         *work += chart.work();
         (!chart.is_exhausted()).then_some(found)
     }
 
+    pub fn islands(&self, at: usize) -> impl Iterator<Item = &Rc<Node>> {
+        self.islands.get().into_iter().flat_map(move |all| &all[at])
+    }
+
+    pub fn bytes(&self, span: &Range<usize>) -> Range<usize> {
+        let tokens = &self.tokens[span.clone()];
+        tokens.first().zip(tokens.last()).map_or(0..0, |(first, last)| first.span.start..last.span.end)
+    }
+
     /// As it was typed.
     pub fn text(&self, span: &Range<usize>) -> &'a str {
-        let tokens = &self.tokens[span.clone()];
-        let bytes =
-            tokens.first().zip(tokens.last()).map_or(0..0, |(first, last)| first.span.start..last.span.end);
-        self.source[bytes].trim_matches([',', ' '])
+        self.source[self.bytes(span)].trim_matches([',', ' '])
     }
 
     /// Why the longest phrase within a span meant nothing.
@@ -312,6 +328,15 @@ impl<'a> Sentence<'a> {
             "counted" => word.is_plural() && self.is_plain(at),
             "plain" => self.is_plain(at),
             "any" => word.text.starts_with(char::is_alphanumeric),
+            "ended" => (is_past || word.is_a("ended")) && !word.is_a("wishing") && !word.is("put"),
+            "unnamed" => {
+                word.text.starts_with(char::is_alphabetic)
+                    && !word.is_a("function")
+                    && !word.is_a("boundary")
+                    && !world.is_verb(word)
+                    && self.named(at).is_none()
+            }
+            "stranger" => world.is_unknown(word) && !word.text.ends_with("ly") && at == 0,
             "formula" => word.text.starts_with('`'),
             class => word.is_a(class),
         }
@@ -354,6 +379,15 @@ impl<'a> Sentence<'a> {
                 Vec::from_iter(is_name.then(|| Edge::new(at + 2, 0, Vec::new())))
             }
             "remark" => self.remarks(at),
+            "household" => {
+                Vec::from_iter(self.world.vocabulary.is_household().then(|| Edge::new(at, 0, Vec::new())))
+            }
+            "told" => {
+                let end = self.pauses(at)[0];
+                let is_told =
+                    !word.is_a("pause") && !self.tokens[at..end].iter().any(|it| it.is_a("wishing"));
+                Vec::from_iter(is_told.then(|| Edge::new(end, 0, Vec::new())))
+            }
             _ if !self.is_one_of(terminal, at) => Vec::new(),
             "number" | "formula" | "ordinal" => one(terminal, Rc::default()),
             "verb" | "gerund" | "participle" | "noun" | "word" | "sort" | "comparative" | "superlative" => {

@@ -41,7 +41,8 @@ impl World<'_> {
 
     /// The one word that an unknown word is a slip for. Before a number it is likely to be a name.
     pub fn correction(&self, word: &Word, is_before_number: bool) -> Option<String> {
-        if word.text.len() > LONGEST || !self.is_unknown(word) {
+        // People talk freely in the household, so an unknown word is rarely a slip.
+        if word.text.len() > LONGEST || self.vocabulary.is_household() || !self.is_unknown(word) {
             return None;
         }
         let forms = |own: &String| {

@@ -49,8 +49,8 @@ fn world_of(pddl: &str, problem: &str) -> (Vocabulary, BTreeSet<GroundAtom>) {
     (vocabulary.with_values(values.into_iter().collect()), facts)
 }
 
-/// A sentence whose phrases need not mean anything.
-struct Unrated<'a>(&'a Sentence<'a>);
+/// A sentence whose phrases need not mean anything, and whether it is taken as said in the household.
+struct Unrated<'a>(&'a Sentence<'a>, bool);
 
 impl Input for Unrated<'_> {
     fn tokens(&self) -> &[Word] {
@@ -58,7 +58,11 @@ impl Input for Unrated<'_> {
     }
 
     fn terminal(&self, name: &'static str, at: usize) -> Vec<Edge> {
-        self.0.terminal(name, at)
+        if name == "household" && self.1 {
+            vec![Edge::new(at, 0, Vec::new())]
+        } else {
+            self.0.terminal(name, at)
+        }
     }
 
     fn rated_as(&self, _: &str) -> Option<&'static str> {
@@ -82,11 +86,10 @@ fn each_line_of_the_grammar_parses_its_example() {
             let own = line.example.split(" | ").next().unwrap();
             let sentence = Sentence::whole(&world, &text);
             let end = Sentence::whole(&world, own).tokens.len();
-            if !Chart::new(&ENGLISH, &Unrated(&sentence))
-                .edges_from(&line.pattern, 0)
-                .iter()
-                .any(|it| it.end == end)
-            {
+            let parses = |input: Unrated<'_>| {
+                Chart::new(&ENGLISH, &input).edges_from(&line.pattern, 0).iter().any(|it| it.end == end)
+            };
+            if !parses(Unrated(&sentence, false)) && !parses(Unrated(&sentence, true)) {
                 failed.push(format!("{}: {}", category.name, line.example));
             }
         }
