@@ -7,6 +7,9 @@ use crate::tools::{Folder, json, output, run_args};
 use crate::verdicts::column;
 use crate::worlds::{in_world, shipped};
 
+/// For tests of many runs that do not depend on how short a plan is.
+const QUICK: &str = "--effort=quick";
+
 fn all_survived(result: &Value) -> bool {
     let count = |verdict: &str| result["verdicts"][verdict].as_u64().unwrap();
     count("recovered") > 0 && count("recovered") + count("unharmed") == result["runs"]
@@ -25,7 +28,7 @@ fn a_new_world_survives_every_kill_and_has_a_report() {
 #[test]
 fn the_hospital_survives_every_single_kill_and_failed_step() {
     let folder = shipped("every-fault", "hospital", 3, 3);
-    let faults = ["--fault", "kill each at time every", "--fault", "fail each at time every"];
+    let faults = ["--fault", "kill each at time every", "--fault", "fail each at time every", QUICK];
     let (code, result) = in_world(&folder, "fault", &faults);
     assert!(code == 0 && all_survived(&result), "{result}");
 }
@@ -33,7 +36,7 @@ fn the_hospital_survives_every_single_kill_and_failed_step() {
 #[test]
 fn robots_with_domains_of_their_own_are_replaced_and_judged() {
     let folder = shipped("own-domains", "assembly", 10, 4);
-    let (code, result) = in_world(&folder, "fault", &["--fault", "kill each at time 4"]);
+    let (code, result) = in_world(&folder, "fault", &["--fault", "kill each at time 4", QUICK]);
     let count = |verdict: &str| result["verdicts"][verdict].as_u64().unwrap();
     assert!(code == 0 && count("recovered") > 0 && count("impossible") == 0, "{result}");
 }
@@ -68,7 +71,7 @@ fn only_the_work_of_a_lost_robot_is_auctioned_again() {
     let folder = shipped("local", "warehouse", 30, 60);
     let replanned = |policy: &str| {
         let (code, result) =
-            in_world(&folder, "fault", &["--fault", "kill r7 at time 3", "--recovery", policy]);
+            in_world(&folder, "fault", &["--fault", "kill r7 at time 3", "--recovery", policy, QUICK]);
         assert!(code == 0 && result["cases"][0]["recovery"] == policy, "{result}");
         result["cases"][0]["replanned_robots"].as_u64().unwrap()
     };
