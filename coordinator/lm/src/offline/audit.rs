@@ -34,6 +34,7 @@ pub fn audit(reading: &mut Reading, text: &str, robots: usize, room: &Room<'_>) 
         }
     }
     if !reading.hint {
+        prefer_named(reading, text, room);
         let clauses = clauses(text);
         order(reading, &clauses);
         (0..robots).for_each(|robot| assign(reading, robot, robot + 1 == robots, &clauses, text));
@@ -126,6 +127,22 @@ fn is_wished(span: &Range<usize>, reading: &Reading) -> bool {
 
 fn is_in(wish: &Wish, span: &Range<usize>) -> bool {
     wish.said.first().is_some_and(|at| span.contains(at))
+}
+
+/// "The bottle" is not the wine bottle where there is a plain one.
+fn prefer_named(reading: &mut Reading, text: &str, room: &Room<'_>) {
+    let nouns = nouns(text);
+    let named = Vec::from_iter(nouns.iter().filter_map(|noun| noun.kind(room)));
+    for noun in nouns.iter().filter(|noun| noun.is_exact() && !noun.plural) {
+        let Some(kind) = noun.kind(room).filter(|kind| reading.wishes.iter().all(|wish| wish.kind != *kind))
+        else {
+            continue;
+        };
+        let is_mistaken = |wish: &&mut Wish| {
+            is_in(wish, &noun.span) && wish.kind.ends_with(kind) && !named.contains(&wish.kind.as_str())
+        };
+        reading.wishes.iter_mut().filter(is_mistaken).for_each(|wish| wish.kind = kind.to_owned());
+    }
 }
 
 /// Gives the wishes the order that "then", "before" and "after" state.

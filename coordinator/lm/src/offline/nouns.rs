@@ -56,7 +56,7 @@ pub struct Noun {
 }
 
 impl Noun {
-    fn is_exact(&self) -> bool {
+    pub fn is_exact(&self) -> bool {
         squash(self.kinds[0]) == self.name
     }
 

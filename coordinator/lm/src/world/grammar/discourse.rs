@@ -532,7 +532,12 @@ impl<'a> Walk<'a> {
         let mut before = None;
         for part in &node.children {
             if part.label == "statement" && truth.is_none() {
+                let worked_on =
+                    self.mission.scope.referents.first().filter(|_| !branches.is_empty()).cloned();
                 truth = Some(self.test(node, start)?);
+                if truth == Some(false) && worked_on.is_some_and(|it| self.may_be_about_each(part, &it)) {
+                    self.doubt(&part.span, "it may be meant for each: say \"those that are …\"", false);
+                }
             } else if ["yes", "no"].contains(&part.label) {
                 let referents = self.mission.scope.referents.clone();
                 before = Some((part.label == "yes", self.mission.clone()));
@@ -562,6 +567,14 @@ impl<'a> Walk<'a> {
         }
         self.mission.test = truth;
         Ok(())
+    }
+
+    /// Whether a statement that was just tested may be meant for each of a group: "seal the kegs if they are full".
+    fn may_be_about_each(&self, statement: &Node, group: &Group) -> bool {
+        let scope = &self.mission.scope;
+        let mut tested = scope.referents.iter().take(scope.recent).flat_map(|it| &it.objects);
+        let is_named = statement.contains("label") || statement.contains("name");
+        group.objects.len() > 1 && !is_named && tested.any(|it| group.objects.contains(it))
     }
 
     /// Decides the statements of a node that follows `earlier` clauses. What they speak of can be referred to.
