@@ -27,7 +27,9 @@ pub fn place(
             .iter()
             .filter(|(place, of)| match wanted {
                 // Most sinks hold things in their basin only.
-                Some(wanted) => place == wanted || of == wanted || (wanted == "Sink" && *of == "SinkBasin"),
+                Some(wanted) => {
+                    [place, of].iter().any(|it| *it == wanted || it.replace("SinkBasin", "Sink") == *wanted)
+                }
                 None => true,
             })
             .map(|(place, of)| (*place, chance(of, kind, wanted.is_some())))

@@ -155,6 +155,13 @@ mod tests {
     }
 
     #[test]
+    fn what_is_wanted_in_a_sink_lies_in_its_basin() {
+        let tasks = read(&GOOD.replace(r#""in": "CounterTop""#, r#""in": "Sink_1""#)).unwrap();
+        let (setup, _) = tasks[0].world(3).unwrap();
+        assert!(setup.things.iter().any(|thing| thing.parent.as_deref() == Some("SinkBasin_1")));
+    }
+
+    #[test]
     fn mistakes_are_placed_and_cured() {
         for (from, to, wanted) in [
             (r#""goal":"#, r#""goals":"#, "line 1, column"),

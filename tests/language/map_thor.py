@@ -61,7 +61,6 @@ def start(facts: Row, objects: list[Row]) -> list[Row]:
         changed = facts["start_is"] if each["type"] in facts.get("of", []) else {}
         if "pickupable" in each["affordances"]:
             place = facts["start_on"] if each["name"] in moved else each["in"]
-            place = "SinkBasin_1" if place == "Sink_1" else place  # `show` may name the sink, which `objects` refuses
             entries.append({"type": each["type"], "in": place, "is": each["is"] | changed})
         elif changed:
             entries.append({"type": each["type"], "is": changed})
