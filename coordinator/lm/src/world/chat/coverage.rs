@@ -11,14 +11,14 @@ use crate::world::dialogue::follow_up::only_names;
 use crate::world::dialogue::reader::understood;
 use crate::world::effects::is_static;
 use crate::world::words::{Word, words};
-use crate::world::{Meaning, WorldRequest};
+use crate::world::{Meaning, Step, WorldRequest};
 
 const NEGATIONS: &str =
     "not no never without nobody noone nothing none neither nor avoid avoiding cannot dont";
 const EXCEPTIONS: &str = "except excluding besides but other apart aside";
 /// After a negation, these make an idiom or a comparison of it.
 const IDIOMS: &str =
-    "forget later more less fewer wait rush hurry problem matter worries only just delay fail";
+    "forget later more less fewer wait rush hurry problem matter worries only just delay fail mind care";
 const ORDERS: &str = "until till before unless";
 /// What stands before one of these may have been taken back.
 const CORRECTIONS: &str = "sorry instead rather actually correction wait mean";
@@ -59,6 +59,10 @@ pub fn omissions(request: &WorldRequest<'_>, meaning: &Meaning, used: &Used) -> 
         wanted.extend(names_in(&step.goal.to_string()).chain(step.robots.iter().cloned()));
     }
     let texts = texts_in_force(request);
+    // A description or a condition leaves no trace in a right answer, but the grammar can vouch for it.
+    if matches!(texts[..], [text] if understood(request, text).is_some_and(|own| agrees(meaning, &own))) {
+        return Vec::new();
+    }
     let mut found = Vec::new();
     for (at, &text) in texts.iter().enumerate() {
         let check = Check { request, text, words: words(text), meaning, used, wanted: &wanted };
@@ -71,6 +75,29 @@ pub fn omissions(request: &WorldRequest<'_>, meaning: &Meaning, used: &Used) -> 
         found.extend(negations.map(|clause| format!("nothing in the answer stands for \"{clause}\"")));
     }
     found
+}
+
+/// Whether an answer has the goals of the grammar's reading, and is at least as strict.
+fn agrees(answer: &Meaning, own: &Meaning) -> bool {
+    let goals = |step: &Step| BTreeSet::from_iter(step.goal.conjuncts().into_iter().map(ToString::to_string));
+    let all_goals = |meaning: &Meaning| BTreeSet::from_iter(meaning.steps.iter().flat_map(goals));
+    let is_as_strict = |step: &Step, own: &Step| {
+        let keeps_robots = !step.robots.is_empty() && step.robots.iter().all(|it| own.robots.contains(it));
+        (own.robots.is_empty() || keeps_robots)
+            && (own.after.is_empty() || !step.after.is_empty())
+            && own.deadline.is_none_or(|due| step.deadline.is_some_and(|it| it <= due))
+    };
+    let is_kept = |own: &Step| {
+        let mut same = answer.steps.iter().filter(|step| !goals(step).is_disjoint(&goals(own)));
+        same.all(|step| is_as_strict(step, own))
+    };
+    all_goals(answer) == all_goals(own)
+        && own.steps.iter().all(is_kept)
+        && own
+            .forbidden
+            .iter()
+            .all(|ban| answer.forbidden.iter().any(|it| (&it.action, &it.args) == (&ban.action, &ban.args)))
+        && own.invariants.iter().all(|it| answer.invariants.contains(it))
 }
 
 /// The instruction and the user's answers about it, from the last of these that is a new instruction.
@@ -95,7 +122,12 @@ impl Check<'_> {
     fn said(&self, range: Range<usize>) -> &str {
         match &self.words[range] {
             [] => "",
-            words => &self.text[words[0].span.start..words[words.len() - 1].span.end],
+            words => {
+                // The "not" of "don't" begins within a word.
+                let before = self.text[..words[0].span.start]
+                    .trim_end_matches(|c: char| c.is_alphabetic() || "'’".contains(c));
+                &self.text[before.len()..words[words.len() - 1].span.end]
+            }
         }
     }
 
@@ -117,7 +149,11 @@ impl Check<'_> {
     /// Whether the answer has chosen others of an object's kind, as it does for an exception or an alternative.
     fn has_sibling(&self, object: &Name) -> bool {
         let types = &self.request.vocabulary.objects.types;
-        self.wanted.iter().any(|other| other != object && types.get(other) == types.get(object))
+        let robots = &self.request.vocabulary.robots;
+        let is_alike = |other: &Name| {
+            types.get(other) == types.get(object) || robots.contains(other) && robots.contains(object)
+        };
+        self.wanted.iter().any(|other| other != object && is_alike(other))
     }
 
     fn missing_objects(&self) -> BTreeSet<Name> {
