@@ -21,6 +21,7 @@ pub fn answer(
     room: &Room<'_>,
 ) -> Answer {
     let others = std::mem::take(&mut reading.others);
+    let doubted = reading.doubted.take();
     let mut gaps = std::mem::take(&mut reading.gaps);
     gaps.dedup();
     let decomposed = |reading: Reading| decomposed(reading, notes.clone(), request, called, room);
@@ -36,8 +37,9 @@ pub fn answer(
     let said = shortened(&request.instruction);
     let understood = best.subtasks.iter().map(|subtask| subtask.text.clone()).collect();
     if !gaps.is_empty() {
-        let readings = if best.subtasks.is_empty() { Vec::new() } else { vec![best] };
+        let mut readings = if best.subtasks.is_empty() { Vec::new() } else { vec![best] };
         let advice = if readings.is_empty() { "" } else { " With --assume the rest is carried out." };
+        readings.extend(doubted.map(|reading| decomposed(*reading)));
         let question = format!("I cannot act on {}. What shall be done?{advice}", gaps.join("; "));
         return Answer::Clarify(Clarification { question, understood, not_understood: gaps, readings });
     }

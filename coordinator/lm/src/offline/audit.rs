@@ -8,7 +8,7 @@ use lamma_domains::goal::PropertyValue;
 
 use super::clauses::{Clause, clauses, is_remark, segments};
 use super::nouns::nouns;
-use super::reading::{Reading, THRESHOLD, Wish};
+use super::reading::{Reading, Wish};
 use super::robots::CALLED;
 use super::room::Room;
 use super::text::has_word;
@@ -56,16 +56,20 @@ impl Found<'_> {
         // A hint is full of negations: "I can't see a thing".
         let is_command = !reading.hint || ["", "do", "please do"].contains(&before.as_str());
         let later = self.bytes.end..self.clause.end;
+        // The network does not tell drawer 1 from the others.
+        let names_one = || nouns(&self.text[later.clone()]).iter().any(|noun| !noun.numbers.is_empty());
         Some(match self.caveat {
             Caveat::Restricted if is_command && is_unheeded(said, reading, room) => FORBIDS,
             Caveat::Contrasted
-                if !reading.hint && (has_word(said, "robot") || is_wished(&later, reading)) =>
+                if !reading.hint
+                    && (has_word(said, "robot") || is_wished(&later, reading) || names_one()) =>
             {
                 FORBIDS
             }
             Caveat::Excepted if !reading.hint => "I cannot tell what that leaves out",
             Caveat::Reported if is_wished(&self.clause, reading) => REPORTS,
             Caveat::Timed => "say it as \"within 12 steps\"",
+            Caveat::Counted if !reading.hint => "name the objects, or say how many",
             Caveat::Unordered if reading.wishes.len() > 1 => {
                 "say the parts in their order, with \"then\" between them"
             }
@@ -85,8 +89,7 @@ pub fn is_better(parsed: &Reading, network: &Reading) -> bool {
         };
         BTreeSet::from_iter(reading.wishes.iter().flat_map(of))
     };
-    let is_unsure = network.wishes.is_empty() || !network.gaps.is_empty() || network.confidence() < THRESHOLD;
-    is_unsure || !parsed.order.is_empty() && goals(parsed) == goals(network)
+    !network.is_clear() || !parsed.order.is_empty() && goals(parsed) == goals(network)
 }
 
 /// Asks if a goal only repeats what a report says was done. A hint goes beyond its report.
@@ -110,7 +113,7 @@ fn is_unheeded(clause: &str, reading: &Reading, room: &Room<'_>) -> bool {
         wish.states.values().any(|it| *it == PropertyValue::Flag(false))
             && kinds.contains(&room.kind_of(&wish.kind))
     };
-    let is_state = !has_word(clause, "while")
+    let is_state = !has_word(clause, "while throughout times")
         && has_word(clause, "is are be stay stays remain remains left")
         && reading.wishes.iter().any(is_wished);
     has_word(clause, "robot")

@@ -108,7 +108,9 @@ pub fn clauses(text: &str) -> Vec<Clause> {
             (robots, start) = (Vec::new(), found.len());
         }
         if !clause.robots.is_empty() {
-            robots = if addressing { [robots, clause.robots].concat() } else { clause.robots };
+            // In "robot1, let robot2 do it" they are no list.
+            let is_list = addressing && (clause.pieces.is_empty() || joint.contains("and"));
+            robots = if is_list { [robots, clause.robots].concat() } else { clause.robots };
         }
         (clause.robots, addressing) = (robots.clone(), clause.pieces.is_empty());
         then |= THEN.split(' ').chain(["after that"]).any(|word| joint.contains(word));

@@ -196,7 +196,7 @@ fn drop_inapplicable<'t>(
         let applies = room.has(&wish.kind, property);
         if !applies && property != "fillLiquid" {
             gaps.push(format!(
-                "\"{said}\" (a {} cannot be {})",
+                "\"{said}\" (the {} cannot be {})",
                 spaced(room.kind_of(&wish.kind)),
                 super::states::in_words(property, value)
             ));

@@ -1,6 +1,7 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
-//! `caveats` asks about work that is postponed, withdrawn or only mentioned.
+//! `spelling` corrects names. `caveats` finds the usual words for work that is postponed, withdrawn or only mentioned, and
+//! the tagger of `unrequested` finds most others.
 //! `parsed` has the grammar read the text, or else its prohibitions, exceptions, descriptions, deadlines and reports.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
@@ -27,10 +28,12 @@ pub(crate) mod robots;
 pub(crate) mod room;
 pub(crate) mod sequence;
 mod situation;
+mod spelling;
 pub(crate) mod states;
 mod subtasks;
 mod tagger;
 mod text;
+mod unrequested;
 mod windows;
 
 use std::path::Path;
@@ -60,6 +63,7 @@ pub struct Offline {
 struct Network {
     weights: &'static Weights,
     tagger: tagger::Tagger,
+    unrequested: unrequested::Tagger,
     labels: Vec<Option<Label>>,
 }
 
@@ -70,7 +74,12 @@ impl Network {
         let read = || {
             let weights = crate::weights::encoder()?;
             let labels = weights.labels.iter().map(|label| Label::parse(label)).collect();
-            Ok(Network { weights, tagger: tagger::Tagger::new()?, labels })
+            Ok(Network {
+                weights,
+                tagger: tagger::Tagger::new()?,
+                unrequested: unrequested::Tagger::new()?,
+                labels,
+            })
         };
         NETWORK
             .get_or_init(read)
@@ -126,12 +135,13 @@ impl Offline {
             return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
         }
         let room = Room::new(&request.objects);
-        let mut instruction = said.to_owned();
+        let (mut instruction, slips) = spelling::corrected(said, &room);
+        let request = &Request { instruction: instruction.clone(), ..request.clone() };
         let caveats = caveats::Caveats::extract(&mut instruction);
         let constraints = Constraints::of(&Request { instruction, ..request.clone() });
         let (mut reading, names) = self.reading(&constraints, request, &room);
         caveats.report(&mut reading);
-        let notes = [std::mem::take(&mut reading.notes), constraints.notes].concat();
+        let notes = [slips, std::mem::take(&mut reading.notes), constraints.notes].concat();
         answer::answer(reading, notes, request, &names, &room)
     }
 
@@ -142,7 +152,7 @@ impl Offline {
         request: &Request,
         room: &Room<'_>,
     ) -> (Reading, Vec<String>) {
-        let rest = &constraints.rest;
+        let (rest, instruction) = (&constraints.rest, request.instruction.as_str());
         let (called, names) = robots::reworded(&rest.text, &request.robots);
         let (plain, notes) = self.lexicon.reworded(&called.text, room);
         let pipeline = pipeline::Pipeline {
@@ -162,24 +172,47 @@ impl Offline {
         if let Some(parsed) = parsed.take_if(|_| constraints.is_decisive) {
             return (parsed, constraints.team.clone());
         }
-        let mut reading = situation.unwrap_or_else(|| pipeline.read(&plain.text));
-        if !rest.text.contains(char::is_alphanumeric) {
-            reading = Reading::default();
-        }
-        constraints.impose(&mut reading, &plain.text, room);
-        audit::audit(&mut reading, &plain.text, names.len(), room);
+        let original = |at: usize| rest.original(called.original(plain.original(at))).min(instruction.len());
+        let finished = |mut reading: Reading, text: &str| {
+            if !text.contains(char::is_alphanumeric) {
+                reading = Reading::default();
+            }
+            constraints.impose(&mut reading, text, room);
+            audit::audit(&mut reading, text, names.len(), room);
+            reading
+        };
+        let read = |text: &str| finished(pipeline.read(text), text);
+        let mut reading = match situation {
+            Some(reading) => finished(reading, &plain.text),
+            // The grammar has accounted for every word.
+            None if constraints.complete.is_some() => read(&plain.text),
+            None => {
+                let source = |at: usize| rest.source(called.source(plain.source(at)));
+                let excerpt = unrequested::Excerpt { instruction, text: &plain.text, original: &source };
+                self.requested(&excerpt, &read)
+            }
+        };
         if let Some(parsed) = parsed.filter(|parsed| audit::is_better(parsed, &reading)) {
             return (parsed, constraints.team.clone());
         }
         for (called, name) in robots::CALLED.iter().zip(&names) {
             reading.gaps.iter_mut().for_each(|gap| *gap = gap.replace(called, name));
         }
-        let original =
-            |at: usize| rest.original(called.original(plain.original(at))).min(request.instruction.len());
         reading.wishes.iter_mut().flat_map(|wish| &mut wish.said).for_each(|at| *at = original(*at));
-        audit::reports(&mut reading, &constraints.reports, &request.instruction);
+        audit::reports(&mut reading, &constraints.reports, instruction);
         reading.notes.splice(0..0, notes);
         (reading, names)
+    }
+
+    /// The network's reading, with a gap wherever it rests on work that is not requested.
+    fn requested(&self, excerpt: &unrequested::Excerpt<'_>, read: &dyn Fn(&str) -> Reading) -> Reading {
+        let reading = read(excerpt.text);
+        // Plain commands leave no word that could postpone or withdraw them.
+        if reading.plain && reading.notes.is_empty() && excerpt.text == excerpt.instruction {
+            return reading;
+        }
+        let spans = self.network.unrequested.find(excerpt.instruction, self.network.weights);
+        unrequested::checked(reading, &spans, excerpt, read)
     }
 
     /// The object types and properties that the words of a text may stand for.

@@ -97,6 +97,12 @@ pub fn is_lookalike(word: &str) -> bool {
     NAMES.get(&squash(word)).is_some_and(Vec::is_empty)
 }
 
+/// The names of the scene's types, without spaces.
+pub fn names_in(room: &Room<'_>) -> Vec<&'static str> {
+    let is_here = |kinds: &[&str]| kinds.iter().any(|kind| !room.all(kind).is_empty());
+    NAMES.iter().filter(|(_, kinds)| is_here(kinds)).map(|(name, _)| name.as_str()).collect()
+}
+
 /// Whether a name of a type begins or ends with a word: "the micro", "the ring" of "gas ring".
 pub fn is_part_of_name(word: &str, kind: &str) -> bool {
     let word = squash(word);

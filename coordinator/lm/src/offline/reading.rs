@@ -116,6 +116,8 @@ pub struct Reading {
     pub gaps: Vec<String>,
     /// What else it may be, the likeliest first.
     pub others: Vec<Reading>,
+    /// The reading with the parts that the gaps are about, which the user may still confirm.
+    pub doubted: Option<Box<Reading>>,
 }
 
 /// One choice among some, or none of them.
@@ -309,6 +311,11 @@ impl Reading {
     /// [`THRESHOLD`], one in ten is wrong, and asking more often would cost more right answers than wrong ones.
     pub fn confidence(&self) -> f64 {
         f64::from(sigmoid(2.5 * self.sure + 3.15))
+    }
+
+    /// Whether it can be acted on without a question.
+    pub fn is_clear(&self) -> bool {
+        !self.wishes.is_empty() && self.gaps.is_empty() && self.confidence() >= THRESHOLD
     }
 
     /// Carries the order over after wishes were split or removed. `origins` has each wish's former index, ascending.

@@ -1,5 +1,7 @@
 //! Words of a text, forms of a word, and what was put in the place of what.
 
+use std::ops::Range;
+
 pub use crate::word_list::listed;
 
 /// Letters of an instruction that are repeated to the person.
@@ -12,16 +14,26 @@ pub struct Reworded {
     pub text: String,
     /// From which byte on which byte of the original follows.
     places: Vec<(usize, usize)>,
+    /// The bytes of the words that stand for others.
+    replacements: Vec<Range<usize>>,
 }
 
 impl Reworded {
     /// Takes a text in pieces: as it stands, or with other words for it.
     pub fn push(&mut self, original: &str, from: usize, to: usize, instead: Option<&str>) {
-        self.places.push((self.text.len(), from));
+        let start = self.text.len();
+        self.places.push((start, from));
+        self.replacements.extend(instead.map(|words| start..start + words.len()));
         self.text.push_str(instead.unwrap_or(&original[from..to]));
     }
 
-    /// Where a byte of the text was in the original: for a word put in place of others, where those begin.
+    /// Like `original`, but all words that stand for others are where those begin.
+    pub fn source(&self, at: usize) -> usize {
+        let next = self.replacements.partition_point(|words| words.end <= at);
+        self.original(self.replacements.get(next).map_or(at, |words| words.start.min(at)))
+    }
+
+    /// Where a byte of the text was in the original: for a word put in place of others, somewhere among those.
     pub fn original(&self, at: usize) -> usize {
         let next = self.places.partition_point(|(new, _)| *new <= at);
         let Some(&(new, old)) = self.places[..next].last() else { return at };
@@ -86,6 +98,6 @@ pub fn follows(text: &str, at: usize, list: &str) -> bool {
 }
 
 /// Replaces a part by spaces, so that all positions stay valid.
-pub fn blank(text: &mut String, span: &std::ops::Range<usize>) {
+pub fn blank(text: &mut String, span: &Range<usize>) {
     text.replace_range(span.clone(), &" ".repeat(span.len()));
 }

@@ -289,6 +289,9 @@ fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_as
         ("Seal keg 2. Don't enter cellar 1 or cellar 2, but not both", "only together"),
         ("Seal keg 2. Ada and Bo must not both enter the taproom", "must not both"),
         ("Seal keg 2 and label keg 3 if keg 1 is fragile", "several ways"),
+        ("Seal keg 2, not in the hall", "not in the hall"),
+        ("Recharge ada but not in the yard", "not in the yard"),
+        ("Seal kegs 1 and 2 if they are fragile", "meant for each"),
     ] {
         let question = brewery.read(said).expect_err(said);
         assert!(question.contains(reason), "{said}: {question}");
@@ -337,6 +340,19 @@ fn a_chat_models_descriptions_and_conditions_are_about_the_current_state() {
             assert!(sent.contains(told), "{told}: {sent}");
         }
     }
+}
+
+#[test]
+fn a_chat_answer_need_not_use_a_name_that_only_describes() {
+    let brewery = World::load("brewery", []);
+    let ask = |said: &str| {
+        let answer = r#"{"steps": [{"text": "a", "goal": [{"pddl": "(sealed keg2)"}]}]}"#;
+        let server = Server::start(Box::new(move |_, _| says(answer)));
+        brewery.ask(&mut server.model(0), said, false)
+    };
+    assert!(ask("Seal keg 2 if bo's battery is below 50").is_ok());
+    let question = ask("Seal keg 2 and don't enter the hall").expect_err("the prohibition is missing");
+    assert!(question.contains("\"don't enter the hall\""), "{question}");
 }
 
 #[test]
@@ -475,4 +491,26 @@ fn a_local_chat_model_reads_every_fifth_command() {
     };
     let mut model = lamma_lm::from_spec("openai", &options).expect("valid options");
     assert!(held_out(model.as_mut(), 5)[1] < 20, "the model has answered nothing");
+}
+
+#[test]
+#[ignore = "a benchmark"]
+fn reading_time_with_a_thousand_objects() {
+    let kegs = 100..1100;
+    let mut world = World::load("brewery", kegs.clone().map(|n| TypedName::new(format!("keg{n}"), "keg")));
+    world.facts.extend(kegs.map(|n| GroundAtom::new("keg-at", [format!("keg{n}"), "yard".to_owned()])));
+    let mut model = offline();
+    let mut times = Vec::new();
+    for line in world.commands.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        let start = std::time::Instant::now();
+        let is_read = world.ask(&mut model, line.split(" | ").next().unwrap(), false).is_ok();
+        times.push((is_read, start.elapsed()));
+    }
+    times.sort();
+    for same in times.chunk_by(|one, other| one.0 == other.0) {
+        let [median, high, most] = [50, 95, 100].map(|percent| same[(same.len() - 1) * percent / 100].1);
+        let what = if same[0].0 { "read" } else { "asked about" };
+        println!("{} {what}: median {median:.1?}, 95 % {high:.1?}, most {most:.1?}", same.len());
+    }
+    assert!(times.last().is_some_and(|(is_read, _)| *is_read));
 }

@@ -98,7 +98,7 @@ impl Coordinator {
         let undone: BTreeSet<GroundAtom> = on_the_way().flat_map(|s| self.atoms(&s.goal)).collect();
         let items = understanding.goal.groups.iter().flat_map(|group| &group.items);
         let lasting = items
-            .filter(|item| self.reaches(&state, &item.condition))
+            .filter(|item| item.condition != Condition::TRUE && self.reaches(&state, &item.condition))
             .filter(|item| undone.is_disjoint(&self.atoms(&item.condition)))
             .map(|item| format!("{} already", item.text));
         let on_the_way = on_the_way()

@@ -136,6 +136,7 @@ fn household_constraints_are_kept_or_asked_about() {
         ("Open the cabinet that has the pot in it", "Cabinet_12", "Pot_1"),
         ("I already sliced the bread, so only slice the tomato", "Tomato_1", "Bread_1"),
         ("Put the apple where the potato is", "Apple_1 CounterTop_2", "Potato_1"),
+        ("Put the salt and pepper in different drawers", "PepperShaker_1 Drawer_2", "SaltShaker_1 Drawer_2"),
         ("Put the fork in a drawer within 9 steps, but not in drawer 1", "Fork_1 Drawer", "Drawer_1"),
     ] {
         let (code, result) = household(&folder, said);
@@ -146,16 +147,32 @@ fn household_constraints_are_kept_or_asked_about() {
             result["reason"]
         );
     }
+    let (_, result) = household(&folder, "Slice the bread, but before that open the fridge");
+    assert_eq!(goals(&result), "(open Fridge_1) then (sliced Bread_1)");
     for (said, codes) in [
         ("Never put the knife in the sink", &[12][..]),
-        ("Put the salt and pepper in different drawers", &[12]),
-        ("Slice the bread last, but first wash the mug and before that open the fridge", &[12]),
+        ("Turn on half of the stove knobs", &[12]),
         ("Open the fridge within two minutes", &[12]),
         ("Put the fork in the drawer within 3 steps", &[10, 11]),
     ] {
         let (code, result) = household(&folder, said);
         assert!(codes.contains(&code) && steps(&result).is_empty(), "{said}: {result:#}");
     }
+}
+
+#[test]
+fn work_that_may_not_be_requested_is_done_only_if_it_is_chosen() {
+    let folder = Folder::new("household-unrequested");
+    let solved = |more: &[&str]| {
+        let said = "Is it bad to put bread in the fridge? Open the microwave.";
+        let mut args = run_args(said, "robot1", &["--bus", "inproc", "--no-improve"]);
+        args[0] = "solve";
+        let (code, result) = json(&output(&folder, &[&args, more].concat()));
+        (code, (code == 0).then(|| steps(&result).join(", ").contains("Bread_1")))
+    };
+    assert_eq!(solved(&[]), (12, None));
+    assert_eq!(solved(&["--assume"]), (0, Some(false)));
+    assert_eq!(solved(&["--reading", "2"]), (0, Some(true)));
 }
 
 #[test]

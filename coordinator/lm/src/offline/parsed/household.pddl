@@ -17,6 +17,7 @@
     (cold ?t - pickupable)
     (full ?t - (either fillable receptacle))
     (discarded ?t - pickupable)
+    (rehomed ?t - pickupable)
     (sliceable ?t - thing)
     (breakable ?t - thing)
     (edible ?t - thing))
@@ -27,6 +28,8 @@
   (:action put :parameters (?r - robot ?t - pickupable ?p - receptacle)
     :effect (and (in ?t ?p) (not (holding ?r ?t))))
   (:action discard :parameters (?r - robot ?t - pickupable) :effect (discarded ?t))
+  ; To put away. "Store" would be taken for this in "store it in the safe".
+  (:action rehome :parameters (?r - robot ?t - pickupable) :effect (rehomed ?t))
   (:action open :parameters (?r - robot ?t - openable) :effect (open ?t))
   (:action close :parameters (?r - robot ?t - openable) :effect (not (open ?t)))
   (:action switch-on :parameters (?r - robot ?t - toggleable) :effect (switched-on ?t))

@@ -16,9 +16,11 @@ use super::nouns::nouns;
 use super::reading::Reading;
 use super::robots::named_robots;
 use super::room::Room;
+use super::spelling::corrected;
 use super::text::{Reworded, has_word};
 use crate::world::WorldRequest;
-use crate::world::grammar::outline::{Content, Outline, Part, outline};
+use crate::world::grammar::outline::{Outline, outline};
+use crate::world::grammar::part::{Content, Part};
 use crate::{Ban, Request};
 use wishes::Steps;
 
@@ -55,11 +57,12 @@ pub struct Constraints {
 impl Constraints {
     /// Reads them.
     pub fn of(request: &Request) -> Self {
-        let (text, room) = (request.instruction.as_str(), Room::new(&request.objects));
         let mut found = Constraints::default();
-        if crate::answer::too_long(text).is_some() {
+        if crate::answer::too_long(&request.instruction).is_some() {
             return found;
         }
+        let room = Room::new(&request.objects);
+        let text = &corrected(&request.instruction, &room).0;
         let named = named_robots(request);
         found.team = request.robots.iter().map(|robot| robot.name.clone()).collect();
         if found.team.is_empty() {
@@ -211,6 +214,7 @@ fn requests(text: &str, parts: &[Part]) -> Vec<Range<usize>> {
             .find(|at| text[clause.start..*at].split_whitespace().count() == 1);
         let said = &text[clause.start..description.unwrap_or(clause.end)];
         (has_object(clause) || description.is_some())
+            && !said.trim_start_matches("but ").starts_with("not ")
             && (!is_remark(said) || has_word(said, "go goes belongs belong"))
     };
     segments(text).into_iter().filter(is_request).collect()

@@ -55,7 +55,7 @@ const PHRASES: [(&str, &str); 7] = [
     ("discarded", "bin {0}|trash {0}"),
 ];
 
-const FOOD: &str = "Apple Bread Egg Lettuce Potato Tomato";
+pub const FOOD: &str = "Apple Bread Egg Lettuce Potato Tomato";
 /// Nouns for several types.
 const CLASSES: [(&str, &str); 5] = [
     ("vegetable vegetables veg veggie veggies", "Lettuce Potato Tomato"),

@@ -5,13 +5,14 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
 
-use super::scene::STATES;
+use super::scene::{FOOD, STATES};
 use crate::offline::commands::plain_command;
 use crate::offline::nouns::nouns;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, spaced};
 use crate::offline::sequence::{Stage, join};
 use crate::offline::states::states_of;
+use crate::offline::text::listed;
 use crate::world::Step;
 
 /// What a step asks of one object.
@@ -98,6 +99,7 @@ impl Steps<'_> {
         let (object, change) = match (atom.predicate.as_str(), &atom.args[..], is_set) {
             ("in", [object, Term::Constant(place)], true) => (object, Change::Place(place.to_string())),
             ("discarded", [object], true) => (object, Change::Place("GarbageCan".to_owned())),
+            ("rehomed", [object @ Term::Constant(name)], true) => (object, Change::Place(self.home(name)?)),
             ("holding", [_, object], true) => (object, Change::State("held")),
             (predicate, [object], _) => {
                 let (_, set, unset) = STATES.iter().find(|(name, ..)| *name == predicate)?;
@@ -116,6 +118,14 @@ impl Steps<'_> {
             }
         };
         applies.then(|| (object.to_owned(), change))
+    }
+
+    /// The type of place where an object is put away.
+    fn home(&self, object: &Name) -> Option<String> {
+        let kind = self.room.kind_of(object.as_str());
+        let homes: &[&str] = if listed(FOOD, kind) { &["Fridge"] } else { &["Drawer", "Cabinet", "Shelf"] };
+        let takes_it = |home: &&&str| !self.room.all(home).is_empty() && self.room.accepts(home, kind);
+        homes.iter().find(takes_it).map(|home| (*home).to_owned())
     }
 
     /// The objects of a type that any step is about.

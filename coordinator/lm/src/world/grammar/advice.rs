@@ -23,7 +23,7 @@ const MOST_TRIED: usize = 8;
 
 impl World<'_> {
     /// The advice, and the readings that it rests on.
-    pub fn advice(&self, parsed: &Parsed<'_>) -> (String, Vec<Meaning>) {
+    pub(super) fn advice(&self, parsed: &Parsed<'_>) -> (String, Vec<Meaning>) {
         let text = parsed.text;
         let mut tokens = parsed.sentences.iter().flat_map(|(sentence, _)| &sentence.tokens);
         let unknown = tokens.find(|word| {

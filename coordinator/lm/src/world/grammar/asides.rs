@@ -9,7 +9,7 @@ use super::acts::{Act, Argument};
 use super::discourse::Walk;
 use super::group::{Count, Group};
 use super::mission::{Clause, Remark};
-use super::outline::Content;
+use super::part::Content;
 use super::scope::{Effects, Goal};
 use super::tree::Node;
 use super::world::Unread;

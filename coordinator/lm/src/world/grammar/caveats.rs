@@ -33,6 +33,8 @@ pub enum Caveat {
     Reported,
     /// "Nine steps"
     Timed,
+    /// "Half of the"
+    Counted,
     /// "Before that"
     Unordered,
     /// "In different drawers"
@@ -54,6 +56,7 @@ impl Caveat {
             "excepted" => Caveat::Excepted,
             "reported" => Caveat::Reported,
             "timed" => Caveat::Timed,
+            "counted" => Caveat::Counted,
             "unordered" => Caveat::Unordered,
             "distributed" => Caveat::Distributed,
             _ => return None,

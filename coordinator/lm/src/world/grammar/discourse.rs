@@ -11,7 +11,7 @@ use super::chart::Edge;
 use super::group::{Count, Group};
 use super::mission::{Clause, Doubt, Mission};
 use super::outdated::overlap;
-use super::outline::Content;
+use super::part::Content;
 use super::prohibitions::contrary;
 use super::scope::{Effects, Goal};
 use super::sentence::{Sentence, gap_cost};

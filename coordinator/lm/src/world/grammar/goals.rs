@@ -25,6 +25,9 @@ impl World<'_> {
         if let Some(formula) = clause.get("formula").and_then(|formula| formula.word.as_ref()) {
             return self.formula(&formula.text[1..], &self.act(clause, &scope)?);
         }
+        if clause.has("nothing") {
+            return self.formula("(and)", &self.act(clause, &scope)?);
+        }
         if clause.has("any") && clause.has("each") {
             return Err("say which of them is wanted".into());
         }

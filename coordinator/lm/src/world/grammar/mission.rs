@@ -77,7 +77,7 @@ pub struct Mission {
     /// In the household: it has words that the network may find a wish in.
     pub is_open: bool,
     /// Only in the household.
-    pub parts: Vec<super::outline::Part>,
+    pub parts: Vec<super::part::Part>,
 }
 
 impl Clause {

@@ -8,7 +8,7 @@
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `prohibitions` |
 //! | sentences to a mission | `discourse`, `asides`, `mission` |
-//! | the household, whose network reads the rest | `outline`, `caveats` |
+//! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `samples` |
 //!
 //! A sentence counts only if one reading accounts for all its words. Where readings tie, or the best one is in doubt,
@@ -25,12 +25,14 @@ mod frames;
 mod generate;
 mod goals;
 mod group;
+mod islands;
 mod links;
 mod mission;
 mod names;
 mod numbers;
 mod outdated;
 pub(crate) mod outline;
+pub(crate) mod part;
 mod phrases;
 mod prohibitions;
 mod read_back;
@@ -63,6 +65,7 @@ use mission::{Doubt, Mission};
 pub use read_back::read_back;
 pub use samples::samples;
 use sentence::{MOST_WORDS, Sentence, Slip};
+pub(crate) use spelling::is_slip;
 use world::World;
 
 /// No further sentence of an instruction is parsed after so much work.
@@ -94,7 +97,7 @@ struct Reading {
     doubts: Vec<Doubt>,
     is_no_command: bool,
     is_open: bool,
-    parts: Vec<outline::Part>,
+    parts: Vec<part::Part>,
     /// The objects for which any other of their kind would do.
     arbitrary: BTreeSet<Name>,
 }

@@ -81,7 +81,9 @@ impl World<'_> {
     /// The trees that may ask for a goal, the plainest first.
     pub fn goal_trees(&self, goal: &Condition) -> Vec<Tree> {
         let mut trees = Vec::new();
-        if let [(atom, set)] = literals(goal)[..] {
+        if *goal == Condition::TRUE {
+            trees.push(vec![Node::mark("nothing")]);
+        } else if let [(atom, set)] = literals(goal)[..] {
             trees = self.literal_trees(atom, set);
         } else if let Some((objects, attribute, amount)) = amount_tree(goal) {
             let subject = objects.iter().take(1).map(|it| name("arg", it)).chain(attribute);

@@ -45,6 +45,10 @@ impl World<'_> {
                 act.marks.push(role);
             }
         }
+        // "Recharge, but not in the yard" restricts the work, and contrasts no place with another.
+        if act.has("elsewhere") && !act.arguments.iter().any(|it| ["to", "in"].contains(&it.role)) {
+            return Err(Unread::Unlikely);
+        }
         act.arguments.sort_by_key(|argument| argument.role != "arg");
         self.narrow(&mut act, clause, &scope)?;
         let groups = act.arguments.iter().map(|argument| &argument.group).chain(&act.agent);

@@ -63,7 +63,7 @@ impl World<'_> {
 
 /// Two letters swapped, or one left out, added, doubled or mistaken. In a short word these often give another English
 /// word ("plan", "plant"; "paint", "print"), so most count only from `long` letters on.
-fn is_slip(typed: &str, known: &str, long: usize) -> bool {
+pub fn is_slip(typed: &str, known: &str, long: usize) -> bool {
     let single = |word: &str| {
         let mut letters = word.as_bytes().to_vec();
         letters.dedup();

@@ -179,6 +179,7 @@ fn read_backs_are_plain_english() {
             "bo should seal keg 3 within 4 steps, and nobody enters the yard",
             "Seal keg3 with bo within 4 steps. Do not enter yard.",
         ),
+        ("if keg 1 is not sealed, label keg 3", "Do nothing."),
         ("fill vat 1 to 40 without ada", "vat1 level must be at least 40. Do not use ada."),
     ] {
         assert_eq!(read_back(&world.sure(said).expect(said), &vocabulary, &facts), back);
