@@ -66,7 +66,9 @@ impl Found<'_> {
             {
                 FORBIDS
             }
-            Caveat::Excepted if !reading.hint => "I cannot tell what that leaves out",
+            Caveat::Excepted if !reading.hint || has_word(said, "except excluding") => {
+                "I cannot tell what that leaves out"
+            }
             Caveat::Reported if is_wished(&self.clause, reading) => REPORTS,
             Caveat::Timed => "say it as \"within 12 steps\"",
             Caveat::Counted if !reading.hint => "name the objects, or say how many",

@@ -351,6 +351,8 @@ fn a_chat_answer_need_not_use_a_name_that_only_describes() {
         brewery.ask(&mut server.model(0), said, false)
     };
     assert!(ask("Seal keg 2 if bo's battery is below 50").is_ok());
+    let question = ask("Seal keg 2 and keg 3").expect_err("a keg is missing");
+    assert!(question.contains("names keg3"), "{question}");
     let question = ask("Seal keg 2 and don't enter the hall").expect_err("the prohibition is missing");
     assert!(question.contains("\"don't enter the hall\""), "{question}");
 }

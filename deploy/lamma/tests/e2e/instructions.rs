@@ -151,6 +151,7 @@ fn household_constraints_are_kept_or_asked_about() {
     assert_eq!(goals(&result), "(open Fridge_1) then (sliced Bread_1)");
     for (said, codes) in [
         ("Never put the knife in the sink", &[12][..]),
+        ("Slice the tomato without picking up any knife", &[10]),
         ("Turn on half of the stove knobs", &[12]),
         ("Open the fridge within two minutes", &[12]),
         ("Put the fork in the drawer within 3 steps", &[10, 11]),

@@ -10,7 +10,7 @@ use crate::ObjectView;
 use crate::offline::nouns::nouns;
 use crate::offline::room::Room;
 use crate::offline::states::{holds, states_of};
-use crate::offline::text::{listed, words};
+use crate::offline::text::{follows, listed, words};
 use crate::world::Vocabulary;
 
 static DOMAIN: LazyLock<Domain> = LazyLock::new(|| {
@@ -113,14 +113,16 @@ fn facts(object: &ObjectView, room: &Room<'_>) -> Vec<GroundAtom> {
     facts
 }
 
-/// The nouns of a text with their objects. "The knife" is no butter knife, though "the knives" include it.
+/// The nouns of a text with their objects. "The knife" is no butter knife, though "the knives" and "any knife" include it.
 fn kinds(text: &str, room: &Room<'_>) -> Vec<(String, Vec<Name>)> {
     let objects = |kinds: &[&str]| {
         Vec::from_iter(kinds.iter().flat_map(|kind| room.all(kind)).map(|it| Name::from(&it.name)))
     };
     let (mut found, mut meanings) = (Vec::new(), BTreeMap::new());
     for noun in nouns(text) {
-        let is_all = noun.plural && noun.numbers.is_empty();
+        let is_any =
+            follows(text, noun.span.start, "any every") || text[noun.span.end..].starts_with(" of any ");
+        let is_all = is_any || noun.plural && noun.numbers.is_empty();
         let mut kinds = noun.kind(room).filter(|_| !is_all).map_or(noun.candidates(room), |kind| vec![kind]);
         // A sink and its basin are one to people.
         let basins = Vec::from_iter(kinds.iter().filter_map(|kind| kind.strip_suffix("Basin")));

@@ -172,9 +172,33 @@ impl Check<'_> {
         let sources = BTreeSet::from_iter(after(SOURCES));
         missing.retain(|name| {
             let is_passed_over = passed_over.contains(name) && self.has_sibling(name);
-            !(is_passed_over || sources.contains(name) && self.describes(name))
+            let is_description = sources.contains(name) && self.describes(name) || self.is_attribute(name);
+            !(is_passed_over || is_description || self.is_only_robot(name))
         });
         missing
+    }
+
+    /// Whether an object can only describe others, as a colour or an owner does: nothing about it can change.
+    fn is_attribute(&self, object: &Name) -> bool {
+        let vocabulary = self.request.vocabulary;
+        let mut changing =
+            vocabulary.domain.predicates.iter().filter(|it| !is_static(&vocabulary.domain, &it.name));
+        !vocabulary.robots.contains(object)
+            && !changing.any(|predicate| predicate.params.iter().any(|param| vocabulary.fits(object, param)))
+            && vocabulary
+                .domain
+                .functions
+                .iter()
+                .flat_map(|it| &it.params)
+                .all(|it| !vocabulary.fits(object, it))
+    }
+
+    /// Whether "only r1" is answered by a prohibition for other robots.
+    fn is_only_robot(&self, name: &Name) -> bool {
+        let robots = &self.request.vocabulary.robots;
+        robots.contains(name)
+            && self.positions("only").any(|at| self.named(self.said(self.clause(at))).contains(name))
+            && robots.iter().any(|other| self.used.negated.contains(other))
     }
 
     /// Whether an object tells where one of the goal's is. Edges of a map say nothing of the kind.
@@ -223,7 +247,9 @@ impl Check<'_> {
             let is_robot = self.request.vocabulary.robots.contains(name);
             let has_other_robots = is_robot && steps.iter().all(|step| !step.robots.is_empty());
             !self.wanted.contains(name)
-                && (has_other_robots || is_exception && !is_robot && self.has_sibling(name))
+                && (has_other_robots
+                    || self.is_attribute(name)
+                    || is_exception && !is_robot && self.has_sibling(name))
         };
         named.iter().any(|name| self.used.negated.contains(name)) || named.iter().all(is_left_out)
     }

@@ -94,20 +94,26 @@ impl Walk<'_> {
             let refers_back = follows(Content::Prohibition) && (part.contains("it") || part.contains("them"));
             (is_intricate || continues_report || refers_back)
                 .then(|| Content::Work(own.iter().map(|it| it.text.clone()).collect()))
+        } else if own.iter().any(Clause::restricts) {
+            Some(Content::Prohibition)
         } else {
-            own.iter().any(|clause| clause.restricts()).then_some(Content::Prohibition)
+            // "Take the keg that is sealed | and label it"
+            if part.contains("mention") && part.contains("marked") {
+                self.islands(&part.span, false);
+            }
+            None
         };
         content.into_iter().for_each(|content| self.record(&part.span, content));
     }
 
-    /// Whether a prohibition has lost its object: "do not open | it", "with the tap | not running".
+    /// Whether a prohibition has lost its object or its end: "do not open | it", "with the tap | not running".
     pub fn is_cut_short(&self, prohibition: &Node) -> bool {
         let (tokens, span) = (&self.sentence.tokens, &prohibition.span);
         let follows_noun =
             |from| self.sentence.islands(from).any(|it| it.label == "noun" && it.span.end == span.start);
         let has_object =
             ["name", "kind", "it", "them", "thing", "ones"].iter().any(|it| prohibition.contains(it));
-        tokens.get(span.end).is_some_and(|next| next.is("it them"))
+        tokens.get(span.end).is_some_and(|next| next.is("it them until till"))
             || !has_object && (0..span.start).any(follows_noun)
     }
 }
