@@ -135,8 +135,10 @@ fn is_due(text: &str, bytes: &Range<usize>) -> bool {
     let ends = [',', '.', ';', '!', '?'];
     let start = text[..bytes.start].rfind(ends).map_or(0, |at| at + 1);
     let end = text[bytes.end..].find(ends).map_or(text.len(), |at| bytes.end + at);
-    let clause = &text[start..end];
-    has_word(clause, "before by within today now steps latest") && !has_word(clause, "not from")
+    let (before, after) = (&text[start..bytes.start], &text[bytes.end..end]);
+    // "On Sunday … by the door" names a later time as well.
+    let has_other_time = [before, after].iter().any(|words| has_word(words, "not from on next"));
+    has_word(&text[start..end], "before by within today now steps latest") && !has_other_time
 }
 
 #[cfg(test)]
@@ -156,6 +158,10 @@ mod tests {
         );
         assert_eq!(marked("Could you slice the apple?"), []);
         assert_eq!(marked("Slice the bread before dinner."), []);
+        for later in ["On Sunday put the lettuce in the bin by the door", "Next Friday slice it before lunch"]
+        {
+            assert!(marked(later).iter().any(|(reason, _)| *reason == Reason::Later), "{later}");
+        }
         assert_eq!(marked(""), []);
     }
 
