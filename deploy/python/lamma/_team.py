@@ -226,7 +226,7 @@ class Team:
         return self._call("status", id=id).missions[0]
 
     def cancel(self, id: str) -> Mission:
-        """Withdraw a mission. This undoes nothing and is not an emergency stop."""
+        """Withdraw a mission. Only a carried load is taken back; this is not an emergency stop."""
         return self._call("cancel", id=id).missions[0]
 
     def observe(self, *observations: str) -> None:

@@ -197,7 +197,7 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
-    /// Cancel a mission. This undoes nothing and is not an emergency stop.
+    /// Cancel a mission. Only a carried load is taken back; this is not an emergency stop.
     Cancel {
         /// Mission id.
         id: String,
