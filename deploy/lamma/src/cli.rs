@@ -55,7 +55,7 @@ pub enum Command {
     /// Plan and execute a task with a team of robot processes.
     Run(RunArgs),
     /// Plan without executing: print the team's plan, its makespan and a lower bound.
-    Solve(RunArgs),
+    Solve(SolveArgs),
     /// Start a team that stays up and takes missions, or resume one.
     Up(UpArgs),
     #[command(flatten)]
@@ -151,7 +151,9 @@ impl Command {
     #[cfg(not(feature = "zenoh"))]
     pub fn is_over_a_network(&self) -> bool {
         match self {
-            Command::Run(args) | Command::Solve(args) => args.common.bus == Transport::Zenoh,
+            Command::Run(args) | Command::Solve(SolveArgs { run: args }) => {
+                args.common.bus == Transport::Zenoh
+            }
             Command::Up(args) => args.run.common.bus == Transport::Zenoh,
             Command::Bench(args) => args.common.bus == Transport::Zenoh,
             Command::Fault(args) => match &args.what {

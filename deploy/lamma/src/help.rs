@@ -57,7 +57,7 @@ pub fn grouped(command: Command) -> Command {
 
 #[cfg(test)]
 mod tests {
-    use clap::CommandFactory;
+    use clap::{CommandFactory, Parser};
 
     use crate::cli::Cli;
 
@@ -69,5 +69,12 @@ mod tests {
             assert_eq!(listed, usize::from(!sub.is_hide_set()), "{}: {help}", sub.get_name());
         }
         assert!(help.contains("Standing teams:\n  up ") && help.contains("--verbose"), "{help}");
+    }
+
+    #[test]
+    fn solve_accepts_the_options_of_execution_but_does_not_list_them() {
+        let help = |name| Cli::try_parse_from(["lamma", name, "--help"]).unwrap_err().to_string();
+        assert!(help("run").contains("--step-ms") && !help("solve").contains("--step-ms"));
+        assert!(Cli::try_parse_from(["lamma", "solve", "--world", "site", "--step-ms", "5"]).is_ok());
     }
 }

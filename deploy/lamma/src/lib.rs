@@ -60,7 +60,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
     }
     match command {
         Command::Run(args) => commands::run::run(&args, false),
-        Command::Solve(args) => commands::run::run(&args, true),
+        Command::Solve(args) => commands::run::run(&args.run, true),
         Command::Up(args) => commands::up::up(args),
         Command::Client(command) => commands::client::client(command),
         Command::Mcp(args) => commands::mcp::mcp(&args),
@@ -102,7 +102,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
 
 fn format_of(command: &Command) -> Format {
     match command {
-        Command::Run(args) | Command::Solve(args) => args.common.format,
+        Command::Run(args) | Command::Solve(cli::SolveArgs { run: args }) => args.common.format,
         Command::Up(args) => args.run.common.format,
         Command::Client(command) => command.client().format,
         Command::Host(args) => args.format,

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
 use clap::builder::ArgPredicate;
+use clap::{Arg, Args};
 use lamma_team::Transport;
 use lamma_team::run::account::Price;
 use lamma_team::run::world::Privacy;
@@ -12,6 +12,21 @@ use super::choice::{CombinerArg, Format, seconds};
 use super::own_methods::AllocatorArg;
 use super::team::TeamArgs;
 use super::values;
+
+#[derive(Debug, Args)]
+#[command(mut_args = for_solve)]
+pub struct SolveArgs {
+    #[command(flatten)]
+    pub run: RunArgs,
+}
+
+/// The options of execution are accepted, so that one command line serves both `run` and `solve`.
+fn for_solve(arg: Arg) -> Arg {
+    match arg.get_id().as_str() {
+        "executor" | "step_ms" | "events" | "random_events" | "recovery" | "stall_limit" => arg.hide(true),
+        _ => arg,
+    }
+}
 
 // What `run` and `solve` take.
 #[derive(Debug, Args)]
