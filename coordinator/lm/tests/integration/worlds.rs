@@ -358,6 +358,35 @@ fn a_chat_answer_need_not_use_a_name_that_only_describes() {
 }
 
 #[test]
+fn a_chat_answer_must_fit_a_description_and_exclude_all_but_the_only_robot() {
+    let domain = "(define (domain paint) (:types robot crate colour)
+        (:predicates (painted ?c - crate ?k - colour) (shipped ?c - crate) (opened ?c - crate))
+        (:action ship :parameters (?r - robot ?c - crate) :effect (shipped ?c))
+        (:action open :parameters (?r - robot ?c - crate) :effect (opened ?c)))";
+    let problem =
+        "(define (problem day) (:domain paint) (:objects r1 r2 r3 - robot c1 c2 - crate red blue - colour)
+        (:init (painted c1 red) (painted c2 blue)) (:goal (and)))";
+    let world = World::of("paint", domain, problem, []);
+    let ask = |said: &str, shipped: &str, banned: &[&str]| {
+        let never = banned
+            .iter()
+            .map(|robot| serde_json::json!({"robots": [robot], "actions": [{"action": "open"}]}));
+        let steps = [serde_json::json!({"text": "a", "goal": [{"pddl": format!("(shipped {shipped})")}]})];
+        let answer = serde_json::json!({"steps": steps, "never": Vec::from_iter(never)}).to_string();
+        let server = Server::start(Box::new(move |_, _| says(&answer)));
+        world.ask(&mut server.model(0), said, false)
+    };
+    let described = "Get that red thingamajig on its way";
+    assert!(ask(described, "c1", &[]).is_ok());
+    let question = ask(described, "c2", &[]).expect_err("c2 is blue");
+    assert!(question.contains("names red"), "{question}");
+    let only = "Get c1 on its way. Only r1 is trusted to peek";
+    assert!(ask(only, "c1", &["r2", "r3"]).is_ok());
+    let question = ask(only, "c1", &["r2"]).expect_err("r3 may still open it");
+    assert!(question.contains("names r1"), "{question}");
+}
+
+#[test]
 fn a_goal_that_a_later_one_undoes_is_intermediate() {
     let farm = World::load("farm", []);
     for (said, wanted) in [

@@ -171,8 +171,11 @@ impl Check<'_> {
         }
         let sources = BTreeSet::from_iter(after(SOURCES));
         missing.retain(|name| {
+            if self.is_attribute(name) {
+                return !(passed_over.contains(name) || self.describes(name));
+            }
             let is_passed_over = passed_over.contains(name) && self.has_sibling(name);
-            let is_description = sources.contains(name) && self.describes(name) || self.is_attribute(name);
+            let is_description = sources.contains(name) && self.describes(name);
             !(is_passed_over || is_description || self.is_only_robot(name))
         });
         missing
@@ -193,12 +196,15 @@ impl Check<'_> {
                 .all(|it| !vocabulary.fits(object, it))
     }
 
-    /// Whether "only r1" is answered by a prohibition for other robots.
+    /// Whether "only r1" is answered by a prohibition for all other robots.
     fn is_only_robot(&self, name: &Name) -> bool {
         let robots = &self.request.vocabulary.robots;
+        let excludes_others = |allowed: BTreeSet<Name>| {
+            allowed.contains(name)
+                && robots.iter().all(|robot| allowed.contains(robot) || self.used.negated.contains(robot))
+        };
         robots.contains(name)
-            && self.positions("only").any(|at| self.named(self.said(self.clause(at))).contains(name))
-            && robots.iter().any(|other| self.used.negated.contains(other))
+            && self.positions("only").map(|at| self.named(self.said(self.clause(at)))).any(excludes_others)
     }
 
     /// Whether an object tells where one of the goal's is. Edges of a map say nothing of the kind.
