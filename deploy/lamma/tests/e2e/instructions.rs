@@ -152,6 +152,9 @@ fn household_constraints_are_kept_or_asked_about() {
     for (said, codes) in [
         ("Never put the knife in the sink", &[12][..]),
         ("Slice the tomato without picking up any knife", &[10]),
+        ("Slice the tomato, but nobody is to pick up a knife", &[10]),
+        ("Slice the tomato using no knife", &[10]),
+        ("Slice the tomato with no knife", &[10, 12]),
         ("Turn on half of the stove knobs", &[12]),
         ("Open the fridge within two minutes", &[12]),
         ("Put the fork in the drawer within 3 steps", &[10, 11]),

@@ -1,6 +1,7 @@
 //! A scene as a world of the grammar: the objects and facts of `household.pddl`, and the nouns of one text.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use lamma_pddl::ast::{Domain, GroundAtom, TypedName};
@@ -10,7 +11,7 @@ use crate::ObjectView;
 use crate::offline::nouns::nouns;
 use crate::offline::room::Room;
 use crate::offline::states::{holds, states_of};
-use crate::offline::text::{follows, listed, words};
+use crate::offline::text::{follows, has_word, listed, words};
 use crate::world::Vocabulary;
 
 static DOMAIN: LazyLock<Domain> = LazyLock::new(|| {
@@ -54,6 +55,11 @@ const PHRASES: [(&str, &str); 7] = [
     ("cold", "cool {0}"),
     ("discarded", "bin {0}|trash {0}"),
 ];
+
+const CLAUSE_ENDS: [char; 6] = [',', '.', ';', ':', '!', '?'];
+/// "t" is the last word of "don't".
+const NEGATIONS: &str = "not t dont cannot no never nobody noone none neither nor without avoid forbidden";
+const PROHIBITED: &str = "forbidden prohibited banned allowed permitted limits";
 
 pub const FOOD: &str = "Apple Bread Egg Lettuce Potato Tomato";
 /// Nouns for several types.
@@ -120,9 +126,7 @@ fn kinds(text: &str, room: &Room<'_>) -> Vec<(String, Vec<Name>)> {
     };
     let (mut found, mut meanings) = (Vec::new(), BTreeMap::new());
     for noun in nouns(text) {
-        let is_any =
-            follows(text, noun.span.start, "any every") || text[noun.span.end..].starts_with(" of any ");
-        let is_all = is_any || noun.plural && noun.numbers.is_empty();
+        let is_all = is_any(text, &noun.span) || noun.plural && noun.numbers.is_empty();
         let mut kinds = noun.kind(room).filter(|_| !is_all).map_or(noun.candidates(room), |kind| vec![kind]);
         // A sink and its basin are one to people.
         let basins = Vec::from_iter(kinds.iter().filter_map(|kind| kind.strip_suffix("Basin")));
@@ -140,4 +144,17 @@ fn kinds(text: &str, room: &Room<'_>) -> Vec<(String, Vec<Name>)> {
         found.extend(class.map(|(_, kinds)| (word, objects(&Vec::from_iter(kinds.split(' '))))));
     }
     found
+}
+
+/// Whether a noun stands for all of its kind: "any knife", "no knife", and "a knife" in a prohibition.
+fn is_any(text: &str, noun: &Range<usize>) -> bool {
+    let (before, after) = (&text[..noun.start], &text[noun.end..]);
+    let is_indefinite = before.split_whitespace().next_back().is_some_and(|word| has_word(word, "a an"));
+    let is_prohibited = || {
+        has_word(before.rsplit(CLAUSE_ENDS).next().unwrap_or_default(), NEGATIONS)
+            || has_word(after.split(CLAUSE_ENDS).next().unwrap_or_default(), PROHIBITED)
+    };
+    follows(text, noun.start, "any every no")
+        || after.starts_with(" of any ")
+        || is_indefinite && is_prohibited()
 }
