@@ -43,6 +43,16 @@ SWITCHING = ["turn turns turning turned turned", "switch switches switching swit
 MOVING = ["put puts putting put put"] * 4 + ["place places placing placed placed", "leave leaves leaving left left", "throw throws throwing threw thrown"]
 PLACES = ["in the fridge", "in the sink", "in the bin", "in the trash", "in a drawer", "in the cupboard", "in the microwave", "in the box", "in the bowl"]
 PLACES += ["on the counter", "on the table", "on the desk", "on the shelf", "on the sofa", "on the bed", "on the plate", "on the stove"]
+# By when work is due, which is a request now, and when it is to start, which is not.
+EVENTS = "lunch,dinner,supper,breakfast,noon,midnight,bedtime,sunset,six,five o'clock,half past two,9 pm,10:30,tonight,tomorrow,Friday,the weekend".split(",")
+DUE = [f"{word} {event}" for word in ("by", "before") for event in EVENTS]
+DUE += "today,this morning,right now,for now,by lunchtime,by dinnertime,by the end of the day,within the hour,within ten minutes,by noon at the latest".split(",")
+DUE += "before the guests arrive,before I get back,before we leave,before it gets dark,by the time I'm home,no later than four,in time for dinner".split(",")
+DUE += [f"{word} {count} steps" for word in ("within", "in", "in at most", "in under", "in no more than") for count in (5, 12, 20, "ten", "thirty")]
+LATER = "tomorrow,tomorrow morning,tomorrow night,later,later today,later this week,next week,next month,at the weekend,after dinner,at midnight".split(",")
+LATER += [f"{word}{day}" for word in ("on ", "next ", "") for day in ("Monday", "Tuesday", "Thursday", "Saturday", "Sunday")]
+LATER += "in two hours,in the morning,at 7 pm,in three days,not before Friday,from Monday,once the guests have left,when I get back".split(",")
+BESIDE = ["by the door", "by the window", "by the stove", "by hand", "by yourself"]
 
 
 class Lines:
@@ -69,10 +79,21 @@ class Lines:
         thing = self.thing(affordance)
         return forms, thing, f"{thing} {state}"
 
+    def state(self) -> str:
+        """A statement that some work's result holds."""
+        if self.random.random() < 0.25:
+            return f"{self.thing('toggleable')} is {self.random.choice(['on', 'off'])}"
+        if self.random.random() < 0.25:
+            return f"{self.thing('pickupable')} is {self.random.choice(PLACES)}"
+        affordance, _, state = self.random.choice(VERBS)
+        return f"{self.thing(affordance)} is {state}"
+
     def slot(self, found: re.Match[str]) -> str:
         forms, rest, result = self.work()
         fillers = {name: f"{form} {rest}" for name, form in zip(FORMS, forms.split(), strict=True)}
         fillers |= {"result": result, "thing": self.thing("pickupable"), "place": self.random.choice(PLACES)}
+        fillers |= {"due": self.random.choice(DUE), "later": self.random.choice(LATER), "beside": self.random.choice(BESIDE)}
+        fillers["state"] = self.state()
         return (fillers | {"robot": f"robot{self.random.randint(1, 9)}"})[found[1]]
 
     def filled(self, line: str) -> str:

@@ -8,7 +8,7 @@ use lamma_network::roles::{RoleNetwork, Shape};
 use lamma_network::weights::Weights;
 
 use super::reading::{Reading, Wish};
-use super::text::{blank, has_word, words};
+use super::text::{blank, listed, words};
 
 /// A word is marked from this probability on. It was chosen on the development sets of `tests/language/tripping` and
 /// `tests/data`, and on the total scores of the other sets in `tests/data`.
@@ -124,21 +124,11 @@ impl Tagger {
         let span = |run: &[(usize, usize)]| {
             Some(Span { reason: *marked.get(&run[0].0)?, bytes: run[0].0..run.last()?.1 })
         };
-        let mut spans = Vec::from_iter(runs.filter_map(span));
-        spans.retain(|span| span.reason != Reason::Later || !is_due(text, &span.bytes));
-        spans
+        // An article alone names no work.
+        runs.filter_map(span)
+            .filter(|span| !listed("the a an", &text[span.bytes.clone()].to_lowercase()))
+            .collect()
     }
-}
-
-/// Whether the clause of some words says by when they are due, which the tagger takes for a later time.
-fn is_due(text: &str, bytes: &Range<usize>) -> bool {
-    let ends = [',', '.', ';', '!', '?'];
-    let start = text[..bytes.start].rfind(ends).map_or(0, |at| at + 1);
-    let end = text[bytes.end..].find(ends).map_or(text.len(), |at| bytes.end + at);
-    let (before, after) = (&text[start..bytes.start], &text[bytes.end..end]);
-    // "On Sunday … by the door" names a later time as well.
-    let has_other_time = [before, after].iter().any(|words| has_word(words, "not from on next"));
-    has_word(&text[start..end], "before by within today now steps latest") && !has_other_time
 }
 
 #[cfg(test)]
@@ -158,10 +148,14 @@ mod tests {
         );
         assert_eq!(marked("Could you slice the apple?"), []);
         assert_eq!(marked("Slice the bread before dinner."), []);
-        for later in ["On Sunday put the lettuce in the bin by the door", "Next Friday slice it before lunch"]
-        {
+        for later in [
+            "On Sunday put the lettuce in the bin by the door",
+            "Next Friday slice it before lunch",
+            "Tomorrow put the mug by the sink",
+        ] {
             assert!(marked(later).iter().any(|(reason, _)| *reason == Reason::Later), "{later}");
         }
+        assert_eq!(marked("The egg is cooked. Now wash the pan.")[0].0, Reason::Mentioned);
         assert_eq!(marked(""), []);
     }
 
