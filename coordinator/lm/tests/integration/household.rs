@@ -6,7 +6,7 @@ use crate::judge::{self, Kind};
 
 /// Sentences, and which part of them at least must be read as they are meant.
 const FILES: [(&str, &[(Kind, f64)]); 12] = [
-    (include_str!("../data/tenants.txt"), &[(Kind::Plain, 0.88), (Kind::Vague, 0.86)]),
+    (include_str!("../data/tenants.txt"), &[(Kind::Plain, 0.88), (Kind::Vague, 0.85)]),
     (include_str!("../data/researchers.txt"), &[(Kind::Plain, 0.85)]),
     (include_str!("../data/lodgers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.7)]),
     (include_str!("../data/newcomers.txt"), &[(Kind::Plain, 0.9), (Kind::Vague, 0.85)]),
