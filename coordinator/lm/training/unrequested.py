@@ -44,14 +44,14 @@ MOVING = ["put puts putting put put"] * 4 + ["place places placing placed placed
 PLACES = ["in the fridge", "in the sink", "in the bin", "in the trash", "in a drawer", "in the cupboard", "in the microwave", "in the box", "in the bowl"]
 PLACES += ["on the counter", "on the table", "on the desk", "on the shelf", "on the sofa", "on the bed", "on the plate", "on the stove"]
 # By when work is due, which is a request now, and when it is to start, which is not.
-EVENTS = "lunch,dinner,supper,breakfast,noon,midnight,bedtime,sunset,six,five o'clock,half past two,9 pm,10:30,tonight,tomorrow,Friday,the weekend".split(",")
+EVENTS = ["lunch", "dinner", "supper", "breakfast", "noon", "midnight", "bedtime", "sunset", "six", "five o'clock", "half past two", "9 pm", "10:30", "tonight", "tomorrow", "Friday", "the weekend"]
 DUE = [f"{word} {event}" for word in ("by", "before") for event in EVENTS]
-DUE += "today,this morning,right now,for now,by lunchtime,by dinnertime,by the end of the day,within the hour,within ten minutes,by noon at the latest".split(",")
-DUE += "before the guests arrive,before I get back,before we leave,before it gets dark,by the time I'm home,no later than four,in time for dinner".split(",")
+DUE += ["today", "this morning", "right now", "for now", "by lunchtime", "by dinnertime", "by the end of the day", "within the hour", "within ten minutes", "by noon at the latest"]
+DUE += ["before the guests arrive", "before I get back", "before we leave", "before it gets dark", "by the time I'm home", "no later than four", "in time for dinner"]
 DUE += [f"{word} {count} steps" for word in ("within", "in", "in at most", "in under", "in no more than") for count in (5, 12, 20, "ten", "thirty")]
-LATER = "tomorrow,tomorrow morning,tomorrow night,later,later today,later this week,next week,next month,at the weekend,after dinner,at midnight".split(",")
+LATER = ["tomorrow", "tomorrow morning", "tomorrow night", "later", "later today", "later this week", "next week", "next month", "at the weekend", "after dinner", "at midnight"]
 LATER += [f"{word}{day}" for word in ("on ", "next ", "") for day in ("Monday", "Tuesday", "Thursday", "Saturday", "Sunday")]
-LATER += "in two hours,in the morning,at 7 pm,in three days,not before Friday,from Monday,once the guests have left,when I get back".split(",")
+LATER += ["in two hours", "in the morning", "at 7 pm", "in three days", "not before Friday", "from Monday", "once the guests have left", "when I get back"]
 BESIDE = ["by the door", "by the window", "by the stove", "by hand", "by yourself"]
 
 
