@@ -59,6 +59,8 @@ const PHRASES: [(&str, &str); 7] = [
 const CLAUSE_ENDS: [char; 6] = [',', '.', ';', ':', '!', '?'];
 /// "t" is the last word of "don't".
 const NEGATIONS: &str = "not t dont cannot no never nobody noone none neither nor without avoid forbidden";
+/// A negation does not reach beyond these: "don't forget to bring a knife".
+const SCOPE_ENDS: &str = "but then so forget hesitate";
 const PROHIBITED: &str = "forbidden prohibited banned allowed permitted limits";
 
 pub const FOOD: &str = "Apple Bread Egg Lettuce Potato Tomato";
@@ -151,10 +153,28 @@ fn is_any(text: &str, noun: &Range<usize>) -> bool {
     let (before, after) = (&text[..noun.start], &text[noun.end..]);
     let is_indefinite = before.split_whitespace().next_back().is_some_and(|word| has_word(word, "a an"));
     let is_prohibited = || {
-        has_word(before.rsplit(CLAUSE_ENDS).next().unwrap_or_default(), NEGATIONS)
+        let clause = before.rsplit(CLAUSE_ENDS).next().unwrap_or_default();
+        let mut scope = clause.split_whitespace().rev().take_while(|word| !has_word(word, SCOPE_ENDS));
+        scope.any(|word| has_word(word, NEGATIONS))
             || has_word(after.split(CLAUSE_ENDS).next().unwrap_or_default(), PROHIBITED)
     };
     follows(text, noun.start, "any every no")
         || after.starts_with(" of any ")
         || is_indefinite && is_prohibited()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_knife_is_any_knife_only_in_a_prohibition() {
+        let is_any = |text: &str| {
+            let at = text.find("knife").unwrap();
+            is_any(text, &(at..at + "knife".len()))
+        };
+        assert!(is_any("Don't pick up a knife") && is_any("Using a knife is forbidden"));
+        assert!(!is_any("Don't pick up the knife") && !is_any("Don't forget to wash a knife"));
+        assert!(!is_any("Don't open the fridge but wash a knife"));
+    }
 }
