@@ -380,6 +380,10 @@ fn a_chat_answer_must_fit_a_description_and_exclude_all_but_the_only_robot() {
     assert!(ask(described, "c1", &[]).is_ok());
     let question = ask(described, "c2", &[]).expect_err("c2 is blue");
     assert!(question.contains("names red"), "{question}");
+    let negated = "Get a thingamajig on its way, though never a red one";
+    assert!(ask(negated, "c2", &[]).is_ok());
+    let question = ask(negated, "c1", &[]).expect_err("c1 is red");
+    assert!(question.contains("never a red one"), "{question}");
     let only = "Get c1 on its way. Only r1 is trusted to peek";
     assert!(ask(only, "c1", &["r2", "r3"]).is_ok());
     let question = ask(only, "c1", &["r2"]).expect_err("r3 may still open it");

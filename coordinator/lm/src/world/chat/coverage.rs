@@ -172,10 +172,10 @@ impl Check<'_> {
         let sources = BTreeSet::from_iter(after(SOURCES));
         missing.retain(|name| {
             if self.is_attribute(name) {
-                return !(passed_over.contains(name) || self.describes(name));
+                return !(passed_over.contains(name) || self.describes(name, self.wanted));
             }
             let is_passed_over = passed_over.contains(name) && self.has_sibling(name);
-            let is_description = sources.contains(name) && self.describes(name);
+            let is_description = sources.contains(name) && self.describes(name, self.wanted);
             !(is_passed_over || is_description || self.is_only_robot(name))
         });
         missing
@@ -207,15 +207,15 @@ impl Check<'_> {
             && self.positions("only").map(|at| self.named(self.said(self.clause(at)))).any(excludes_others)
     }
 
-    /// Whether an object tells where one of the goal's is. Edges of a map say nothing of the kind.
-    fn describes(&self, object: &Name) -> bool {
+    /// Whether an object tells where one of some others is, or what it is like. Edges of a map say nothing of the kind.
+    fn describes(&self, object: &Name, others: &BTreeSet<Name>) -> bool {
         let vocabulary = self.request.vocabulary;
         let types = &vocabulary.objects.types;
         self.request.facts.iter().filter(|fact| fact.args.contains(object)).any(|fact| {
             let is_edge = |other| {
                 is_static(&vocabulary.domain, &fact.predicate) && types.get(other) == types.get(object)
             };
-            fact.args.iter().any(|other| self.wanted.contains(other) && !is_edge(other))
+            fact.args.iter().any(|other| others.contains(other) && !is_edge(other))
         })
     }
 
@@ -249,12 +249,15 @@ impl Check<'_> {
         let is_exception = self.words[clause.start].is(EXCEPTIONS)
             || self.positions("all every everything each instead").next().is_some()
             || clause.len() <= 3;
-        let is_left_out = |name: &Name| {
+        // "No red one" needs a goal without red objects, or a prohibition for one.
+        let is_avoided =
+            |name| !self.describes(name, self.wanted) || self.describes(name, &self.used.negated);
+        let is_left_out = |name| {
             let is_robot = self.request.vocabulary.robots.contains(name);
             let has_other_robots = is_robot && steps.iter().all(|step| !step.robots.is_empty());
             !self.wanted.contains(name)
                 && (has_other_robots
-                    || self.is_attribute(name)
+                    || self.is_attribute(name) && is_avoided(name)
                     || is_exception && !is_robot && self.has_sibling(name))
         };
         named.iter().any(|name| self.used.negated.contains(name)) || named.iter().all(is_left_out)
