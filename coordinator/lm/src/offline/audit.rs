@@ -11,7 +11,7 @@ use super::nouns::nouns;
 use super::reading::{Reading, Wish};
 use super::robots::CALLED;
 use super::room::Room;
-use super::text::has_word;
+use super::text::{follows, has_word};
 use crate::world::grammar::caveats::{Caveat, caveats};
 
 const FORBIDS: &str = "I cannot tell what that forbids";
@@ -63,6 +63,14 @@ impl Found<'_> {
             Caveat::Contrasted
                 if !reading.hint
                     && (has_word(said, "robot") || is_wished(&later, reading) || names_one()) =>
+            {
+                FORBIDS
+            }
+            // "With no knife" forbids something, and "with no fuss" does not.
+            Caveat::Contrasted
+                if is_command
+                    && follows(self.text, self.bytes.start, "with")
+                    && is_unheeded(&self.text[later.clone()], reading, room) =>
             {
                 FORBIDS
             }
