@@ -220,26 +220,38 @@ fn every_kill_during_a_search_is_survived() {
     assert!(code == 0 && result["verdicts"]["recovered"].as_u64() > Some(0), "{result}");
 }
 
-/// Reports the tote at c7, whatever the problem file says, until a robot has taken it.
-const SENSING: &str = r#"import json, os, sys
+/// Sees the tote where it is for this executor: at c7 at first, whatever the problem file says.
+const SENSING: &str = r#"import json, sys
 print(json.dumps({"type": "hello", "senses": True}), flush=True)
+tote = "c7"
 for line in sys.stdin:
     step = json.loads(line)
-    seen = ["(tote-at t1 c7)"] if step["action"] == "drive" and step["args"][1] == "c7" and not os.path.exists("taken") else []
-    if step["action"] == "load":
-        open("taken", "w").close()
+    here = step["args"][1]
+    tote = {"drive": tote, "load": None, "unload": here}[step["action"]]
+    seen = [f"(tote-at t1 {here})"] if tote == here else []
     print(json.dumps({"type": "end", "id": step["id"], "ok": True, "observations": seen}), flush=True)
+"#;
+
+/// Says nothing of what it sees.
+const BLIND: &str = r#"import json, sys
+for line in sys.stdin:
+    print(json.dumps({"type": "end", "id": json.loads(line)["id"], "ok": True}), flush=True)
 "#;
 
 #[test]
 fn executors_see_the_problem_file_or_report_what_they_sense() {
     let folder = RING.write("executors");
-    folder.file("sensing.py", SENSING);
-    folder.file("blind.py", &SENSING.replace("True}", "False}"));
-    let (code, result) = in_world(&folder, "run", &["--executor", "python3 sensing.py"]);
-    assert!(code == 0 && has_step(&result, "load [t1,c7]"), "{result}");
+    folder.file("blind.py", BLIND);
     let (code, result) = in_world(&folder, "run", &["--executor", "python3 blind.py"]);
     assert!(code == 0 && has_step(&result, "load [t1,c6]"), "{result}");
+
+    // One robot, since the executor of a second would not know where the first has put the tote.
+    let problem = std::fs::read_to_string(folder.0.join("w/problem.pddl")).unwrap();
+    let alone = problem.replace("r1 r2", "r1").replace("(robot-at r2 c1)", "").replace("(empty r2)", "");
+    folder.file("w/problem.pddl", &alone);
+    folder.file("sensing.py", SENSING);
+    let (code, result) = in_world(&folder, "run", &["--executor", "python3 sensing.py"]);
+    assert!(code == 0 && has_step(&result, "load [t1,c7]"), "{result}");
 }
 
 #[test]
