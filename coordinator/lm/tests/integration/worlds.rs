@@ -380,6 +380,19 @@ fn a_chat_answer_must_fit_a_description_and_exclude_all_but_the_only_robot() {
     assert!(ask(described, "c1", &[]).is_ok());
     let question = ask(described, "c2", &[]).expect_err("c2 is blue");
     assert!(question.contains("names red"), "{question}");
+    for said in ["Get that red thingamajig on its way if it suits", "Get that red thingamajig off or away"] {
+        let question = ask(said, "c2", &[]).expect_err(said);
+        assert!(question.contains("names red"), "{question}");
+    }
+    for said in [
+        "Get a red or blue thingamajig on its way",
+        "Get the red thingamajig or c2 on its way",
+        "Get the red thingamajig or any other on its way",
+        "Get the red thingamajig on its way, sorry, the blue one",
+        "If there is a red thingamajig, get some crate on its way",
+    ] {
+        assert!(ask(said, "c2", &[]).is_ok(), "{said}");
+    }
     let negated = "Get a thingamajig on its way, though never a red one";
     assert!(ask(negated, "c2", &[]).is_ok());
     let question = ask(negated, "c1", &[]).expect_err("c1 is red");

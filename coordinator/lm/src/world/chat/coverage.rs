@@ -165,20 +165,36 @@ impl Check<'_> {
             return missing;
         }
         let after = |list| self.positions(list).flat_map(|at| self.named(self.said(self.clause(at))));
-        let mut passed_over = BTreeSet::from_iter(after(EXCEPTIONS).chain(after(NEGATIONS)));
-        if self.positions("or if unless").chain(self.positions(CORRECTIONS)).next().is_some() {
-            passed_over.clone_from(&missing);
-        }
+        let excepted = BTreeSet::from_iter(after(EXCEPTIONS).chain(after(NEGATIONS)));
+        let has_alternatives =
+            self.positions("or if unless").chain(self.positions(CORRECTIONS)).next().is_some();
+        let tested = BTreeSet::from_iter(after("if unless"));
         let sources = BTreeSet::from_iter(after(SOURCES));
         missing.retain(|name| {
             if self.is_attribute(name) {
-                return !(passed_over.contains(name) || self.describes(name, self.wanted));
+                let is_passed_over = excepted.contains(name)
+                    || tested.contains(name)
+                    || has_alternatives && !self.has_unasked_substitute(name);
+                return !(is_passed_over || self.describes(name, self.wanted));
             }
-            let is_passed_over = passed_over.contains(name) && self.has_sibling(name);
+            let is_passed_over = (has_alternatives || excepted.contains(name)) && self.has_sibling(name);
             let is_description = sources.contains(name) && self.describes(name, self.wanted);
             !(is_passed_over || is_description || self.is_only_robot(name))
         });
         missing
+    }
+
+    /// Whether the answer has chosen an object of the kind that an attribute describes, which no word asks for.
+    fn has_unasked_substitute(&self, attribute: &Name) -> bool {
+        if self.positions("other another else").next().is_some() {
+            return false;
+        }
+        let types = &self.request.vocabulary.objects.types;
+        let facts = self.request.facts.iter().filter(|fact| fact.args.contains(attribute));
+        let kinds = Vec::from_iter(facts.flat_map(|fact| &fact.args).map(|object| types.get(object)));
+        let named = self.named(self.text);
+        let mut chosen = self.wanted.iter().filter(|object| kinds.contains(&types.get(*object)));
+        chosen.any(|object| !named.contains(object) && !self.describes(object, &named))
     }
 
     /// Whether an object can only describe others, as a colour or an owner does: nothing about it can change.
