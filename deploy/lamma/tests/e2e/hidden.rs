@@ -234,6 +234,7 @@ for line in sys.stdin:
 
 /// Says nothing of what it sees.
 const BLIND: &str = r#"import json, sys
+print(json.dumps({"type": "hello", "senses": False}), flush=True)
 for line in sys.stdin:
     print(json.dumps({"type": "end", "id": json.loads(line)["id"], "ok": True}), flush=True)
 "#;
