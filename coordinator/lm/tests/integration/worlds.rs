@@ -298,6 +298,7 @@ fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_as
     }
     for (said, wanted) in [
         ("Team: seal keg 2", "(sealed keg2)"),
+        ("Seal keg 2 with no delay", "(sealed keg2)"),
         ("Safety notice: seal keg 2", "(sealed keg2)"),
         ("Seal keg 2 or keg 3 but not both", "(sealed keg2)"),
         ("Seal keg 2 and label keg 3 if keg 3 is fragile", "(sealed keg2) (labelled keg3)"),
