@@ -478,6 +478,10 @@ impl<'a> Mapper<'a> {
                 let is_own = gate.atom.args.iter().any(|arg| arg.as_str().is_empty());
                 if is_own && !enablers.can_make(gate) {
                     edge.restrictions.push(gate.clone());
+                } else if self.map.roles.shutting.contains(&gate.atom.predicate) && !is_own {
+                    // Each robot finds it shut, and one that cannot open it would pass once at most.
+                    let is_so = |literal: &Literal| literal != gate && holds(literal);
+                    edge.preparation += enablers.steps(&self.map.places[edge.from], gate, is_so)?.1;
                 } else if !is_own && !self.windows.changes(&gate.atom) && !holds(gate) {
                     // A robot that has come in through a door finds it open.
                     edge.preparation +=

@@ -25,6 +25,8 @@ pub struct Roles {
     pub(crate) zones: BTreeSet<Name>,
     /// Predicates that say where a shared vehicle is.
     pub vehicles: BTreeSet<Name>,
+    /// Predicates of gates that a move needs open and shuts behind itself, and that only an enabler opens again.
+    pub(crate) shutting: BTreeSet<Name>,
     /// Actions that only prepare moves: opening a door, calling a lift.
     pub enablers: BTreeSet<Name>,
     /// Functions of a robot that are used up, each with 1 if it counts what is left and -1 if what is used.
@@ -97,7 +99,11 @@ impl Roles {
         for transition in candidates.iter().filter(|t| roles.positions.contains_key(&t.from.predicate)) {
             if roles.positions.contains_key(&transition.to.predicate) {
                 roles.moves.insert(transition.schema.action.name.clone());
-                roles.occupancy.extend(transition.taken().into_iter().cloned());
+                let shut = transition.shut(&schemas);
+                roles
+                    .occupancy
+                    .extend(transition.taken().into_iter().filter(|it| !shut.contains(it)).cloned());
+                roles.shutting.extend(shut.into_iter().cloned());
                 roles.vehicles.extend(transition.ridden(&schemas).cloned());
             }
         }
@@ -170,6 +176,7 @@ impl Roles {
             })
         };
         let ridden: Vec<&Name> = transition.ridden(schemas).collect();
+        let shut = transition.shut(schemas);
         let goes_with_it = |&(atom, value): &Valued<'_>| {
             let is_shared =
                 !schema.is_own(&atom.args) && ![from, to].iter().any(|own| own.predicate == atom.predicate);
@@ -193,7 +200,8 @@ impl Roles {
                 || atom == to
                 || self.zones.contains(&atom.predicate)
                 || (self.is_monotone(&atom.predicate) || is_mirror) && is_about_the_way(atom)
-                || is_shared && (is_room || ridden.contains(&&atom.predicate))
+                || is_shared
+                    && (is_room || ridden.contains(&&atom.predicate) || shut.contains(&&atom.predicate))
         };
         schema.writes.iter().find(|write| !goes_with_it(write)).map(|write| write.0)
     }
@@ -354,6 +362,25 @@ impl<'a> Transition<'a> {
             !self.schema.is_own(&term.args) && self.names_target(&term.args) && compared.contains(term)
         });
         self.takes().map(|(atom, _)| &atom.predicate).chain(counters.map(|term| &term.function)).collect()
+    }
+
+    /// The predicates of doors that close behind it: it requires and reverses a shared fact, which only actions that do
+    /// nothing else bring back.
+    fn shut(self, schemas: &'a [Schema<'a>]) -> Vec<&'a Name> {
+        let is_shut = |&&(atom, value): &&Valued<'a>| {
+            let opens = |schema: &&Schema<'_>| {
+                schema.writes.iter().any(|write| write.0.predicate == atom.predicate && write.1 != value)
+            };
+            let does_nothing_else = |schema: &Schema<'_>| {
+                schema.is_plain && schema.writes.iter().all(|write| write.0.predicate == atom.predicate)
+            };
+            let mut openers = schemas.iter().filter(opens).peekable();
+            !self.schema.is_own(&atom.args)
+                && self.schema.requires.contains(&(atom, !value))
+                && openers.peek().is_some()
+                && openers.all(does_nothing_else)
+        };
+        self.schema.writes.iter().filter(is_shut).map(|(atom, _)| &atom.predicate).collect()
     }
 
     /// The predicates of vehicles that it takes along, and that another action moves without a robot.

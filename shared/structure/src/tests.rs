@@ -142,9 +142,18 @@ fn timed_literals_are_windows() {
 }
 
 #[test]
-fn a_door_that_closes_again_is_named_with_its_action() {
+fn a_door_that_closes_again_is_opened_before_each_move() {
     let world = with_effect("door", "pass", "?d", "(not (open ?d))");
-    let expected = Unfit::MoveWithSideEffect { action: Name::new("pass"), predicate: Name::new("open") };
+    let map = structure_of(&world).unwrap().map;
+    assert_eq!(map.roles.unfit, []);
+    let passes = Vec::from_iter(map.graphs[0].edges.iter().filter(|edge| edge.act.action == "pass"));
+    assert!(!passes.is_empty() && passes.iter().all(|edge| edge.preparation > 0));
+}
+
+#[test]
+fn a_move_that_changes_something_else_is_named_with_its_action() {
+    let world = with_effect("door", "pass", "?r", "(not (empty ?r))");
+    let expected = Unfit::MoveWithSideEffect { action: Name::new("pass"), predicate: Name::new("empty") };
     assert_eq!(structure_of(&world).unwrap().map.roles.unfit, [expected]);
 }
 
