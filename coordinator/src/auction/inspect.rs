@@ -55,7 +55,7 @@ pub struct Unrecognised {
 pub fn inspect(team: Arc<Team>, timing: &Timing, state: WorldState, goal: &Condition) -> Inspection {
     let request = Request {
         timing: Arc::new(timing.clone()),
-        subgoals: Understanding::of_parts(goal).subgoals,
+        subgoals: Understanding::of_parts_in(goal, &team.domain).subgoals,
         ..Request::new(team, state)
     };
     let Ok(model) = Model::new(&request) else { return Inspection::default() };

@@ -15,7 +15,8 @@ pub(crate) mod understand;
 use std::collections::BTreeMap;
 
 use lamma_bidding::schema::{atoms, conjuncts};
-use lamma_pddl::ast::{Condition, Term};
+use lamma_pddl::ast::{Condition, Domain, Term};
+use lamma_structure::Subjects;
 
 use understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding};
 
@@ -46,10 +47,20 @@ impl Mission {
 impl Understanding {
     /// A goal with a sub-task for each conjunct. Facts with the same first argument stay together.
     pub fn of_parts(goal: &Condition) -> Self {
+        Understanding::of_parts_by(goal, &Subjects::default())
+    }
+
+    /// The same, where facts about one thing stay together whatever the order of their arguments.
+    #[doc(hidden)]
+    pub fn of_parts_in(goal: &Condition, domain: &Domain) -> Self {
+        Understanding::of_parts_by(goal, &Subjects::of(domain))
+    }
+
+    pub(crate) fn of_parts_by(goal: &Condition, subjects: &Subjects) -> Self {
         let whole = Understanding::of_goal(goal);
         let (mut parts, mut part_of): (Vec<Vec<Condition>>, _) = (Vec::new(), BTreeMap::new());
         for conjunct in conjuncts(goal) {
-            let subject = atoms(conjunct).next().and_then(|atom| atom.args.first());
+            let subject = atoms(conjunct).next().and_then(|atom| subjects.among(&atom.predicate, &atom.args));
             let subject = subject.filter(|term| matches!(term, Term::Constant(_)));
             let at = subject.map_or(parts.len(), |subject| *part_of.entry(subject).or_insert(parts.len()));
             parts.resize(parts.len().max(at + 1), Vec::new());

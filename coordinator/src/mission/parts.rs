@@ -6,15 +6,23 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Decimal, FunctionTerm, NumericExpr, Term};
 use lamma_planner::Literal;
 use lamma_planner::interpreter::{GroundCondition, GroundExpr};
+use lamma_structure::Subjects;
 
 /// The conjuncts of a goal, those about the same thing together: what happens to one thing is one robot's
 /// affair. A literal is about its first argument; a disjunction that leaves a choice stays whole.
 pub fn independent_parts(goal: &GroundCondition) -> Vec<GroundCondition> {
+    parts_by(goal, &Subjects::default())
+}
+
+/// The same, where a domain shows what each literal is about.
+pub(crate) fn parts_by(goal: &GroundCondition, subjects: &Subjects) -> Vec<GroundCondition> {
     let mut conjuncts = Vec::new();
     flatten(goal, &mut conjuncts);
     let mut parts: Vec<(BTreeSet<Name>, Vec<GroundCondition>)> = Vec::new();
     for conjunct in conjuncts {
-        let about = subjects(&conjunct);
+        let subject =
+            |literal: &Literal| subjects.among(&literal.atom.predicate, &literal.atom.args).cloned();
+        let about = BTreeSet::from_iter(conjunct.literals().into_iter().filter_map(subject));
         let (mut same, rest): (Vec<_>, Vec<_>) =
             parts.into_iter().partition(|(names, _)| !names.is_disjoint(&about));
         parts = rest;
@@ -40,11 +48,6 @@ fn flatten(goal: &GroundCondition, out: &mut Vec<GroundCondition>) {
         GroundCondition::Or(parts) if parts.len() == 1 => flatten(&parts[0], out),
         other => out.push(other.clone()),
     }
-}
-
-fn subjects(condition: &GroundCondition) -> BTreeSet<Name> {
-    let first = |literal: &Literal| literal.atom.args.first().cloned();
-    condition.literals().into_iter().filter_map(first).collect()
 }
 
 /// The condition as the syntax tree has it.

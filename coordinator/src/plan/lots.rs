@@ -1,15 +1,16 @@
 //! Lots: the parts of sub-goals that are auctioned one by one.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use lamma_bidding::schema::{atoms, named_objects};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Axiom, Condition, Term, TypedName};
 use lamma_planner::{GroundCondition, Literal, WorldState};
-use lamma_structure::fillers;
+use lamma_structure::{Subjects, fillers};
 
 use super::model::Model;
-use crate::mission::parts::{condition_from, independent_parts};
+use crate::mission::parts::{condition_from, parts_by};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Cut, NoAllocation};
 
@@ -63,24 +64,33 @@ impl Lot {
 
 /// The lots of all sub-goals, in their order. Each sub-goal has at least one.
 pub(crate) fn lots(model: &Model, subgoals: &[Subgoal], cut: Cut) -> Result<Vec<Lot>, NoAllocation> {
+    let subjects = LazyCell::new(|| Subjects::of(&model.team.domain));
     let mut lots = Vec::new();
     for (index, subgoal) in subgoals.iter().enumerate() {
         let ground = model.interpreter.ground_condition(&subgoal.goal);
         let ground = ground.map_err(|e| NoAllocation::GaveUp(format!("\"{}\": {e}", subgoal.text)))?;
         let ground = if model.derived.is_empty() { ground } else { unfolded(model, ground, UNFOLDINGS) };
-        let parts = if cut == Cut::Parts { independent_parts(&ground) } else { Vec::new() };
+        let parts = match cut {
+            // The domain is analysed only if there is something to group.
+            Cut::Parts if ground.literals().len() < 2 => parts(&ground, &Subjects::default()),
+            Cut::Parts => parts(&ground, &subjects),
+            _ => Vec::new(),
+        };
         if parts.is_empty() {
             lots.push(Lot::new(model, index, ground));
         }
-        for part in parts {
-            let parts = match part {
-                GroundCondition::And(parts) if parts.len() > MOST_TOGETHER || is_list(&parts) => parts,
-                whole => vec![whole],
-            };
-            lots.extend(parts.into_iter().map(|part| Lot::new(model, index, part)));
-        }
+        lots.extend(parts.into_iter().map(|part| Lot::new(model, index, part)));
     }
     Ok(lots)
+}
+
+/// The parts of a goal that become lots.
+pub(crate) fn parts(goal: &GroundCondition, subjects: &Subjects) -> Vec<GroundCondition> {
+    let split = |part| match part {
+        GroundCondition::And(parts) if parts.len() > MOST_TOGETHER || is_list(&parts) => parts,
+        whole => vec![whole],
+    };
+    parts_by(goal, subjects).into_iter().flat_map(split).collect()
 }
 
 /// The conjunction with each derived fact replaced by what it is derived from, where that is a conjunction too. "The hall

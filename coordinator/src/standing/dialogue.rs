@@ -89,7 +89,7 @@ impl Standing {
         let status = self.store.find(&exchange.id)?;
         let is_open = self.store.get(key).is_some();
         let mission = match &status.submission.objective {
-            Objective::Goal(goal) => parse_condition(goal).ok().map(|goal| Understanding::of_parts(&goal)),
+            Objective::Goal(goal) => parse_condition(goal).ok().map(|goal| self.parts_task(&goal)),
             Objective::Instruction(_) => exchange.mission.clone(),
         };
         let origins = match &exchange.origins {

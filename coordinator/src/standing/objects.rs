@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::InterpretError;
 use lamma_protocol::AgentId;
@@ -19,6 +20,11 @@ impl Standing {
     pub(super) fn ground_goals(&self, mission: &Open) -> Result<Vec<GroundCondition>, InterpretError> {
         let subgoals = mission.understanding.iter().flat_map(|task| &task.subgoals);
         subgoals.map(|subgoal| self.core.interpreter().ground_condition(&subgoal.goal)).collect()
+    }
+
+    /// A goal as a task, with a sub-task for each thing that it is about.
+    pub(super) fn parts_task(&self, goal: &Condition) -> Understanding {
+        Understanding::of_parts_by(goal, &self.structure.variables.subjects)
     }
 
     /// Notes what a mission means.

@@ -12,7 +12,6 @@ use super::api::{Answer, Notice, Objective, Rejection, Request, State, Submissio
 use super::store::{MAX_ID_BYTES, MAX_OPEN};
 use super::timers::check_times;
 use crate::machine::service::Activity;
-use crate::mission::understand::Understanding;
 
 const MAX_TEXT_BYTES: usize = 16 << 10;
 /// How long running steps may take to end when the team goes down. Those that do not are in doubt when it is resumed.
@@ -163,7 +162,7 @@ impl Standing {
             )));
         }
         let understanding = match &submission.objective {
-            Objective::Goal(goal) => Some(Understanding::of_parts(&self.condition(goal)?)),
+            Objective::Goal(goal) => Some(self.parts_task(&self.condition(goal)?)),
             Objective::Instruction(_) => None,
         };
         let key = self.store.add(submission, self.core.now());

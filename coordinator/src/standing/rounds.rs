@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use lamma_planner::GroundCondition;
 use lamma_protocol::{AgentId, Tick};
 
 use super::Standing;
@@ -13,6 +12,7 @@ use super::store::{Key, Open, idle_key};
 use crate::auction::KeptStep;
 use crate::machine::service::Round;
 use crate::mission::result::OutcomeKind;
+use crate::plan::lots::parts;
 
 /// How long several missions may be planned for together. One alone has the team's time limit.
 const SHARED_PLANNING_MS: u64 = 10_000;
@@ -55,21 +55,15 @@ enum Offer {
     AllRobots,
 }
 
-fn parts(goal: &GroundCondition) -> usize {
-    match goal {
-        GroundCondition::And(conjuncts) => conjuncts.iter().map(parts).sum(),
-        _ => 1,
-    }
-}
-
 impl Standing {
     pub(super) fn running(&self) -> Vec<Key> {
         self.store.keys(|mission| mission.is(State::Running))
     }
 
-    /// How many conjuncts a mission's goals have.
+    /// How many parts a mission's goals have that different robots could do.
     pub(super) fn parts_of(&self, mission: &Open) -> usize {
-        self.ground_goals(mission).unwrap_or_default().iter().map(parts).sum()
+        let goals = self.ground_goals(mission).unwrap_or_default();
+        goals.iter().map(|goal| parts(goal, &self.structure.variables.subjects).len()).sum()
     }
 
     /// Whether newcomers that the first choice of robots has failed are about to be offered to all.

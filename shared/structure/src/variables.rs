@@ -1,40 +1,15 @@
 //! The state variables that a goal prescribes. Two missions conflict if they share one.
-//!
-//! A variable is a group of facts of which at most one holds: all places of one crate, and all robots that may hold it.
-//! Groups are found as monotonicity invariants (Helmert, "Concise finite-domain representations for PDDL planning
-//! tasks", AIJ 173, 2009). The conditions of effects are not looked at, so they guide scheduling and prove nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Domain, GroundAtom};
+use lamma_pddl::ast::{Domain, GroundAtom};
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::GroundExpr;
 
 use crate::actions::{changes, fluents};
-
-/// Candidates that are tried for one predicate and key.
-const MAX_CANDIDATES: usize = 200;
-
-/// For each predicate of a group, the positions of the arguments that name the variable.
-pub type Invariant = BTreeMap<Name, Vec<usize>>;
-
-/// The groups of a domain, also those that no object names, such as the floors of its only lift.
-pub fn invariants(domain: &Domain) -> Vec<Invariant> {
-    let changing = fluents(&domain.actions);
-    let predicates = domain.predicates.iter().filter(|predicate| changing.contains(&predicate.name));
-    let found = predicates.flat_map(|predicate| {
-        let arity = predicate.params.len();
-        let keys = (0..=arity).map(move |value| key_without(value, arity)).chain([Vec::new()]);
-        keys.filter_map(|key| complete(&domain.actions, [(predicate.name.clone(), key)].into()))
-    });
-    Vec::from_iter(found.collect::<BTreeSet<_>>())
-}
-
-/// The positions of a predicate's arguments but the one that is the variable's value.
-fn key_without(value: usize, arity: usize) -> Vec<usize> {
-    (0..arity).filter(|&position| position != value).collect()
-}
+use crate::invariants::{Invariant, complete, key_without};
+use crate::subjects::Subjects;
 
 /// The variables that objects name.
 #[derive(Debug)]
@@ -43,6 +18,8 @@ pub struct Variables {
     changing: BTreeSet<Name>,
     /// Predicates whose facts can become false, and of whose groups nothing is known.
     unexplained: BTreeSet<Name>,
+    /// What each fact is about.
+    pub subjects: Subjects,
 }
 
 impl Variables {
@@ -72,7 +49,7 @@ impl Variables {
         let derived = domain.axioms.iter().map(|axiom| axiom.head.name.clone());
         unexplained.extend(derived.clone());
         changing.extend(derived);
-        Variables { invariants, changing, unexplained }
+        Variables { invariants, changing, unexplained, subjects: Subjects::of(domain) }
     }
 
     /// Adds the names of the variables in a goal.
@@ -109,7 +86,8 @@ impl Variables {
         }
         names.insert(atom.to_string().to_lowercase());
         if self.unexplained.contains(&atom.predicate) {
-            names.extend(atom.args.first().map(|first| first.as_str().to_lowercase()));
+            let subject = self.subjects.among(&atom.predicate, &atom.args);
+            names.extend(subject.map(|subject| subject.as_str().to_lowercase()));
         }
         for invariant in self.invariants.iter().filter(|_| holds) {
             let Some(key) = invariant.get(&atom.predicate) else { continue };
@@ -118,43 +96,6 @@ impl Variables {
             names.insert(format!("{} ({})", objects.join(" "), predicates.join(", ")).to_lowercase());
         }
     }
-}
-
-/// Adds predicates to the candidate until no action adds more facts of a group than it deletes.
-fn complete(actions: &[Action], candidate: Invariant) -> Option<Invariant> {
-    let mut open = vec![candidate];
-    for _ in 0..MAX_CANDIDATES {
-        let candidate = open.pop()?;
-        match actions.iter().find_map(|action| refinements(action, &candidate)) {
-            Some(larger) => open.extend(larger),
-            None => return Some(candidate),
-        }
-    }
-    None
-}
-
-/// `None` if the action is balanced; otherwise the larger candidates for which it may be.
-fn refinements(action: &Action, candidate: &Invariant) -> Option<Vec<Invariant>> {
-    let (added, deleted) = changes(action);
-    let key_of = |atom: &Atom| -> Option<Vec<_>> {
-        candidate.get(&atom.predicate)?.iter().map(|&at| atom.args.get(at).cloned()).collect()
-    };
-    let count = |atoms: &[&Atom], key: &Vec<_>| {
-        atoms.iter().filter(|atom| key_of(atom).as_ref() == Some(key)).count()
-    };
-    let key =
-        added.iter().filter_map(|atom| key_of(atom)).find(|key| count(&added, key) > count(&deleted, key))?;
-    let fitting = deleted
-        .iter()
-        .filter(|atom| !candidate.contains_key(&atom.predicate) && atom.args.len() <= key.len() + 1);
-    let larger = fitting.filter_map(|atom| {
-        let positions: Option<Vec<usize>> =
-            key.iter().map(|term| atom.args.iter().position(|arg| arg == term)).collect();
-        let mut larger = candidate.clone();
-        larger.insert(atom.predicate.clone(), positions?);
-        Some(larger)
-    });
-    Some(larger.collect())
 }
 
 #[cfg(test)]

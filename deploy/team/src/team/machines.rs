@@ -218,9 +218,10 @@ fn briefing(
             };
             let given = match &household.task {
                 Task::Goal(entries) => Some(given(setup, entries).map_err(Failure::bad_input)?),
-                Task::Condition(goal) => {
-                    Some(Understanding::of_parts(&parse_goal(goal, &setup.domain, &setup.objects)?))
-                }
+                Task::Condition(goal) => Some(Understanding::of_parts_in(
+                    &parse_goal(goal, &setup.domain, &setup.objects)?,
+                    &setup.domain,
+                )),
                 Task::Instruction { .. } => None,
             };
             let score = household.score.as_ref().map(|entries| score_goal(setup, entries));
@@ -238,10 +239,9 @@ fn briefing(
                 return Err(Failure::fault("a PDDL task is not a household scene"));
             };
             if files.world.is_some() {
-                let given = spec
-                    .instruction()
-                    .is_none()
-                    .then(|| spec.source.with_preferences(Understanding::of_parts(&task.goal)));
+                let given = spec.instruction().is_none().then(|| {
+                    spec.source.with_preferences(Understanding::of_parts_in(&task.goal, &task.domain))
+                });
                 return Ok(Briefing {
                     team: Team::of_world(task),
                     mission: Mission::Divide(given),
