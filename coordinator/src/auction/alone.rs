@@ -7,7 +7,7 @@ use std::task::{Context, Poll, Waker};
 use lamma_bidding::Bidder;
 use lamma_planner::{MakespanLimits, WorldState};
 
-use super::delays;
+use super::constrained;
 use super::exchange::{Exchange, Round};
 use super::search::without_false_proofs;
 use crate::mission::understand::Subgoal;
@@ -20,7 +20,7 @@ use crate::team::Team;
 pub(crate) fn plan_alone(request: Request, cancel: &AtomicBool) -> Result<Box<Planned>, NoAllocation> {
     let exchange = Exchange::default();
     let planned =
-        with_local_bids(delays::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel);
+        with_local_bids(constrained::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel);
     without_false_proofs(planned, &request, cancel).map(Box::new)
 }
 

@@ -1,17 +1,18 @@
 //! The auction for the dispatcher: robots bid for the parts of new missions, and nothing is awarded.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use lamma_planner::WorldState;
 use lamma_planner::interpreter::InterpretError;
+use lamma_planner::{GroundAct, WorldState};
 use lamma_structure::JobId;
 
 use super::exchange::Exchange;
 use super::market::Market;
 use super::tender;
 use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey, Unfit};
-use crate::plan::lots::lots;
+use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
 use crate::plan::task::DecomposedTask;
@@ -22,6 +23,8 @@ pub(crate) struct Enquiry {
     pub request: Request,
     /// For each sub-goal of the request: the number of its mission.
     pub missions: Vec<usize>,
+    /// By mission: the plan of one that bids have not served. It is not bid for.
+    pub plans: BTreeMap<usize, Vec<GroundAct>>,
     /// The last survey, if it is still good.
     pub survey: Option<Arc<Survey>>,
 }
@@ -32,7 +35,7 @@ pub(crate) struct Offers {
     pub survey: Arc<Survey>,
     /// The state that the bids are for.
     pub state: WorldState,
-    /// For each mission its jobs; `None` if it needs more than independent jobs for single robots.
+    /// For each mission its jobs; `None` if it needs a planner, or if its plan gives no jobs.
     pub missions: Vec<Option<Vec<Offer>>>,
 }
 
@@ -54,14 +57,15 @@ pub(super) async fn collect(
     exchange: &Exchange,
     cancel: &AtomicBool,
 ) -> Result<Offers, Undispatchable> {
-    let Enquiry { request, missions, survey } = enquiry;
-    let (survey, missions) = bid_for(&request, &missions, survey, exchange, cancel).await?;
+    let Enquiry { request, missions, plans, survey } = enquiry;
+    let (survey, missions) = bid_for(&request, &missions, &plans, survey, exchange, cancel).await?;
     Ok(Offers { survey, state: request.state, missions })
 }
 
 async fn bid_for(
     request: &Request,
     missions: &[usize],
+    plans: &BTreeMap<usize, Vec<GroundAct>>,
     survey: Option<Arc<Survey>>,
     exchange: &Exchange,
     cancel: &AtomicBool,
@@ -77,11 +81,15 @@ async fn bid_for(
     } else if survey.work_uses_battery {
         return Err(Undispatchable::WorkUsesBattery);
     }
-    let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(0..lots.len()));
+    let unplanned = (0..lots.len()).filter(|&lot| !plans.contains_key(&missions[lots[lot].subgoal]));
+    let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(unplanned));
     let mut catalogue = tender::recipes(&market, &analysis, &goals).await;
     let count = missions.last().map_or(0, |last| last + 1);
     let offers = (0..count).map(|mission| {
         let own = (0..lots.len()).filter(|&lot| missions[lots[lot].subgoal] == mission);
+        if let Some(plan) = plans.get(&mission) {
+            return analysis.offers_of_plan(plan, &Lot::all(own.map(|lot| &lots[lot])));
+        }
         let job = |lot: usize| (lot, wanted.iter().position(|other| *other == lot).map(JobId));
         jobs_of(&market, &mut catalogue, &Vec::from_iter(own.map(job)))
     });
@@ -118,5 +126,11 @@ fn jobs_of(
     if lots.len() > 1 && !catalogue.reach_in_any_order(&jobs, &lots) || jobs.is_empty() && lots.len() == 1 {
         return None;
     }
-    jobs.into_iter().map(|job| catalogue.offer(job)).collect()
+    let mut offers = Vec::new();
+    for job in jobs {
+        let first = offers.len();
+        let shifted = |leg: Offer| Offer { after: leg.after.iter().map(|own| first + own).collect(), ..leg };
+        offers.extend(catalogue.offers(job)?.into_iter().map(shifted));
+    }
+    Some(offers)
 }

@@ -2,13 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_dispatch::{self as dispatch, Floor, JobId, Link, Progress, Purpose, RobotId, Visit};
+use lamma_dispatch::{
+    self as dispatch, Duty, Floor, JobId, Link, Progress, Purpose, Refusal, RobotId, Time, Visit,
+};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, GroundAction};
-use lamma_protocol::AgentId;
 use lamma_structure::{Edge, Place, requirements};
 
+use super::probe::Probe;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::site::Site;
 use crate::operations::{Errand, Offer, Stage, like};
@@ -25,6 +27,8 @@ pub(super) struct Job {
     pub offer: Offer,
     /// Its member, its recipe, and how many stages of that are committed.
     pub begun: Option<Begun>,
+    /// The jobs whose steps have to be committed before the dispatcher gets it.
+    pub after: BTreeSet<JobId>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -39,9 +43,21 @@ pub(super) struct ProjectedFloor<'a> {
     pub site: &'a Site,
     pub projection: &'a mut Projection,
     pub jobs: &'a mut BTreeMap<JobId, Job>,
-    /// The members that cannot be given steps now.
+    /// The members that cannot be given steps at this moment.
     pub busy: &'a BTreeSet<usize>,
+    /// By member.
+    pub availability: &'a [Availability],
     pub outcome: Outcome,
+}
+
+/// How a member stands.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Availability {
+    pub duty: Duty,
+    /// The multiple of the usual times that it takes.
+    pub pace: f64,
+    /// The logical time that is left of its steps that the dispatcher does not know of.
+    pub busy_for: f64,
 }
 
 /// What the dispatcher has done.
@@ -54,6 +70,12 @@ pub(super) struct Outcome {
     pub changes_map: bool,
 }
 
+/// Why steps cannot be committed.
+enum Obstacle {
+    Rule,
+    Other,
+}
+
 /// How a step is applied.
 #[derive(Clone, Copy, PartialEq)]
 enum Mode {
@@ -64,26 +86,51 @@ enum Mode {
 }
 
 impl ProjectedFloor<'_> {
-    /// The step with this robot as its actor, if it has the skill.
+    /// The step with this robot in the place of the empty name, or else as its actor. `None` if the actor lacks the skill.
     fn action(&self, robot: RobotId, act: &GroundAct) -> Option<GroundAction> {
-        let args = [self.site.name(robot)].into_iter().chain(act.args.iter().skip(1));
-        let own = GroundAct { action: act.action.clone(), args: args.cloned().collect() };
-        let member = self.semantics.team.members.get(self.site.member(robot))?;
-        member.can(&act.action).then(|| self.semantics.interpreter.instantiate(&own).ok())?
+        let mut own = act.clone();
+        let position = own.args.iter().position(|arg| arg.as_str().is_empty()).unwrap_or(0);
+        *own.args.get_mut(position)? = self.site.name(robot).clone();
+        let team = self.semantics.team;
+        let actor = if position == 0 { self.site.member(robot) } else { team.member(&own.args[0])? };
+        let is_able = team.members.get(actor)?.can(&act.action)
+            && (position == 0 || self.availability.get(actor)?.duty.moves());
+        is_able.then(|| self.semantics.interpreter.instantiate(&own).ok())?
     }
 
     fn apply(&mut self, trial: &mut Trial, robot: RobotId, act: &GroundAct, mode: Mode) -> Option<()> {
         let action = self.action(robot, act)?;
-        if mode == Mode::Real {
-            return self.projection.attempt(self.semantics, trial, &action);
+        match mode {
+            Mode::Real => self.projection.attempt(self.semantics, trial, &action),
+            Mode::Supposed => self.suppose(trial, robot, &action),
         }
-        let roles = &self.site.map().roles;
-        for literal in requirements(&action.precondition) {
-            if literal.holds && roles.locates(&literal.atom, self.site.name(robot)) {
-                self.projection.assume(trial, literal.atom.clone());
+    }
+
+    /// Applies a work step with the robot wherever that needs it.
+    fn suppose(&mut self, trial: &mut Trial, robot: RobotId, action: &GroundAction) -> Option<()> {
+        let (semantics, roles) = (self.semantics, &self.site.map().roles);
+        let needed = requirements(&action.precondition);
+        let places = needed.iter().filter(|it| it.holds && roles.locates(&it.atom, self.site.name(robot)));
+        let mut assumed = Vec::from_iter(places.map(|literal| literal.atom.clone()));
+        assumed.retain(|fact| self.projection.state.facts.insert(fact.clone()));
+        // By the time of the step all robots will be elsewhere, so it is enough if it keeps the rules with this one alone.
+        let is_kept_alone = |projection: &mut Projection, new: &[GroundAtom]| {
+            let is_elsewhere = |fact: &&GroundAtom| {
+                roles.positions.contains_key(&fact.predicate) && needed.iter().all(|it| it.atom != **fact)
+            };
+            let others = Vec::from_iter(projection.state.facts.iter().filter(is_elsewhere).cloned());
+            for fact in &others {
+                projection.state.facts.remove(fact);
             }
+            let is_kept = !projection.rules.are_broken_by(semantics.snapshot(&projection.state), new);
+            projection.state.facts.extend(others);
+            is_kept
+        };
+        let applied = self.projection.suppose(semantics, trial, action, &assumed, is_kept_alone);
+        for fact in &assumed {
+            self.projection.state.facts.remove(fact);
         }
-        self.projection.suppose(self.semantics, trial, &action)
+        applied
     }
 
     /// Applies a step, after opening the door or calling the lift that it needs.
@@ -118,14 +165,18 @@ impl ProjectedFloor<'_> {
             let objects = &self.jobs.get(&job)?.offer.objects;
             let survey = &self.site.survey;
             let stays = |arg: &Name| {
-                objects.contains(arg) || survey.places.contains(arg) || arg == self.site.name(robot)
+                objects.contains(arg)
+                    || survey.places.contains(arg)
+                    || self.semantics.team.member(arg).is_some()
             };
             let world = self.projection.world(self.semantics);
             let others = like(&world, &self.projection.state, &own, &self.site.map().roles.positions, stays);
-            others
-                .iter()
-                .filter(|other| **other != own)
-                .find_map(|other| self.apply(trial, robot, other, mode))
+            others.into_iter().filter(|other| *other != own).find_map(|mut other| {
+                if let Some(position) = act.args.iter().position(|arg| arg.as_str().is_empty()) {
+                    other.args[position] = Name::new("");
+                }
+                self.apply(trial, robot, &other, mode)
+            })
         })
     }
 
@@ -211,13 +262,24 @@ impl ProjectedFloor<'_> {
             Purpose::SetDown => return self.set_down(trial, robot, visit, mode),
             Purpose::Recharge => Errand::Recharge,
         };
-        let Progress { done, committed } = self.progress(robot);
         match errand {
-            Errand::Act(act) => self.apply_work(trial, robot, visit.job, &act, mode),
+            Errand::Act(act) | Errand::Joint(act) => self.apply_work(trial, robot, visit.job, &act, mode),
             Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
-            // It must be seen there before it is given another step.
-            Errand::Stand if mode == Mode::Real => (done == committed).then_some(()),
             Errand::Pass | Errand::Stand | Errand::Recharge => Some(()),
+        }
+    }
+
+    /// Whether a visit's work has to wait a moment.
+    fn is_early(&self, robot: RobotId, visit: &Visit) -> bool {
+        let Purpose::Stop { recipe, index } = visit.purpose else { return false };
+        let Progress { done, committed } = self.progress(robot);
+        match self.stage(visit.job, recipe, index).map(|stage| stage.errand) {
+            // It must be seen there before it is given another step.
+            Some(Errand::Stand) => done < committed,
+            Some(Errand::Joint(act)) => {
+                self.semantics.team.member(&act.args[0]).is_some_and(|actor| self.busy.contains(&actor))
+            }
+            _ => false,
         }
     }
 
@@ -238,27 +300,30 @@ impl ProjectedFloor<'_> {
         }
     }
 
-    /// Commits the steps that `attempt` applies, or else takes them back.
+    /// Commits the steps that `attempt` applies and gives their time, or else takes them back.
     fn commit(
         &mut self,
         robot: RobotId,
-        job: JobId,
+        job: Option<JobId>,
         kind: Kind,
         attempt: impl FnOnce(&mut Self, &mut Trial) -> Option<()>,
-    ) -> bool {
+    ) -> Result<Time, Obstacle> {
         let mut trial = Trial::default();
         if attempt(self, &mut trial).is_none() {
+            let obstacle = if trial.has_breach { Obstacle::Rule } else { Obstacle::Other };
             self.projection.take_back(trial);
-            return false;
+            return Err(obstacle);
         }
         let is_of_map = |atom: &GroundAtom| {
             self.site.survey.watched.contains(&atom.predicate) && !atom.args.contains(self.site.name(robot))
         };
         self.outcome.changes_map |= kind == Kind::Work && trial.changed().any(is_of_map);
-        let mission = self.jobs.get(&job).map(|job| job.mission);
-        let agent = AgentId(self.site.member(robot) as u16);
-        self.outcome.committed.extend(self.projection.commit(trial, agent, mission, kind));
-        true
+        let mission = job.and_then(|job| self.jobs.get(&job)).map(|job| job.mission);
+        let committed = self.projection.commit(self.semantics.team, trial, mission, kind);
+        // A real robot takes its time for an instantaneous action too.
+        let time = committed.iter().map(|step| if step.duration > 0.0 { step.duration } else { 1.0 }).sum();
+        self.outcome.committed.extend(committed);
+        Ok(time)
     }
 
     fn note_work(&mut self, robot: RobotId, visit: &Visit) {
@@ -283,6 +348,10 @@ impl Floor for ProjectedFloor<'_> {
         !self.busy.contains(&self.site.member(robot))
     }
 
+    fn busy_for(&self, robot: RobotId) -> Time {
+        self.availability.get(self.site.member(robot)).map_or(0.0, |own| own.busy_for)
+    }
+
     fn charge(&self, robot: RobotId) -> f64 {
         let Some(battery) = &self.site.graph(robot).battery else { return f64::INFINITY };
         battery
@@ -294,22 +363,29 @@ impl Floor for ProjectedFloor<'_> {
         self.site.restricted_graph(robot, &self.projection.state)
     }
 
-    fn drive(&mut self, robot: RobotId, link: &Link, cause: dispatch::Cause) -> bool {
+    fn drive(&mut self, robot: RobotId, link: &Link, cause: dispatch::Cause) -> Result<Time, Refusal> {
         let edge: &Edge = &self.site.graph(robot).edges[link.id];
         let kind = if cause.is_making_way { Kind::MakingWay } else { Kind::Travel };
-        self.commit(robot, cause.job, kind, |floor, trial| {
+        let time = self.commit(robot, cause.job, kind, |floor, trial| {
             edge.acts().try_for_each(|act| floor.prepare_and_apply(trial, robot, act))
+        });
+        let probe = Probe { semantics: self.semantics, site: self.site, projection: self.projection };
+        time.map_err(|obstacle| match obstacle {
+            Obstacle::Rule => probe.explain(robot, edge),
+            Obstacle::Other => Refusal::Impossible,
         })
     }
 
-    fn work(&mut self, robot: RobotId, visit: &Visit) -> bool {
-        let is_committed = self.commit(robot, visit.job, Kind::Work, |floor, trial| {
+    fn work(&mut self, robot: RobotId, visit: &Visit) -> Result<Time, Refusal> {
+        if self.is_early(robot, visit) {
+            return Err(Refusal::NotYet);
+        }
+        let time = self.commit(robot, Some(visit.job), Kind::Work, |floor, trial| {
             floor.apply_visit(trial, robot, visit, Mode::Real)
         });
-        if is_committed {
-            self.note_work(robot, visit);
-        }
-        is_committed
+        let time = time.map_err(|_| Refusal::Impossible)?;
+        self.note_work(robot, visit);
+        Ok(time)
     }
 
     fn can_do(&mut self, robot: RobotId, visits: &[Visit]) -> bool {

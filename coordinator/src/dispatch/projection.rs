@@ -1,22 +1,22 @@
 //! The committed steps of one epoch, and the state that they lead to.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_bidding::schema::fluents;
 use lamma_dispatch::Progress;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
-use lamma_planner::internal::{UndoLog, clash};
+use lamma_planner::internal::{Monitors, Snapshot, UndoLog, clash};
 use lamma_planner::interpreter::{Change, Outcome};
-use lamma_planner::timed::{Footprint, TimedInterpreter};
+use lamma_planner::timed::{Footprint, Target, TimedInterpreter};
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
 use lamma_protocol::message::{Act, Gate, Step};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
 
 use super::order::Order;
-use crate::mission::bans::Ban;
+use super::rules::{Restraints, Rules};
 use crate::plan::team_plan::ground_act;
 use crate::team::Team;
 
@@ -27,6 +27,13 @@ pub(crate) struct Semantics<'a> {
     pub timing: &'a Timing,
     pub interpreter: &'a Interpreter,
     pub timed: &'a TimedInterpreter,
+}
+
+impl<'a> Semantics<'a> {
+    /// Rules that can be dispatched under do not speak of time.
+    pub(super) fn snapshot(self, state: &'a WorldState) -> Snapshot<'a> {
+        Snapshot { interpreter: self.interpreter, state, time: 0.0 }
+    }
 }
 
 /// A step that a robot is given.
@@ -57,8 +64,10 @@ pub(crate) enum Kind {
 pub(super) struct Trial {
     pub steps: Vec<(GroundAct, Footprint, f64)>,
     undo: UndoLog,
-    /// The facts that hold only because they were assumed.
-    pub assumed: Vec<GroundAtom>,
+    /// As they were before, once a step has changed what they read.
+    monitors: Option<Monitors>,
+    /// A step has been refused for a rule.
+    pub has_breach: bool,
 }
 
 impl Trial {
@@ -71,7 +80,7 @@ impl Trial {
 #[derive(Debug, Default)]
 pub(super) struct Projection {
     pub state: WorldState,
-    pub bans: Vec<Ban>,
+    pub rules: Rules,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
     /// The predicates and functions that actions change.
@@ -80,6 +89,8 @@ pub(super) struct Projection {
     /// By member: when each step ends, and how many have.
     ends: Vec<Vec<f64>>,
     done: Vec<usize>,
+    /// By member: the last step of another robot that it takes part in, until its own next step.
+    joined: BTreeMap<AgentId, Gate>,
     /// The steps that have not ended, in the order of their commitment.
     pub pending: VecDeque<Committed>,
 }
@@ -91,13 +102,14 @@ impl Projection {
     }
 
     /// Without any step.
-    pub fn new(semantics: Semantics<'_>, state: WorldState, bans: Vec<Ban>) -> Projection {
+    pub fn new(semantics: Semantics<'_>, state: WorldState, restraints: Restraints) -> Projection {
         let domain = &semantics.team.domain;
         let mut changing = fluents(&domain.actions);
         changing.extend(domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
         let members = semantics.team.members.len();
         let ends = vec![Vec::new(); members];
-        Projection { state, bans, changing, ends, done: vec![0; members], ..Projection::default() }
+        let rules = Rules::new(restraints, domain, &changing);
+        Projection { state, rules, changing, ends, done: vec![0; members], ..Projection::default() }
     }
 
     pub fn progress(&self, member: usize) -> Progress {
@@ -109,20 +121,30 @@ impl Projection {
     pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
         (0..).map(AgentId).zip(&mut self.done).for_each(|(agent, own)| *own = done(agent).index());
         self.pending.retain(|step| step.index.index() >= self.done[step.agent.index()]);
+        self.rules.follow(&self.done);
     }
 
-    /// The state that the steps which have not `begun` lead to from this one; `None` if one of them fails.
+    /// Applies the steps that have not `begun` to an observed state, and goes on from there. Gives the state as it was
+    /// before; `None`, without any change, if a step fails or the rules are others.
     pub fn replay(
-        &self,
+        &mut self,
         semantics: Semantics<'_>,
         mut state: WorldState,
+        mut restraints: Restraints,
         begun: impl Fn(&Committed) -> bool,
     ) -> Option<WorldState> {
+        if !self.rules.are_those_of(&restraints) {
+            return None;
+        }
         for committed in self.pending.iter().filter(|step| !begun(step)) {
             let action = semantics.interpreter.instantiate(&ground_act(&committed.step.act)).ok()?;
-            semantics.interpreter.apply(&mut state, &action).ok()?;
+            let change = semantics.interpreter.apply(&mut state, &action).ok()?;
+            if !restraints.monitors.advance(semantics.snapshot(&state), &change).is_empty() {
+                return None;
+            }
         }
-        Some(state)
+        self.rules.restraints = restraints;
+        Some(std::mem::replace(&mut self.state, state))
     }
 
     /// The projection as a world in which instances of actions can be looked for.
@@ -164,55 +186,101 @@ impl Projection {
     ) -> Option<()> {
         let footprint = self.footprint(semantics, &action.act).filter(|it| !clash(it, &self.reserved))?;
         let duration = semantics.interpreter.duration(&self.state, action).ok()?;
-        self.suppose(semantics, trial, action)?;
+        if self.is_watched(written(&footprint))
+            && self.start_breaks_rule(semantics, action, &footprint, duration)
+        {
+            trial.has_breach = true;
+            return None;
+        }
+        self.suppose(semantics, trial, action, &[], |_, _| false)?;
         trial.steps.push((action.act.clone(), footprint, duration));
         Some(())
     }
 
-    /// Applies a step that will be taken back, unless it is impossible.
+    fn is_watched<'a>(&self, atoms: impl Iterator<Item = &'a GroundAtom>) -> bool {
+        self.rules.has_monitors() && !self.rules.occurrences(atoms, &self.state).is_empty()
+    }
+
+    /// Whether the state between a step's start and its end does.
+    fn start_breaks_rule(
+        &mut self,
+        semantics: Semantics<'_>,
+        action: &GroundAction,
+        footprint: &Footprint,
+        duration: f64,
+    ) -> bool {
+        let Some(timed) = semantics.timed.action(&action.act).ok().filter(|it| it.is_durative()) else {
+            return false;
+        };
+        let mut undo = UndoLog::default();
+        for (target, _) in footprint {
+            if let Target::Number(number) = target {
+                undo.note_number(&self.state, number.clone());
+            }
+        }
+        let change =
+            semantics.timed.force(&mut self.state, &timed, Moment::Start, duration).unwrap_or_default();
+        undo.note_facts(&change);
+        let breaks = self
+            .rules
+            .are_broken_by(semantics.snapshot(&self.state), &Vec::from_iter(atoms(&change).cloned()));
+        undo.revert(&mut self.state);
+        breaks
+    }
+
+    /// Applies a step that will be taken back, unless it is impossible. The `assumed` facts count as new too. If a rule
+    /// is broken, `is_excused` has the last word, on the state and what is new in it.
     pub fn suppose(
         &mut self,
         semantics: Semantics<'_>,
         trial: &mut Trial,
         action: &GroundAction,
+        assumed: &[GroundAtom],
+        is_excused: impl FnOnce(&mut Projection, &[GroundAtom]) -> bool,
     ) -> Option<()> {
-        let GroundAct { action: name, args } = &action.act;
-        if !self.bans.is_empty() && self.bans.iter().any(|ban| ban.forbids(&Act::new(name, args))) {
+        if self.rules.forbid(&action.act) {
             return None;
         }
+        let mut undo = UndoLog::default();
         for effect in &action.effects {
             if let Outcome::Assign(_, function, _) = &effect.outcome {
                 trial.undo.note_number(&self.state, function.clone());
+                undo.note_number(&self.state, function.clone());
             }
         }
-        trial.undo.note_facts(&semantics.interpreter.apply(&mut self.state, action).ok()?);
-        Some(())
-    }
-
-    /// Makes a fact hold until the trial is taken back.
-    pub fn assume(&mut self, trial: &mut Trial, fact: GroundAtom) {
-        if self.state.facts.insert(fact.clone()) {
-            trial.undo.note_facts(&Change { added: vec![fact.clone()], ..Change::default() });
-            trial.assumed.push(fact);
+        let change = semantics.interpreter.apply(&mut self.state, action).ok()?;
+        if self.is_watched(atoms(&change).chain(assumed)) {
+            let new = Vec::from_iter(atoms(&change).chain(assumed).cloned());
+            if self.rules.are_broken_by(semantics.snapshot(&self.state), &new) && !is_excused(self, &new) {
+                undo.note_facts(&change);
+                undo.revert(&mut self.state);
+                trial.has_breach = true;
+                return None;
+            }
+            let monitors = &mut self.rules.restraints.monitors;
+            trial.monitors.get_or_insert_with(|| monitors.clone());
+            monitors.advance_excused(semantics.snapshot(&self.state), &change);
         }
+        trial.undo.note_facts(&change);
+        Some(())
     }
 
     pub fn take_back(&mut self, trial: Trial) {
         trial.undo.revert(&mut self.state);
+        if let Some(monitors) = trial.monitors {
+            self.rules.restraints.monitors = monitors;
+        }
     }
 
-    /// Gives a robot the steps of a trial.
-    pub fn commit(
-        &mut self,
-        trial: Trial,
-        agent: AgentId,
-        mission: Option<u64>,
-        kind: Kind,
-    ) -> Vec<Committed> {
+    /// Gives the steps of a trial to their robots.
+    pub fn commit(&mut self, team: &Team, trial: Trial, mission: Option<u64>, kind: Kind) -> Vec<Committed> {
         let mut committed = Vec::new();
         for (act, footprint, duration) in trial.steps {
+            let mut robots = act.args.iter().filter_map(|arg| team.member(arg)).map(|it| AgentId(it as u16));
+            let Some(agent) = robots.next() else { continue };
             let index = StepIndex(self.ends[agent.index()].len() as u32);
-            let gates = self.order.append(&footprint, Gate { agent, done: index.next() });
+            let partners = Vec::from_iter(robots.filter(|&partner| partner != agent));
+            let gates = self.gates(Gate { agent, done: index.next() }, &footprint, &partners);
             let awaited =
                 gates.iter().filter_map(|gate| self.ends[gate.agent.index()].get(gate.done.index() - 1));
             let start = awaited.chain(self.ends[agent.index()].last()).copied().fold(0.0, f64::max);
@@ -230,4 +298,29 @@ impl Projection {
         self.pending.extend(committed.iter().cloned());
         committed
     }
+
+    /// What a step waits for, which opens the gate `own`.
+    fn gates(&mut self, own: Gate, footprint: &Footprint, partners: &[AgentId]) -> Vec<Gate> {
+        let mut gates = self.order.append(footprint, own);
+        let occurrences = self.rules.occurrences(written(footprint), &self.state);
+        gates.extend(self.rules.append(own, occurrences, &self.state));
+        gates.extend(self.joined.remove(&own.agent));
+        // A robot that takes part in a step does nothing else meanwhile.
+        for &agent in partners {
+            let done = StepIndex(self.ends[agent.index()].len() as u32);
+            gates.extend(self.joined.insert(agent, own).into_iter().chain([Gate { agent, done }]));
+        }
+        gates.retain(|gate| gate.agent != own.agent && gate.done.index() > 0);
+        gates.sort_by_key(|gate| (gate.agent, std::cmp::Reverse(gate.done)));
+        gates.dedup_by_key(|gate| gate.agent);
+        gates
+    }
+}
+
+fn written(footprint: &Footprint) -> impl Iterator<Item = &GroundAtom> {
+    footprint.iter().filter(|(_, how)| how.writes()).map(|(target, _)| target.atom())
+}
+
+fn atoms(change: &Change) -> impl Iterator<Item = &GroundAtom> {
+    change.added.iter().chain(&change.deleted).chain(change.values.iter().map(|(function, _)| function))
 }

@@ -10,7 +10,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_structure::{Edge, Graph, personal};
 
-/// With more facts than this, a robot finds out at the lane, and its mission is planned in a round.
+/// With more facts than this, a robot finds out at the lane, and looks for another way.
 const MOST_FACTS: usize = 3;
 
 pub(super) struct Restrictions {

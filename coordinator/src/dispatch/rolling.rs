@@ -3,15 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_dispatch::{self as dispatch, Dispatcher, Duty, Floor, JobId, Prospect, Purpose, RobotId, Urgency};
+use lamma_dispatch::{self as dispatch, Dispatcher, Floor, JobId, Obstruction, Prospect, Purpose, Urgency};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 
-use super::floor::{Begun, Job, Outcome, ProjectedFloor};
+use super::floor::{Availability, Begun, Job, Outcome, ProjectedFloor};
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
+use super::rules::Restraints;
 use super::site::Site;
 use crate::mission::bans::Ban;
 use crate::operations::{Offer, Survey};
@@ -63,6 +64,10 @@ pub(crate) struct RollingPlan {
     /// Of the missions that have been given jobs, even if those are all committed.
     urgencies: BTreeMap<MissionKey, Urgency>,
     next_job: u64,
+    /// By member.
+    availability: Vec<Availability>,
+    /// By member: how many steps it had been given when the dispatcher last forgot them.
+    forgotten: BTreeMap<usize, usize>,
     /// Something has changed that the survey depends on.
     pub is_outdated: bool,
 }
@@ -79,6 +84,8 @@ impl RollingPlan {
             jobs: BTreeMap::new(),
             urgencies: BTreeMap::new(),
             next_job: 0,
+            availability: Vec::new(),
+            forgotten: BTreeMap::new(),
             is_outdated: false,
         }
     }
@@ -91,9 +98,18 @@ impl RollingPlan {
     pub fn resurvey(&mut self, survey: Arc<Survey>) {
         self.site = Site::new(survey);
         self.dispatcher = self.site.dispatcher();
-        self.dispatcher.locate(&self.site.places(&self.projection.state));
+        self.locate();
         for id in Vec::from_iter(self.jobs.keys().copied()) {
             self.enter(id);
+        }
+    }
+
+    /// Tells the dispatcher where the robots are after their committed steps.
+    fn locate(&mut self) {
+        if self.dispatcher.locate(&self.site.places(&self.projection.state)) {
+            let members = self.site.robot_ids().map(|robot| self.site.member(robot));
+            self.forgotten =
+                members.map(|member| (member, self.projection.progress(member).committed)).collect();
         }
     }
 
@@ -109,11 +125,13 @@ impl RollingPlan {
     /// Says whether the map has the places and robots of its jobs.
     pub fn add(&mut self, mission: MissionKey, offers: Vec<Offer>, urgency: Urgency) -> bool {
         self.urgencies.insert(mission, urgency);
+        let first = self.next_job;
         for offer in offers {
             let id = JobId(self.next_job);
             self.next_job += 1;
             let begun = offer.carrier.map(|member| Begun { member, recipe: 0, stages: 0 });
-            self.jobs.insert(id, Job { mission, offer, begun });
+            let after = offer.after.iter().map(|&position| JobId(first + position as u64)).collect();
+            self.jobs.insert(id, Job { mission, offer, begun, after });
             if !self.enter(id) {
                 return false;
             }
@@ -121,9 +139,12 @@ impl RollingPlan {
         true
     }
 
-    /// Hands a job to the dispatcher. Withdraws its mission if the map lacks its places or its robot.
+    /// Hands a job to the dispatcher, unless it waits for others. Withdraws its mission if the map lacks its places or its robot.
     fn enter(&mut self, id: JobId) -> bool {
         let Some(job) = self.jobs.get(&id) else { return false };
+        if !job.after.is_empty() {
+            return true;
+        }
         let site = &self.site;
         let recipes = job.offer.recipes.iter().map(|stages| stages.iter().map(|it| site.stop(it)).collect());
         let recipes: Option<Vec<Vec<dispatch::Stop>>> = recipes.collect();
@@ -140,6 +161,19 @@ impl RollingPlan {
         let urgency = self.urgencies.get(&job.mission).copied().unwrap_or_default();
         self.dispatcher.insert(id, dispatch::Job { recipes, robots, urgency }, begun);
         true
+    }
+
+    /// Hands over the jobs whose predecessors are all committed. Says whether there are any.
+    fn release_jobs(&mut self) -> bool {
+        let is_released =
+            |job: &Job| !job.after.is_empty() && job.after.iter().all(|it| !self.jobs.contains_key(it));
+        let released =
+            Vec::from_iter(self.jobs.iter().filter(|(_, job)| is_released(job)).map(|(&id, _)| id));
+        for &id in &released {
+            self.jobs.entry(id).and_modify(|job| job.after.clear());
+            self.enter(id);
+        }
+        !released.is_empty()
     }
 
     /// Forgets a mission's jobs. Its committed steps stay.
@@ -166,9 +200,24 @@ impl RollingPlan {
         self.missions().filter(|mission| !open.contains(mission)).collect()
     }
 
-    /// The missions that the dispatcher does not get on with.
-    pub fn stalled(&self) -> BTreeSet<MissionKey> {
-        self.dispatcher.stalled().iter().filter_map(|id| Some(self.jobs.get(id)?.mission)).collect()
+    /// The missions that the dispatcher does not get on with, each with what is in its way if that is known. Unless the jobs
+    /// `are_complete`, one that no robot can begin may just wait for another.
+    pub fn stalled(&self, are_complete: bool) -> BTreeMap<MissionKey, Option<String>> {
+        let mission = |id: JobId| {
+            let obstruction = self.dispatcher.obstruction(id).map(|it| self.describe(it));
+            Some((self.jobs.get(&id)?.mission, obstruction))
+        };
+        self.dispatcher.stalled(are_complete).into_iter().filter_map(mission).collect()
+    }
+
+    fn describe(&self, Obstruction { robot, target, blockers }: &Obstruction) -> String {
+        let site = &self.site;
+        let blockers = blockers
+            .iter()
+            .map(|(other, place)| format!("{} at {}", site.name(*other), site.name_of(*place)));
+        let blockers = Vec::from_iter(blockers).join(", ");
+        let past = if blockers.is_empty() { String::new() } else { format!(" past {blockers}") };
+        format!("{} finds no way to {}{past}", site.name(*robot), site.name_of(*target))
     }
 
     /// Of the missions that have jobs.
@@ -176,7 +225,7 @@ impl RollingPlan {
         let mut pending: BTreeMap<usize, f64> = BTreeMap::new();
         self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
         let mut outlooks = BTreeMap::new();
-        for (&id, job) in &self.jobs {
+        for (&id, job) in self.jobs.iter().filter(|(_, job)| job.after.is_empty()) {
             let own = match self.dispatcher.prospect(id) {
                 Prospect::Assigned(robot, time) => {
                     let mut stops =
@@ -186,7 +235,7 @@ impl RollingPlan {
                         .filter(|first| *first != job.mission)
                         .map(|first| (self.site.member(robot), first));
                     let pending = pending.get(&self.site.member(robot)).unwrap_or(&0.0);
-                    Outlook::Assigned { time: pending + f64::from(time), behind }
+                    Outlook::Assigned { time: pending + time, behind }
                 }
                 Prospect::Waiting => Outlook::Waiting,
                 Prospect::Closed => Outlook::Closed,
@@ -239,7 +288,7 @@ impl RollingPlan {
 
     /// What the rules forbid.
     pub fn bans(&self) -> &[Ban] {
-        &self.projection.bans
+        &self.projection.rules.restraints.bans
     }
 
     pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
@@ -251,8 +300,9 @@ impl RollingPlan {
         semantics: Semantics<'a>,
         busy: &'a BTreeSet<usize>,
     ) -> (&'a mut Dispatcher, ProjectedFloor<'a>) {
-        let RollingPlan { site, dispatcher, projection, jobs, .. } = self;
-        (dispatcher, ProjectedFloor { semantics, site, projection, jobs, busy, outcome: Default::default() })
+        let RollingPlan { site, dispatcher, projection, jobs, availability, .. } = self;
+        let outcome = Outcome::default();
+        (dispatcher, ProjectedFloor { semantics, site, projection, jobs, busy, availability, outcome })
     }
 
     /// Commits further steps for the members that are not `busy`, up to `horizon` pending ones each. A mission whose load is
@@ -265,9 +315,12 @@ impl RollingPlan {
     ) -> Vec<Committed> {
         let (dispatcher, mut floor) = self.floor(semantics, busy);
         dispatcher.advance(&mut floor, horizon);
-        let Outcome { committed, interrupted, changes_map } = floor.outcome;
+        let Outcome { mut committed, interrupted, changes_map } = floor.outcome;
         self.is_outdated |= changes_map;
         interrupted.into_iter().for_each(|mission| self.withdraw(mission));
+        if self.release_jobs() {
+            committed.extend(self.advance(semantics, busy, horizon));
+        }
         committed
     }
 
@@ -275,26 +328,32 @@ impl RollingPlan {
     /// further jobs start from it.
     pub fn state_for_bids(&mut self, semantics: Semantics<'_>) -> WorldState {
         let nobody = BTreeSet::new();
-        let robots = self.site.survey.robots.len();
         let (dispatcher, mut floor) = self.floor(semantics, &nobody);
         let mut trial = Trial::default();
-        for robot in (0..robots).map(RobotId) {
+        for robot in floor.site.robot_ids() {
             floor.suppose_begun(&mut trial, robot, dispatcher.agenda(robot));
         }
-        let mut state = self.projection.state.clone();
-        for fact in &trial.assumed {
-            state.facts.remove(fact);
-        }
+        let state = self.projection.state.clone();
         self.projection.take_back(trial);
         state
     }
 
-    /// Says what each member may be asked to do and at what pace, and which open steps hang or are in doubt.
-    pub fn set_duties(&mut self, semantics: Semantics<'_>, duties: &[(Duty, f64)], stuck: &[Act]) {
+    /// Says how each member stands, and which open steps hang or are in doubt.
+    pub fn set_duties(
+        &mut self,
+        semantics: Semantics<'_>,
+        mut availability: Vec<Availability>,
+        stuck: &[Act],
+    ) {
+        let is_forgotten =
+            |step: &&Committed| self.forgotten.get(&step.agent.index()) > Some(&step.index.index());
+        for step in self.projection.pending.iter().filter(is_forgotten) {
+            availability[step.agent.index()].busy_for += step.duration;
+        }
         let site = &self.site;
         let mut closed = BTreeSet::from_iter(stuck.iter().flat_map(|act| site.cells_in(act)));
-        for robot in (0..site.survey.robots.len()).map(RobotId) {
-            let (duty, pace) = duties[site.member(robot)];
+        for robot in site.robot_ids() {
+            let Availability { duty, pace, .. } = availability[site.member(robot)];
             self.dispatcher.set_duty(robot, duty, pace);
             closed.extend(self.dispatcher.place(robot).filter(|_| !duty.moves()));
         }
@@ -303,6 +362,7 @@ impl RollingPlan {
         let footprints =
             stuck.iter().filter_map(|act| self.projection.footprint(semantics, &ground_act(act)));
         self.projection.reserved = footprints.flatten().collect();
+        self.availability = availability;
     }
 }
 
@@ -314,10 +374,17 @@ impl RollingPlan {
         &mut self,
         semantics: Semantics<'_>,
         state: WorldState,
-        bans: Vec<Ban>,
+        restraints: Restraints,
         begun: impl Fn(&Committed) -> bool,
     ) -> BTreeSet<Name> {
-        let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, bans));
+        let has_same_rules = self.projection.rules.are_those_of(&restraints);
+        let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, restraints));
+        self.dispatcher.forget_steps();
+        self.forgotten.clear();
+        if !has_same_rules {
+            // A new dispatcher forgets what the old rules have meant for the map.
+            self.resurvey(self.site.survey.clone());
+        }
         let (work, moves): (Vec<&Committed>, Vec<&Committed>) =
             old.pending.iter().filter(|step| !begun(step)).partition(|step| step.kind == Kind::Work);
         work.iter().filter_map(|step| step.mission).for_each(|mission| self.withdraw(mission));
@@ -335,13 +402,11 @@ impl RollingPlan {
         &mut self,
         semantics: Semantics<'_>,
         state: WorldState,
-        bans: Vec<Ban>,
+        restraints: Restraints,
         begun: impl Fn(&Committed) -> bool,
     ) -> Option<BTreeSet<Name>> {
-        let state = self.projection.replay(semantics, state, begun)?;
-        let changed = differences(&self.projection.state, &state);
-        self.projection.state = state;
-        self.projection.bans = bans;
+        let before = self.projection.replay(semantics, state, restraints, begun)?;
+        let changed = differences(&before, &self.projection.state);
         if changed.iter().flat_map(|atom| &atom.args).any(|object| semantics.team.member(object).is_some()) {
             self.relocate(semantics);
         }
@@ -360,12 +425,11 @@ impl RollingPlan {
 
     /// Tells the dispatcher where the robots are, and withdraws the missions that their robots can no longer finish.
     fn relocate(&mut self, semantics: Semantics<'_>) {
-        self.dispatcher.locate(&self.site.places(&self.projection.state));
+        self.locate();
         let nobody = BTreeSet::new();
-        let robots = self.site.survey.robots.len();
         let (dispatcher, mut floor) = self.floor(semantics, &nobody);
         let mut broken = Vec::new();
-        for robot in (0..robots).map(RobotId) {
+        for robot in floor.site.robot_ids() {
             let visits = floor.begun_visits(dispatcher.agenda(robot));
             if !floor.can_do(robot, &visits) {
                 broken.extend(visits.iter().map(|visit| floor.jobs[&visit.job].mission));

@@ -11,7 +11,7 @@ use lamma_protocol::message::Act;
 use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
 
 use super::restrictions::Restrictions;
-use crate::operations::{Stage, Survey};
+use crate::operations::{Errand, Stage, Survey};
 
 pub(super) struct Site {
     pub survey: Arc<Survey>,
@@ -43,6 +43,10 @@ impl Site {
         self.robots.get(&member).copied()
     }
 
+    pub fn robot_ids(&self) -> impl Iterator<Item = RobotId> + use<> {
+        (0..self.survey.robots.len()).map(RobotId)
+    }
+
     pub fn member(&self, robot: RobotId) -> usize {
         self.survey.robots[robot.0].0
     }
@@ -57,7 +61,16 @@ impl Site {
 
     /// The dispatcher's place for an anonymous fact.
     pub fn cell(&self, fact: &GroundAtom) -> Option<dispatch::Place> {
-        Some(self.cells[self.map().place(fact)?].0)
+        Some(self.cell_of(self.map().place(fact)?))
+    }
+
+    pub fn cell_of(&self, place: Place) -> dispatch::Place {
+        self.cells[place].0
+    }
+
+    /// For a message.
+    pub fn name_of(&self, cell: dispatch::Place) -> String {
+        Vec::from_iter(self.map().objects(Place(cell)).map(Name::as_str)).join(" ")
     }
 
     /// A dispatcher for this map, without jobs.
@@ -78,7 +91,11 @@ impl Site {
                 restrictions.cases().map(|case| self.links(graph, |edge| restrictions.allows(case, edge))),
             );
         }
-        Dispatcher::new(Roadmap::new(capacity, graphs).with_zones(zones.collect()), &map.graph_of)
+        let mut roadmap = Roadmap::new(capacity, graphs);
+        for zone in zones {
+            roadmap.add_zone(&zone);
+        }
+        Dispatcher::new(roadmap, &map.graph_of)
     }
 
     /// The dispatcher's graph of the moves that a robot may make in a state, if some of them depend on it.
@@ -87,11 +104,13 @@ impl Site {
     }
 
     fn links(&self, graph: &Graph, is_open: impl Fn(&Edge) -> bool) -> dispatch::Graph {
+        let vehicles = self.map().vehicles.len();
         let link = |(id, edge): (usize, &Edge)| Link {
             from: self.cells[edge.from].0,
             to: self.cells[edge.to].0,
             duration: self.units(edge.time + edge.preparation),
             energy: edge.energy,
+            lane: edge.ride.map(|ride| ride.vehicle).or(edge.lane.map(|lane| vehicles + lane as usize)),
             id,
         };
         let edges = graph.edges.iter().enumerate().filter(|(_, edge)| is_open(edge));
@@ -116,26 +135,37 @@ impl Site {
                 .collect(),
             reserves,
             range: full.fold(f64::NEG_INFINITY, f64::max) - battery.floor,
-            duration: refills().next().map_or(1.0, |refill| self.units(refill.duration.0 as Time)),
+            duration: self.recharge_time(battery),
         }
+    }
+
+    /// An estimate, until a recharge is committed.
+    fn recharge_time(&self, battery: &Battery) -> dispatch::Time {
+        battery.refills.first().map_or(1.0, |refill| self.units(refill.duration.0 as Time))
     }
 
     /// An instantaneous action counts as one unit, since a real robot takes its time for it.
     fn units(&self, ticks: Time) -> dispatch::Time {
-        if ticks > 1 { self.map().clock.units(ticks) as dispatch::Time } else { 1.0 }
+        if ticks > 1 { self.map().clock.units(ticks) } else { 1.0 }
     }
 
     /// `None` if its place is not on this map.
     pub fn stop(&self, stage: &Stage) -> Option<Stop> {
         let place = stage.place.as_ref().map_or(Some(None), |fact| self.cell(fact).map(Some))?;
-        Some(Stop { place, duration: stage.duration.unwrap_or(1.0) as dispatch::Time })
+        let batteries = self.map().graphs.iter().filter_map(|graph| graph.battery.as_ref());
+        let recharge =
+            batteries.filter(|_| matches!(stage.errand, Errand::Recharge)).map(|it| self.recharge_time(it));
+        Some(Stop { place, duration: stage.duration.or(recharge.reduce(f64::max)).unwrap_or(1.0) })
     }
 
     /// Where each robot is in a state.
+    pub fn positions(&self, state: &WorldState) -> Vec<Option<Place>> {
+        self.map().locate(&Vec::from_iter(self.survey.robots.iter().map(|(_, name)| name)), state)
+    }
+
+    /// The same as the dispatcher's places.
     pub fn places(&self, state: &WorldState) -> Vec<Option<dispatch::Place>> {
-        let names = Vec::from_iter(self.survey.robots.iter().map(|(_, name)| name));
-        let places = self.map().locate(&names, state);
-        places.into_iter().map(|place| Some(self.cells[place?].0)).collect()
+        self.positions(state).into_iter().map(|place| Some(self.cell_of(place?))).collect()
     }
 
     /// Whether a place holds one robot at most.

@@ -63,7 +63,7 @@ impl Coordinator {
     }
 
     /// The monitors of the newest frame after `state`, which may include the ends of running steps.
-    fn monitors(&self, state: &WorldState) -> Monitors {
+    pub(crate) fn monitors(&self, state: &WorldState) -> Monitors {
         let mut monitors = Monitors::default();
         monitors.extend(self.fleet.view.status().monitors.iter().filter_map(|record| self.monitor(record)));
         if self.running_attempts().next().is_some() {

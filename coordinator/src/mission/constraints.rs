@@ -48,3 +48,15 @@ impl fmt::Display for MissionConstraint {
         f.write_str(&self.formula().in_words())
     }
 }
+
+/// Whether only a step can break it. What asks for something to be done needs a mission to do it.
+pub(crate) fn only_forbids(formula: &Formula) -> bool {
+    match formula {
+        Formula::Is(one) => {
+            matches!(one, Constraint::Always(_) | Constraint::AtMostOnce(_) | Constraint::SometimeBefore(..))
+        }
+        Formula::And(parts) => parts.iter().all(only_forbids),
+        Formula::Forall(_, inner) => only_forbids(inner),
+        Formula::Preference(..) => false,
+    }
+}

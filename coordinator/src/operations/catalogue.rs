@@ -30,7 +30,7 @@ pub(crate) struct Catalogue<'a> {
     pub(super) recipes: Vec<Vec<Recipe>>,
     pub paths: Paths<'a>,
     index: Index<'a>,
-    sandbox: Sandbox<'a>,
+    pub(super) sandbox: Sandbox<'a>,
     capacities: Capacities,
     /// For each robot: its group in the sandbox's state.
     groups: Vec<usize>,

@@ -11,6 +11,7 @@ mod chain;
 mod demands;
 mod expand;
 mod findings;
+mod legs;
 mod modes;
 mod offers;
 mod outline;

@@ -1,4 +1,4 @@
-//! Bids as jobs for the dispatcher: work steps with their places, which one robot does from beginning to end.
+//! Bids as jobs for the dispatcher: work steps with their places, which one robot sees through from beginning to end.
 
 use std::collections::BTreeSet;
 
@@ -10,6 +10,7 @@ use lamma_structure::{JobId, Place, RobotId, personal, requirements};
 use super::analysis::Analysis;
 use super::catalogue::Catalogue;
 use super::chain::Work;
+use super::legs::{Leg, legs};
 use super::modes::Recipe;
 use crate::plan::lots::Lot;
 
@@ -21,6 +22,8 @@ const MOST_CHOICES: usize = 16;
 pub(crate) enum Errand {
     /// This step, with the robot as its actor.
     Act(GroundAct),
+    /// This step of a robot that does not move, with the empty name for the one that takes part.
+    Joint(GroundAct),
     /// It drives there.
     Pass,
     /// It stands there.
@@ -49,11 +52,54 @@ pub(crate) struct Offer {
     pub carrier: Option<usize>,
     /// The objects that its goal names.
     pub objects: BTreeSet<Name>,
+    /// The positions, among its mission's offers, of those that come first.
+    pub after: BTreeSet<usize>,
+}
+
+impl Offer {
+    pub(super) fn new(recipes: Vec<Vec<Stage>>, members: Option<BTreeSet<usize>>, lot: &Lot) -> Offer {
+        Offer { recipes, members, carrier: None, objects: lot.objects.clone(), after: BTreeSet::new() }
+    }
 }
 
 impl Catalogue<'_> {
+    /// A job as one offer if single robots can do it, and else as the legs of its cheapest recipe.
+    pub fn offers(&mut self, job: JobId) -> Option<Vec<Offer>> {
+        if let Some(offer) = self.offer(job) {
+            return Some(vec![offer]);
+        }
+        let mut recipes = Vec::from_iter(0..self.recipes[job].len());
+        recipes.sort_by(|&a, &b| self.recipes[job][a].chain.cost.total_cmp(&self.recipes[job][b].chain.cost));
+        recipes.into_iter().find_map(|recipe| self.offers_of_legs(job, recipe))
+    }
+
+    fn offers_of_legs(&mut self, job: JobId, recipe: usize) -> Option<Vec<Offer>> {
+        let analysis = self.analysis;
+        let goal = &self.goals[job];
+        let Recipe { chain, subjobs, .. } = &self.recipes[job][recipe];
+        let start = self.sandbox.log.len();
+        let replayed = chain.replay(analysis, &mut self.sandbox, goal);
+        self.sandbox.roll_back(start);
+        let offer = |leg: &Leg| {
+            let mut offer = leg.offer(analysis, &chain.steps, &goal.lot)?;
+            let is_in_leg = |step: &usize| leg.steps.contains(step);
+            let own = subjobs.iter().filter(|it| it.robot == leg.robot && it.steps.iter().any(is_in_leg));
+            let first = own.clone().next()?;
+            // Another robot can take a leg that begins and ends with its robot's hands free.
+            let is_whole = own.flat_map(|subjob| &subjob.steps).all(is_in_leg);
+            if first.is_loaded && is_in_leg(&first.steps[0]) {
+                offer.carrier = Some(analysis.members[leg.robot]);
+            } else if is_whole && analysis.map.is_mobile(leg.robot) {
+                let able = first.modes.iter().flat_map(|mode| &mode.robots);
+                offer.members = Some(able.map(|&robot| analysis.members[robot]).collect());
+            }
+            Some(offer)
+        };
+        legs(analysis, &replayed?)?.iter().map(offer).collect()
+    }
+
     /// The job's recipes for one robot. `None` if it has none.
-    pub fn offer(&self, job: JobId) -> Option<Offer> {
+    fn offer(&self, job: JobId) -> Option<Offer> {
         let analysis = self.analysis;
         let goal = &self.goals[job];
         let carrier = self.carriers[job];
@@ -77,22 +123,21 @@ impl Catalogue<'_> {
         let robots =
             if is_personal { Vec::from_iter(usable.first()?.chain.robots()) } else { goal.eligible.clone() };
         let is_restricted = is_personal || robots.len() < analysis.members.len();
-        (!recipes.is_empty()).then(|| Offer {
-            recipes,
-            members: is_restricted.then(|| robots.iter().map(|&robot| analysis.members[robot]).collect()),
-            carrier: carrier.map(|robot| analysis.members[robot]),
-            objects: goal.lot.objects.clone(),
-        })
+        let members = is_restricted.then(|| robots.iter().map(|&robot| analysis.members[robot]).collect());
+        let carrier = carrier.map(|robot| analysis.members[robot]);
+        (!recipes.is_empty()).then(|| Offer { carrier, ..Offer::new(recipes, members, &goal.lot) })
     }
 }
 
-fn stage(analysis: &Analysis<'_>, robot: RobotId, work: &Work) -> Option<Stage> {
+/// A step as a stage for a robot, which is its actor or takes part in it.
+pub(super) fn stage(analysis: &Analysis<'_>, robot: RobotId, work: &Work) -> Option<Stage> {
     let map = &analysis.map;
     let act = match work {
         Work::Act(act) => act,
         Work::Visit(place) => return Some(stage_at(analysis, Errand::Pass, Some(*place))),
     };
-    let action = analysis.action(act, robot)?;
+    let actor = analysis.robot(act.args.first()?)?;
+    let action = analysis.action(act, actor)?;
     // The dispatcher has to know where each step leaves its robot.
     let moves =
         action.literal_effects().any(|(_, made)| map.roles.positions.contains_key(&made.atom.predicate));
@@ -100,10 +145,17 @@ fn stage(analysis: &Analysis<'_>, robot: RobotId, work: &Work) -> Option<Stage> 
     let place = required.into_iter().find_map(|literal| map.place_of(&literal.atom, analysis.name(robot)));
     let ticks = analysis.world.ticks(&action, analysis.world.state).filter(|ticks| *ticks > 1);
     let duration = ticks.map(|ticks| map.clock.units(ticks));
-    (!moves).then(|| Stage { duration, ..stage_at(analysis, Errand::Act(act.clone()), place) })
+    let errand = if actor == robot {
+        Errand::Act(act.clone())
+    } else {
+        let args =
+            act.args.iter().map(|arg| if arg == analysis.name(robot) { Name::new("") } else { arg.clone() });
+        Errand::Joint(GroundAct { action: act.action.clone(), args: args.collect() })
+    };
+    (!moves).then(|| Stage { duration, ..stage_at(analysis, errand, place) })
 }
 
-fn stage_at(analysis: &Analysis<'_>, errand: Errand, place: Option<Place>) -> Stage {
+pub(super) fn stage_at(analysis: &Analysis<'_>, errand: Errand, place: Option<Place>) -> Stage {
     Stage { errand, place: place.map(|place| analysis.map.places[place].clone()), duration: None }
 }
 
@@ -118,12 +170,7 @@ impl Analysis<'_> {
         robots.retain(|&robot| eligible.contains(&self.members[robot]));
         let members = Some(robots.iter().map(|&robot| self.members[robot]).collect());
         let recipes = Vec::from_iter(recipes.into_iter().take(MOST_CHOICES).map(|stage| vec![stage]));
-        (!recipes.is_empty() && !robots.is_empty()).then(|| Offer {
-            recipes,
-            members,
-            carrier: None,
-            objects: lot.objects.clone(),
-        })
+        (!recipes.is_empty() && !robots.is_empty()).then(|| Offer::new(recipes, members, lot))
     }
 
     /// The places at any of which any of the robots fulfils a condition. Of several, those that are taken are left out.

@@ -1,8 +1,8 @@
 //! Continuous dispatching: missions are bid for, assigned and driven while the robots work.
 //!
-//! It takes missions whose parts single robots do independently, in worlds with a map. While any other mission competes, the
-//! whole team is planned in rounds instead. Steps are only ever added within an epoch: taking one back needs a new epoch,
-//! which the jobs and their assignment outlast.
+//! In a world with a map, a mission's jobs come from bids, or else from a plan that is made beside the others. Only while a
+//! mission competes for which neither gives any is the whole team planned in rounds. Steps are only ever added within an
+//! epoch: taking one back needs a new epoch, which the jobs and their assignment outlast.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use super::api::State;
 use super::enquiries::Enquiries;
 use super::lineup::Lineup;
 use super::store::{Key, Open};
-use crate::dispatch::{Committed, Duty, Kind, RollingPlan};
+use crate::dispatch::{Availability, Committed, Duty, Kind, RollingPlan};
 use crate::machine::service::Activity;
 
 /// A robot has steps for about this long, in microseconds, so that it does not wait for the coordinator. These are the
@@ -96,8 +96,8 @@ impl Standing {
         let state = self.core.expected_state().zip(self.core.semantics());
         let (Some(plan), Some((state, semantics))) = (&mut self.dispatching.plan, state) else { return };
         let epoch = std::mem::replace(&mut self.dispatching.epoch, self.core.epoch());
-        let changed =
-            plan.restart(semantics, state, self.core.rule_bans(), |step| self.core.is_open(epoch, step));
+        let restraints = self.core.restraints(&state);
+        let changed = plan.restart(semantics, state, restraints, |step| self.core.is_open(epoch, step));
         self.dispatching.enquiries.note_changes(changed);
         self.dispatching.disturbances = Some(self.core.view().status().disturbances);
         self.dispatching.advanced_at = None;
@@ -193,7 +193,8 @@ impl Standing {
             return true;
         };
         let has_begun = |step: &Committed| self.core.is_open(view.epoch(), step);
-        let Some(changed) = plan.observe(semantics, state, self.core.rule_bans(), has_begun) else {
+        let restraints = self.core.restraints(&state);
+        let Some(changed) = plan.observe(semantics, state, restraints, has_begun) else {
             return false;
         };
         self.dispatching.enquiries.note_changes(changed);
@@ -229,13 +230,13 @@ impl Standing {
             return false;
         }
         let horizon = self.horizon();
-        let duties = self.duties();
+        let availability = self.availability();
         let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.clone()));
         let bidders = self.dispatching.enquiries.bidders();
         let (Some(plan), Some(semantics)) = (&mut self.dispatching.plan, self.core.semantics()) else {
             return false;
         };
-        plan.set_duties(semantics, &duties, &stuck);
+        plan.set_duties(semantics, availability, &stuck);
         let committed = plan.advance(semantics, &bidders, horizon);
         if committed.is_empty() {
             return false;
@@ -271,18 +272,23 @@ impl Standing {
         ((HORIZON_US / step_us.max(1.0)) as usize).clamp(HORIZON.0, HORIZON.1).max(ahead)
     }
 
-    /// By member: what it may be asked to do, and its pace.
-    fn duties(&self) -> Vec<(Duty, f64)> {
-        let mut duties = vec![(Duty::Out, 1.0); self.core.team().members.len()];
+    /// By member.
+    fn availability(&self) -> Vec<Availability> {
+        let (tempo, now) = (self.core.tempo(), self.core.now());
+        let mut all =
+            vec![Availability { duty: Duty::Out, pace: 1.0, busy_for: 0.0 }; self.core.team().members.len()];
         for member in self.core.roster().available() {
             let agent = AgentId(member as u16);
-            let duty = if self.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
-            duties[member] = (duty, self.core.tempo().pace(agent));
+            all[member].duty = if self.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
+            all[member].pace = tempo.pace(agent);
         }
-        for attempt in self.core.tempo().overdue(self.core.now()) {
-            let (duty, _) = &mut duties[attempt.agent.index()];
+        for attempt in self.core.running_attempts().filter(|attempt| attempt.epoch < self.core.epoch()) {
+            all[attempt.agent.index()].busy_for = tempo.time_left(attempt.agent, now).unwrap_or(0.0);
+        }
+        for attempt in tempo.overdue(now) {
+            let duty = &mut all[attempt.agent.index()].duty;
             *duty = if *duty == Duty::Working { Duty::Stuck } else { Duty::Out };
         }
-        duties
+        all
     }
 }

@@ -6,7 +6,7 @@ use super::Standing;
 use super::api::State;
 use super::store::{Key, Open};
 
-/// A mission whose jobs have come to nothing so often is planned in a round.
+/// A mission whose jobs have come to nothing so often goes to the next stronger planner.
 const MOST_FAILED_BIDS: u32 = 2;
 
 impl Standing {
@@ -81,20 +81,30 @@ impl Standing {
         self.dispatching.has_news = true;
         self.store.edit_in_memory(key, |mission| mission.failed_bids += 1);
         if self.store.get(key).is_some_and(|mission| mission.failed_bids >= MOST_FAILED_BIDS) {
-            self.leave_to_rounds(key);
+            self.escalate(key);
         }
     }
 
-    /// A round stops the other missions. So while there are any, a search first checks that this one is possible at all.
-    pub(super) fn leave_to_rounds(&mut self, key: Key) {
+    /// Gives a mission to the next stronger planner: after bids, a plan beside the others, and last a round.
+    ///
+    /// A round is at once the best while there are no other missions for it to stop. While there are, a short search first
+    /// checks that this one is possible at all.
+    pub(super) fn escalate(&mut self, key: Key) {
         let has_others = self.dispatching.eligible.iter().any(|other| *other != key);
         let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
         if let Some(agent) = mission.idle_robot().filter(|_| has_others && mission.is_dispatched) {
             return self.set_back(agent, "no way there was found, or none within its range".into());
         }
         let is_checked = has_others && mission.prepared.is_empty() && !mission.is_idle_job();
+        let has_failed_plan = mission.needs_planner && mission.failed_bids >= MOST_FAILED_BIDS;
+        // The dispatcher follows an ordered mission stage by stage, which the jobs of a whole plan would not allow.
+        let needs_planner = is_checked && !mission.is_ordered() && !has_failed_plan;
         self.store.edit(key, |mission| {
-            mission.needs_round = true;
+            if needs_planner && !mission.needs_planner {
+                mission.failed_bids = 0;
+            }
+            mission.needs_planner = needs_planner;
+            mission.needs_round = !needs_planner;
             mission.needs_check = is_checked;
         });
         self.scheduling.stale = true;

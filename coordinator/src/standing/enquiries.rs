@@ -22,12 +22,13 @@ use crate::machine::work::{Work, WorkKind};
 use crate::mission::bans::Ban;
 use crate::mission::understand::{Subgoal, Understanding};
 use crate::operations::{Offer, Survey};
+use crate::plan::team_plan::ground_act;
 
 /// The ids of the enquiries' jobs count up from here.
 const FIRST_JOB: u64 = 1 << 62;
 /// The most missions in one enquiry. The first robots set out while the others are bid for.
 const MOST_MISSIONS: usize = 64;
-/// The limit of one search for a bid. What takes more is planned in a round.
+/// The limit of one search for a bid. What takes more goes to a planner.
 const EXPANSIONS: u64 = 5_000;
 /// A deadline is tight if it leaves time for at most so many steps.
 const TIGHT_STEPS: f64 = 64.0;
@@ -157,6 +158,10 @@ impl Standing {
         }
         let keys = Vec::from_iter(missions.iter().map(|mission| mission.key));
         let (task, owners) = stages_of(&missions);
+        let planned =
+            missions.iter().enumerate().filter(|(_, it)| it.needs_planner && !it.prepared.is_empty());
+        let acts = |mission: &Open| mission.prepared.iter().map(|step| ground_act(&step.act)).collect();
+        let plans = planned.map(|(position, mission)| (position, acts(mission))).collect();
         let state = match (&mut self.dispatching.plan, self.core.semantics()) {
             (Some(plan), Some(semantics)) => Some(plan.state_for_bids(semantics)),
             _ => self.core.expected_state(),
@@ -171,7 +176,8 @@ impl Standing {
         let mut request = self.core.request_from(state, &task, &BTreeSet::new());
         request.expansions = request.expansions.min(EXPANSIONS);
         let cancel = CancelOnDrop::default();
-        let auction = Auction::for_offers(Enquiry { request, missions: owners, survey }, cancel.0.clone());
+        let auction =
+            Auction::for_offers(Enquiry { request, missions: owners, plans, survey }, cancel.0.clone());
         let awaited = self.hand_out(auction, Vec::new());
         let setting = self.setting();
         let enquiries = &mut self.dispatching.enquiries;
@@ -282,7 +288,7 @@ impl Standing {
             match jobs {
                 _ if is_touched => {}
                 Some(jobs) => self.place(key, jobs),
-                None if is_current => self.leave_to_rounds(key),
+                None if is_current => self.escalate(key),
                 None => {}
             }
         }
@@ -304,7 +310,10 @@ impl Standing {
         self.dispatching.reviewed_at = Tick(0);
         let Some(mut plan) = self.dispatching.plan.take() else { return };
         self.note_origins(key, &plan.state().facts);
-        self.store.edit_in_memory(key, |mission| mission.is_dispatched = true);
+        self.store.edit_in_memory(key, |mission| {
+            mission.is_dispatched = true;
+            mission.prepared.clear();
+        });
         let is_placed = plan.add(key, jobs, urgency);
         self.dispatching.plan = Some(plan);
         if !is_placed {

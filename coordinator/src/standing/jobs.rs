@@ -24,6 +24,11 @@ use crate::proof::refute::refute;
 
 /// The id of the one short job that runs beside the coordinator's, whose ids count up from 0. Those of long plans follow.
 const SIDE_JOB: JobId = JobId(1 << 63);
+/// Whether a job plans one mission beside the others.
+pub fn is_long_plan(job: JobId) -> bool {
+    job.0 > SIDE_JOB.0
+}
+
 /// The states that a check may expand.
 const CHECK_EXPANSIONS: u64 = 5_000;
 
@@ -163,9 +168,14 @@ impl Standing {
             self.outputs.push_back(Output::Cancel(job));
         }
         let Some(mission) = self.store.submitted().find(is_waiting) else { return };
-        let request =
-            mission.understanding.as_ref().and_then(|task| self.core.request_for(task, &mission.reached));
-        let Some(mut request) = request else { return };
+        // The jobs of its plan come after those that the robots have begun.
+        let plan = self.dispatching.plan.as_mut().filter(|_| self.core.activity() == Activity::Dispatching);
+        let state = match plan.zip(self.core.semantics()) {
+            Some((plan, semantics)) => Some(plan.state_for_bids(semantics)),
+            None => self.core.state_after_open_steps(),
+        };
+        let Some((task, state)) = mission.understanding.as_ref().zip(state) else { return };
+        let mut request = self.core.request_from(state, task, &mission.reached);
         request.time = Duration::from_millis(self.core.durations().planning_ms);
         self.jobs.long_plans += 1;
         let job = JobId(SIDE_JOB.0 + self.jobs.long_plans);
@@ -180,7 +190,7 @@ impl Standing {
             .push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Alone(Box::new(request))))));
     }
 
-    /// The plan is kept by the next auction, as far as it still works then.
+    /// The plan gives the dispatcher its jobs, or is kept by the next round as far as it still works then.
     pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
         let Some(LongPlan { key, generation, is_restricted, .. }) =
             self.jobs.long_plan.take_if(|long| long.job == job)
@@ -194,7 +204,11 @@ impl Standing {
         match planned {
             Ok(planned) => {
                 let steps = self.core.steps_to_keep(&planned.plan);
-                self.store.edit(key, |mission| mission.prepared = steps);
+                self.store.edit(key, |mission| {
+                    // A plan without steps gives no jobs, and another one would be the same.
+                    mission.failed_bids += u32::from(steps.is_empty());
+                    mission.prepared = steps;
+                });
                 self.store.set(key, State::Queued, None, self.core.now());
             }
             Err(NoAllocation::Infeasible(why)) => self.block(key, OutcomeKind::Infeasible, why, generation),
@@ -227,8 +241,10 @@ impl Standing {
         self.store.edit(key, |mission| mission.needs_check = false);
         if self.store.is(key, State::Blocked) || self.store.is(key, State::Queued) {
             let is_unproved = self.store.get(key).is_some_and(|m| m.is(State::Blocked) && m.is_unproved);
+            let needs_planner = self.store.get(key).is_some_and(|m| m.is(State::Queued) && m.needs_planner);
             match impossible {
                 Some(why) => self.block(key, OutcomeKind::Infeasible, why, generation),
+                None if needs_planner => self.plan_aside(key),
                 None if is_unproved && !self.core.has_own_method() => self.plan_aside(key),
                 None => self.store.set(key, State::Queued, None, self.core.now()),
             }

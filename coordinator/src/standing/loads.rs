@@ -2,15 +2,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::{Condition, GroundAtom};
+use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term, TypedName};
+use lamma_pddl::internal::{all, not};
 use lamma_pddl::{Name, parse_condition, parse_ground_atom};
+use lamma_planner::Literal;
 use lamma_protocol::AgentId;
 
 use super::Standing;
 use super::admission::rank;
 use super::api::{Objective, State, Submission};
 use super::store::{Key, Open};
-use crate::mission::understand::Understanding;
+use crate::mission::bans::Ban;
+use crate::mission::constraints::MissionConstraint;
+use crate::mission::parts::condition_of;
+
+/// Begins the reason why a load stays on its robot.
+pub(super) const NO_PLACE: &str =
+    "the load can go neither back nor elsewhere (submit a mission for it, or observe where it has been put)";
 
 impl Standing {
     /// Each robot with each object that it carries.
@@ -84,8 +92,82 @@ impl Standing {
         let mut submission = Submission::new(id, Objective::Goal(goal.to_string()));
         submission.priority = withdrawn.status.submission.priority;
         let key = self.store.add(submission, self.core.now());
-        self.understand(key, Understanding::of_parts(&goal));
+        self.understand(key, self.parts_task(&goal));
+        let goals = self.ground_goals(withdrawn).unwrap_or_default();
+        let wanted =
+            goals.iter().flat_map(|goal| goal.literals()).filter(|it| it.holds && it.atom.args.len() > 1);
+        let revoked =
+            wanted.map(|literal| literal.atom.to_string()).filter(|fact| is_of_load(&fact)).collect();
         // It goes on where the withdrawn mission has stopped, so it waits for no free robot.
-        self.store.edit(key, |mission| mission.status.robots.clone_from(&withdrawn.status.robots));
+        self.store.edit(key, |mission| {
+            mission.status.robots.clone_from(&withdrawn.status.robots);
+            mission.revoked = revoked;
+        });
+    }
+
+    /// Sends a load that cannot go back to any other place that takes it. Says whether the mission is such a return.
+    pub(super) fn divert_load(&mut self, key: Key) -> bool {
+        let Some(mission) = self.store.get(key).filter(|it| !it.revoked.is_empty() && !it.is_diverted) else {
+            return false;
+        };
+        let revoked = Vec::from_iter(mission.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok()));
+        let goals = self.ground_goals(mission).unwrap_or_default();
+        let origins = goals.iter().flat_map(|goal| goal.literals());
+        let goal = all(origins.map(|origin| self.elsewhere(&origin.atom, &revoked)));
+        self.store.edit(key, |mission| {
+            mission.status.submission.objective = Objective::Goal(goal.to_string());
+            mission.is_diverted = true;
+            mission.needs_check = false;
+            mission.needs_planner = false;
+            mission.needs_round = false;
+            mission.failed_bids = 0;
+        });
+        self.understand(key, self.parts_task(&goal));
+        self.store.set(key, State::Queued, None, self.core.now());
+        true
+    }
+
+    /// The condition that a fact's predicate holds of its subject and of any other objects than in the `revoked` facts.
+    fn elsewhere(&self, fact: &GroundAtom, revoked: &[GroundAtom]) -> Condition {
+        let subject = self.structure.variables.subjects.among(&fact.predicate, &fact.args);
+        let predicates = &self.core.team().domain.predicates;
+        let params = predicates.iter().filter(|it| it.name == fact.predicate).flat_map(|it| &it.params);
+        let mut variables: Vec<TypedName> = Vec::new();
+        let mut args = Vec::new();
+        for (param, object) in params.zip(&fact.args) {
+            if Some(object) == subject {
+                args.push(Term::Constant(object.clone()));
+            } else {
+                args.push(Term::Variable(param.name.clone()));
+                variables.push(param.clone());
+            }
+        }
+        let differs = |other: &GroundAtom| {
+            let pairs = args.iter().zip(&other.args);
+            not(all(pairs.map(|(own, object)| Condition::Equal(own.clone(), Term::Constant(object.clone())))))
+        };
+        let mut parts =
+            Vec::from_iter(revoked.iter().filter(|it| it.predicate == fact.predicate).map(differs));
+        parts.push(Condition::Atom(Atom { predicate: fact.predicate.clone(), args }));
+        Condition::Exists(variables, Box::new(all(parts)))
+    }
+
+    /// Keeps other missions from unloading a diverted load at its revoked destination, just to free its robot.
+    pub(super) fn guard_diverted_loads(&mut self) {
+        let mut bans = Vec::new();
+        for mission in self.store.submitted().filter(|mission| mission.is_diverted) {
+            for fact in mission.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok()) {
+                let load = self.structure.variables.subjects.among(&fact.predicate, &fact.args);
+                let is_asked_for =
+                    |other: &Open| other.key != mission.key && load.is_some_and(|it| other.names(it));
+                if !self.store.submitted().any(is_asked_for) {
+                    let condition = condition_of(&Literal { atom: fact, holds: false });
+                    bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
+                }
+            }
+        }
+        if self.core.set_passing_bans(bans) {
+            self.core.interrupt();
+        }
     }
 }

@@ -1,7 +1,8 @@
 //! How the dispatched missions stand: how urgent each is, and what it waits for.
 
-use lamma_pddl::ast::Condition;
+use std::collections::BTreeMap;
 
+use lamma_pddl::ast::Condition;
 use lamma_protocol::AgentId;
 use lamma_protocol::record::{Entry, Subtask, Understood};
 
@@ -39,7 +40,7 @@ impl Standing {
             },
             // Before the pace of steps is known, what is due goes first.
             is_pressed: is_passed || ms_left.is_some() && unit.is_none(),
-            time_left: ms_left.map(|ms| (ms / unit.unwrap_or(1.0)) as f32),
+            time_left: ms_left.map(|ms| ms / unit.unwrap_or(1.0)),
         }
     }
 
@@ -53,22 +54,26 @@ impl Standing {
         let open = self.store.submitted().count();
         plan.set_urgencies(|key| Some(self.urgency(self.store.get(key)?, open)));
         let outlooks = plan.outlooks();
-        let stalled = plan.stalled();
+        // Robots may be about to get further jobs, or to be freed.
+        let has_all_jobs = !self.dispatching.enquiries.is_running()
+            && self.dispatching.eligible.iter().all(|&key| plan.has(key) || self.store.get(key).is_none());
+        let has_overdue_step = self.core.tempo().overdue(now).next().is_some();
+        let mut stalled = if has_overdue_step { BTreeMap::new() } else { plan.stalled(has_all_jobs) };
         let moving = plan.moving();
         let begun = plan.begun();
         self.dispatching.plan = Some(plan);
         self.dispatching.advanced_at = None;
         let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.to_string()));
         let stuck = (!stuck.is_empty()).then(|| stuck.join(" or "));
-        // Robots may be about to get further jobs, or to be freed.
-        let is_final = self.core.tempo().overdue(now).next().is_none()
-            && !self.dispatching.enquiries.is_running()
-            && self.without_jobs().next().is_none();
         for (key, outlook) in outlooks {
             let has_begun = begun.contains(&key);
             match (outlook, &stuck) {
                 (Outlook::Impossible, _) | (Outlook::Closed, None) => self.bid_again(key),
-                _ if is_final && stalled.contains(&key) => self.bid_again(key),
+                _ if stalled.contains_key(&key) => {
+                    self.store
+                        .edit_in_memory(key, |mission| mission.obstruction = stalled.remove(&key).flatten());
+                    self.bid_again(key);
+                }
                 (Outlook::Assigned { time, behind }, _) => {
                     let is_unserved = behind.is_some() && !has_begun && !moving.contains(&key);
                     match behind.and_then(|(member, first)| self.displaced_by(key, member, first)) {

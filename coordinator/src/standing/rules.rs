@@ -1,6 +1,6 @@
 //! Standing rules, as clients add, list and remove them. The arbiter keeps and enforces them.
 
-use lamma_pddl::internal::{Constraint, Formula, parse_constraint};
+use lamma_pddl::internal::parse_constraint;
 use lamma_protocol::JobId;
 use lamma_protocol::internal::{MonitorRecord, OperatorInput, Output};
 
@@ -10,6 +10,7 @@ use super::jobs::StandingJob;
 use super::requests::{ConditionError, check_id, check_text};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
 use crate::machine::work::{Work, WorkKind};
+use crate::mission::constraints::only_forbids;
 
 /// Below the ids of the other jobs beside the coordinator's, and far above its own.
 const READING_JOB: JobId = JobId(1 << 62);
@@ -20,18 +21,6 @@ pub(super) struct UnreadRule {
     ticket: Ticket,
     id: String,
     instruction: String,
-}
-
-/// Whether only a step can break it. What asks for something to be done needs a mission to do it.
-fn only_forbids(formula: &Formula) -> bool {
-    match formula {
-        Formula::Is(one) => {
-            matches!(one, Constraint::Always(_) | Constraint::AtMostOnce(_) | Constraint::SometimeBefore(..))
-        }
-        Formula::And(parts) => parts.iter().all(only_forbids),
-        Formula::Forall(_, inner) => only_forbids(inner),
-        Formula::Preference(..) => false,
-    }
 }
 
 fn status_of(rule: &MonitorRecord) -> RuleStatus {

@@ -9,7 +9,8 @@ use super::Standing;
 use super::admission::{Admission, Room, admit};
 use super::api::State;
 use super::lineup::Lineup;
-use super::store::{Key, Open};
+use super::loads::NO_PLACE;
+use super::store::{Hold, Key, Open};
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 
@@ -50,6 +51,7 @@ impl Standing {
             return;
         }
         self.end_rests();
+        self.guard_diverted_loads();
         self.rounds.is_restricted |= self.is_restricted();
         self.release_leavers();
         self.watch_circumstances();
@@ -196,20 +198,34 @@ impl Standing {
         let why = if self.core.roster().available().is_empty() { why } else { self.with_rules_named(why) };
         let outdated = generation != self.scheduling.generation;
         let settled = !outdated && !self.is_short_handed();
+        if settled && self.divert_load(key) {
+            return;
+        }
+        let why = match self.store.get(key) {
+            Some(Open { is_diverted: true, .. }) => format!("{NO_PLACE}: {why}"),
+            Some(Open { obstruction: Some(obstruction), .. }) => format!("{obstruction}: {why}"),
+            _ => why,
+        };
         self.store.set(key, State::Blocked, Some(why), self.core.now());
         self.store.edit(key, |mission| {
             mission.failed_planning_rounds = 1;
             mission.needs_check = outdated;
             mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
             mission.is_unproved = kind != OutcomeKind::Infeasible;
+            mission.needs_planner = false;
             mission.needs_round = false;
             mission.failed_bids = 0;
         });
     }
 
     pub(super) fn give_up(&mut self, key: Key, kind: OutcomeKind, why: String) {
-        match self.store.get(key).and_then(Open::idle_robot) {
+        let Some(mission) = self.store.get(key) else { return };
+        match mission.idle_robot() {
             Some(agent) => self.set_back(agent, why),
+            // The robots in its way may be moved, or go off duty.
+            None if mission.obstruction.is_some() && mission.failures == 0 => {
+                self.block(key, kind, why, self.scheduling.generation);
+            }
             None => self.store.end(key, State::Failed, kind, Some(why), self.core.now()),
         }
     }
@@ -230,6 +246,15 @@ impl Standing {
         self.scheduling.generation += 1;
         if before.map_or(!present.in_doubt.is_empty(), |before| before.available != present.available) {
             self.core.interrupt();
+            // With other robots, bids may serve the missions that they have failed.
+            for key in self.store.keys(|mission| mission.needs_planner) {
+                self.store.edit(key, |mission| {
+                    mission.needs_planner = false;
+                    mission.failed_bids = 0;
+                    mission.prepared.clear();
+                    mission.hold.take_if(|hold| *hold == Hold::Planning);
+                });
+            }
         }
         for key in self.store.keys(|mission| !mission.is(State::Cancelling) && !mission.is_idle_job()) {
             let Some(mission) = self.store.get(key) else { continue };

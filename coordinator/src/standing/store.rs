@@ -67,6 +67,12 @@ pub(super) struct Open {
     /// Where the objects of its goal were when it first ran, as facts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub origins: Option<Vec<String>>,
+    /// For the return of a load: the facts of the withdrawn mission's goal about it, which must not come true.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub revoked: Vec<String>,
+    /// The load cannot go back, so its goal is any other place.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_diverted: bool,
     /// It would miss its deadline otherwise, so it outranks the other missions of its priority.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pressed: bool,
@@ -93,6 +99,12 @@ pub(super) struct Open {
     /// How often its jobs have come to nothing.
     #[serde(skip)]
     pub failed_bids: u32,
+    /// Bids do not serve it, so it gets its jobs from a plan that is made beside the others.
+    #[serde(skip)]
+    pub needs_planner: bool,
+    /// What was in the way when it last stalled.
+    #[serde(skip)]
+    pub obstruction: Option<String>,
     /// The dispatcher has turned out to be unable to do it.
     #[serde(skip)]
     pub needs_round: bool,
@@ -153,7 +165,7 @@ impl Open {
             // The dispatcher sees one stage at a time, so it cannot tell when the last one ends.
             "has both an order and a deadline"
         } else if self.needs_round {
-            "could not be done as independent jobs for single robots"
+            "could not be done as jobs for the dispatcher"
         } else {
             return None;
         };
@@ -269,6 +281,8 @@ impl Store {
             behind: BTreeSet::new(),
             needs_check: false,
             origins: None,
+            revoked: Vec::new(),
+            is_diverted: false,
             pressed: false,
             overruns: 0,
             is_unproved: false,
@@ -278,6 +292,8 @@ impl Store {
             is_dispatched: false,
             past: BTreeSet::new(),
             failed_bids: 0,
+            needs_planner: false,
+            obstruction: None,
             needs_round: false,
             passed: 0,
         };

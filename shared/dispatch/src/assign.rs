@@ -15,12 +15,12 @@ use crate::robot::{Duty, Position};
 
 /// The weight of a job's own length, beside the time until it begins. Short jobs first make the mean wait shorter.
 const LENGTH_WEIGHT: Time = 0.3;
-/// In mean moves: how soon a robot must be free to be given its next job; what another robot must gain to take
+/// In typical moves: how soon a robot must be free to be given its next job; what another robot must gain to take
 /// a job over; and what must be gained by interrupting a job.
 const SOON: Time = 12.0;
 const INERTIA: Time = 2.0;
 const INTERRUPTION: Time = 8.0;
-/// How long a step that hangs is expected to go on, in mean moves.
+/// How long a step that hangs is expected to go on, in typical moves.
 const STUCK: Time = 1e4;
 /// A job is late if it would be so in taking this multiple of its time, and at risk with that one.
 const LATE: Time = 1.25;
@@ -34,6 +34,7 @@ struct Release {
     robot: RobotId,
     time: Time,
     place: Option<Place>,
+    charge: f64,
 }
 
 /// One way for a robot to do a job.
@@ -44,7 +45,7 @@ struct Offer {
     /// Until its first stop, and from there to its end.
     approach: Time,
     length: Time,
-    /// In mean moves: what counts against it for interrupting another job.
+    /// In typical moves: what counts against it for interrupting another job.
     interruption: Time,
 }
 
@@ -57,8 +58,7 @@ impl Offer {
 impl Dispatcher {
     pub(crate) fn assign(&mut self, floor: &mut dyn Floor) {
         let before = self.take_back();
-        self.all_robots().for_each(|id| self.robots[id.0].charge = floor.charge(id));
-        let mut releases = self.releases(floor);
+        let mut releases = self.releases();
         let late = self.judge_deadlines(&releases);
         let mut tiers: BTreeMap<Tier, Vec<JobId>> = BTreeMap::new();
         for (&job, entry) in self.jobs.iter().filter(|(_, entry)| entry.robot.is_none()) {
@@ -76,7 +76,7 @@ impl Dispatcher {
             releases = [candidates, others].concat();
         }
         self.add_to_trips(floor);
-        self.plan_recharging(floor);
+        self.plan_recharging();
         let stops = self.jobs.values().flat_map(|entry| entry.job.recipes.iter().flatten());
         let chargers =
             self.roadmap.graphs.iter().flat_map(|graph| &graph.battery).flat_map(|it| &it.chargers);
@@ -104,13 +104,14 @@ impl Dispatcher {
     }
 
     /// Those of the robots that can take jobs.
-    fn releases(&self, floor: &dyn Floor) -> Vec<Release> {
+    fn releases(&self) -> Vec<Release> {
         let working = self.all_robots().filter(|id| self.robots[id.0].duty.takes_jobs());
         let release = |id: RobotId| {
             let robot = &self.robots[id.0];
-            let pending = floor.progress(id).pending() as Time * self.roadmap.step * robot.pace as Time;
+            let pending = robot.ready - self.traffic.now;
             let (time, place) = self.travel(robot, robot.place, &robot.agenda);
-            Release { robot: id, time: pending + time, place }
+            let time = pending + time + self.delay(robot, robot.agenda.len());
+            Release { robot: id, time, place, charge: self.final_charge(robot) }
         };
         working.map(release).collect()
     }
@@ -242,17 +243,20 @@ impl Dispatcher {
         let mut best: Option<Offer> = None;
         for (recipe, stops) in entry.job.recipes.iter().enumerate() {
             let first = stops.iter().find_map(|stop| stop.place);
-            let length = self.length(robot.graph, first, stops) * robot.pace as Time;
-            let to_first = |from| self.roadmap.distance(robot.graph, from, first) * robot.pace as Time;
-            let last = Some((Position::Last, release.time + to_first(release.place)));
-            let at_once = may_interrupt.then(|| (Position::First, to_first(robot.place)));
+            let length = self.length(robot.graph, first, stops) * robot.pace;
+            let to_first = |from, charge| {
+                let way = self.roadmap.distance(robot.graph, from, first) * robot.pace;
+                way + self.recharging_time(robot, from, charge, stops)
+            };
+            let last = Some((Position::Last, release.time + to_first(release.place, release.charge)));
+            let at_once = may_interrupt.then(|| (Position::First, to_first(robot.place, robot.charge)));
             for (position, approach) in last.into_iter().chain(at_once) {
                 let saves_deadline = is_late && entry.job.urgency.time_left >= Some(approach + length);
                 let interruption =
                     if position == Position::First && !saves_deadline { INTERRUPTION } else { 0.0 };
                 let offer = Offer { recipe, position, approach, length, interruption };
                 let is_possible = offer.end().is_finite()
-                    && self.is_in_range(robot, stops, approach, length)
+                    && self.is_in_range(robot, stops)
                     && !robot.unable.contains(&(job, recipe, position));
                 if is_possible && best.is_none_or(|best| self.weigh(offer) < self.weigh(best)) {
                     best = Some(offer);

@@ -1,44 +1,108 @@
 //! Recharging on the way, and the reserve that no move may touch.
 
 use crate::dispatcher::Dispatcher;
-use crate::floor::Floor;
-use crate::ids::{Place, RobotId};
+use crate::ids::Place;
 use crate::job::{Purpose, Stop, Visit};
-use crate::roadmap::{Link, Time};
+use crate::roadmap::{Battery, Link, Time};
 use crate::robot::Robot;
 
-/// What traffic may add to the energy for a way: a share of it, and so many mean moves.
+/// What traffic may add to the energy for a way: a share of it, and so many typical moves.
 const DETOURS: f64 = 0.2;
 const SPARE_MOVES: f64 = 6.0;
 /// Absorbs rounding in sums of energies.
 const TOLERANCE: f64 = 1e-6;
 
 impl Dispatcher {
-    /// Whether a robot can still reach a charger after this move, or at least gets closer to one.
-    pub(crate) fn keeps_reserve(&self, floor: &dyn Floor, id: RobotId, link: &Link) -> bool {
-        let Some(battery) = &self.roadmap.graphs[self.robots[id.0].graph].battery else { return true };
+    fn battery(&self, robot: &Robot) -> Option<&Battery> {
+        self.roadmap.graphs[robot.graph].battery.as_ref()
+    }
+
+    /// Whether a robot with this charge can still reach a charger after a move, or at least gets closer to one.
+    pub(crate) fn keeps_reserve(&self, robot: &Robot, charge: f64, link: &Link) -> bool {
+        let Some(battery) = self.battery(robot) else { return true };
         let needed = link.energy + battery.reserves[link.to];
-        needed <= floor.charge(id).max(battery.reserves[link.from]) + TOLERANCE
+        needed <= charge.max(battery.reserves[link.from]) + TOLERANCE
+    }
+
+    /// What a robot has left after a visit's work.
+    pub(crate) fn charge_after(&self, robot: &Robot, charge: f64, visit: &Visit) -> f64 {
+        match self.battery(robot) {
+            Some(battery) if visit.purpose == Purpose::Recharge => battery.range.max(charge),
+            _ => charge,
+        }
+    }
+
+    /// What a robot has left after its whole agenda, without traffic.
+    pub(crate) fn final_charge(&self, robot: &Robot) -> f64 {
+        let mut charge = robot.charge;
+        let mut place = robot.place;
+        for visit in robot.agenda.iter().filter(|_| self.battery(robot).is_some()) {
+            charge -= self.roadmap.energy(robot.graph, place, visit.stop.place);
+            charge = self.charge_after(robot, charge, visit);
+            place = visit.stop.place.or(place);
+        }
+        charge
+    }
+
+    /// What the shortest ways through some stops take, and what it takes to reach a charger from the last.
+    fn energies<'a>(
+        &self,
+        robot: &Robot,
+        from: Option<Place>,
+        stops: impl Iterator<Item = &'a Stop>,
+    ) -> (f64, f64) {
+        let Some(battery) = self.battery(robot) else { return (0.0, 0.0) };
+        let mut energy = 0.0;
+        let mut place = from;
+        for stop in stops {
+            energy += self.roadmap.energy(robot.graph, place, stop.place);
+            place = stop.place.or(place);
+        }
+        (energy, place.map_or(0.0, |place| battery.reserves[place]))
+    }
+
+    /// What a robot should have for some stops in traffic, and to reach a charger afterwards.
+    pub(crate) fn energy_for<'a>(
+        &self,
+        robot: &Robot,
+        from: Option<Place>,
+        stops: impl Iterator<Item = &'a Stop>,
+    ) -> f64 {
+        let (way, reserve) = self.energies(robot, from, stops);
+        let spare = DETOURS * way + SPARE_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
+        way + reserve + if self.has_traffic { spare } else { 0.0 }
+    }
+
+    /// How long a robot has to recharge before a job, if it sets out from a place with this charge.
+    pub(crate) fn recharging_time(
+        &self,
+        robot: &Robot,
+        from: Option<Place>,
+        charge: f64,
+        stops: &[Stop],
+    ) -> Time {
+        let is_short = |_: &&Battery| self.energy_for(robot, from, stops.iter()) > charge;
+        self.battery(robot).filter(is_short).map_or(0.0, |battery| battery.duration * robot.pace)
     }
 
     /// Sends a robot to a charger first if it would otherwise run short before its first job is done.
-    pub(crate) fn plan_recharging(&mut self, floor: &dyn Floor) {
+    pub(crate) fn plan_recharging(&mut self) {
         for id in self.all_robots() {
             let robot = &self.robots[id.0];
-            let Some(first) = robot.agenda.first().filter(|_| robot.duty.moves() && robot.place.is_some())
-            else {
-                continue;
-            };
-            if first.purpose == Purpose::Recharge
-                || robot.recharged_at.is_some_and(|at| Some(at) == robot.place)
-            {
+            let Some((first, battery)) = robot.agenda.first().zip(self.battery(robot)) else { continue };
+            if first.purpose == Purpose::Recharge || !robot.duty.moves() || robot.place.is_none() {
                 continue;
             }
             let last = robot.agenda.iter().rposition(|visit| visit.job == first.job).unwrap_or(0);
-            if self.energy_for(robot, &robot.agenda[..=last]) <= floor.charge(id) {
+            let needed = |from| self.energy_for(robot, from, robot.agenda[..=last].iter().map(|it| &it.stop));
+            let shortfall = needed(robot.place) - robot.charge;
+            if shortfall <= 0.0 {
                 continue;
             }
-            if let Some(stop) = self.charger_for(robot, floor.charge(id)) {
+            // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
+            let helps =
+                |stop: &Stop| needed(stop.place.or(robot.place)) - battery.range < shortfall - TOLERANCE;
+            if let Some(stop) = self.charger_for(robot, battery).filter(helps) {
                 let visit = Visit { job: first.job, purpose: Purpose::Recharge, stop };
                 self.robots[id.0].agenda.insert(0, visit);
             }
@@ -46,52 +110,42 @@ impl Dispatcher {
     }
 
     /// Whether a robot can drive a job's length without recharging in between, at once or after recharging first.
-    pub(crate) fn is_in_range(&self, robot: &Robot, stops: &[Stop], approach: Time, length: Time) -> bool {
-        let graph = &self.roadmap.graphs[robot.graph];
-        let Some(battery) = &graph.battery else { return true };
+    pub(crate) fn is_in_range(&self, robot: &Robot, stops: &[Stop]) -> bool {
+        let Some(battery) = self.battery(robot) else { return true };
         let reserve = |place: Option<Place>| place.map_or(0.0, |place| battery.reserves[place]);
-        let driving =
-            f64::from(length) / robot.pace - stops.iter().map(|it| f64::from(it.duration)).sum::<f64>();
-        let needed = graph.power * driving + reserve(stops.iter().rev().find_map(|stop| stop.place));
+        let first = stops.iter().find_map(|stop| stop.place);
+        let (way, last_reserve) = self.energies(robot, first, stops.iter());
         let can_recharge = robot.charge + TOLERANCE >= reserve(robot.place);
-        can_recharge
-            && needed + reserve(stops.iter().find_map(|stop| stop.place)) <= battery.range + TOLERANCE
-            || needed + graph.power * f64::from(approach) <= robot.charge + TOLERANCE
-    }
-
-    /// What a robot needs for some visits, and to reach a charger afterwards.
-    fn energy_for(&self, robot: &Robot, visits: &[Visit]) -> f64 {
-        let graph = &self.roadmap.graphs[robot.graph];
-        let Some(battery) = &graph.battery else { return 0.0 };
-        let (time, end) = self.travel(robot, robot.place, visits);
-        let driving =
-            f64::from(time) / robot.pace - visits.iter().map(|it| f64::from(it.stop.duration)).sum::<f64>();
-        let spare = if self.has_traffic {
-            DETOURS * driving + SPARE_MOVES * f64::from(self.roadmap.step)
-        } else {
-            0.0
-        };
-        graph.power * (driving + spare) + end.map_or(0.0, |place| battery.reserves[place])
+        can_recharge && reserve(first) + way + last_reserve <= battery.range + TOLERANCE
+            || self.roadmap.energy(robot.graph, robot.place, first) + way + last_reserve
+                <= robot.charge + TOLERANCE
     }
 
     /// Of the chargers within a robot's range, the one that delays it least. Other robots on their way there count.
-    fn charger_for(&self, robot: &Robot, charge: f64) -> Option<Stop> {
-        let graph = &self.roadmap.graphs[robot.graph];
-        let battery = graph.battery.as_ref()?;
-        let distance = |place: Option<Place>| self.roadmap.distance(robot.graph, robot.place, place);
-        let nearest = battery.chargers.iter().map(|&place| distance(place)).reduce(Time::min)?;
+    fn charger_for(&self, robot: &Robot, battery: &Battery) -> Option<Stop> {
+        let energy = |place: Option<Place>| self.roadmap.energy(robot.graph, robot.place, place);
+        let least = battery.chargers.iter().map(|&place| energy(place)).reduce(f64::min)?;
         let is_in_range = |place: &Option<Place>| {
-            let time = distance(*place);
-            time.is_finite() && (time <= nearest || graph.power * f64::from(time) * (1.0 + DETOURS) <= charge)
+            let energy = energy(*place);
+            energy.is_finite() && (energy <= least || energy * (1.0 + DETOURS) <= robot.charge)
         };
         let delay = |place: Option<Place>| {
             let firsts = self.robots.iter().filter_map(|other| other.agenda.first());
             let queue = firsts.filter(|it| it.purpose == Purpose::Recharge && it.stop.place == place).count();
+            let way = self.roadmap.distance(robot.graph, robot.place, place);
+            let taken_for = place.map_or(0.0, |place| self.taken_until(place) - robot.ready - way).max(0.0);
             let onward = self.roadmap.distance(robot.graph, place.or(robot.place), robot.target());
-            distance(place) + onward + queue as Time * battery.duration
+            way + taken_for + queue as Time * battery.duration + onward
         };
         let in_range = battery.chargers.iter().copied().filter(is_in_range);
         let place = in_range.min_by(|a, b| delay(*a).total_cmp(&delay(*b)))?;
         Some(Stop { place, duration: battery.duration })
+    }
+
+    /// When the committed steps of the robot that fills a place end; 0 if there is room.
+    fn taken_until(&self, place: Place) -> Time {
+        let inside = self.robots.iter().filter(|robot| robot.place == Some(place));
+        let is_full = inside.clone().count() >= self.roadmap.capacity(place);
+        inside.filter(|_| is_full).map(|robot| robot.ready).reduce(Time::min).unwrap_or(0.0)
     }
 }

@@ -4,21 +4,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_schedule::Random;
 
-use crate::floor::Floor;
-use crate::guidance::Flows;
+use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};
-use crate::job::{Begun, Entry, Job, Purpose, Stop, Tier, Urgency, Visit};
+use crate::job::{Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
 use crate::roadmap::{Roadmap, Time};
 use crate::robot::{Duty, Position, Robot};
+use crate::traffic::Traffic;
 
 /// Jobs are assigned again after so many steps for each robot, even if nothing else has changed.
 const REASSIGN_STEPS: u64 = 4;
 /// After changes they are assigned at most so often while each robot takes one step.
 const ASSIGNMENTS_PER_STEP: u64 = 4;
-/// A robot is stalled if it gets no closer to its next visit during so many steps for each robot.
-const STALL_STEPS: u64 = 150;
-/// Rounds without a step before robots that all stand count as stalled. Ties are broken differently in each.
+/// A job with so many setbacks is stalled.
+const MOST_SETBACKS: usize = 6;
+/// Rounds without a step before robots that all stand count as stalled. In each, a job may go to another robot.
 const IDLE_ROUNDS: usize = 4;
+/// Bounds the work of one call, since a refused step is followed by another try.
+const MOST_ROUNDS: usize = 64;
 
 /// How a job stands.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,11 +42,7 @@ pub struct Dispatcher {
     pub(crate) roadmap: Roadmap,
     pub(crate) robots: Vec<Robot>,
     pub(crate) jobs: BTreeMap<JobId, Entry>,
-    /// By place.
-    pub(crate) occupants: Vec<Vec<RobotId>>,
-    /// By place: the last robot to leave it, and how many steps it has done by then.
-    pub(crate) departures: Vec<Option<(RobotId, usize)>>,
-    pub(crate) flows: Flows,
+    pub(crate) traffic: Traffic,
     /// Whether robots can be in each other's way.
     pub(crate) has_traffic: bool,
     pub(crate) random: Random,
@@ -54,18 +52,15 @@ pub struct Dispatcher {
     assigned_at: u64,
     /// Something has changed since.
     has_changes: bool,
-    /// That count when any robot last did some work, or a job was added.
-    worked_at: u64,
     is_at_standstill: bool,
 }
 
 impl Dispatcher {
     /// A dispatcher for robots that move on these graphs of the map. They are all out, and nowhere.
     pub fn new(roadmap: Roadmap, graphs: &[usize]) -> Dispatcher {
-        let places = roadmap.places();
         Dispatcher {
-            has_traffic: !roadmap.zones.is_empty()
-                || (0..places).any(|place| roadmap.capacity(place) < graphs.len()),
+            has_traffic: roadmap.has_traffic(graphs.len()),
+            traffic: Traffic::new(&roadmap),
             roadmap,
             robots: graphs
                 .iter()
@@ -78,29 +73,44 @@ impl Dispatcher {
                 })
                 .collect(),
             jobs: BTreeMap::new(),
-            occupants: vec![Vec::new(); places],
-            departures: vec![None; places],
-            flows: Flows::new(places),
             random: Random::new(0),
             steps: 0,
             assigned_at: 0,
             has_changes: true,
-            worked_at: 0,
             is_at_standstill: false,
         }
     }
 
     /// Says where the robots are after their committed steps, and makes them try again what they were unable to do.
-    pub fn locate(&mut self, places: &[Option<Place>]) {
-        self.occupants.iter_mut().for_each(Vec::clear);
-        self.departures.fill(None);
-        for (index, (robot, &place)) in self.robots.iter_mut().zip(places).enumerate() {
-            robot.place = place;
-            robot.unable.clear();
-            robot.refusals = 0;
-            place.into_iter().for_each(|place| self.occupants[place].push(RobotId(index)));
+    /// Says whether one is elsewhere than expected, so that all steps are forgotten.
+    pub fn locate(&mut self, places: &[Option<Place>]) -> bool {
+        let is_surprise = self.robots.iter().map(|robot| robot.place).ne(places.iter().copied());
+        if is_surprise {
+            self.forget_steps();
         }
+        for (robot, &place) in self.robots.iter_mut().zip(places) {
+            robot.place = place;
+            robot.refusals = 0;
+        }
+        self.try_again();
+        is_surprise
+    }
+
+    fn note_change(&mut self) {
         self.has_changes = true;
+        self.traffic.routed_at = None;
+    }
+
+    /// Forgets what robots have turned out to be unable to do, since the world has changed.
+    fn try_again(&mut self) {
+        for robot in &mut self.robots {
+            robot.unable.clear();
+            robot.barred.clear();
+            if robot.lacks_route() {
+                robot.review_at = 0.0;
+            }
+        }
+        self.note_change();
     }
 
     /// Says what a robot may be asked to do, and the multiple of the usual times that it takes.
@@ -109,32 +119,29 @@ impl Dispatcher {
         if (robot.duty, robot.pace) != (duty, pace) {
             robot.duty = duty;
             robot.pace = pace;
-            self.has_changes = true;
+            self.note_change();
         }
     }
 
     /// Keeps robots out of these places, and opens all others.
     pub fn close(&mut self, places: BTreeSet<Place>) {
         if self.roadmap.close(places) {
-            for robot in &mut self.robots {
-                robot.guide.take().into_iter().for_each(|guide| self.flows.withdraw(&guide));
-                robot.closest = None;
-                robot.permit = None;
-            }
-            self.has_changes = true;
+            self.jobs.values_mut().for_each(|entry| entry.setbacks = 0);
+            self.try_again();
         }
     }
 
     /// Adds a job, or replaces it. One that a robot has begun stays with it.
     pub fn insert(&mut self, id: JobId, job: Job, begun: Option<Begun>) {
         self.remove(id);
-        self.worked_at = self.steps;
         let entry = Entry {
             job,
             robot: begun.map(|begun| begun.robot),
             has_begun: begun.is_some(),
             is_at_risk: false,
             is_refused: false,
+            setbacks: 0,
+            obstruction: None,
         };
         if let Some(Begun { robot, recipe, stops }) = begun {
             self.resume(robot, &entry.visits(id, recipe)[stops..]);
@@ -154,7 +161,7 @@ impl Dispatcher {
 
     /// Forgets a job.
     pub fn remove(&mut self, id: JobId) {
-        self.has_changes = true;
+        self.note_change();
         let Some(entry) = self.jobs.remove(&id) else { return };
         if let Some(robot) = entry.robot {
             self.robots[robot.0].drop_job(id);
@@ -166,32 +173,40 @@ impl Dispatcher {
     pub fn set_urgency(&mut self, id: JobId, urgency: Urgency) {
         if let Some(entry) = self.jobs.get_mut(&id).filter(|entry| entry.job.urgency != urgency) {
             entry.job.urgency = urgency;
-            self.has_changes = true;
+            self.note_change();
         }
     }
 
-    /// Commits steps until every robot that has work and can get on has `horizon` of them pending.
+    /// Commits the steps that are due, up to `horizon` pending ones for each robot.
     pub fn advance(&mut self, floor: &mut dyn Floor, horizon: usize) {
+        self.follow(floor);
         let mut idle_rounds = 0;
-        while idle_rounds < IDLE_ROUNDS {
-            if self.needs_assignment(floor) {
-                self.assign(floor);
-                self.assigned_at = self.steps;
-                self.has_changes = false;
+        for _ in 0..MOST_ROUNDS {
+            let needs_assignment = self.needs_assignment(floor);
+            if needs_assignment || self.needs_routing() {
+                self.retime(floor);
+                if needs_assignment {
+                    self.assign(floor);
+                    self.assigned_at = self.steps;
+                    self.has_changes = false;
+                }
+                self.route(floor);
             }
-            if self.round(floor, horizon) {
+            if self.commit(floor, horizon) {
                 continue;
             }
             let is_moving = self.all_robots().any(|robot| floor.progress(robot).pending() > 0);
-            if is_moving || self.all_robots().any(|robot| !floor.takes_steps(robot)) {
+            if is_moving || self.jobs.is_empty() || self.all_robots().any(|robot| !floor.takes_steps(robot)) {
                 break;
             }
             // Another robot's work may have made possible what was not.
-            if idle_rounds == 0 && self.robots.iter().any(|robot| !robot.unable.is_empty()) {
-                self.robots.iter_mut().for_each(|robot| robot.unable.clear());
-                self.has_changes = true;
+            if idle_rounds == 0 {
+                self.try_again();
             }
             idle_rounds += 1;
+            if idle_rounds == IDLE_ROUNDS {
+                break;
+            }
         }
         self.is_at_standstill = idle_rounds == IDLE_ROUNDS;
     }
@@ -208,25 +223,34 @@ impl Dispatcher {
         }
     }
 
-    /// The jobs that are within reach and yet do not get on.
-    pub fn stalled(&self) -> Vec<JobId> {
-        let patience = STALL_STEPS * self.robots.len() as u64;
-        let longest_trips = (self.roadmap.places() * self.robots.len()) as u64;
-        if self.is_at_standstill || self.steps > self.worked_at + patience + longest_trips {
-            return self
-                .jobs
-                .keys()
-                .copied()
-                .filter(|&job| !matches!(self.prospect(job), Prospect::Unreachable | Prospect::Closed))
-                .collect();
+    /// The jobs that are within reach and yet do not get on. Unless they `are_complete`, one that no robot can begin may
+    /// just wait for another.
+    pub fn stalled(&self, are_complete: bool) -> Vec<JobId> {
+        let is_stalled = |job: JobId, entry: &Entry| {
+            let is_stuck = are_complete && self.is_at_standstill || entry.setbacks >= MOST_SETBACKS;
+            are_complete && entry.is_refused && entry.robot.is_none()
+                || is_stuck && !matches!(self.prospect(job), Prospect::Unreachable | Prospect::Closed)
+        };
+        self.jobs.iter().filter(|(job, entry)| is_stalled(**job, entry)).map(|(job, _)| *job).collect()
+    }
+
+    /// What is in the way of a job for which no route was found.
+    pub fn obstruction(&self, job: JobId) -> Option<&Obstruction> {
+        self.jobs.get(&job)?.obstruction.as_ref()
+    }
+
+    pub(crate) fn note_setback(&mut self, job: JobId) {
+        self.jobs.entry(job).and_modify(|entry| entry.setbacks += 1);
+    }
+
+    /// Leaves a job to other robots, if this one has not begun it.
+    pub(crate) fn give_back(&mut self, id: RobotId, visit: &Visit) {
+        let is_new = self.jobs.get(&visit.job).is_some_and(|entry| !entry.has_begun);
+        if let (Purpose::Stop { recipe, .. }, true) = (visit.purpose, is_new) {
+            let positions = [Position::First, Position::Last];
+            self.robots[id.0].unable.extend(positions.map(|position| (visit.job, recipe, position)));
+            self.note_change();
         }
-        let stalled =
-            self.robots.iter().filter(|robot| robot.closest.is_some_and(|it| self.steps > it.1 + patience));
-        let refused = self.jobs.iter().filter(|(_, entry)| entry.is_refused && entry.robot.is_none());
-        stalled
-            .filter_map(|robot| Some(robot.agenda.first()?.job))
-            .chain(refused.map(|(&job, _)| job))
-            .collect()
     }
 
     /// Where a robot is after its committed steps.
@@ -249,7 +273,7 @@ impl Dispatcher {
             let stops = robot.agenda.iter().map(|visit| &visit.stop);
             return match robot.duty {
                 Duty::Out => Prospect::Unreachable,
-                _ if time.is_finite() => Prospect::Assigned(id, time),
+                _ if time.is_finite() => Prospect::Assigned(id, time + self.delay(robot, last + 1)),
                 _ if self.has_way_when_open(robot, stops) => Prospect::Closed,
                 _ => Prospect::Unreachable,
             };
@@ -260,14 +284,14 @@ impl Dispatcher {
             for stops in &entry.job.recipes {
                 let first = stops.iter().find_map(|stop| stop.place);
                 let approach = self.roadmap.distance(robot.graph, robot.place, first);
-                let length = self.length(robot.graph, first, stops) * robot.pace as Time;
+                let length = self.length(robot.graph, first, stops) * robot.pace;
                 if (approach + length).is_infinite() {
                     if prospect != Prospect::Closed && self.has_way_when_open(robot, stops.iter()) {
                         prospect = Prospect::Closed;
                     }
                     continue;
                 }
-                if self.is_in_range(robot, stops, approach, length) {
+                if self.is_in_range(robot, stops) {
                     return Prospect::Waiting;
                 }
                 if prospect == Prospect::Unreachable {
@@ -301,7 +325,7 @@ impl Dispatcher {
             time += self.roadmap.distance(robot.graph, place, stop.place) + stop.duration;
             place = stop.place.or(place);
         }
-        (time * robot.pace as Time, place)
+        (time * robot.pace, place)
     }
 
     /// The highest tier among a robot's jobs.
@@ -309,36 +333,31 @@ impl Dispatcher {
         robot.agenda.iter().filter_map(|visit| self.jobs.get(&visit.job)).map(Entry::tier).max()
     }
 
-    /// Has a robot do the work of its next visit, where it is. Says whether the floor has committed it.
-    pub(crate) fn work(&mut self, floor: &mut dyn Floor, id: RobotId) -> bool {
+    /// Has a robot do the work of its next visit, where it is.
+    pub(crate) fn work(
+        &mut self,
+        floor: &mut dyn Floor,
+        id: RobotId,
+        visit: &Visit,
+    ) -> Result<Time, Refusal> {
+        debug_assert_eq!(self.robots[id.0].agenda.first(), Some(visit));
+        let duration = floor.work(id, visit)?;
+        self.note_change();
+        self.jobs.entry(visit.job).and_modify(|entry| entry.setbacks = 0);
         let robot = &mut self.robots[id.0];
-        let Some(&visit) = robot.agenda.first() else { return false };
-        if !floor.work(id, &visit) {
-            let is_new = self.jobs.get(&visit.job).is_some_and(|entry| !entry.has_begun);
-            if let (Purpose::Stop { recipe, .. }, true) =
-                (visit.purpose, is_new && !floor.can_do(id, &[visit]))
-            {
-                robot.unable.extend([Position::First, Position::Last].map(|at| (visit.job, recipe, at)));
-                self.has_changes = true;
-            }
-            return false;
-        }
-        self.steps += 1;
-        self.worked_at = self.steps;
-        self.has_changes = true;
         robot.agenda.remove(0);
-        robot.since = self.steps;
-        robot.closest = None;
-        robot.escape = None;
+        robot.since = robot.ready;
+        robot.has_moved = false;
         robot.unable.clear();
+        robot.barred.clear();
         robot.refusals = 0;
         match visit.purpose {
             Purpose::Stop { .. } if robot.has_job(visit.job) => {
                 self.jobs.entry(visit.job).and_modify(|entry| entry.has_begun = true);
             }
             Purpose::Stop { .. } | Purpose::SetDown => self.remove(visit.job),
-            Purpose::Recharge => robot.recharged_at = robot.place,
+            Purpose::Recharge => {}
         }
-        true
+        Ok(duration)
     }
 }

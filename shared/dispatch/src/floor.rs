@@ -1,8 +1,10 @@
 //! What the dispatcher asks of its caller.
 
-use crate::ids::{JobId, RobotId};
+use std::collections::BTreeSet;
+
+use crate::ids::{JobId, Place, RobotId};
 use crate::job::Visit;
-use crate::roadmap::Link;
+use crate::roadmap::{Link, Time, Zone};
 
 /// How many steps a robot has been given, and how many of them have ended.
 #[derive(Clone, Copy, Debug, Default)]
@@ -23,9 +25,22 @@ impl Progress {
 #[derive(Clone, Copy, Debug)]
 pub struct Cause {
     /// For the sake of this job.
-    pub job: JobId,
+    pub job: Option<JobId>,
     /// The job is another robot's.
     pub is_making_way: bool,
+}
+
+/// Why a step is not committed.
+#[derive(Clone, Debug)]
+pub enum Refusal {
+    /// It can be, once the robot's other steps have ended.
+    NotYet,
+    /// A rule lets only so many robots be in these places.
+    Crowded(Zone),
+    /// A rule keeps the robot out of these places, as it is now.
+    Forbidden(BTreeSet<Place>),
+    /// For any other reason.
+    Impossible,
 }
 
 /// The world as it will be after all committed steps.
@@ -36,17 +51,20 @@ pub trait Floor {
     /// Whether a robot can be given steps at this moment.
     fn takes_steps(&self, robot: RobotId) -> bool;
 
+    /// For how long a robot is still at steps that the dispatcher does not know of.
+    fn busy_for(&self, robot: RobotId) -> Time;
+
     /// The graph of the moves that a robot may make with its present load, if that is not its whole graph.
     fn restricted_graph(&self, robot: RobotId) -> Option<usize>;
 
     /// The energy that a robot has left for moves; infinite without a battery.
     fn charge(&self, robot: RobotId) -> f64;
 
-    /// Commits a move, unless it is impossible.
-    fn drive(&mut self, robot: RobotId, link: &Link, cause: Cause) -> bool;
+    /// Commits a move, and says how long its steps take.
+    fn drive(&mut self, robot: RobotId, link: &Link, cause: Cause) -> Result<Time, Refusal>;
 
-    /// Commits the work of a visit at the robot's place, unless it is impossible.
-    fn work(&mut self, robot: RobotId, visit: &Visit) -> bool;
+    /// Commits the work of a visit at the robot's place, and says how long it takes.
+    fn work(&mut self, robot: RobotId, visit: &Visit) -> Result<Time, Refusal>;
 
     /// Whether the robot could do the work of these visits in this order, if it were at their places.
     fn can_do(&mut self, robot: RobotId, visits: &[Visit]) -> bool;

@@ -74,6 +74,17 @@ pub struct Visit {
     pub stop: Stop,
 }
 
+/// What keeps a robot from the next place of a job.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Obstruction {
+    /// The robot, and where it has to go.
+    pub robot: RobotId,
+    /// See [`Obstruction::robot`].
+    pub target: Place,
+    /// The other robots on its shortest way, each with its place.
+    pub blockers: Vec<(RobotId, Place)>,
+}
+
 /// Jobs of a higher tier are assigned first, and their robots have the right of way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Tier {
@@ -92,6 +103,10 @@ pub(crate) struct Entry {
     pub is_at_risk: bool,
     /// Every robot that may do it has turned out to be unable to.
     pub is_refused: bool,
+    /// How often a step for it was refused or no route was found, since its last work.
+    pub setbacks: usize,
+    /// Why no route was found when one was last looked for.
+    pub obstruction: Option<Obstruction>,
 }
 
 impl Entry {

@@ -1,34 +1,29 @@
 //! Assigns a stream of jobs to robots and moves them, a few steps at a time. Internal to lamma, and no interface.
 //!
 //! Only the next few steps of each robot are committed. Everything after them is an intention that costs little to revise:
-//! who does which job (`assign`, `batch`), and which way a robot takes (`guidance`). Moves come from priority inheritance
-//! (`pibt`).
+//! who does which job (`assign`, `batch`), and the rest of each robot's route (`traffic`).
 //!
 //! The crate knows nothing of PDDL. Its caller, the [`Floor`], judges and commits each step, so a step that the model here
-//! gets wrong is refused and another one is tried. The search is incomplete: [`Dispatcher::stalled`] names the jobs that
-//! need a planner.
+//! gets wrong is refused and another one is tried. [`Dispatcher::stalled`] names the jobs that need a planner.
 #![doc(hidden)]
 
-mod areas;
 mod assign;
 mod batch;
 mod battery;
 mod dispatcher;
 mod floor;
-mod guidance;
 mod ids;
 mod job;
 mod matching;
-mod pibt;
-mod pockets;
 mod roadmap;
 mod robot;
 #[cfg(test)]
 mod tests;
+mod traffic;
 
 pub use dispatcher::{Dispatcher, Prospect};
-pub use floor::{Cause, Floor, Progress};
+pub use floor::{Cause, Floor, Progress, Refusal};
 pub use ids::{JobId, Place, RobotId};
-pub use job::{Begun, Job, Purpose, Stop, Urgency, Visit};
+pub use job::{Begun, Job, Obstruction, Purpose, Stop, Urgency, Visit};
 pub use roadmap::{Battery, Graph, Link, Roadmap, Time, Zone};
 pub use robot::Duty;

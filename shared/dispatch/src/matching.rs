@@ -4,10 +4,10 @@
 const IMPOSSIBLE: f64 = 1e12;
 
 /// The most pairs of a row and a column that are possible, and of those the cheapest. Infinite costs are impossible.
-pub(crate) fn cheapest_matching(costs: &[Vec<f32>]) -> Vec<(usize, usize)> {
+pub(crate) fn cheapest_matching(costs: &[Vec<f64>]) -> Vec<(usize, usize)> {
     let rows = costs.len();
     let columns = costs.first().map_or(0, Vec::len);
-    let cost = |row: usize, column: usize| f64::from(costs[row][column]).min(IMPOSSIBLE);
+    let cost = |row: usize, column: usize| costs[row][column].min(IMPOSSIBLE);
     let mut pairs = if rows <= columns {
         solve(rows, columns, cost)
     } else {
@@ -69,9 +69,9 @@ mod tests {
 
     use super::*;
 
-    fn least_sum(costs: &[Vec<f32>], taken: &mut Vec<usize>) -> f32 {
+    fn least_sum(costs: &[Vec<f64>], taken: &mut Vec<usize>) -> f64 {
         let Some(row) = costs.get(taken.len()) else { return 0.0 };
-        let mut least = f32::INFINITY;
+        let mut least = f64::INFINITY;
         for (column, cost) in row.iter().enumerate() {
             if !taken.contains(&column) {
                 taken.push(column);
@@ -88,16 +88,16 @@ mod tests {
         for _ in 0..200 {
             let rows = 1 + random.below(4);
             let columns = rows + random.below(3);
-            let mut row = |_| Vec::from_iter((0..columns).map(|_| random.below(20) as f32 - 5.0));
+            let mut row = |_| Vec::from_iter((0..columns).map(|_| random.below(20) as f64 - 5.0));
             let costs = Vec::from_iter((0..rows).map(&mut row));
-            let sum: f32 = cheapest_matching(&costs).iter().map(|&(row, column)| costs[row][column]).sum();
+            let sum: f64 = cheapest_matching(&costs).iter().map(|&(row, column)| costs[row][column]).sum();
             assert_eq!(sum, least_sum(&costs, &mut Vec::new()), "{costs:?}");
         }
     }
 
     #[test]
     fn impossible_pairs_are_left_out() {
-        let no = f32::INFINITY;
+        let no = f64::INFINITY;
         assert_eq!(cheapest_matching(&[vec![no, no], vec![no, 9.0], vec![no, 2.0]]), [(2, 1)]);
     }
 }

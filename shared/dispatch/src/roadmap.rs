@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::ids::Place;
-use crate::pockets::Pockets;
 
 /// In the world's own unit.
-pub type Time = f32;
+pub type Time = f64;
+
+/// A place, lane or zone that holds only so many robots, by number.
+pub(crate) type Resource = usize;
 
 /// The most entries in all tables of distances that are kept.
 const CACHED_ENTRIES: usize = 1 << 23;
@@ -24,6 +26,8 @@ pub struct Link {
     pub duration: Time,
     /// What it uses of the battery.
     pub energy: f64,
+    /// A number for what only one move at a time can use, such as a lift or a crossing.
+    pub lane: Option<usize>,
     /// The caller's number for it.
     pub id: usize,
 }
@@ -50,25 +54,14 @@ pub struct Zone {
     pub capacity: usize,
 }
 
-/// Places that admit only so many robots, by number.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Area {
-    /// The world sets the limit.
-    Zone(usize),
-    /// The dispatcher sets it, and may exceed it.
-    Pocket(usize),
-    /// One place, which a robot can leave only the way that another one comes.
-    Place(Place),
-}
-
 /// The moves of some robots.
 #[derive(Debug)]
 pub struct Graph {
     outgoing: Vec<Vec<Link>>,
     incoming: Vec<Vec<Link>>,
     pub(crate) battery: Option<Battery>,
-    /// The most energy that a unit of time of driving uses.
-    pub(crate) power: f64,
+    /// The median of what its moves use.
+    pub(crate) typical_energy: f64,
 }
 
 impl Graph {
@@ -80,37 +73,51 @@ impl Graph {
             outgoing[link.from].push(*link);
             incoming[link.to].push(*link);
         }
-        let power = links.iter().map(|link| link.energy / f64::from(link.duration)).fold(0.0, f64::max);
-        Graph { outgoing, incoming, battery, power }
+        let typical_energy = median(links.iter().map(|link| link.energy)).unwrap_or(0.0);
+        Graph { outgoing, incoming, battery, typical_energy }
     }
 }
 
-/// For each place, a time or cost to one target; infinite if there is no way.
-pub(crate) type Table = Arc<[Time]>;
+fn median(values: impl Iterator<Item = f64>) -> Option<f64> {
+    let mut values = Vec::from_iter(values);
+    values.sort_by(f64::total_cmp);
+    values.get(values.len() / 2).copied()
+}
+
+/// For each place, a time or energy to one target; infinite if there is no way.
+pub(crate) type Table = Arc<[f64]>;
+
+/// The quickest ways to one target.
+#[derive(Clone, Debug)]
+struct Ways {
+    times: Table,
+    /// Empty without a battery.
+    energies: Table,
+}
 
 /// The map of all robots.
 #[derive(Debug)]
 pub struct Roadmap {
+    /// By resource: the places, then the lanes, then the zones.
     capacity: Vec<u32>,
+    /// By place: the resources that a robot there takes room in.
+    resources: Vec<Vec<Resource>>,
+    /// By place: those that a move of any robot leads to or comes from.
+    neighbours: Vec<Vec<Place>>,
     pub(crate) graphs: Vec<Graph>,
-    pub(crate) zones: Vec<Zone>,
-    /// By place.
-    zone_of: Vec<Option<usize>>,
-    pub(crate) pockets: Pockets,
-    /// The mean duration of a move.
+    /// The median duration of a move. A mean would follow a few very slow lanes.
     pub(crate) step: Time,
     /// Places that no robot may enter for now.
     closed: BTreeSet<Place>,
     /// By graph and target. The mutex keeps a coordinator `Sync`.
-    tables: Mutex<BTreeMap<(usize, Place), Table>>,
+    tables: Mutex<BTreeMap<(usize, Place), Ways>>,
 }
 
 impl Roadmap {
-    /// `capacity` says for each place how many robots it holds.
-    pub fn new(capacity: Vec<u32>, graphs: Vec<Graph>) -> Roadmap {
+    /// `capacity` says for each place how many robots it holds, with `u32::MAX` for any number.
+    pub fn new(mut capacity: Vec<u32>, graphs: Vec<Graph>) -> Roadmap {
         let links = || graphs.iter().flat_map(|graph| graph.outgoing.iter().flatten());
-        let total: Time = links().map(|link| link.duration).sum();
-        let step = if total > 0.0 { total / links().count() as Time } else { 1.0 };
+        let step = median(links().map(|link| link.duration)).unwrap_or(1.0);
         let mut neighbours = vec![Vec::new(); capacity.len()];
         for link in links() {
             neighbours[link.from].push(link.to);
@@ -120,58 +127,74 @@ impl Roadmap {
             own.sort_unstable();
             own.dedup();
         }
-        let pockets = Pockets::of(&neighbours, &capacity);
-        let zone_of = vec![None; capacity.len()];
+        let own = |(place, &room): (Place, &u32)| if room < u32::MAX { vec![place] } else { Vec::new() };
+        let resources = capacity.iter().enumerate().map(own).collect();
+        let lanes = links().filter_map(|link| link.lane).max().map_or(0, |last| last + 1);
+        capacity.resize(capacity.len() + lanes, 1);
         Roadmap {
             capacity,
+            resources,
+            neighbours,
             graphs,
-            zones: Vec::new(),
-            zone_of,
-            pockets,
             step,
             closed: BTreeSet::new(),
             tables: Mutex::default(),
         }
     }
 
-    /// The same map with zones, which do not overlap.
-    #[must_use]
-    pub fn with_zones(mut self, zones: Vec<Zone>) -> Roadmap {
-        for (index, zone) in zones.iter().enumerate() {
-            zone.places.iter().for_each(|&place| self.zone_of[place] = Some(index));
+    /// Zones may overlap.
+    pub fn add_zone(&mut self, zone: &Zone) {
+        for &place in &zone.places {
+            self.resources[place].push(self.capacity.len());
         }
-        Roadmap { zones, ..self }
+        self.capacity.push(zone.capacity as u32);
     }
 
     pub(crate) fn places(&self) -> usize {
+        self.resources.len()
+    }
+
+    pub(crate) fn resource_count(&self) -> usize {
         self.capacity.len()
     }
 
-    pub(crate) fn capacity(&self, place: Place) -> usize {
-        self.capacity[place] as usize
+    pub(crate) fn capacity(&self, resource: Resource) -> usize {
+        self.capacity[resource] as usize
     }
 
-    /// The areas that a place lies in.
-    pub(crate) fn areas(&self, place: Place) -> impl Iterator<Item = Area> {
-        self.zone_of[place].map(Area::Zone).into_iter().chain(self.pockets.around(place).map(Area::Pocket))
+    /// Whether so many robots can be in each other's way.
+    pub(crate) fn has_traffic(&self, robots: usize) -> bool {
+        self.resources.iter().flatten().any(|&resource| self.capacity(resource) < robots)
     }
 
-    pub(crate) fn contains(&self, area: Area, place: Place) -> bool {
-        area == Area::Place(place) || self.areas(place).any(|other| other == area)
+    pub(crate) fn neighbours(&self, place: Place) -> &[Place] {
+        &self.neighbours[place]
     }
 
-    /// The areas that the second place lies in, and the first does not.
-    pub(crate) fn entered(&self, from: Place, to: Place) -> impl Iterator<Item = Area> {
-        self.areas(to).filter(move |&area| !self.contains(area, from))
+    /// Those that a robot at a place takes room in.
+    pub(crate) fn resources(&self, place: Place) -> &[Resource] {
+        &self.resources[place]
     }
 
-    /// How many robots an area admits.
-    pub(crate) fn room(&self, area: Area) -> usize {
-        match area {
-            Area::Zone(zone) => self.zones[zone].capacity,
-            Area::Place(place) => self.capacity(place),
-            Area::Pocket(pocket) => self.pockets.capacity(pocket),
-        }
+    pub(crate) fn lane(&self, link: &Link) -> Option<Resource> {
+        link.lane.map(|lane| self.places() + lane)
+    }
+
+    /// The resources that a move takes at its start.
+    pub(crate) fn taken(&self, link: &Link) -> impl Iterator<Item = Resource> + use<'_> {
+        self.difference(link.to, link.from).chain(self.lane(link))
+    }
+
+    /// The resources that a move gives back at its end.
+    pub(crate) fn released(&self, link: &Link) -> impl Iterator<Item = Resource> + use<'_> {
+        self.difference(link.from, link.to).chain(self.lane(link))
+    }
+
+    fn difference(&self, place: Place, other: Place) -> impl Iterator<Item = Resource> + use<'_> {
+        self.resources[place]
+            .iter()
+            .copied()
+            .filter(move |resource| !self.resources[other].contains(resource))
     }
 
     /// Says whether that is a change.
@@ -182,6 +205,10 @@ impl Roadmap {
         self.closed = places;
         self.tables().clear();
         true
+    }
+
+    pub(crate) fn is_closed(&self, place: Place) -> bool {
+        self.closed.contains(&place)
     }
 
     pub(crate) fn moves(&self, graph: usize, place: Place) -> impl Iterator<Item = &Link> {
@@ -197,16 +224,29 @@ impl Roadmap {
         }
     }
 
-    fn tables(&self) -> MutexGuard<'_, BTreeMap<(usize, Place), Table>> {
+    fn tables(&self) -> MutexGuard<'_, BTreeMap<(usize, Place), Ways>> {
         self.tables.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// What the quickest way uses of the battery of a robot that has one.
+    pub(crate) fn energy(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> f64 {
+        match (from, to) {
+            (_, None) => 0.0,
+            (None, Some(_)) => f64::INFINITY,
+            (Some(from), Some(to)) => self.ways(graph, to).energies[from],
+        }
+    }
+
     pub(crate) fn distances(&self, graph: usize, to: Place) -> Table {
+        self.ways(graph, to).times
+    }
+
+    fn ways(&self, graph: usize, to: Place) -> Ways {
         let mut tables = self.tables();
         if tables.len() * self.places() > CACHED_ENTRIES && !tables.contains_key(&(graph, to)) {
             tables.clear();
         }
-        tables.entry((graph, to)).or_insert_with(|| self.costs(graph, to, |link| link.duration)).clone()
+        tables.entry((graph, to)).or_insert_with(|| self.search(graph, to, &self.closed)).clone()
     }
 
     /// Whether there is a way through the places that are closed now. False if none is.
@@ -217,8 +257,7 @@ impl Roadmap {
         // These tables are kept beside the others, under the numbers of further graphs.
         let mut tables = self.tables();
         let table = tables.entry((self.graphs.len() + graph, to));
-        table.or_insert_with(|| self.search(graph, to, &BTreeSet::new(), |link| link.duration))[from]
-            .is_finite()
+        table.or_insert_with(|| self.search(graph, to, &BTreeSet::new())).times[from].is_finite()
     }
 
     /// Forgets the distances to places that are of no interest any more.
@@ -226,36 +265,45 @@ impl Roadmap {
         self.tables().retain(|(_, target), _| targets.contains(target));
     }
 
-    /// The costs of the cheapest ways to a target.
-    pub(crate) fn costs(&self, graph: usize, to: Place, cost: impl Fn(&Link) -> Time) -> Table {
-        self.search(graph, to, &self.closed, cost)
+    /// The first move of a shortest way.
+    pub(crate) fn next_move(&self, graph: usize, from: Place, distances: &[Time]) -> Option<&Link> {
+        let closer = self.moves(graph, from).filter(|link| distances[link.to] < distances[from]);
+        let total = |link: &Link| link.duration + distances[link.to];
+        closer.min_by(|a, b| total(a).total_cmp(&total(b)))
+    }
+
+    /// A shortest way; empty if there is none.
+    pub(crate) fn path(&self, graph: usize, from: Place, to: Place) -> Vec<Link> {
+        let distances = self.distances(graph, to);
+        let first = self.next_move(graph, from, &distances);
+        std::iter::successors(first, |link| self.next_move(graph, link.to, &distances)).copied().collect()
     }
 
     /// Dijkstra's algorithm, backwards from the target.
-    fn search(
-        &self,
-        graph: usize,
-        to: Place,
-        closed: &BTreeSet<Place>,
-        cost: impl Fn(&Link) -> Time,
-    ) -> Table {
+    fn search(&self, graph: usize, to: Place, closed: &BTreeSet<Place>) -> Ways {
         let mut best = vec![Time::INFINITY; self.places()];
+        let mut energies = best.clone();
         best[to] = 0.0;
+        energies[to] = 0.0;
         // The bits of numbers that are not negative are ordered as the numbers are.
-        let mut open = BinaryHeap::from([Reverse((0_u32, to))]);
+        let mut open = BinaryHeap::from([Reverse((0_u64, to))]);
         while let Some(Reverse((bits, place))) = open.pop() {
             if bits != best[place].to_bits() || closed.contains(&place) {
                 continue;
             }
             for link in &self.graphs[graph].incoming[place] {
-                let total = best[place] + cost(link);
+                let total = best[place] + link.duration;
                 if total < best[link.from] {
                     best[link.from] = total;
+                    energies[link.from] = energies[place] + link.energy;
                     open.push(Reverse((total.to_bits(), link.from)));
                 }
             }
         }
-        best.into()
+        if self.graphs[graph].battery.is_none() {
+            energies.clear();
+        }
+        Ways { times: best.into(), energies: energies.into() }
     }
 }
 
@@ -265,7 +313,7 @@ mod tests {
 
     #[test]
     fn a_closed_place_can_be_left_but_not_entered() {
-        let link = |from, to| Link { from, to, duration: 2.0, energy: 0.0, id: 0 };
+        let link = |from, to| Link { from, to, duration: 2.0, energy: 0.0, lane: None, id: 0 };
         let graph = Graph::new(3, &[link(0, 1), link(1, 2)], None);
         let mut roadmap = Roadmap::new(vec![1; 3], vec![graph]);
         assert_eq!(*roadmap.distances(0, 2), [4.0, 2.0, 0.0]);

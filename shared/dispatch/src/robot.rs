@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::guidance::Guide;
 use crate::ids::{JobId, Place};
 use crate::job::{Purpose, Visit};
-use crate::roadmap::{Area, Time};
+use crate::roadmap::{Link, Time};
+use crate::traffic::Route;
 
 /// What a robot may be asked to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,18 +39,6 @@ pub(crate) enum Position {
     First,
 }
 
-/// A robot has to leave an area.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Escape {
-    pub area: Area,
-    /// Where it goes if it has no work.
-    pub exit: Place,
-    /// The job that needs the area.
-    pub job: JobId,
-    /// It goes to the exit even if it has work.
-    pub is_retreat: bool,
-}
-
 #[derive(Debug, Default)]
 pub(crate) struct Robot {
     /// After its committed steps; `None` if it is not on the map.
@@ -63,22 +51,32 @@ pub(crate) struct Robot {
     /// The multiple of the usual times that it takes.
     pub pace: f64,
     pub agenda: Vec<Visit>,
-    pub guide: Option<Guide>,
-    /// The dispatcher's count of steps when it last did some work, or had none. Who has waited longest goes first.
-    pub since: u64,
-    /// The least distance to its next visit so far, and the count of steps when it got there.
-    pub closest: Option<(Time, u64)>,
+    /// The first visits of the agenda, for which it needs a route.
+    pub goals: Vec<Visit>,
+    /// Its steps that are not committed.
+    pub route: Route,
+    /// When its committed steps end.
+    pub ready: Time,
+    /// When it last did some work, or had none. The longer ago, the more a delay counts.
+    pub since: Time,
+    /// When its route is next looked at.
+    pub review_at: Time,
+    /// Since when it has had goals and no route to any.
+    pub waits_since: Option<Time>,
+    /// Its next work has been refused, so it does not try again before its review.
+    pub is_refused: bool,
+    /// The job for which it last had to make way.
+    pub makes_way_for: Option<JobId>,
+    /// It has moved since its last work, so it has no reason to stay just where it is.
+    pub has_moved: bool,
+    /// The places that it has been refused, each from one origin or from any.
+    pub barred: BTreeSet<(Place, Option<Place>)>,
     /// The jobs, by recipe and position, that it has turned out to be unable to do as it is now.
     pub unable: BTreeSet<(JobId, usize, Position)>,
     /// How often it has had no room for a further job since its last work.
     pub refusals: usize,
-    /// What it has left after its committed steps, as of the last assignment.
+    /// What it has left after its committed steps.
     pub charge: f64,
-    pub escape: Option<Escape>,
-    /// The entrance of a pocket that has room kept for it on its way to its target.
-    pub permit: Option<Place>,
-    /// Where it has recharged, until it moves.
-    pub recharged_at: Option<Place>,
 }
 
 impl Robot {
@@ -86,15 +84,23 @@ impl Robot {
         self.agenda.iter().any(|visit| visit.job == job)
     }
 
-    /// The job for which it is under way.
-    pub fn cause(&self) -> Option<JobId> {
-        self.agenda.first().map(|visit| visit.job).or(self.escape.map(|escape| escape.job))
-    }
-
     /// Where it has to go next.
     pub fn target(&self) -> Option<Place> {
-        let visit = self.agenda.first().filter(|_| !self.escape.is_some_and(|escape| escape.is_retreat));
-        visit.map_or(self.escape.map(|escape| escape.exit), |visit| visit.stop.place)
+        self.agenda.first()?.stop.place
+    }
+
+    pub fn lacks_route(&self) -> bool {
+        !self.goals.is_empty() && self.route.visits().next().is_none()
+    }
+
+    /// Where its route ends.
+    pub fn last_place(&self) -> Option<Place> {
+        self.route.moves().next_back().map(|link| link.to).or(self.place)
+    }
+
+    pub fn may_take(&self, link: &Link) -> bool {
+        self.barred.is_empty()
+            || !self.barred.contains(&(link.to, None)) && !self.barred.contains(&(link.to, Some(link.from)))
     }
 
     /// Takes a job off its agenda. Nothing is set down for a job that is gone.

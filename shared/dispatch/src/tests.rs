@@ -1,16 +1,23 @@
 //! The dispatcher on a simulated floor.
 
 mod simulation;
+mod traffic;
 
 use std::collections::BTreeSet;
 
 use lamma_schedule::Random;
-pub(crate) use simulation::grid;
-use simulation::{Deed, Simulation, grid_links, grid_with};
+use simulation::{Deed, Simulation, grid, grid_links, grid_with};
 
-use crate::{Battery, Duty, Graph, JobId, Place, Prospect, Roadmap, RobotId, Time, Urgency, Zone};
+use crate::{
+    Battery, Duty, Graph, JobId, Obstruction, Place, Prospect, Roadmap, RobotId, Time, Urgency, Zone,
+};
 
 const ORDINARY: Urgency = Urgency { priority: 0, is_pressed: false, time_left: None };
+
+fn with_zones(mut roadmap: Roadmap, zones: &[Zone]) -> Roadmap {
+    zones.iter().for_each(|zone| roadmap.add_zone(zone));
+    roadmap
+}
 
 fn count(simulation: &Simulation, wanted: impl Fn(&Deed) -> bool) -> usize {
     simulation.site.log.iter().filter(|(_, deed, _)| wanted(deed)).count()
@@ -88,7 +95,7 @@ fn jobs_behind_a_closed_place_wait_and_leave_the_robots_to_the_others() {
     simulation.run_until(Time::INFINITY);
     assert!(simulation.delivered(1).is_some());
     assert_eq!(simulation.dispatcher.prospect(JobId(0)), Prospect::Closed);
-    assert_eq!(simulation.dispatcher.stalled(), []);
+    assert_eq!(simulation.dispatcher.stalled(true), []);
     simulation.dispatcher.close(BTreeSet::new());
     simulation.run_until(Time::INFINITY);
     assert!(simulation.delivered(0).is_some());
@@ -99,15 +106,17 @@ fn robots_that_cannot_pass_each_other_are_reported_as_stalled() {
     let mut simulation = Simulation::new(grid(&["......"]), &[0, 5]);
     simulation.dispatcher.set_duty(RobotId(1), Duty::Leaving, 1.0);
     simulation.order(0, 0, 5, ORDINARY);
-    while simulation.tick() && simulation.dispatcher.stalled().is_empty() {}
-    assert_eq!(simulation.dispatcher.stalled(), [JobId(0)]);
+    while simulation.tick() && simulation.dispatcher.stalled(true).is_empty() {}
+    assert_eq!(simulation.dispatcher.stalled(true), [JobId(0)]);
+    let obstruction = Obstruction { robot: RobotId(0), target: 5, blockers: vec![(RobotId(1), 5)] };
+    assert_eq!(simulation.dispatcher.obstruction(JobId(0)), Some(&obstruction));
 }
 
 #[test]
 fn an_idle_robot_leaves_an_aisle_for_one() {
     let rows = [".......", ".#####.", "......."];
     let aisle = Zone { places: (1..6).collect(), capacity: 1 };
-    let mut simulation = Simulation::new(grid(&rows).with_zones(vec![aisle]), &[14, 5]);
+    let mut simulation = Simulation::new(with_zones(grid(&rows), &[aisle]), &[14, 5]);
     simulation.order(0, 14, 1, ORDINARY);
     simulation.run_until(Time::INFINITY);
     let position = |wanted| simulation.site.log.iter().position(|(_, deed, _)| *deed == wanted).unwrap();
@@ -120,7 +129,7 @@ fn robots_take_turns_at_a_dead_end_behind_a_zone() {
     let rows = [".....", ".###.", ".....", "##.##", "##.##"];
     for seed in 0..10 {
         let zones = vec![Zone { places: [12, 13].into(), capacity: 1 }];
-        let mut simulation = Simulation::new(grid(&rows).with_zones(zones.clone()), &[0, 4]);
+        let mut simulation = Simulation::new(with_zones(grid(&rows), &zones), &[0, 4]);
         simulation.site.zones = zones;
         assert_eq!(serve(&mut simulation, &[0, 10, 22], 20, &mut Random::new(seed)), Ok(()), "seed {seed}");
     }
@@ -159,7 +168,7 @@ fn serve(
             issued += 1;
         }
         let is_moving = simulation.tick();
-        let stalled = simulation.dispatcher.stalled();
+        let stalled = simulation.dispatcher.stalled(true);
         if !is_moving || !stalled.is_empty() {
             return Err(format!("{stalled:?} stalled after {delivered} orders"));
         }
@@ -196,7 +205,6 @@ fn random_map(random: &mut Random) -> (Roadmap, Vec<Place>) {
     (roadmap, places)
 }
 
-/// The dispatcher is incomplete, so a few maps may stall.
 #[test]
 fn streams_of_orders_on_random_maps_are_delivered() {
     let mut stalled = Vec::new();
@@ -208,7 +216,7 @@ fn streams_of_orders_on_random_maps_are_delivered() {
             stalled.push(format!("seed {seed}: {why}"));
         }
     }
-    assert!(stalled.len() <= 3, "{stalled:#?}");
+    assert!(stalled.is_empty(), "{stalled:#?}");
 }
 
 /// Each zone is a place with its neighbours, as where nodes are closer than a robot's size.
@@ -229,11 +237,11 @@ fn streams_of_orders_through_zones_for_one_robot_are_delivered() {
                 zones.push(Zone { places: zone, capacity: 1 });
             }
         }
-        let mut simulation = Simulation::new(roadmap.with_zones(zones.clone()), starts);
+        let mut simulation = Simulation::new(with_zones(roadmap, &zones), starts);
         simulation.site.zones = zones;
         if let Err(why) = serve(&mut simulation, &places, 60, &mut random) {
             stalled.push(format!("seed {seed}: {why}"));
         }
     }
-    assert!(stalled.len() <= 6, "{stalled:#?}");
+    assert!(stalled.is_empty(), "{stalled:#?}");
 }

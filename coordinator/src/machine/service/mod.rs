@@ -30,6 +30,8 @@ pub(crate) struct Service {
     /// The last epoch in which planning began, or may not begin.
     used_epoch: Epoch,
     planning_limit_ms: u64,
+    /// They bind every plan beside the rules, and the arbiter does not know them.
+    passing_bans: Vec<Ban>,
 }
 
 /// What to plan in the open epoch.
@@ -64,7 +66,12 @@ impl Service {
         core.fleet.standing = true;
         core.mission.understanding = None;
         core.now = now;
-        Service { used_epoch: Epoch(0), planning_limit_ms: core.config.time_limit_ms, core }
+        Service {
+            used_epoch: Epoch(0),
+            planning_limit_ms: core.config.time_limit_ms,
+            passing_bans: Vec::new(),
+            core,
+        }
     }
 
     /// The journal record of the present state.

@@ -1,9 +1,11 @@
 //! The standing rules of the newest frame, as planning needs them.
 
 use lamma_pddl::Name;
+use lamma_planner::WorldState;
 use lamma_protocol::internal::{Argument, MonitorRecord, Prohibition};
 
 use super::Service;
+use crate::dispatch::Restraints;
 use crate::mission::bans::Ban;
 
 impl Service {
@@ -12,9 +14,20 @@ impl Service {
         self.core.fleet.view.status().monitors.iter().filter(|monitor| monitor.constraint.is_some())
     }
 
-    /// What the rules forbid among the objects that exist.
+    /// What the rules forbid among the objects that exist, and what is forbidden for a while.
     pub fn rule_bans(&self) -> Vec<Ban> {
-        self.rules().flat_map(|rule| &rule.prohibitions).flat_map(|one| self.bans_of(one)).collect()
+        let by_rules = self.rules().flat_map(|rule| &rule.prohibitions).flat_map(|one| self.bans_of(one));
+        by_rules.chain(self.passing_bans.iter().cloned()).collect()
+    }
+
+    /// Replaces what is forbidden for a while. Says whether that is a change.
+    pub fn set_passing_bans(&mut self, bans: Vec<Ban>) -> bool {
+        std::mem::replace(&mut self.passing_bans, bans) != self.passing_bans
+    }
+
+    /// What binds the steps that follow a state, which may include the ends of running steps.
+    pub fn restraints(&self, state: &WorldState) -> Restraints {
+        Restraints { bans: self.rule_bans(), monitors: self.core.monitors(state) }
     }
 
     fn bans_of(&self, prohibition: &Prohibition) -> Vec<Ban> {

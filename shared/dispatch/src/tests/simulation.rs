@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::{
-    Battery, Cause, Dispatcher, Duty, Floor, Graph, Job, JobId, Link, Place, Progress, Purpose, Roadmap,
-    RobotId, Stop, Time, Urgency, Visit, Zone,
+    Battery, Cause, Dispatcher, Duty, Floor, Graph, Job, JobId, Link, Place, Progress, Purpose, Refusal,
+    Roadmap, RobotId, Stop, Time, Urgency, Visit, Zone,
 };
 
 /// The links of a grid, whose places are numbered row by row.
@@ -17,7 +17,7 @@ pub fn grid_links(rows: &[&str]) -> Vec<Link> {
         let right = Some(place + 1).filter(|next| next % width > 0);
         for other in right.into_iter().chain([place + width]).filter(|&other| is_open(other)) {
             for (from, to) in [(place, other), (other, place)] {
-                links.push(Link { from, to, duration: 1.0, energy: 1.0, id: links.len() });
+                links.push(Link { from, to, duration: 1.0, energy: 1.0, lane: None, id: links.len() });
             }
         }
     }
@@ -58,6 +58,8 @@ pub struct Site {
     pub robots: Vec<SimulatedRobot>,
     pub room: usize,
     pub zones: Vec<Zone>,
+    /// They are kept as the zones are, but the dispatcher is only told when it breaks one.
+    pub rules: Vec<Zone>,
     pub laden_graph: Option<usize>,
     pub full_charge: f64,
     pub now: Time,
@@ -87,15 +89,19 @@ impl Floor for Site {
         true
     }
 
+    fn busy_for(&self, _: RobotId) -> Time {
+        0.0
+    }
+
     fn restricted_graph(&self, robot: RobotId) -> Option<usize> {
-        self.laden_graph.filter(|_| !self.robots[robot.0].loads.is_empty())
+        self.laden_graph.map(|laden| if self.robots[robot.0].loads.is_empty() { 0 } else { laden })
     }
 
     fn charge(&self, robot: RobotId) -> f64 {
         self.robots[robot.0].charge
     }
 
-    fn drive(&mut self, id: RobotId, link: &Link, _: Cause) -> bool {
+    fn drive(&mut self, id: RobotId, link: &Link, _: Cause) -> Result<Time, Refusal> {
         assert!(self.robots.iter().all(|other| other.place != link.to), "{id:?} collides at {}", link.to);
         for zone in self.zones.iter().filter(|zone| zone.places.contains(&link.to)) {
             let others = self
@@ -103,6 +109,13 @@ impl Floor for Site {
                 .iter()
                 .filter(|other| other.place != link.from && zone.places.contains(&other.place));
             assert!(others.count() < zone.capacity, "{id:?} enters a full zone at {}", link.to);
+        }
+        for rule in self.rules.iter().filter(|rule| rule.places.contains(&link.to)) {
+            let others =
+                self.robots.iter().filter(|it| it.place != link.from && rule.places.contains(&it.place));
+            if others.count() >= rule.capacity {
+                return Err(Refusal::Crowded(rule.clone()));
+            }
         }
         let robot = &mut self.robots[id.0];
         assert_eq!(robot.place, link.from);
@@ -112,10 +125,10 @@ impl Floor for Site {
         let free = self.left.get(&link.to).copied().unwrap_or(0.0);
         let end = self.commit(id, Deed::Drive(link.from, link.to), free, link.duration);
         self.left.insert(link.from, end);
-        true
+        Ok(link.duration)
     }
 
-    fn work(&mut self, id: RobotId, visit: &Visit) -> bool {
+    fn work(&mut self, id: RobotId, visit: &Visit) -> Result<Time, Refusal> {
         assert!(self.can_do(id, &[*visit]));
         let robot = &mut self.robots[id.0];
         assert_eq!(visit.stop.place, Some(robot.place));
@@ -131,7 +144,7 @@ impl Floor for Site {
             _ => robot.loads.retain(|job| *job != visit.job),
         }
         self.commit(id, deed, 0.0, visit.stop.duration);
-        true
+        Ok(visit.stop.duration)
     }
 
     fn can_do(&mut self, robot: RobotId, visits: &[Visit]) -> bool {

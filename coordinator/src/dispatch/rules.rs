@@ -1,0 +1,90 @@
+//! The standing rules and the problem's constraints, after all committed steps.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Domain, GroundAtom};
+use lamma_planner::internal::{Monitor, Monitors, Snapshot};
+use lamma_planner::interpreter::Change;
+use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::message::{Act, Gate};
+
+use super::scope::{Occurrence, Scope};
+use crate::mission::bans::Ban;
+
+/// What binds every step, as the arbiter has it in some state.
+#[derive(Debug, Default)]
+pub(crate) struct Restraints {
+    pub bans: Vec<Ban>,
+    pub monitors: Monitors,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Rules {
+    pub restraints: Restraints,
+    scope: Scope,
+    /// The steps that have not ended and that change what a rule reads, each as the gate that it opens.
+    pending: Vec<(Gate, Vec<Occurrence>)>,
+}
+
+impl Rules {
+    pub fn new(restraints: Restraints, domain: &Domain, changing: &BTreeSet<Name>) -> Rules {
+        let scope = Scope::new(restraints.monitors.iter().flat_map(Monitor::formulas), domain, changing);
+        Rules { restraints, scope, pending: Vec::new() }
+    }
+
+    /// Whether these monitors follow the same formulas.
+    pub fn are_those_of(&self, other: &Restraints) -> bool {
+        self.restraints
+            .monitors
+            .iter()
+            .map(Monitor::formulas)
+            .eq(other.monitors.iter().map(Monitor::formulas))
+    }
+
+    pub fn has_monitors(&self) -> bool {
+        !self.restraints.monitors.is_empty()
+    }
+
+    pub fn forbid(&self, GroundAct { action, args }: &GroundAct) -> bool {
+        let bans = &self.restraints.bans;
+        !bans.is_empty() && bans.iter().any(|ban| ban.forbids(&Act::new(action, args)))
+    }
+
+    /// Where the rules read these facts and numbers.
+    pub fn occurrences<'a>(
+        &self,
+        atoms: impl Iterator<Item = &'a GroundAtom>,
+        state: &WorldState,
+    ) -> Vec<Occurrence> {
+        atoms.flat_map(|atom| self.scope.occurrences(atom, state)).collect()
+    }
+
+    /// Whether a state, in which these facts and numbers are new, breaks a rule.
+    pub fn are_broken_by(&self, now: Snapshot<'_>, changed: &[GroundAtom]) -> bool {
+        // The monitors only ask what has changed, and not how.
+        let change = Change { added: changed.to_vec(), ..Change::default() };
+        self.restraints.monitors.would_break(now, &change).is_some()
+    }
+
+    /// Appends a step, which opens this gate. Gives the gates of the other robots' steps that it must not overlap with.
+    pub fn append(&mut self, own: Gate, occurrences: Vec<Occurrence>, state: &WorldState) -> Vec<Gate> {
+        let mut gates: Vec<Gate> = Vec::new();
+        for (gate, earlier) in self.pending.iter().rev().filter(|_| !occurrences.is_empty()) {
+            let is_covered = gate.agent == own.agent || gates.iter().any(|later| later.agent == gate.agent);
+            let is_related = |a: &Occurrence| occurrences.iter().any(|b| self.scope.are_related(a, b, state));
+            if !is_covered && earlier.iter().any(is_related) {
+                gates.push(*gate);
+            }
+        }
+        if !occurrences.is_empty() {
+            self.pending.push((own, occurrences));
+        }
+        gates
+    }
+
+    /// Forgets the steps that have ended, given how many each member has done.
+    pub fn follow(&mut self, done: &[usize]) {
+        self.pending.retain(|(gate, _)| gate.done.index() > done[gate.agent.index()]);
+    }
+}

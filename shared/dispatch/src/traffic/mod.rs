@@ -1,0 +1,82 @@
+//! Routes in space and time, and their commitment a few steps at a time.
+//!
+//! Each robot has a route through its next visits, at whose end it rests for good. Together the routes are always a valid
+//! plan, so robots cannot deadlock however long their steps take: only the order of the steps in each place is binding.
+//! A change is made only if the result is valid again.
+//!
+//! - `sipp` finds one robot's route among the `reservations` of the others.
+//! - `negotiation` plans a few robots again, with the resting ones that they displace.
+//! - `pebbles` finds a way where that fails.
+//! - `routing` decides who is planned when, and with whom.
+//! - `timing` keeps the times true to what has happened, and `commit` hands the steps out.
+
+mod commit;
+mod negotiation;
+mod pebbles;
+mod reservations;
+mod route;
+mod routing;
+mod sipp;
+mod timing;
+
+use reservations::Reservations;
+pub(crate) use route::Route;
+use route::Step;
+
+use crate::ids::{Place, RobotId};
+use crate::roadmap::{Roadmap, Time};
+
+/// Once a place has been entered so often, all counts are halved, so that they follow the recent traffic.
+const MOST_ENTRIES: u32 = 256;
+
+/// A committed step that has not ended.
+#[derive(Debug)]
+struct Pending {
+    robot: RobotId,
+    step: Step,
+    /// As the floor has given it, which knows whether a door is open or how empty a battery is.
+    duration: Time,
+    /// How many of the floor's steps the robot has done once it has ended.
+    count: usize,
+}
+
+#[derive(Debug)]
+pub(crate) struct Traffic {
+    /// The latest planned end of a step that has ended. It stands in for a clock.
+    pub now: Time,
+    /// That time when the routes were last looked at; `None` if they may no longer fit the agendas or the map.
+    pub routed_at: Option<Time>,
+    /// In the order of their commitment.
+    pending: Vec<Pending>,
+    reservations: Reservations,
+    /// By place: how often robots with work have entered it, and the greatest of these counts.
+    entries: Vec<u32>,
+    most_entries: u32,
+}
+
+impl Traffic {
+    pub fn new(roadmap: &Roadmap) -> Traffic {
+        Traffic {
+            now: 0.0,
+            routed_at: None,
+            pending: Vec::new(),
+            reservations: Reservations::default(),
+            entries: vec![0; roadmap.places()],
+            most_entries: 1,
+        }
+    }
+
+    fn count_entry(&mut self, place: Place) {
+        self.entries[place] += 1;
+        self.most_entries = self.most_entries.max(self.entries[place]);
+        if self.most_entries == MOST_ENTRIES {
+            self.entries.iter_mut().for_each(|count| *count /= 2);
+            self.most_entries /= 2;
+        }
+    }
+
+    /// How much a place is used, from 0 to 1 for the busiest.
+    fn use_of(&self, place: Place) -> f64 {
+        f64::from(self.entries[place]) / f64::from(self.most_entries)
+    }
+}

@@ -1,0 +1,76 @@
+//! The steps that one robot is going to take.
+
+use crate::job::Visit;
+use crate::roadmap::{Link, Time};
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Action {
+    Move(Link),
+    Work(Visit),
+}
+
+impl Action {
+    /// At the usual pace.
+    pub fn duration(&self) -> Time {
+        match self {
+            Action::Move(link) => link.duration,
+            Action::Work(visit) => visit.stop.duration,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Step {
+    pub action: Action,
+    pub start: Time,
+    pub end: Time,
+}
+
+impl Step {
+    pub fn link(&self) -> Option<&Link> {
+        match &self.action {
+            Action::Move(link) => Some(link),
+            Action::Work(_) => None,
+        }
+    }
+
+    pub fn visit(&self) -> Option<&Visit> {
+        match &self.action {
+            Action::Move(_) => None,
+            Action::Work(visit) => Some(visit),
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Route {
+    pub steps: Vec<Step>,
+}
+
+impl Route {
+    pub fn moves(&self) -> impl DoubleEndedIterator<Item = &Link> {
+        self.steps.iter().filter_map(Step::link)
+    }
+
+    pub fn visits(&self) -> impl Iterator<Item = &Visit> {
+        self.steps.iter().filter_map(Step::visit)
+    }
+
+    /// When the work of each visit ends.
+    pub fn work_ends(&self) -> impl Iterator<Item = Time> {
+        self.steps.iter().filter(|step| step.visit().is_some()).map(|step| step.end)
+    }
+
+    /// Drops its work from the first visit on that is not the next of these. The moves stay, since other routes rely
+    /// on them. Says whether that is a change.
+    pub fn keep_visits(&mut self, goals: &[Visit]) -> bool {
+        let mut kept = self.visits().zip(goals).take_while(|(own, goal)| own == goal).count();
+        let before = self.steps.len();
+        self.steps.retain(|step| {
+            let is_kept = step.visit().is_none() || kept > 0;
+            kept -= usize::from(is_kept && step.visit().is_some());
+            is_kept
+        });
+        self.steps.len() < before
+    }
+}

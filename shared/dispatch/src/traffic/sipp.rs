@@ -1,0 +1,312 @@
+//! One robot's route through its goals to a place of rest, by safe interval path planning (Phillips and Likhachev, ICRA
+//! 2011).
+//!
+//! A robot needs both places for the whole of a move. Other robots' moves are obstacles. Where they rest, the route may
+//! pass at a price, and the caller has to find them another place.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, BinaryHeap};
+use std::ops::Range;
+
+use super::reservations::Interval;
+use super::route::{Action, Route, Step};
+use crate::dispatcher::Dispatcher;
+use crate::ids::{Place, RobotId};
+use crate::job::Visit;
+use crate::roadmap::{Link, Resource, Table, Time};
+use crate::robot::Robot;
+
+/// What a unit of driving costs beside its time. A robot then rather waits than takes room from others on a detour.
+pub(super) const DRIVING: f64 = 0.75;
+/// What a unit of time costs once the work is done.
+const AFTERWARDS: f64 = 0.125;
+/// In typical moves: the price of resting in the busiest place, in any that is no dead end, and in one to be left clear.
+const BUSIEST: Time = 4.0;
+const THROUGH: Time = 1.0;
+const NOT_CLEAR: Time = 50.0;
+/// Of equally good ways, this makes the search follow one to its end.
+const GREED: f64 = 1.0 + 1.0 / 64.0;
+/// The states that one search may expand: for each place, and at least.
+const EXPANSIONS_PER_PLACE: usize = 8;
+const LEAST_EXPANSIONS: usize = 4_000;
+
+pub(super) struct Query<'a> {
+    pub robot: RobotId,
+    pub goals: &'a [Visit],
+    /// What it costs to displace a resting robot.
+    pub price_of: &'a dyn Fn(RobotId) -> Time,
+    /// The resources that a robot which is planned later needs.
+    pub keep_clear: &'a BTreeSet<Resource>,
+}
+
+/// When a robot can be at a place.
+#[derive(Clone, Default)]
+struct Availability {
+    /// Its safe intervals, as positions in [`Search::intervals`].
+    safe: Range<usize>,
+    /// When it is there only at the expense of a resting robot, and what that costs.
+    contested: Vec<Interval>,
+    price: Time,
+}
+
+impl Availability {
+    fn price_during(&self, (from, until): Interval) -> Time {
+        if self.contested.iter().any(|it| it.0 < until && from < it.1) { self.price } else { 0.0 }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Node {
+    place: Place,
+    /// A position in [`Search::intervals`].
+    interval: usize,
+    /// How many goals are done.
+    stage: usize,
+    time: Time,
+    cost: Time,
+    charge: f64,
+    has_moved: bool,
+    /// The node before, and the step from there.
+    parent: Option<(usize, Step)>,
+}
+
+struct Search<'a> {
+    dispatcher: &'a Dispatcher,
+    query: &'a Query<'a>,
+    robot: &'a Robot,
+    /// By stage: the distances to the next goal that has a place, and the least cost from there on.
+    estimates: Vec<(Option<Table>, Time)>,
+    /// By place: a position in `availabilities`, plus 1; 0 until it has been looked at.
+    looked_at: Vec<u32>,
+    availabilities: Vec<Availability>,
+    intervals: Vec<Interval>,
+    /// By interval and stage: the earliest time with which it has been expanded.
+    expanded: Vec<Time>,
+    nodes: Vec<Node>,
+    /// The estimated cost as bits, the node, and whether the route ends there.
+    open: BinaryHeap<(Reverse<u64>, usize, bool)>,
+}
+
+impl Dispatcher {
+    /// The cheapest route that is found within a bounded effort.
+    pub(super) fn find_route(&self, query: &Query<'_>) -> Option<Route> {
+        let robot = &self.robots[query.robot.0];
+        let search = Search {
+            dispatcher: self,
+            query,
+            robot,
+            estimates: self.estimates(robot, query.goals),
+            looked_at: vec![0; self.roadmap.places()],
+            availabilities: Vec::new(),
+            intervals: Vec::new(),
+            expanded: Vec::new(),
+            nodes: Vec::new(),
+            open: BinaryHeap::new(),
+        };
+        search.run()
+    }
+
+    fn estimates(&self, robot: &Robot, goals: &[Visit]) -> Vec<(Option<Table>, Time)> {
+        let mut estimates: Vec<(Option<Table>, Time)> = vec![(None, 0.0)];
+        for goal in goals.iter().rev() {
+            let (mut table, mut rest) = estimates[estimates.len() - 1].clone();
+            rest += goal.stop.duration * robot.pace;
+            if let Some(place) = goal.stop.place {
+                rest += table.map_or(0.0, |onward| onward[place]) * robot.pace * (1.0 + DRIVING);
+                table = Some(self.roadmap.distances(robot.open_graph, place));
+            }
+            estimates.push((table, rest));
+        }
+        estimates.reverse();
+        estimates
+    }
+
+    /// What it costs that a robot which has had to move comes to rest at a place.
+    pub(super) fn price_of_rest(&self, place: Place) -> Time {
+        if self.roadmap.resources(place).is_empty() {
+            return 0.0;
+        }
+        let through = if self.roadmap.neighbours(place).len() > 1 { THROUGH } else { 0.0 };
+        (through + BUSIEST * self.traffic.use_of(place).sqrt()) * self.roadmap.step
+    }
+}
+
+impl Search<'_> {
+    fn run(mut self) -> Option<Route> {
+        let Robot { place, ready, charge, has_moved, .. } = *self.robot;
+        let place = place?;
+        let mut safe = self.availability(place).safe.clone();
+        let interval = safe.find(|&at| self.intervals[at].0 <= ready && ready < self.intervals[at].1)?;
+        self.push(Node {
+            place,
+            interval,
+            stage: 0,
+            time: ready,
+            cost: 0.0,
+            charge,
+            has_moved,
+            parent: None,
+        });
+        let mut budget = (EXPANSIONS_PER_PLACE * self.looked_at.len()).max(LEAST_EXPANSIONS);
+        while let Some((_, index, is_end)) = self.open.pop() {
+            if is_end {
+                return Some(self.route_to(index));
+            }
+            // Nodes come in the order of their cost, so only an earlier one can lead to something new.
+            let node = self.nodes[index];
+            let key = self.key(&node);
+            if node.time < self.expanded[key] {
+                self.expanded[key] = node.time;
+                budget = budget.checked_sub(1)?;
+                self.expand(index);
+            }
+        }
+        None
+    }
+
+    fn key(&self, node: &Node) -> usize {
+        node.interval * self.estimates.len() + node.stage
+    }
+
+    fn availability(&mut self, place: Place) -> &Availability {
+        if self.looked_at[place] == 0 {
+            let availability = self.look_at(place);
+            self.availabilities.push(availability);
+            self.looked_at[place] = self.availabilities.len() as u32;
+        }
+        &self.availabilities[self.looked_at[place] as usize - 1]
+    }
+
+    fn look_at(&mut self, place: Place) -> Availability {
+        let Dispatcher { roadmap, traffic, .. } = self.dispatcher;
+        let id = self.query.robot;
+        let mut availability = Availability::default();
+        let mut full = Vec::new();
+        for &resource in roadmap.resources(place) {
+            traffic.reservations.full_times(roadmap, resource, id, false, &mut full);
+            let prices = traffic.reservations.resting(resource, id).map(self.query.price_of);
+            if let Some(price) = prices.reduce(Time::max) {
+                availability.price = availability.price.max(price);
+                traffic.reservations.full_times(roadmap, resource, id, true, &mut availability.contested);
+            }
+        }
+        full.sort_unstable_by(|a, b| a.0.total_cmp(&b.0));
+        let first = self.intervals.len();
+        let mut free_from = self.robot.ready;
+        for (from, until) in full.into_iter().chain([(Time::INFINITY, Time::INFINITY)]) {
+            if free_from < from {
+                self.intervals.push((free_from, from));
+            }
+            free_from = free_from.max(until);
+        }
+        self.expanded.resize(self.intervals.len() * self.estimates.len(), Time::INFINITY);
+        Availability { safe: first..self.intervals.len(), ..availability }
+    }
+
+    fn push(&mut self, node: Node) {
+        let (table, rest) = &self.estimates[node.stage];
+        let way = table.as_ref().map_or(0.0, |table| table[node.place]);
+        let estimate = node.cost + GREED * (way * self.robot.pace * (1.0 + DRIVING) + rest);
+        if estimate.is_finite() && node.time < self.expanded[self.key(&node)] {
+            // The bits of numbers that are not negative are ordered as the numbers are.
+            self.open.push((Reverse(estimate.to_bits()), self.nodes.len(), false));
+            self.nodes.push(node);
+        }
+    }
+
+    fn expand(&mut self, index: usize) {
+        let (dispatcher, robot) = (self.dispatcher, self.robot);
+        let node = self.nodes[index];
+        match self.query.goals.get(node.stage) {
+            Some(goal) if goal.stop.place.is_none_or(|place| place == node.place) => self.work(index, goal),
+            None if self.intervals[node.interval].1.is_infinite() => self.rest(index),
+            _ => {}
+        }
+        for link in dispatcher.roadmap.moves(robot.open_graph, node.place) {
+            if robot.may_take(link) && dispatcher.keeps_reserve(robot, node.charge, link) {
+                self.drive(index, link);
+            }
+        }
+    }
+
+    fn work(&mut self, index: usize, goal: &Visit) {
+        let node = self.nodes[index];
+        let end = node.time + goal.stop.duration * self.robot.pace;
+        if end <= self.intervals[node.interval].1 {
+            self.push(Node {
+                stage: node.stage + 1,
+                time: end,
+                cost: node.cost + (end - node.time),
+                charge: self.dispatcher.charge_after(self.robot, node.charge, goal),
+                has_moved: false,
+                parent: Some((index, Step { action: Action::Work(*goal), start: node.time, end })),
+                ..node
+            });
+        }
+    }
+
+    fn rest(&mut self, index: usize) {
+        let Node { place, time, has_moved, mut cost, .. } = self.nodes[index];
+        let roadmap = &self.dispatcher.roadmap;
+        // A robot that takes another's place for good has gained nothing, so that costs more than passing.
+        cost += 2.0 * self.availability(place).price_during((time, Time::INFINITY));
+        if has_moved {
+            cost += self.dispatcher.price_of_rest(place);
+        }
+        if roadmap.resources(place).iter().any(|resource| self.query.keep_clear.contains(resource)) {
+            cost += NOT_CLEAR * roadmap.step;
+        }
+        self.open.push((Reverse(cost.to_bits()), index, true));
+    }
+
+    /// Tries a move into each safe interval of its target, as early as it can be.
+    fn drive(&mut self, index: usize, link: &Link) {
+        let Dispatcher { roadmap, traffic, .. } = self.dispatcher;
+        let node = self.nodes[index];
+        let duration = link.duration * self.robot.pace;
+        let leave_by = self.intervals[node.interval].1;
+        let earliest =
+            roadmap.taken(link).map(|it| traffic.reservations.opens(it)).fold(node.time, Time::max);
+        let time_weight = if node.stage < self.query.goals.len() { 1.0 } else { AFTERWARDS };
+        for interval in self.availability(link.to).safe.clone() {
+            let (from, until) = self.intervals[interval];
+            let start = self.free_lane(link, earliest.max(from), duration);
+            let end = start + duration;
+            if end > leave_by || end.is_infinite() {
+                break;
+            } else if end >= until {
+                continue;
+            }
+            let price = self.availability(link.to).price_during((start, end));
+            self.push(Node {
+                place: link.to,
+                interval,
+                time: end,
+                cost: node.cost + time_weight * (end - node.time) + DRIVING * duration + price,
+                charge: node.charge - link.energy,
+                has_moved: true,
+                parent: Some((index, Step { action: Action::Move(*link), start, end })),
+                ..node
+            });
+        }
+    }
+
+    /// The first time from this one on at which a move has its lane for so long.
+    fn free_lane(&self, link: &Link, mut start: Time, duration: Time) -> Time {
+        let Dispatcher { roadmap, traffic, .. } = self.dispatcher;
+        let Some(lane) = roadmap.lane(link) else { return start };
+        let others = traffic.reservations.of(lane).iter().filter(|it| it.robot != Some(self.query.robot));
+        while let Some(other) = others.clone().find(|it| it.from < start + duration && start < it.until) {
+            start = other.until;
+        }
+        start
+    }
+
+    fn route_to(&self, index: usize) -> Route {
+        let parents =
+            std::iter::successors(self.nodes[index].parent, |(parent, _)| self.nodes[*parent].parent);
+        let mut steps = Vec::from_iter(parents.map(|(_, step)| step));
+        steps.reverse();
+        Route { steps }
+    }
+}

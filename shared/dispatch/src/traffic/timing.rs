@@ -1,0 +1,153 @@
+//! Gives each step the earliest time that the order of the steps allows, from what has ended so far.
+//!
+//! The same pass cuts the routes that have become impossible, and then those that relied on them.
+
+use super::route::Step;
+use crate::dispatcher::Dispatcher;
+use crate::floor::Floor;
+use crate::ids::{Place, RobotId};
+use crate::roadmap::{Link, Resource, Roadmap, Time};
+
+/// The resources, while the steps are gone through in their order.
+struct Occupancy<'a> {
+    roadmap: &'a Roadmap,
+    /// By resource: how many robots are in it, and when the last one has begun to enter.
+    robots: Vec<usize>,
+    entered_at: Vec<Time>,
+    /// By resource: when those that leave it give back room that no other robot has taken over.
+    exits: Vec<Vec<Time>>,
+}
+
+impl<'a> Occupancy<'a> {
+    fn new(roadmap: &'a Roadmap, places: impl Iterator<Item = Place>) -> Self {
+        let count = roadmap.resource_count();
+        let mut robots = vec![0; count];
+        for &resource in places.flat_map(|place| roadmap.resources(place)) {
+            robots[resource] += 1;
+        }
+        Occupancy { roadmap, robots, entered_at: vec![0.0; count], exits: vec![Vec::new(); count] }
+    }
+
+    fn has_room(&self, link: &Link) -> bool {
+        self.roadmap.taken(link).all(|resource| self.robots[resource] < self.roadmap.capacity(resource))
+    }
+
+    /// Takes room in a resource, and says from when there is some.
+    fn enter(&mut self, resource: Resource) -> Time {
+        let exits = &mut self.exits[resource];
+        exits.sort_by(|a, b| b.total_cmp(a));
+        let mut time = self.entered_at[resource];
+        // More than one exit is awaited where steps have ended out of their order.
+        while self.robots[resource] + exits.len() >= self.roadmap.capacity(resource)
+            && let Some(exit) = exits.pop()
+        {
+            time = time.max(exit);
+        }
+        self.robots[resource] += 1;
+        time
+    }
+
+    /// Gives a step its times.
+    fn schedule(&mut self, step: &mut Step, earliest: Time, duration: Time, now: Time) {
+        let roadmap = self.roadmap;
+        let link = step.link().copied();
+        let taken = || link.iter().flat_map(|link| roadmap.taken(link));
+        step.start = taken().map(|resource| self.enter(resource)).fold(earliest, Time::max);
+        // A step that is late is taken to end at once.
+        step.end = now.max(step.start + duration);
+        for resource in taken() {
+            self.entered_at[resource] = step.start;
+        }
+        for resource in link.iter().flat_map(|link| roadmap.released(link)) {
+            self.robots[resource] -= 1;
+            self.exits[resource].push(step.end);
+        }
+    }
+}
+
+impl Dispatcher {
+    /// Forgets all steps, since the floor has taken back those that had not begun.
+    pub fn forget_steps(&mut self) {
+        self.traffic.pending.clear();
+        self.traffic.routed_at = None;
+        for robot in &mut self.robots {
+            robot.route.steps.clear();
+            robot.review_at = 0.0;
+        }
+    }
+
+    /// Takes note of the steps that have ended.
+    pub(crate) fn follow(&mut self, floor: &dyn Floor) {
+        let now = &mut self.traffic.now;
+        self.traffic.pending.retain(|pending| {
+            let has_ended = floor.progress(pending.robot).done >= pending.count;
+            if has_ended {
+                *now = now.max(pending.step.end);
+            }
+            !has_ended
+        });
+        for id in self.all_robots() {
+            self.robots[id.0].charge = floor.charge(id);
+        }
+    }
+
+    /// The steps of all routes that start by a time, in order, each as its robot and its position in the route.
+    pub(super) fn steps_in_order(&self, latest: Time) -> Vec<(RobotId, usize)> {
+        let mut steps = Vec::new();
+        for (id, robot) in self.all_robots().zip(&self.robots) {
+            let early = robot.route.steps.iter().take_while(|step| step.start <= latest);
+            steps.extend(early.enumerate().map(|(index, step)| (step.start.to_bits(), id, index)));
+        }
+        steps.sort_unstable();
+        steps.into_iter().map(|(_, id, index)| (id, index)).collect()
+    }
+
+    pub(crate) fn retime(&mut self, floor: &dyn Floor) {
+        let order = self.steps_in_order(Time::INFINITY);
+        let Dispatcher { roadmap, robots, traffic, .. } = self;
+        let now = traffic.now;
+        traffic.reservations.reset(roadmap);
+
+        let mut origins = Vec::from_iter(robots.iter().map(|robot| robot.place));
+        for pending in traffic.pending.iter().rev() {
+            let origin = &mut origins[pending.robot.0];
+            *origin = pending.step.link().map(|link| link.from).or(*origin);
+        }
+        let mut occupancy = Occupancy::new(roadmap, origins.into_iter().flatten());
+        let mut ready = vec![0.0; robots.len()];
+        for pending in &mut traffic.pending {
+            let id = pending.robot.0;
+            // It may be running, so it keeps its start unless it has to wait.
+            let earliest = pending.step.start.max(ready[id]);
+            occupancy.schedule(&mut pending.step, earliest, pending.duration * robots[id].pace, now);
+            ready[id] = pending.step.end;
+            for resource in pending.step.link().into_iter().flat_map(|link| roadmap.taken(link)) {
+                traffic.reservations.note_committed_entry(resource, pending.step.start);
+            }
+        }
+        for (resource, exits) in occupancy.exits.iter().enumerate() {
+            exits.iter().for_each(|&exit| traffic.reservations.note_committed_exit(resource, exit));
+        }
+        for (index, robot) in robots.iter_mut().enumerate() {
+            ready[index] = ready[index].max(now + floor.busy_for(RobotId(index)));
+            robot.ready = ready[index];
+        }
+
+        for (id, index) in order {
+            let robot = &mut robots[id.0];
+            let Some(step) = robot.route.steps.get_mut(index) else { continue };
+            let is_open = |link: &Link| !roadmap.is_closed(link.to) && occupancy.has_room(link);
+            if robot.duty.moves() && step.link().is_none_or(is_open) {
+                let duration = step.action.duration() * robot.pace;
+                occupancy.schedule(step, ready[id.0], duration, now);
+                ready[id.0] = step.end;
+            } else {
+                robot.route.steps.truncate(index);
+                robot.review_at = 0.0;
+            }
+        }
+        for (index, robot) in robots.iter().enumerate() {
+            traffic.reservations.reserve(roadmap, RobotId(index), robot);
+        }
+    }
+}
