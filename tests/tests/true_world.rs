@@ -1,22 +1,34 @@
 //! A standing team with executors under seeded faults, judged by a true world apart from the arbiter's belief.
 //!
-//! `LAMMA_SEEDS=FROM..TO` chooses the schedules. A single one prints its record.
+//! `LAMMA_SEEDS=FROM..TO` chooses the schedules. A single one prints its record. `LAMMA_SITES=FROM..TO` chooses drawn
+//! sites alone.
 
-use lamma_testbed::standing::{Invariant, Schedules, SeededBug};
+use lamma_testbed::standing::{Invariant, Schedules, SeededBug, Violation};
 
-#[test]
-fn every_schedule_keeps_the_invariants() {
-    let seeds = std::env::var("LAMMA_SEEDS").unwrap_or("0..500".into());
+/// Runs the numbers that a variable of the environment names, or else the usual ones.
+fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Result<(), Violation>) {
+    let seeds = std::env::var(variable).unwrap_or(usual.into());
     let range =
         seeds.split_once("..").and_then(|(from, to)| Some(from.parse().ok()?..to.parse::<u64>().ok()?));
-    let range = range.expect("LAMMA_SEEDS is FROM..TO");
+    let range = range.expect("a range is FROM..TO");
     let mut schedules = Schedules::default();
     schedules.verbose = range.end == range.start + 1;
     let violations =
-        range.filter_map(|seed| Some(format!("seed {seed}: {:?}", schedules.run(seed, None).err()?)));
+        range.filter_map(|seed| Some(format!("seed {seed}: {:?}", run(&mut schedules, seed).err()?)));
     let violations: Vec<_> = violations.take(10).collect();
     println!("{:?}", schedules.totals);
     assert!(violations.is_empty(), "{}", violations.join("\n"));
+}
+
+#[test]
+fn every_schedule_keeps_the_invariants() {
+    check("LAMMA_SEEDS", "0..500", |schedules, seed| schedules.run(seed, None));
+}
+
+#[test]
+#[ignore = "takes an hour; the schedules above include the first few dozen sites"]
+fn every_drawn_site_is_served_safely_and_in_few_steps() {
+    check("LAMMA_SITES", "0..5000", Schedules::run_site);
 }
 
 #[test]

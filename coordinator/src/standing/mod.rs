@@ -27,6 +27,7 @@ mod openings;
 mod pause;
 mod progress;
 mod range;
+mod reference;
 mod requests;
 mod review;
 mod robots;
@@ -83,7 +84,9 @@ pub mod internal {
     use super::Standing;
     pub use super::deadlines::SPOKEN_UNIT;
     pub use super::idle::{IDLE_ROBOT, IdleRule};
+    pub use super::jobs::is_long_plan;
     pub use super::journal::{open_missions, standstill_record};
+    pub use super::reference::OpenMissions;
     pub use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
     pub use crate::language::turn::{TurnMeaning, TurnReader, TurnReading, Words};
     pub use crate::machine::work::{run_rule_reading, run_turn_reading, run_without_model};

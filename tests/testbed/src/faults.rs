@@ -133,6 +133,15 @@ impl FaultPlan {
         plan
     }
 
+    /// When no process is away or stands still any more, if one that is gone for good is back after so long.
+    pub(crate) fn over_us(&self, never_us: u64) -> u64 {
+        let back = self.kills.iter().map(|kill| match kill.back {
+            Back::After(us) | Back::Unexpected(us) => kill.at_us + us,
+            Back::Never => kill.at_us + never_us,
+        });
+        back.chain(self.pauses.iter().map(|span| span.until_us)).fold(self.quiet_us, u64::max)
+    }
+
     /// Whether the process stands still, and until when.
     pub fn paused_until_us(&self, node: Node, now_us: u64) -> Option<u64> {
         self.pauses.iter().filter(|span| span.covers(node, now_us)).map(|span| span.until_us).max()

@@ -25,6 +25,7 @@ mod process;
 pub mod rng;
 pub mod scenario;
 pub mod schedules;
+mod sites;
 pub mod standing;
 pub mod testbed;
 mod trace;

@@ -20,6 +20,13 @@ impl Rng {
         self.0.u64(low..high.max(low + 1))
     }
 
+    /// The items in any order.
+    pub(crate) fn shuffled<T>(&mut self, items: impl Iterator<Item = T>) -> Vec<T> {
+        let mut items = Vec::from_iter(items);
+        self.0.shuffle(&mut items);
+        items
+    }
+
     /// From 0 to `max`, evenly.
     pub fn fraction(&mut self, max: f64) -> f64 {
         self.0.f64() * max

@@ -33,6 +33,8 @@ pub struct Scenario {
     pub(crate) on_lost: Name,
     /// Whether the coordinator searches for shorter plans.
     improves: bool,
+    /// Of planning, by the wall clock.
+    time_limit_ms: u64,
     understanding: Understanding,
     interpreter: Interpreter,
     goal: GroundCondition,
@@ -180,6 +182,21 @@ impl Scenario {
         Scenario::build(MINI, robots, &objects, &init, &[], "(dark)")
     }
 
+    /// A world without a goal of its own, for a standing team.
+    pub(crate) fn of_world(world: &lamma_world::World) -> Self {
+        let task = &world.task;
+        Scenario {
+            team: Arc::new(Team::of_world(task)),
+            world: task.domain.clone(),
+            init: task.init.clone(),
+            on_lost: world.on_lost.clone().expect("the world says what happens to a lost robot"),
+            interpreter: Interpreter::new(&task.domain, &task.objects).expect("the domain makes sense"),
+            // While lost robots bar the way, a search may be in vain, and no virtual time passes meanwhile.
+            time_limit_ms: 10_000,
+            ..Scenario::carriers(1, &[])
+        }
+    }
+
     /// Three robots and two totes on a grid of exclusive cells, for a standing team.
     pub(crate) fn grid() -> Self {
         let starts = [("ann", "a1"), ("bo", "d3"), ("cy", "b3")];
@@ -280,6 +297,7 @@ impl Scenario {
             init,
             on_lost: Name::new("Lost"),
             improves: true,
+            time_limit_ms: 90_000,
             understanding,
             interpreter,
             goal,
@@ -356,7 +374,11 @@ impl Scenario {
             solve_only: false,
             expansions: 20_000,
             makespan: MakespanLimits::default(),
-            time_limit_ms: if bug == Some(Bug::EndlessPatience) { u64::MAX / 2_000 } else { 90_000 },
+            time_limit_ms: if bug == Some(Bug::EndlessPatience) {
+                u64::MAX / 2_000
+            } else {
+                self.time_limit_ms
+            },
             step_ms: 0,
             patience: if bug == Some(Bug::EndlessPatience) { patient } else { Patience::default() },
         }

@@ -100,10 +100,11 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         void_steps,
         urgent_missions,
         absences,
+        sites,
         ..
     } = totals;
     let text = format!(
-        "{missions} missions, {steps} steps\n{restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed\n\
+        "{missions} missions, {steps} steps, {sites} drawn sites\n{restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed\n\
          {rules} rules with {ruled_steps} steps under them, {observations} pauses with observations\n\
          {steps_ahead} steps granted ahead, {void_steps} of them behind a failure, {urgent_missions} urgent missions, {absences} robots not available"
     );
@@ -120,6 +121,7 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         "void_steps": void_steps,
         "urgent_missions": urgent_missions,
         "absences": absences,
+        "sites": sites,
     });
     Findings { violations, figures, text, runs }
 }

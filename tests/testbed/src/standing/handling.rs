@@ -33,6 +33,11 @@ pub(super) struct Handling {
 }
 
 impl Handling {
+    /// Nobody touches anything.
+    pub fn none() -> Handling {
+        Handling { due: Tick(0), place: "", stage: Stage::Done, observations: 0 }
+    }
+
     pub fn draw(rng: &mut Rng, is_grid: bool) -> Handling {
         let stage = if rng.chance(0.4) { Stage::Pausing } else { Stage::Done };
         let places: &[&str] = if is_grid { &CELLS } else { &["table", "floor", "cupboard"] };

@@ -14,7 +14,7 @@ pub enum Invariant {
     BeliefIsTruth,
     /// The goal of a mission that is reported done has truly held.
     DoneIsTrue,
-    /// Every mission is done soon after the last fault.
+    /// Every mission is done soon after the last fault; on a drawn site, in few enough steps.
     Finishes,
     /// No step breaks a rule that the team has confirmed.
     RulesKept,
@@ -88,6 +88,9 @@ pub struct Totals {
     /// Times that an executor took its robot off duty.
     #[doc(hidden)]
     pub absences: usize,
+    /// Schedules on a drawn site.
+    #[doc(hidden)]
+    pub sites: usize,
 }
 
 impl Totals {
@@ -106,5 +109,6 @@ impl Totals {
         self.void_steps += other.void_steps;
         self.urgent_missions += other.urgent_missions;
         self.absences += other.absences;
+        self.sites += other.sites;
     }
 }

@@ -2,7 +2,8 @@
 //!
 //! The seed draws the world and its team, whether actions are durative, the missions with their priorities, which items and
 //! robots are added and removed, standing rules, a pause with observations, the executors' abilities, look-ahead, failures
-//! and time off duty, and the faults of [`crate::faults`].
+//! and time off duty, and the faults of [`crate::faults`]. For some seeds it draws a whole site instead of the first four
+//! of these, and the team's progress is judged too.
 
 mod batch;
 mod changes;
@@ -12,6 +13,7 @@ mod invariants;
 mod operator;
 mod rules;
 mod schedule;
+mod shift;
 mod truth;
 
 pub use invariants::{Invariant, SeededBug, Totals, Violation};

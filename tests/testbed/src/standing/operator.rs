@@ -2,6 +2,7 @@
 
 use lamma_coordinator::standing::{Notice, Objective, Request, Standing, State, Submission, Ticket};
 use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::{parse_condition, parse_ground_atom};
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
 
@@ -12,7 +13,8 @@ use crate::scenario::CELLS;
 
 struct Wanted {
     submission: Submission,
-    goal: GroundAtom,
+    /// Facts that are to hold together.
+    goal: Vec<GroundAtom>,
     due: Tick,
     accepted: bool,
     /// The goal has truly held.
@@ -24,7 +26,7 @@ impl Wanted {
         let mut submission = Submission::new(format!("m{number}"), Objective::Goal(goal.to_string()));
         submission.priority = rng.range(0, 3) as i32;
         let due = Tick(number * rng.range(0, 400_000));
-        Wanted { submission, goal, due, accepted: false, reached: false }
+        Wanted { submission, goal: vec![goal], due, accepted: false, reached: false }
     }
 }
 
@@ -57,6 +59,24 @@ impl Operator {
         Operator { wanted, changes: Changes::default() }
     }
 
+    /// Conjunctions of facts. Every other one comes only once the faults are over.
+    pub fn draw_orders(rng: &mut Rng, goals: Vec<String>, calm: Tick) -> Operator {
+        let wanted = |(number, goal): (usize, String)| {
+            let condition = parse_condition(&goal).expect("the goal parses");
+            let facts =
+                condition.conjuncts().into_iter().filter_map(|it| parse_ground_atom(&it.to_string()).ok());
+            let mut submission = Submission::new(format!("m{number}"), Objective::Goal(goal));
+            submission.priority = i32::from(rng.chance(0.1));
+            let due = if number % 2 == 0 { Tick(rng.range(0, 600_000)) } else { calm };
+            Wanted { submission, goal: facts.collect(), due, accepted: false, reached: false }
+        };
+        Operator { wanted: goals.into_iter().enumerate().map(wanted).collect(), changes: Changes::default() }
+    }
+
+    pub fn has_submitted_all(&self) -> bool {
+        self.accepted() == self.wanted.len()
+    }
+
     /// The missions that are more urgent than one before them.
     pub fn urgent(&self) -> usize {
         self.wanted
@@ -67,14 +87,16 @@ impl Operator {
 
     /// A request is repeated until it is answered, and never after that.
     pub fn requests(&self, now: Tick, truth: &WorldState) -> Vec<(Ticket, Request)> {
-        let may_name = |wanted: &&Wanted| !self.changes.is_unsettled(wanted.goal.args[0].as_str(), now);
+        let may_name = |wanted: &&Wanted| !self.changes.is_unsettled(wanted.goal[0].args[0].as_str(), now);
         let due = self.wanted.iter().filter(|wanted| wanted.due <= now && !wanted.accepted).filter(may_name);
         let submissions = due.map(|wanted| (Ticket(0), Request::Submit(wanted.submission.clone())));
         submissions.chain(self.changes.request(now, truth)).collect()
     }
 
     pub fn watch(&mut self, truth: &WorldState) {
-        self.wanted.iter_mut().for_each(|wanted| wanted.reached |= truth.facts.contains(&wanted.goal));
+        for wanted in &mut self.wanted {
+            wanted.reached |= wanted.goal.iter().all(|fact| truth.facts.contains(fact));
+        }
     }
 
     pub fn hear(&mut self, notice: Notice) -> Result<(), Violation> {
@@ -92,7 +114,7 @@ impl Operator {
             {
                 wanted.accepted = true;
                 if mission.state == State::Done && !wanted.reached {
-                    return Err((Invariant::DoneIsTrue, format!("{} has never held", wanted.goal)));
+                    return Err((Invariant::DoneIsTrue, format!("{:?} has never held", wanted.goal)));
                 }
             }
         }

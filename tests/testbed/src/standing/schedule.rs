@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_coordinator::bans::Ban;
 use lamma_coordinator::standing::{
-    Notice, Request, RuleText, Standing, StandingDone, StandingJob, Ticket, internal,
+    Notice, Request, RuleText, Standing, StandingDone, StandingJob, State, Ticket, internal,
 };
 use lamma_coordinator::{Member, Understanding, Understood};
 use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
@@ -26,6 +26,7 @@ use super::handling::Handling;
 use super::invariants::{Invariant, SeededBug, Totals, Violation};
 use super::operator::Operator;
 use super::rules::Rules;
+use super::shift::Shift;
 use super::truth::Truth;
 use crate::faults::{Back, FaultPlan};
 use crate::jobs::PlanCache;
@@ -37,10 +38,18 @@ const DURATIVE: &str = include_str!("../../domains/mini-durative.pddl");
 const DURATIVE_DRIVE: &str = include_str!("../../domains/traffic-durative.pddl");
 /// One in so many groups of four seeds is on the grid, whose plans take longer to make.
 const GRID_SHARE: u64 = 4;
+/// One in so many seeds draws a site, which takes as long as dozens of the others.
+const SITE_SHARE: u64 = 16;
 /// How often the operator looks at the team, in microseconds.
 const VISIT_US: u64 = 150_000;
 /// The robots of the true world, of which the team starts with two or three.
 const ROBOTS: u16 = 4;
+/// In microseconds: when a robot returns that is said to be gone for good, and the bounds of an executor's absence.
+const NEVER_US: u64 = 2_000_000;
+const LAST_ABSENCE_US: u64 = 900_000;
+const LONGEST_ABSENCE_US: u64 = 2_000_000;
+/// On a drawn site: about how many microseconds a unit of planned time takes.
+const UNIT_US: f64 = 15_000.0;
 /// When every mission must be done.
 const DEADLINE: Tick = Tick(120_000_000);
 
@@ -77,69 +86,82 @@ impl Default for Schedules {
 impl Schedules {
     /// Runs the schedule of a seed.
     pub fn run(&mut self, seed: u64, bug: Option<SeededBug>) -> Result<(), Violation> {
+        if seed % SITE_SHARE == SITE_SHARE / 2 && bug.is_none() {
+            return self.run_site(seed / SITE_SHARE);
+        }
         let is_grid = seed / 4 % GRID_SHARE == GRID_SHARE - 1;
         let (scenario, plans) = if is_grid { &mut self.grid } else { &mut self.worlds[(seed % 2) as usize] };
         let scenario = &*scenario;
-        let whole = if is_grid { scenario } else { &self.whole };
         let timings = if is_grid { &self.grid_timings } else { &self.timings };
         let mut rng = Rng::new(seed);
         let is_declared = |name: &str| scenario.team.objects.iter().any(|object| object.name == name);
-        let truth =
-            Truth { interpreter: whole.interpreter(), state: whole.start(), running: BTreeMap::new() };
         let mut habits = Rng::new(!seed);
-        let mut run = Run {
+        let setting = Setting {
+            scenario,
+            whole: if is_grid { scenario } else { &self.whole },
+            timing: &timings[(seed / 2 % 2) as usize],
+            robots: ROBOTS,
             rules: if is_grid { Rules::default() } else { Rules::draw(&mut habits) },
             handling: Handling::draw(&mut habits, is_grid),
-            ahead: [(); ROBOTS as usize].map(|()| habits.range(1, 4)),
-            unavailable: BTreeSet::new(),
-            scenario,
-            timing: &timings[(seed / 2 % 2) as usize],
-            plans,
-            totals: &mut self.totals,
-            verbose: self.verbose,
-            bug,
             faults: FaultPlan::draw(&mut rng, ROBOTS.into()),
             operator: if is_grid {
                 Operator::draw_deliveries(&mut rng)
             } else {
                 Operator::draw(&mut rng, is_declared)
             },
-            has_ledger: rng.chance(0.7),
-            rng,
-            executors: Executors {
-                truth,
-                starts: BTreeSet::new(),
-                outcomes: BTreeMap::new(),
-                queued: BTreeMap::new(),
-            },
-            now: Tick(0),
-            agenda: BTreeMap::new(),
-            scheduled: 0,
-            hosts: BTreeMap::new(),
-            roster: (0..).map(AgentId).zip(scenario.team.members.iter().cloned()).collect(),
-            arbiter: None,
-            team: None,
-            robots: BTreeMap::new(),
-            reported_dead: None,
+            shift: None,
         };
-        if habits.chance(0.25) {
-            let agent = AgentId(habits.range(0, ROBOTS.into()) as u16);
-            let from = habits.range(0, 900_000);
-            run.after(from, Event::Available(agent, false));
-            run.after(from + habits.range(1_000, 2_000_000), Event::Available(agent, true));
-        }
-        let end = run.until_served();
-        run.totals.urgent_missions += run.operator.urgent();
-        run.totals.missions += run.operator.accepted();
-        let (items, robots) = run.operator.changes.counts();
-        run.totals.item_changes += items;
-        run.totals.robot_changes += robots;
-        run.totals.rules += run.rules.confirmed;
-        run.totals.ruled_steps += run.rules.steps;
-        run.totals.observations += run.handling.observations;
-        run.totals.steps += run.executors.starts.len();
-        end
+        Run { bug, verbose: self.verbose, ..Run::new(setting, plans, &mut self.totals, rng, &mut habits) }
+            .run(habits)
     }
+
+    /// Runs the schedule of the drawn site with this number.
+    #[doc(hidden)]
+    pub fn run_site(&mut self, number: u64) -> Result<(), Violation> {
+        let mut rng = Rng::new(number);
+        let site = crate::sites::Site::draw(&mut rng);
+        for (name, text) in site.files().iter().filter(|_| self.verbose) {
+            println!(";;; {name}\n{text}");
+        }
+        let world =
+            site.world().map_err(|why| (Invariant::Finishes, format!("the site is no world: {why}")))?;
+        let scenario = Scenario::of_world(&world);
+        let robots = scenario.team.members.len();
+        let faults = FaultPlan::draw(&mut rng, robots.min(ROBOTS.into()));
+        // By then a robot that was not available is back too, and the team has heard of all that.
+        let calm = Tick(faults.over_us(NEVER_US).max(LAST_ABSENCE_US + LONGEST_ABSENCE_US) + 1_000_000);
+        let goals = site.goals().into_iter().map(|(goal, _)| goal).collect();
+        let setting = Setting {
+            scenario: &scenario,
+            whole: &scenario,
+            timing: &world.timing,
+            robots: robots as u16,
+            rules: Rules::default(),
+            handling: Handling::none(),
+            faults,
+            operator: Operator::draw_orders(&mut rng, goals, calm),
+            shift: Some(Shift::new(&site, scenario.interpreter())),
+        };
+        self.totals.sites += 1;
+        let (mut plans, mut habits) = (PlanCache::new(), Rng::new(!number));
+        let run = Run::new(setting, &mut plans, &mut self.totals, rng, &mut habits);
+        Run { verbose: self.verbose, ..run }.run(habits)
+    }
+}
+
+/// What a schedule is about.
+struct Setting<'a> {
+    scenario: &'a Scenario,
+    /// With all that the operator may add.
+    whole: &'a Scenario,
+    timing: &'a Timing,
+    /// The most that the team can have.
+    robots: u16,
+    rules: Rules,
+    handling: Handling,
+    faults: FaultPlan,
+    operator: Operator,
+    shift: Option<Shift>,
 }
 
 /// What outlives a process.
@@ -168,6 +190,7 @@ enum Event {
     Start(Node),
     StepEnds(AgentId, String),
     Available(AgentId, bool),
+    PlanLong(JobId),
     Visit,
 }
 
@@ -183,10 +206,12 @@ struct Run<'a> {
     operator: Operator,
     rules: Rules,
     handling: Handling,
+    /// On a drawn site.
+    shift: Option<Shift>,
     executors: Executors<'a>,
     has_ledger: bool,
     /// How many open steps each robot's executor takes.
-    ahead: [u64; ROBOTS as usize],
+    ahead: Vec<u64>,
     /// The robots that their executors have taken off duty.
     unavailable: BTreeSet<AgentId>,
     now: Tick,
@@ -197,13 +222,90 @@ struct Run<'a> {
     roster: BTreeMap<AgentId, Member>,
     arbiter: Option<Arbiter>,
     team: Option<Standing>,
+    /// The plan that the team wants beside its others, until it is made or cancelled.
+    long_plan: Option<(JobId, StandingJob)>,
     robots: BTreeMap<AgentId, LinkedRobot>,
     /// `None` while the supervisor has had nothing to say.
     reported_dead: Option<BTreeSet<AgentId>>,
 }
 
-impl Run<'_> {
-    fn until_served(&mut self) -> Result<(), Violation> {
+impl<'a> Run<'a> {
+    fn new(
+        setting: Setting<'a>,
+        plans: &'a mut PlanCache,
+        totals: &'a mut Totals,
+        mut rng: Rng,
+        habits: &mut Rng,
+    ) -> Self {
+        let Setting { scenario, whole, timing, robots, rules, handling, faults, operator, shift } = setting;
+        let truth =
+            Truth { interpreter: whole.interpreter(), state: whole.start(), running: BTreeMap::new() };
+        Run {
+            scenario,
+            timing,
+            plans,
+            totals,
+            verbose: false,
+            bug: None,
+            has_ledger: rng.chance(0.7),
+            rng,
+            faults,
+            operator,
+            rules,
+            handling,
+            shift,
+            executors: Executors {
+                truth,
+                starts: BTreeSet::new(),
+                outcomes: BTreeMap::new(),
+                queued: BTreeMap::new(),
+            },
+            ahead: (0..robots).map(|_| habits.range(1, 4)).collect(),
+            unavailable: BTreeSet::new(),
+            now: Tick(0),
+            agenda: BTreeMap::new(),
+            scheduled: 0,
+            hosts: BTreeMap::new(),
+            roster: (0..).map(AgentId).zip(scenario.team.members.iter().cloned()).collect(),
+            arbiter: None,
+            team: None,
+            long_plan: None,
+            robots: BTreeMap::new(),
+            reported_dead: None,
+        }
+    }
+
+    fn run(mut self, mut habits: Rng) -> Result<(), Violation> {
+        if habits.chance(0.25) {
+            let agent = AgentId(habits.range(0, self.slots().into()) as u16);
+            let from = habits.range(0, LAST_ABSENCE_US);
+            self.after(from, Event::Available(agent, false));
+            self.after(from + habits.range(1_000, LONGEST_ABSENCE_US), Event::Available(agent, true));
+        }
+        self.operator.watch(&self.executors.truth.state);
+        let unfinished = self.until_served();
+        self.totals.urgent_missions += self.operator.urgent();
+        self.totals.missions += self.operator.accepted();
+        let (items, robots) = self.operator.changes.counts();
+        self.totals.item_changes += items;
+        self.totals.robot_changes += robots;
+        self.totals.rules += self.rules.confirmed;
+        self.totals.ruled_steps += self.rules.steps;
+        self.totals.observations += self.handling.observations;
+        self.totals.steps += self.executors.starts.len();
+        match &self.shift {
+            Some(shift) => shift.judge(self.executors.starts.len(), unfinished?),
+            None => unfinished?.map_or(Ok(()), |missions| Err((Invariant::Finishes, missions))),
+        }
+    }
+
+    /// The most robots that the team can have.
+    fn slots(&self) -> u16 {
+        self.ahead.len() as u16
+    }
+
+    /// Describes the missions, unless all are done in time.
+    fn until_served(&mut self) -> Result<Option<String>, Violation> {
         self.nodes().into_iter().for_each(|node| self.after(0, Event::Start(node)));
         for kill in self.faults.kills.clone() {
             self.after(kill.at_us, Event::Doom(kill.node, kill.back));
@@ -219,12 +321,22 @@ impl Run<'_> {
                 Event::Start(node) => self.start(node).map_err(|why| (Invariant::MissionKept, why))?,
                 Event::StepEnds(agent, id) => self.end_step(agent, id)?,
                 Event::Available(agent, ok) => self.set_available(agent, ok),
-                Event::Visit if self.visit()? => return Ok(()),
+                Event::PlanLong(id) => {
+                    if let Some((_, job)) = self.long_plan.take_if(|(own, _)| *own == id) {
+                        self.work_for_team(id, job);
+                    }
+                }
+                Event::Visit if self.visit()? => return Ok(None),
+                Event::Visit
+                    if self.shift.as_ref().is_some_and(|it| it.is_hopeless(self.executors.starts.len())) =>
+                {
+                    break;
+                }
                 Event::Visit => self.after(VISIT_US, Event::Visit),
             }
         }
-        let missions = self.team.iter().flat_map(Standing::missions).map(|m| (m.state, &m.reason));
-        Err((Invariant::Finishes, format!("{:?}", missions.collect::<Vec<_>>())))
+        let missions = self.team.iter().flat_map(Standing::missions).filter(|m| m.state != State::Done);
+        Ok(Some(format!("{:?}", Vec::from_iter(missions.map(|m| (&m.submission.id, m.state, &m.reason))))))
     }
 
     fn nodes(&self) -> Vec<Node> {
@@ -251,6 +363,7 @@ impl Run<'_> {
     }
 
     fn start(&mut self, node: Node) -> Result<(), String> {
+        let robot_slots = self.slots();
         let host = self.hosts.entry(node).or_default();
         host.revision = Revision { incarnation: host.revision.incarnation + 1, number: 0 };
         host.timer = Some(self.now);
@@ -275,11 +388,8 @@ impl Run<'_> {
                 let real = (0..self.scenario.team.members.len() as u16).map(AgentId);
                 let options = WorldOptions::default()
                     .with_executors(real.filter(|_| self.bug != Some(SeededBug::DeadProcessLetsGo)));
-                let site = Site {
-                    agent_types: vec![Name::new("robot")],
-                    robot_slots: ROBOTS,
-                    executor_for_all: true,
-                };
+                let site =
+                    Site { agent_types: vec![Name::new("robot")], robot_slots, executor_for_all: true };
                 let options = with_site(options.with_timing(self.timing.clone()), site);
                 let arbiter = Arbiter::with_options(self.scenario.world(None), options);
                 self.arbiter = Some(
@@ -289,6 +399,7 @@ impl Run<'_> {
                 );
             }
             Node::Coordinator | Node::Supervisor => {
+                self.long_plan = None;
                 let core = self.scenario.new_coordinator().with_timing(self.timing.clone());
                 self.team = Some(Standing::resume(core, records, self.now).map_err(|e| e.to_string())?);
             }
@@ -307,7 +418,7 @@ impl Run<'_> {
         }
         self.totals.restarts += 1;
         // Every robot returns in the end: it may hold what a mission needs.
-        let away = if let Back::After(us) | Back::Unexpected(us) = back { us } else { 2_000_000 };
+        let away = if let Back::After(us) | Back::Unexpected(us) = back { us } else { NEVER_US };
         self.after(away, Event::Start(node));
     }
 
@@ -371,31 +482,43 @@ impl Run<'_> {
         }
         let Some(jobs) = self.drain(Node::Coordinator, &mut team) else { return Ok(()) };
         for (id, job) in jobs {
-            let done = match job {
-                StandingJob::Core(job) => {
-                    let read = internal::run_rule_reading(job, |rule| {
-                        rule.meaning(&no_going_to_the_cupboard(), &BTreeSet::new())
-                    });
-                    StandingDone::Core(
-                        read.unwrap_or_else(|job| crate::jobs::work(*job, self.scenario.understanding())),
-                    )
-                }
-                StandingJob::Check(check) => StandingDone::Checked(check.run(&AtomicBool::new(false))),
-                StandingJob::Read(..) => {
-                    StandingDone::Read(Box::new(Understood::Failed("goals only".into())))
-                }
-            };
-            self.input(1_000, Node::Coordinator, Stimulus::Team(id, Box::new(done)));
+            // While lost robots bar the way, such a search is long and in vain. Their return cancels it.
+            if self.shift.is_some() && internal::is_long_plan(id) {
+                self.long_plan = Some((id, job));
+                self.after(
+                    self.faults.over_us(NEVER_US).saturating_sub(self.now.0) + VISIT_US,
+                    Event::PlanLong(id),
+                );
+            } else {
+                self.work_for_team(id, job);
+            }
         }
         while let Some(notice) = team.poll_notice() {
             if let Notice::Answer(ticket, answer) = &notice {
                 self.rules.hear(*ticket, answer);
                 self.handling.hear(*ticket, answer);
+                self.shift.iter_mut().for_each(|shift| shift.hear(*ticket, answer));
             }
             self.operator.hear(notice)?;
         }
         self.team = Some(team);
         Ok(())
+    }
+
+    fn work_for_team(&mut self, id: JobId, job: StandingJob) {
+        let done = match job {
+            StandingJob::Core(job) => {
+                let read = internal::run_rule_reading(job, |rule| {
+                    rule.meaning(&no_going_to_the_cupboard(), &BTreeSet::new())
+                });
+                StandingDone::Core(
+                    read.unwrap_or_else(|job| crate::jobs::work(*job, self.scenario.understanding())),
+                )
+            }
+            StandingJob::Check(check) => StandingDone::Checked(check.run(&AtomicBool::new(false))),
+            StandingJob::Read(..) => StandingDone::Read(Box::new(Understood::Failed("goals only".into()))),
+        };
+        self.input(1_000, Node::Coordinator, Stimulus::Team(id, Box::new(done)));
     }
 
     /// Journals and publishes a machine's outputs, and gives its jobs. `None` if its process dies meanwhile, before or
@@ -411,6 +534,7 @@ impl Run<'_> {
                 Output::Publish(topic, message) => self.publish(topic, message),
                 Output::PublishFrame(words) => self.broadcast(Content::Frame(words.into())),
                 Output::Spawn(id, job) => jobs.push((id, job)),
+                Output::Cancel(id) => drop(self.long_plan.take_if(|(own, _)| *own == id)),
                 Output::Record(entry) if self.verbose => {
                     println!("{} {node} {}", self.now.0, serde_json::json!(entry))
                 }
@@ -510,7 +634,10 @@ impl Run<'_> {
         self.executors.begin(&step)?;
         // Some steps outlast the stall timeout.
         let longest = if self.rng.chance(0.005) { 8_000_000 } else { 150_000 };
-        let duration = self.rng.range(1_000, longest);
+        let duration = match self.shift {
+            Some(_) => (step.duration * UNIT_US * (0.7 + self.rng.fraction(0.6))) as u64,
+            None => self.rng.range(1_000, longest),
+        };
         self.after(duration, Event::StepEnds(agent, step.id.clone()));
         if self.bug == Some(SeededBug::ReleasedAtStart) {
             self.link(agent, LinkEvent::Message(Outcome { ok: true, ..Outcome::default() }.message(step.id)));
@@ -520,8 +647,10 @@ impl Run<'_> {
 
     /// While faults last, a step may fail, and its executor may crash before it reports.
     fn end_step(&mut self, agent: AgentId, id: String) -> Result<(), Violation> {
+        // A site has ten times as many steps while they last.
+        let share = if self.shift.is_some() { 0.1 } else { 1.0 };
         let [fails, crashes, forgets] =
-            [0.15, 0.1, 0.5].map(|p| self.now.0 < self.faults.quiet_us && self.rng.chance(p));
+            [0.15 * share, 0.1 * share, 0.5].map(|p| self.now.0 < self.faults.quiet_us && self.rng.chance(p));
         let before = self.executors.truth.state.clone();
         let mut outcome = self.executors.finish(&id, !fails, crashes && forgets)?;
         if !fails {
@@ -541,6 +670,9 @@ impl Run<'_> {
 
     fn judge_by_rules(&mut self, before: &WorldState) -> Result<(), Violation> {
         let truth = &self.executors.truth;
+        if let Some(shift) = &self.shift {
+            return shift.keeps_rule(truth.interpreter, &truth.state);
+        }
         // With durations, a robot has left its place as soon as it sets off.
         let has_left = |robot: &str| {
             let mut going = truth.running.values().filter(|step| step.act.action == "Go");
@@ -557,7 +689,7 @@ impl Run<'_> {
         let present =
             internal::robots(standing).into_iter().map(|agent| (agent, team.members[agent.index()].clone()));
         let before = std::mem::replace(&mut self.roster, present.collect());
-        for agent in (0..ROBOTS).map(AgentId) {
+        for agent in (0..self.slots()).map(AgentId) {
             let [old, new] = [&before, &self.roster]
                 .map(|roster| roster.get(&agent).map(|it| (&it.name, &it.domain.actions)));
             if old != new {
@@ -585,7 +717,13 @@ impl Run<'_> {
             self.operator.watch(&self.executors.truth.state);
         }
         let served = self.operator.is_served(team)? && self.rules.are_done() && self.handling.is_done();
-        let mut requests = self.operator.requests(self.now, &self.executors.truth.state);
+        let mut requests = match self.shift.as_ref().and_then(Shift::request) {
+            Some(rule) => vec![rule],
+            None => self.operator.requests(self.now, &self.executors.truth.state),
+        };
+        if let Some(shift) = self.shift.as_mut().filter(|_| self.operator.has_submitted_all()) {
+            shift.begin_counting(team, self.executors.starts.len());
+        }
         requests.extend(self.rules.requests(self.now));
         let incarnation = self.hosts.get(&Node::Coordinator).map_or(0, |host| host.revision.incarnation);
         requests.extend(self.handling.request(self.now, incarnation));

@@ -1,0 +1,94 @@
+//! How a site is written: the names of its predicates, the order of their arguments, and whether a fact or its opposite
+//! is stated.
+
+use std::collections::BTreeMap;
+
+use crate::rng::Rng;
+
+/// Each predicate with the types of its arguments.
+const PREDICATES: [(&str, &[&str]); 19] = [
+    ("robot-at", &["robot", "place"]),
+    ("tote-at", &["tote", "place"]),
+    ("carries", &["robot", "tote"]),
+    ("empty", &["robot"]),
+    ("free", &["place"]),
+    ("open", &["door"]),
+    ("clear", &["zone"]),
+    ("lane", &["place", "place"]),
+    ("doorway", &["door", "place", "place"]),
+    ("shaft", &["lift", "place", "place"]),
+    ("entry", &["zone", "place", "place"]),
+    ("exit", &["zone", "place", "place"]),
+    ("lift-at", &["lift", "place"]),
+    ("may-use", &["robot", "place"]),
+    ("charger", &["place"]),
+    ("wrapper", &["place"]),
+    ("wrapped", &["tote"]),
+    ("on-shelf", &["tote", "place"]),
+    ("mounted", &["robot", "place"]),
+];
+/// Those whose opposite is as natural to state.
+const NEGATABLE: [&str; 4] = ["empty", "free", "open", "clear"];
+
+#[derive(Debug)]
+struct Predicate {
+    name: String,
+    is_reversed: bool,
+    is_negated: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Encoding(BTreeMap<&'static str, Predicate>);
+
+impl Encoding {
+    pub fn draw(rng: &mut Rng) -> Encoding {
+        let has_names = rng.chance(0.5);
+        let numbers = rng.shuffled(0..PREDICATES.len());
+        let predicates = PREDICATES.iter().zip(numbers).map(|(&(name, _), number)| {
+            let is_negated = NEGATABLE.contains(&name) && rng.chance(0.4);
+            let own = match (has_names, is_negated) {
+                (true, false) => name.to_owned(),
+                (true, true) => format!("not-{name}"),
+                (false, _) => format!("fact{number}"),
+            };
+            (name, Predicate { name: own, is_reversed: rng.chance(0.4), is_negated })
+        });
+        Encoding(predicates.collect())
+    }
+
+    fn atom(&self, predicate: &str, args: &[impl AsRef<str>]) -> String {
+        let Predicate { name, is_reversed, .. } = &self.0[predicate];
+        let mut args = Vec::from_iter(args.iter().map(AsRef::as_ref));
+        if *is_reversed {
+            args.reverse();
+        }
+        format!("({name} {})", args.join(" "))
+    }
+
+    fn literal(&self, predicate: &str, args: &[&str], holds: bool) -> String {
+        let atom = self.atom(predicate, args);
+        if holds == self.0[predicate].is_negated { format!("(not {atom})") } else { atom }
+    }
+
+    /// The condition or effect that a fact holds.
+    pub fn holds(&self, predicate: &str, args: &[&str]) -> String {
+        self.literal(predicate, args, true)
+    }
+
+    pub fn lacks(&self, predicate: &str, args: &[&str]) -> String {
+        self.literal(predicate, args, false)
+    }
+
+    /// What the initial state has to say for a fact to hold or not.
+    pub fn initially(&self, predicate: &str, args: &[impl AsRef<str>], holds: bool) -> Option<String> {
+        (holds != self.0[predicate].is_negated).then(|| self.atom(predicate, args))
+    }
+
+    pub fn declarations(&self) -> String {
+        let declaration = |(predicate, types): &(&str, &[&str])| {
+            let params = types.iter().enumerate().map(|(number, kind)| format!("?x{number} - {kind}"));
+            self.atom(predicate, &Vec::from_iter(params))
+        };
+        Vec::from_iter(PREDICATES.iter().map(declaration)).join("\n    ")
+    }
+}
