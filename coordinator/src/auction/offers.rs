@@ -48,8 +48,6 @@ pub(crate) enum Undispatchable {
     Unfit(#[from] Unfit),
     #[error("the robots on duty have no map")]
     NoMap,
-    #[error("work uses the battery")]
-    WorkUsesBattery,
 }
 
 pub(super) async fn collect(
@@ -78,8 +76,6 @@ async fn bid_for(
     let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));
     if analysis.map.roles.moves.is_empty() {
         return Err(Undispatchable::NoMap);
-    } else if survey.work_uses_battery {
-        return Err(Undispatchable::WorkUsesBattery);
     }
     let unplanned = (0..lots.len()).filter(|&lot| !plans.contains_key(&missions[lots[lot].subgoal]));
     let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(unplanned));

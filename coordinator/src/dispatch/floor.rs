@@ -8,12 +8,14 @@ use lamma_dispatch::{
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, GroundAction};
-use lamma_structure::{Edge, Place, requirements};
+use lamma_protocol::message::Act;
+use lamma_structure::{Edge, Place, personal, requirements};
 
 use super::probe::Probe;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::site::Site;
-use crate::operations::{Errand, Offer, Stage, like};
+use crate::mission::bans::Ban;
+use crate::operations::{Errand, FULL, Offer, Stage, like};
 
 /// How often a refill that adds a fixed amount is repeated at most.
 const MOST_REFILLS: usize = 100;
@@ -25,6 +27,8 @@ const MOST_PARAMETERS: usize = 5;
 pub(super) struct Job {
     pub mission: u64,
     pub offer: Offer,
+    /// What its mission forbids.
+    pub bans: Vec<Ban>,
     /// Its member, its recipe, and how many stages of that are committed.
     pub begun: Option<Begun>,
     /// The jobs whose steps have to be committed before the dispatcher gets it.
@@ -100,13 +104,16 @@ impl ProjectedFloor<'_> {
 
     fn apply(&mut self, trial: &mut Trial, robot: RobotId, act: &GroundAct, mode: Mode) -> Option<()> {
         let action = self.action(robot, act)?;
+        if trial.bans.iter().any(|ban| ban.forbids(&Act::new(&action.act.action, &action.act.args))) {
+            return None;
+        }
         match mode {
             Mode::Real => self.projection.attempt(self.semantics, trial, &action),
             Mode::Supposed => self.suppose(trial, robot, &action),
         }
     }
 
-    /// Applies a work step with the robot wherever that needs it.
+    /// Applies a work step with the robot wherever that needs it, and with all the charge that it needs.
     fn suppose(&mut self, trial: &mut Trial, robot: RobotId, action: &GroundAction) -> Option<()> {
         let (semantics, roles) = (self.semantics, &self.site.map().roles);
         let needed = requirements(&action.precondition);
@@ -126,7 +133,14 @@ impl ProjectedFloor<'_> {
             projection.state.facts.extend(others);
             is_kept
         };
+        let battery = self.site.graph(robot).battery.as_ref();
+        let full =
+            battery.map(|battery| (personal(&battery.function, self.site.name(robot)), battery.sign * FULL));
+        let charge = full.and_then(|(function, full)| {
+            Some((function.clone(), self.projection.assume(trial, function, full)?))
+        });
         let applied = self.projection.suppose(semantics, trial, action, &assumed, is_kept_alone);
+        self.projection.state.values.extend(charge);
         for fact in &assumed {
             self.projection.state.facts.remove(fact);
         }
@@ -178,6 +192,14 @@ impl ProjectedFloor<'_> {
                 self.apply(trial, robot, &other, mode)
             })
         })
+    }
+
+    /// What is forbidden to a robot that takes a step for a job, and for the others that it has begun.
+    fn bans(&self, robot: RobotId, cause: Option<JobId>) -> Vec<Ban> {
+        let is_own = |job: &Job| job.begun.is_some_and(|begun| begun.member == self.site.member(robot));
+        let jobs =
+            self.jobs.iter().filter(|(id, job)| !job.bans.is_empty() && (Some(**id) == cause || is_own(job)));
+        jobs.flat_map(|(_, job)| &job.bans).cloned().collect()
     }
 
     /// The stage of a visit to a job's stop.
@@ -257,6 +279,7 @@ impl ProjectedFloor<'_> {
     }
 
     fn apply_visit(&mut self, trial: &mut Trial, robot: RobotId, visit: &Visit, mode: Mode) -> Option<()> {
+        trial.bans = self.bans(robot, Some(visit.job));
         let errand = match visit.purpose {
             Purpose::Stop { recipe, index } => self.stage(visit.job, recipe, index)?.errand,
             Purpose::SetDown => return self.set_down(trial, robot, visit, mode),
@@ -367,6 +390,7 @@ impl Floor for ProjectedFloor<'_> {
         let edge: &Edge = &self.site.graph(robot).edges[link.id];
         let kind = if cause.is_making_way { Kind::MakingWay } else { Kind::Travel };
         let time = self.commit(robot, cause.job, kind, |floor, trial| {
+            trial.bans = floor.bans(robot, cause.job);
             edge.acts().try_for_each(|act| floor.prepare_and_apply(trial, robot, act))
         });
         let probe = Probe { semantics: self.semantics, site: self.site, projection: self.projection };

@@ -17,6 +17,7 @@ use lamma_structure::{Clock, Statics, World};
 
 use super::order::Order;
 use super::rules::{Restraints, Rules};
+use crate::mission::bans::Ban;
 use crate::plan::team_plan::ground_act;
 use crate::team::Team;
 
@@ -66,6 +67,8 @@ pub(super) struct Trial {
     undo: UndoLog,
     /// As they were before, once a step has changed what they read.
     monitors: Option<Monitors>,
+    /// What the missions forbid that the next step is for.
+    pub bans: Vec<Ban>,
     /// A step has been refused for a rule.
     pub has_breach: bool,
 }
@@ -263,6 +266,12 @@ impl Projection {
         }
         trial.undo.note_facts(&change);
         Some(())
+    }
+
+    /// Gives a number another value until the trial is taken back.
+    pub fn assume(&mut self, trial: &mut Trial, function: GroundAtom, value: f64) -> Option<f64> {
+        trial.undo.note_number(&self.state, function.clone());
+        self.state.values.get_mut(&function).map(|own| std::mem::replace(own, value))
     }
 
     pub fn take_back(&mut self, trial: Trial) {

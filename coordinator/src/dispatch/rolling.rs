@@ -123,7 +123,7 @@ impl RollingPlan {
     }
 
     /// Says whether the map has the places and robots of its jobs.
-    pub fn add(&mut self, mission: MissionKey, offers: Vec<Offer>, urgency: Urgency) -> bool {
+    pub fn add(&mut self, mission: MissionKey, offers: Vec<Offer>, bans: &[Ban], urgency: Urgency) -> bool {
         self.urgencies.insert(mission, urgency);
         let first = self.next_job;
         for offer in offers {
@@ -131,7 +131,7 @@ impl RollingPlan {
             self.next_job += 1;
             let begun = offer.carrier.map(|member| Begun { member, recipe: 0, stages: 0 });
             let after = offer.after.iter().map(|&position| JobId(first + position as u64)).collect();
-            self.jobs.insert(id, Job { mission, offer, begun, after });
+            self.jobs.insert(id, Job { mission, offer, bans: bans.to_vec(), begun, after });
             if !self.enter(id) {
                 return false;
             }
@@ -247,6 +247,14 @@ impl RollingPlan {
                 .or_insert(own);
         }
         outlooks
+    }
+
+    /// Those of some robots that take room on the map, each with its place, for a message.
+    pub fn whereabouts(&self, robots: &[&Name]) -> Vec<String> {
+        let places = robots.iter().zip(self.site.map().locate(robots, self.state()));
+        let cells = places.filter_map(|(robot, place)| Some((robot, self.site.cell_of(place?))));
+        let taken = cells.filter(|(_, cell)| self.site.is_exclusive(*cell));
+        taken.map(|(robot, cell)| format!("{robot} at {}", self.site.name_of(cell))).collect()
     }
 
     /// The missions that have steps of their own pending.

@@ -155,7 +155,8 @@ impl Site {
         let batteries = self.map().graphs.iter().filter_map(|graph| graph.battery.as_ref());
         let recharge =
             batteries.filter(|_| matches!(stage.errand, Errand::Recharge)).map(|it| self.recharge_time(it));
-        Some(Stop { place, duration: stage.duration.or(recharge.reduce(f64::max)).unwrap_or(1.0) })
+        let duration = stage.duration.or(recharge.reduce(f64::max)).unwrap_or(1.0);
+        Some(Stop { place, duration, energy: stage.energy })
     }
 
     /// Where each robot is in a state.

@@ -35,7 +35,7 @@ pub(crate) use offers::{Errand, Offer, Stage};
 pub(crate) use outline::Excerpt;
 pub(crate) use problem::{Frame, makespan_weight};
 pub(crate) use reserve::{Reserves, lacks_reserve_in_traffic, stranding};
-pub(crate) use sandbox::like;
+pub(crate) use sandbox::{FULL, like};
 pub(crate) use survey::Survey;
 pub(crate) use unfit::Unfit;
 pub(crate) use whereabouts::Whereabouts;

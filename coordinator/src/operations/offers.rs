@@ -39,6 +39,8 @@ pub(crate) struct Stage {
     pub place: Option<GroundAtom>,
     /// `None` if the domain gives it none.
     pub duration: Option<f64>,
+    /// What it needs of the battery, beyond the level that every move leaves.
+    pub energy: f64,
 }
 
 /// A part of a mission that robots have bid for.
@@ -145,6 +147,10 @@ pub(super) fn stage(analysis: &Analysis<'_>, robot: RobotId, work: &Work) -> Opt
     let place = required.into_iter().find_map(|literal| map.place_of(&literal.atom, analysis.name(robot)));
     let ticks = analysis.world.ticks(&action, analysis.world.state).filter(|ticks| *ticks > 1);
     let duration = ticks.map(|ticks| map.clock.units(ticks));
+    let energy = map.graph(robot).battery.as_ref().map_or(0.0, |battery| {
+        let (used, least) = battery.demand(analysis.name(robot), &action, analysis.world.state);
+        used.max(least - battery.floor).max(0.0)
+    });
     let errand = if actor == robot {
         Errand::Act(act.clone())
     } else {
@@ -152,11 +158,16 @@ pub(super) fn stage(analysis: &Analysis<'_>, robot: RobotId, work: &Work) -> Opt
             act.args.iter().map(|arg| if arg == analysis.name(robot) { Name::new("") } else { arg.clone() });
         Errand::Joint(GroundAct { action: act.action.clone(), args: args.collect() })
     };
-    (!moves).then(|| Stage { duration, ..stage_at(analysis, errand, place) })
+    (!moves).then(|| Stage { duration, energy, ..stage_at(analysis, errand, place) })
 }
 
 pub(super) fn stage_at(analysis: &Analysis<'_>, errand: Errand, place: Option<Place>) -> Stage {
-    Stage { errand, place: place.map(|place| analysis.map.places[place].clone()), duration: None }
+    Stage {
+        errand,
+        place: place.map(|place| analysis.map.places[place].clone()),
+        duration: None,
+        energy: 0.0,
+    }
 }
 
 impl Analysis<'_> {
@@ -217,7 +228,7 @@ impl Analysis<'_> {
         Some(
             places
                 .into_iter()
-                .map(|place| Stage { errand: Errand::Recharge, place, duration: None })
+                .map(|place| Stage { errand: Errand::Recharge, place, duration: None, energy: 0.0 })
                 .collect(),
         )
     }

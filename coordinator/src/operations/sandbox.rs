@@ -11,7 +11,7 @@ use lamma_structure::{Join, RobotId, World, personal, requirements};
 use super::analysis::Analysis;
 
 /// A battery's level that no job uses up.
-const FULL: f64 = 1e7;
+pub(crate) const FULL: f64 = 1e7;
 /// The most instances of a step that are looked at.
 const MOST_INSTANCES: usize = 5_000;
 

@@ -21,25 +21,21 @@ pub(crate) struct Survey {
     pub places: BTreeSet<Name>,
     /// The predicates and functions that it depends on.
     pub watched: BTreeSet<Name>,
-    /// Whether some work reads or changes a battery, which only the scheduler allows for.
-    pub work_uses_battery: bool,
 }
 
 impl Survey {
     pub fn new(structure: Structure, robots: Vec<(usize, Name)>, model: &Model, bans: &[Ban]) -> Survey {
         let map = &structure.map;
         let roles = &map.roles;
-        let (work, travel): (Vec<_>, Vec<_>) =
-            model.team.domain.actions.iter().partition(|action| roles.is_work(&action.name));
+        let travel = model.team.domain.actions.iter().filter(|action| !roles.is_work(&action.name));
         let is_battery = |symbol: &Name| roles.batteries.contains_key(symbol);
-        let mut watched: BTreeSet<Name> = travel.into_iter().flat_map(symbols).cloned().collect();
+        let mut watched: BTreeSet<Name> = travel.flat_map(symbols).cloned().collect();
         if !watched.is_disjoint(&model.derived) {
             watched.extend(model.premises.iter().cloned());
         }
         watched.retain(|symbol| !is_battery(symbol) && !roles.tallies.contains(symbol));
         Survey {
             places: map.all_places().flat_map(|place| map.objects(place)).cloned().collect(),
-            work_uses_battery: work.into_iter().flat_map(symbols).any(is_battery),
             bans: bans.to_vec(),
             watched,
             robots,

@@ -7,7 +7,6 @@ use lamma_protocol::Tick;
 
 use super::api::State;
 use super::store::{Key, Open, Store};
-use crate::mission::bans::Ban;
 
 /// After so many more urgent missions have finished, the oldest one behind them outranks all priorities.
 const MAX_OVERTAKEN: u32 = 16;
@@ -47,10 +46,6 @@ pub(super) fn rank(mission: &Open) -> i64 {
         return i64::MAX;
     }
     2 * i64::from(mission.status.submission.priority) + i64::from(mission.pressed)
-}
-
-fn bans(mission: &Open) -> Option<&[Ban]> {
-    mission.understanding.as_ref().map(|understanding| understanding.bans.as_slice())
 }
 
 /// The competing missions by rank, then earliest due time, then age. A mission inherits the due time of a later one
@@ -155,7 +150,7 @@ pub(super) fn admit(store: &Store, mut room: Room, displaced: &BTreeMap<Key, Str
             "waits for more urgent missions".into()
         } else if planned.len() >= room.capacity {
             format!("waits for its turn: {} missions run at once", room.capacity)
-        } else if let Some(other) = planned.iter().find(|other| bans(other) != bans(mission)) {
+        } else if let Some(other) = planned.iter().find(|other| other.bans() != mission.bans()) {
             barrier = Some("waits for an earlier mission with other prohibitions".into());
             waits_for(other, "their prohibitions differ")
         } else if let Some(other) = planned.iter().find(|other| mission.behind.contains(&other.key)) {

@@ -158,8 +158,9 @@ impl Standing {
         }
         let keys = Vec::from_iter(missions.iter().map(|mission| mission.key));
         let (task, owners) = stages_of(&missions);
-        let planned =
-            missions.iter().enumerate().filter(|(_, it)| it.needs_planner && !it.prepared.is_empty());
+        // Bids know nothing of one mission's prohibitions. Without a plan it gets no jobs, and so goes to a planner.
+        let is_planned = |it: &Open| it.needs_planner && !it.prepared.is_empty() || !it.bans().is_empty();
+        let planned = missions.iter().enumerate().filter(|(_, mission)| is_planned(mission));
         let acts = |mission: &Open| mission.prepared.iter().map(|step| ground_act(&step.act)).collect();
         let plans = planned.map(|(position, mission)| (position, acts(mission))).collect();
         let state = match (&mut self.dispatching.plan, self.core.semantics()) {
@@ -306,6 +307,7 @@ impl Standing {
         let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
         let urgency = self.urgency(mission, self.store.submitted().count());
         let preempts = self.preempts(mission);
+        let bans = mission.bans().to_vec();
         self.dispatching.has_new_goals = true;
         self.dispatching.reviewed_at = Tick(0);
         let Some(mut plan) = self.dispatching.plan.take() else { return };
@@ -314,7 +316,7 @@ impl Standing {
             mission.is_dispatched = true;
             mission.prepared.clear();
         });
-        let is_placed = plan.add(key, jobs, urgency);
+        let is_placed = plan.add(key, jobs, &bans, urgency);
         self.dispatching.plan = Some(plan);
         if !is_placed {
             self.bid_again(key);

@@ -15,6 +15,7 @@ use super::store::{Key, Open};
 use crate::mission::bans::Ban;
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::parts::condition_of;
+use crate::mission::result::OutcomeKind;
 
 /// Begins the reason why a load stays on its robot.
 pub(super) const NO_PLACE: &str =
@@ -152,22 +153,32 @@ impl Standing {
         Condition::Exists(variables, Box::new(all(parts)))
     }
 
-    /// Keeps other missions from unloading a diverted load at its revoked destination, just to free its robot.
+    /// Keeps other missions from unloading a diverted load at its revoked destination, just to free its robot. A return
+    /// that is blocked ends once the operator has dealt with its load.
     pub(super) fn guard_diverted_loads(&mut self) {
         let mut bans = Vec::new();
-        for mission in self.store.submitted().filter(|mission| mission.is_diverted) {
-            for fact in mission.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok()) {
-                let load = self.structure.variables.subjects.among(&fact.predicate, &fact.args);
-                let is_asked_for =
-                    |other: &Open| other.key != mission.key && load.is_some_and(|it| other.names(it));
-                if !self.store.submitted().any(is_asked_for) {
-                    let condition = condition_of(&Literal { atom: fact, holds: false });
+        for key in self.store.keys(|mission| mission.is_diverted) {
+            let Some(mission) = self.store.get(key) else { continue };
+            let loads = self.loads(self.core.view().last_known_facts());
+            let load = loads.iter().map(|(_, load)| load).find(|load| mission.names(load));
+            let successor =
+                load.and_then(|load| self.store.submitted().find(|it| it.key != key && it.names(load)));
+            if load.is_some() && successor.is_none() {
+                for atom in mission.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok()) {
+                    let condition = condition_of(&Literal { atom, holds: false });
                     bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
                 }
+            } else if mission.is(State::Blocked) && self.core.view().is_readable() {
+                let why = match successor {
+                    Some(other) => format!("{} takes its load", other.id()),
+                    None => "its load has been taken off".into(),
+                };
+                self.store.end(key, State::Cancelled, OutcomeKind::GaveUp, Some(why), self.core.now());
             }
         }
         if self.core.set_passing_bans(bans) {
             self.core.interrupt();
+            self.recheck_blocked_missions();
         }
     }
 }

@@ -88,7 +88,8 @@ impl Standing {
     }
 
     fn note_situation(&mut self, agent: AgentId, state: &WorldState) {
-        if self.has_attempt(agent) || self.next_step(agent).is_some() {
+        // A robot with work has no step while it waits for its turn in traffic.
+        if self.has_attempt(agent) || self.has_work(agent) || self.next_step(agent).is_some() {
             return self.ranges.forget(agent);
         }
         let name = &self.core.team().members[agent.index()].name;

@@ -196,6 +196,7 @@ impl Standing {
         let why =
             if out.is_empty() { why } else { format!("{why} (off duty or resting: {})", out.join(", ")) };
         let why = if self.core.roster().available().is_empty() { why } else { self.with_rules_named(why) };
+        let why = self.with_obstacles_named(why);
         let outdated = generation != self.scheduling.generation;
         let settled = !outdated && !self.is_short_handed();
         if settled && self.divert_load(key) {
@@ -218,6 +219,16 @@ impl Standing {
         });
     }
 
+    /// Adds to the reason why a mission has no plan where the robots stand that cannot make way.
+    fn with_obstacles_named(&self, why: String) -> String {
+        let available = self.core.roster().available();
+        let out = self.agents().into_iter().filter(|agent| !available.contains(&agent.index()));
+        let out = Vec::from_iter(out.map(|agent| &self.core.team().members[agent.index()].name));
+        let plan = self.dispatching.plan.as_ref().filter(|_| !available.is_empty());
+        let obstacles = plan.map(|plan| plan.whereabouts(&out)).unwrap_or_default();
+        if obstacles.is_empty() { why } else { format!("{why} (cannot make way: {})", obstacles.join(", ")) }
+    }
+
     pub(super) fn give_up(&mut self, key: Key, kind: OutcomeKind, why: String) {
         let Some(mission) = self.store.get(key) else { return };
         match mission.idle_robot() {
@@ -228,6 +239,11 @@ impl Standing {
             }
             None => self.store.end(key, State::Failed, kind, Some(why), self.core.now()),
         }
+    }
+
+    /// Has them checked again, although the world and the team are as they were.
+    pub(super) fn recheck_blocked_missions(&mut self) {
+        self.scheduling.circumstances = None;
     }
 
     fn watch_circumstances(&mut self) {

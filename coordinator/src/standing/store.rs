@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::api::{MissionStatus, State, Submission};
 use super::events::EventLog;
 use crate::auction::KeptStep;
+use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::{Subgoal, Understanding};
 
@@ -154,11 +155,19 @@ impl Open {
         !self.attempts.is_empty() && self.is_ordered()
     }
 
+    /// Its own prohibitions and constraints.
+    pub fn bans(&self) -> &[Ban] {
+        self.understanding.as_ref().map_or(&[], |task| &task.bans)
+    }
+
     /// Why it needs a plan to its end, if it does.
     pub fn why_rounds(&self) -> Option<String> {
         let mut subgoals = self.understanding.iter().flat_map(|task| &task.subgoals);
-        let why = if self.understanding.as_ref().is_some_and(|task| !task.bans.is_empty()) {
-            "has prohibitions of its own"
+        let why = if self.bans().iter().any(|ban| ban.constraint().is_some()) {
+            // Other missions' steps could break it.
+            "has a constraint of its own"
+        } else if !self.bans().is_empty() && self.is_ordered() {
+            "has both an order and prohibitions"
         } else if self.status.submission.deadline_ms.is_some()
             && subgoals.any(|subgoal| !subgoal.after.is_empty())
         {

@@ -12,8 +12,8 @@ from floor import Floor, Layout
 from lamma import Mission, Step
 from support import HANG, InFolder, eventually
 
-# A rule that no step comes near. With it, missions are planned in rounds.
-CONSTRAINT = "(forall (?i - item) (always (not (lies ?i depot))))"
+# No step comes near it. Since it could ask for something to be done, missions are planned in rounds.
+CONSTRAINT = "(:constraints (sometime-after (lies i depot) (lies i c0-0)))"
 
 
 class InHall(InFolder):
@@ -39,7 +39,10 @@ class InHall(InFolder):
             gate.wait(HANG)
         time.sleep(self.step_seconds)
 
-    def start(self) -> None:
+    def start(self, constraint: bool = False) -> None:
+        if constraint:
+            problem = Path("world/problem.pddl")
+            problem.write_text(f"{problem.read_text().rstrip()[:-1]}\n(:goal (and)) {CONSTRAINT})")
         self.team = self.up("world", "--run-dir=run", self.serve(self.floor.executor))
 
     def hold(self, cell: str, *robots: str) -> threading.Event:
@@ -152,11 +155,9 @@ class Choice(InHall):
 class Rounds(InHall):
     def test_status_says_why_the_team_plans_in_rounds(self) -> None:
         self.build(["." * 4] * 2, {"r0": "c0-0"}, {"i": "c1-0"})
-        self.start()
+        self.start(constraint=True)
         self.done(self.order("i", "c3-0"))
-        self.assertIsNone(self.team.status().rounds)
-        self.team.add_rule(constraint=CONSTRAINT)
-        self.assertEqual(self.team.status().rounds, "a constraint is in force")
+        self.assertEqual(self.team.status().rounds, "a constraint of the problem asks for something to be done")
 
     def test_the_deadline_of_an_ordered_mission_counts_all_its_parts(self) -> None:
         self.build(["." * 20] * 2, {"r0": "c0-0"}, {"i1": "c0-0", "i2": "c19-0"})
@@ -263,11 +264,9 @@ class LocalTrouble(InHall):
     def on_a_ring(self, before: str | None, meanwhile: str, constraint: bool) -> int:
         """The moves of a delivery over 12 cells, or 16 the other way round, if something is observed after the first."""
         self.build(["." * 13, "." + "#" * 11 + ".", "." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
-        self.start()
+        self.start(constraint)
         # At this pace a robot has four committed steps. Faster ones have up to eight.
         self.step_seconds = 0.07
-        if constraint:
-            self.team.add_rule(constraint=CONSTRAINT)
         if before:
             self.team.observe(before)
         go = self.hold("c0-0", "r0")

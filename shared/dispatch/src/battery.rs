@@ -28,7 +28,7 @@ impl Dispatcher {
     pub(crate) fn charge_after(&self, robot: &Robot, charge: f64, visit: &Visit) -> f64 {
         match self.battery(robot) {
             Some(battery) if visit.purpose == Purpose::Recharge => battery.range.max(charge),
-            _ => charge,
+            _ => charge - visit.stop.energy,
         }
     }
 
@@ -44,7 +44,7 @@ impl Dispatcher {
         charge
     }
 
-    /// What the shortest ways through some stops take, and what it takes to reach a charger from the last.
+    /// What some stops and the shortest ways through them take, and what it takes to reach a charger from the last.
     fn energies<'a>(
         &self,
         robot: &Robot,
@@ -55,7 +55,7 @@ impl Dispatcher {
         let mut energy = 0.0;
         let mut place = from;
         for stop in stops {
-            energy += self.roadmap.energy(robot.graph, place, stop.place);
+            energy += self.roadmap.energy(robot.graph, place, stop.place) + stop.energy;
             place = stop.place.or(place);
         }
         (energy, place.map_or(0.0, |place| battery.reserves[place]))
@@ -139,7 +139,7 @@ impl Dispatcher {
         };
         let in_range = battery.chargers.iter().copied().filter(is_in_range);
         let place = in_range.min_by(|a, b| delay(*a).total_cmp(&delay(*b)))?;
-        Some(Stop { place, duration: battery.duration })
+        Some(Stop { place, duration: battery.duration, energy: 0.0 })
     }
 
     /// When the committed steps of the robot that fills a place end; 0 if there is room.

@@ -12,6 +12,8 @@ pub struct Stop {
     pub place: Option<Place>,
     /// How long the work takes.
     pub duration: Time,
+    /// What it uses of the battery.
+    pub energy: f64,
 }
 
 /// How soon a job is wanted.

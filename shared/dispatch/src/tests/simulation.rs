@@ -178,7 +178,7 @@ impl Simulation {
     }
 
     pub fn order(&mut self, id: u64, from: Place, to: Place, urgency: Urgency) {
-        let stops = [from, to].map(|place| Stop { place: Some(place), duration: 1.0 });
+        let stops = [from, to].map(|place| Stop { place: Some(place), duration: 1.0, energy: 0.0 });
         self.dispatcher.insert(JobId(id), Job { recipes: vec![stops.into()], robots: None, urgency }, None);
     }
 

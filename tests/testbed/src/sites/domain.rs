@@ -42,6 +42,14 @@ impl Action<'_> {
         self.ends_with(fact, true)
     }
 
+    fn uses_charge(mut self, amount: u32) -> Self {
+        if amount > 0 {
+            self.conditions.push(format!("(at start (>= (charge ?r) {amount}))"));
+            self.effects.push(format!("(at end (decrease (charge ?r) {amount}))"));
+        }
+        self
+    }
+
     fn text(&self) -> String {
         let (conditions, effects) = (self.conditions.join(" "), self.effects.join(" "));
         format!(
@@ -77,12 +85,9 @@ impl Site {
     fn movement(&self, name: &str, equipment: &str, way: &str) -> Action<'_> {
         let parameters = format!("?r - carrier {equipment} ?from ?to - place");
         let action = self.action(name, &parameters, "(* (pace ?r) (length ?from ?to))").needs(way);
-        let mut action =
+        let action =
             action.takes("robot-at ?r ?from").takes("free ?to").gives("robot-at ?r ?to").gives("free ?from");
-        if self.features.recharge.is_some() {
-            action.conditions.push("(at start (>= (charge ?r) 1))".into());
-            action.effects.push("(at end (decrease (charge ?r) 1))".into());
-        }
+        let action = action.uses_charge(u32::from(self.features.recharge.is_some()));
         if self.features.kinds { action.needs("may-use ?r ?to") } else { action }
     }
 
@@ -111,8 +116,13 @@ impl Site {
     fn work(&self) -> Vec<Action<'_>> {
         let handling =
             |name| self.action(name, "?r - carrier ?t - tote ?p - place", "2").keeps("robot-at ?r ?p");
+        let lifting = if self.features.recharge.is_some() && self.features.draining_work { 5 } else { 0 };
         let mut actions = vec![
-            handling("pick-up").takes("tote-at ?t ?p").takes("empty ?r").gives("carries ?r ?t"),
+            handling("pick-up")
+                .uses_charge(lifting)
+                .takes("tote-at ?t ?p")
+                .takes("empty ?r")
+                .gives("carries ?r ?t"),
             handling("put-down").takes("carries ?r ?t").gives("tote-at ?t ?p").gives("empty ?r"),
         ];
         if self.features.wrapping {

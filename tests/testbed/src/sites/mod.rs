@@ -22,6 +22,8 @@ struct Features {
     kinds: bool,
     /// How long a recharge takes, if robots have batteries.
     recharge: Option<u64>,
+    /// Picking up uses the battery too.
+    draining_work: bool,
     /// A fixed arm takes some totes off a shelf, or puts them onto the robot that stands there.
     arm: Option<Arm>,
     /// Some totes are wrapped on their way.
@@ -67,12 +69,13 @@ impl Site {
         // Most teams are small, so that many sites can be tried.
         let most = if rng.chance(0.25) { MOST_ROBOTS } else { 8 };
         let robots = rng.range(2, most + 1) as usize;
-        let places = 8 + robots * rng.range(3, 6) as usize;
+        let places = 8 + robots * rng.range(2, 6) as usize;
         let map = Map::draw(rng, places);
         let features = Features {
             closing_doors: rng.chance(0.6),
             kinds: rng.chance(0.3),
             recharge: rng.chance(0.25).then(|| if rng.chance(0.3) { 1_000 } else { 10 }),
+            draining_work: rng.chance(0.5),
             arm: rng.chance(0.3).then(|| if rng.chance(0.5) { Arm::OntoFloor } else { Arm::OntoRobot }),
             wrapping: rng.chance(0.3),
         };

@@ -140,7 +140,7 @@ impl Schedules {
             handling: Handling::none(),
             faults,
             operator: Operator::draw_orders(&mut rng, goals, calm),
-            shift: Some(Shift::new(&site, scenario.interpreter())),
+            shift: Some(Shift::new(&site, scenario.interpreter(), calm)),
         };
         self.totals.sites += 1;
         let (mut plans, mut habits) = (PlanCache::new(), Rng::new(!number));
@@ -483,12 +483,10 @@ impl<'a> Run<'a> {
         let Some(jobs) = self.drain(Node::Coordinator, &mut team) else { return Ok(()) };
         for (id, job) in jobs {
             // While lost robots bar the way, such a search is long and in vain. Their return cancels it.
-            if self.shift.is_some() && internal::is_long_plan(id) {
+            if let Some(shift) = self.shift.as_ref().filter(|_| internal::is_long_plan(id)) {
+                let wait_us = shift.calm.since_us(self.now);
                 self.long_plan = Some((id, job));
-                self.after(
-                    self.faults.over_us(NEVER_US).saturating_sub(self.now.0) + VISIT_US,
-                    Event::PlanLong(id),
-                );
+                self.after(wait_us, Event::PlanLong(id));
             } else {
                 self.work_for_team(id, job);
             }

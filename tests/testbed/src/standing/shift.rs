@@ -7,6 +7,7 @@ use lamma_coordinator::standing::internal::OpenMissions;
 use lamma_coordinator::standing::{Answer, Rejection, Request, RuleText, Standing, Ticket};
 use lamma_pddl::parse_condition;
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
+use lamma_protocol::Tick;
 
 use super::invariants::{Invariant, Violation};
 use crate::sites::Site;
@@ -30,17 +31,19 @@ pub(super) struct Shift {
     /// No plan has fewer steps for the orders that come after the faults.
     least_steps: usize,
     reference: Option<Reference>,
+    /// When the faults are over, and the team knows it.
+    pub calm: Tick,
 }
 
 impl Shift {
-    pub fn new(site: &Site, interpreter: &Interpreter) -> Shift {
+    pub fn new(site: &Site, interpreter: &Interpreter, calm: Tick) -> Shift {
         let ground = |text: String| {
             let condition = parse_condition(&text).expect("the rule parses");
             (text, interpreter.ground_condition(&condition).expect("the rule makes sense"))
         };
         let invariant = site.invariant().map(ground);
         let least_steps = site.goals().into_iter().skip(1).step_by(2).map(|(_, steps)| steps).sum();
-        Shift { is_rule_confirmed: invariant.is_none(), invariant, least_steps, reference: None }
+        Shift { is_rule_confirmed: invariant.is_none(), invariant, least_steps, reference: None, calm }
     }
 
     /// The request for the rule, until it is confirmed. No order is submitted before.

@@ -1,0 +1,329 @@
+"""Sites on which a fleet could stop, stall or drive to and fro. The tests count steps, not seconds."""
+
+import json
+import os
+import random
+import subprocess
+import threading
+from itertools import pairwise
+from pathlib import Path
+
+from lamma import Executor, Step
+from support import HANG, InFolder, eventually
+
+LAYOUTS = Path(__file__).resolve().parent / "layouts"
+PREDICATES = """(robot-at ?r - robot ?p - place) (tote-at ?t - tote ?p - place) (carries ?r - robot ?t - tote)
+  (lane ?a ?b - place) (free ?p - place) (empty ?r - robot) (doorway ?d - door ?a ?b - place) (open ?d - door)
+  (shaft ?l - lift ?a ?b - place) (lift-at ?l - lift ?p - place) (on-shelf ?t - tote ?p - place)
+  (mounted ?r - robot ?p - place) (wrapper ?p - place) (wrapped ?t - tote)"""
+
+
+def action(name, parameters, duration, needs=(), keeps=(), takes=(), gives=()):
+    conditions = [f"(at start {it})" for it in (*needs, *takes)] + [f"(over all {it})" for it in keeps]
+    effects = [f"(at start (not {it}))" for it in takes] + [f"(at end {it})" for it in gives]
+    return f"""(:durative-action {name} :parameters ({parameters}) :duration (= ?duration {duration})
+      :condition (and {" ".join(conditions)}) :effect (and {" ".join(effects)}))"""
+
+
+def move(name, equipment, duration, needs, takes=(), gives=()):
+    takes, gives = ["(robot-at ?r ?a)", "(free ?b)", *takes], ["(robot-at ?r ?b)", "(free ?a)", *gives]
+    return action(name, f"?r - carrier {equipment} ?a ?b - place", duration, needs, (), takes, gives)
+
+
+HANDLING, HERE = "?r - carrier ?t - tote ?p - place", ["(robot-at ?r ?p)"]
+DELIVERY = [
+    move("drive", "", 1, ["(lane ?a ?b)"]),
+    action("pick-up", HANDLING, 1, (), HERE, ["(tote-at ?t ?p)", "(empty ?r)"], ["(carries ?r ?t)"]),
+    action("put-down", HANDLING, 1, (), HERE, ["(carries ?r ?t)"], ["(tote-at ?t ?p)", "(empty ?r)"]),
+]
+WRAP = action("wrap", HANDLING, 3, ["(wrapper ?p)"], [*HERE, "(carries ?r ?t)"], (), ["(wrapped ?t)"])
+DOORWAY, SHAFT, CABIN = "(doorway ?d ?a ?b)", ["(shaft ?l ?a ?b)"], (["(lift-at ?l ?a)"], ["(lift-at ?l ?b)"])
+CLOSING_DOOR = [
+    move("pass", "?d - door", 1, [DOORWAY, "(open ?d)"], (), ["(not (open ?d))"]),
+    action("open-door", "?r - carrier ?d - door ?a ?b - place", 2, [DOORWAY], ["(robot-at ?r ?a)"], (), ["(open ?d)"]),
+]
+LIFT = [
+    move("ride", "?l - lift", 4, SHAFT, *CABIN),
+    action("call", "?r - carrier ?l - lift ?a ?b - place", 3, SHAFT, ["(robot-at ?r ?b)"], *CABIN),
+]
+ARM, SHELF = "?s - arm ?t - tote ?p - place", (["(mounted ?s ?p)"], ["(on-shelf ?t ?p)"])
+ONTO_FLOOR = action("take-off-shelf", ARM, 2, SHELF[0], (), SHELF[1], ["(tote-at ?t ?p)"])
+ONTO_ROBOT = action("hand-over", f"{ARM} ?r - carrier", 2, SHELF[0], HERE, [*SHELF[1], "(empty ?r)"], ["(carries ?r ?t)"])
+
+CELLS = [(x, y) for x in range(7) for y in range(5) if x % 3 == 0 or y % 2 == 0]
+GRID = [(f"p{x}-{y}", f"p{u}-{v}") for x, y in CELLS for u, v in ((x + 1, y), (x, y + 1)) if (u, v) in CELLS]
+# In each of three trees, place n + 1 is joined to the place at position n.
+PARENTS = [0, 1, 2, 3, 4, 2, 6, 7, 8, 9, 7, 11, 12]
+TREES = [(f"w{wing}-{n + 1}", f"w{wing}-{parent}") for wing in range(3) for n, parent in enumerate(PARENTS)]
+
+
+def both_ways(prefix, pairs):
+    return [f"({prefix} {a} {b})" for pair in pairs for a, b in (pair, pair[::-1])]
+
+
+class OnSite(InFolder):
+    def record(self, kind):
+        lines = Path("run/record.jsonl").read_text().split("\n")[:-1]
+        return [entry for entry in map(json.loads, lines) if entry["kind"] == kind]
+
+    def steps(self):
+        """All steps, once the team has written them down."""
+        self.team.down()
+        return self.record("applied")
+
+    def done(self, *missions):
+        for mission in missions:
+            ended = mission.wait(HANG)
+            self.assertEqual(ended.state, "done", ended)
+
+    def at_once(self, goals):
+        self.team.pause()
+        missions = [self.team.submit(goal=goal, id=f"m{number}") for number, goal in enumerate(goals)]
+        self.team.resume()
+        return missions
+
+
+class OnMap(OnSite):
+    def build(self, lanes, robots, orders, actions=()):
+        rng = random.Random(1)
+        self.places = sorted({place for lane in lanes for place in lane})
+        self.lanes, self.actions = list(lanes), [*DELIVERY, *actions]
+        self.starts = dict(zip((f"r{n}" for n in range(robots)), rng.sample(self.places, robots)))
+        self.trips = [rng.sample(self.places, 2) for _ in range(orders)]
+        self.objects = [f"t{n} - tote" for n in range(orders)]
+        self.facts = [f"(tote-at t{n} {origin})" for n, (origin, _) in enumerate(self.trips)]
+        self.goals = [f"(tote-at t{n} {target})" for n, (_, target) in enumerate(self.trips)]
+
+    def start(self, rewrite=lambda text: text):
+        objects = self.objects + [f"{it} - place" for it in self.places] + [f"{it} - carrier" for it in self.starts]
+        facts = self.facts + both_ways("lane", self.lanes)
+        facts += [f"(robot-at {robot} {place}) (empty {robot})" for robot, place in self.starts.items()]
+        facts += [f"(free {place})" for place in self.places if place not in self.starts.values()]
+        domain = f"""(define (domain site) (:requirements :typing :durative-actions)
+          (:types robot tote place door lift - object carrier arm - robot) (:predicates {PREDICATES}) {" ".join(self.actions)})"""
+        problem = f"(define (problem p) (:domain site) (:objects {' '.join(objects)}) (:init {' '.join(facts)}))"
+        Path("world").mkdir()
+        Path("world/domain.pddl").write_text(rewrite(domain))
+        Path("world/problem.pddl").write_text(rewrite(problem))
+        self.goals = [rewrite(goal) for goal in self.goals]
+        self.team = self.up("world", "--run-dir=run", "--agent-type=robot")
+
+    def serve_without_stopping(self):
+        self.done(*self.at_once(self.goals))
+        steps = self.steps()
+        self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
+        self.assertEqual(self.record("refused"), [])
+        return steps
+
+
+class NobodyStopsTheFleet(OnMap):
+    def test_a_door_that_closes_again(self):
+        self.build(GRID, 5, 12, CLOSING_DOOR)
+        doors = [lane for lane in GRID if lane[0].startswith("p3") and lane[1].startswith("p4")]
+        for number, door in enumerate(doors):
+            self.lanes.remove(door)
+            self.objects.append(f"d{number} - door")
+            self.facts += both_ways(f"doorway d{number}", [door])
+        self.start()
+        actions = [step["action"] for step in self.serve_without_stopping()]
+        self.assertEqual(actions.count("open-door"), actions.count("pass"))
+        self.assertGreater(actions.count("pass"), 0)
+
+    def test_a_rule_that_no_order_comes_near(self):
+        self.build(GRID, 5, 12)
+        self.places.append("vault")
+        self.lanes.append((self.places[0], "vault"))
+        self.start()
+        self.team.add_rule(constraint="(forall (?t - tote) (always (not (tote-at ?t vault))))")
+        self.serve_without_stopping()
+
+    def test_a_rule_that_every_order_has_to_wait_for(self):
+        self.build(GRID, 5, 12)
+        ward = [f"bay{number}" for number in range(3)]
+        self.places += ward
+        self.lanes += zip(ward, ["p0-0", "p3-2", "p6-4"])
+        self.goals = [f"(tote-at t{number} {ward[number % 3]})" for number in range(12)]
+        self.start()
+        pairs = " ".join(f"(or (free {a}) (free {b}))" for a, b in pairwise([*ward, ward[0]]))
+        self.team.add_rule(constraint=f"(always (and {pairs}))")
+        self.serve_without_stopping()
+
+    def hand_over(self, arm):
+        self.build(GRID, 5, 12, [arm])
+        for number in range(1, 12, 3):
+            origin = self.trips[number][0]
+            self.objects.append(f"a{number} - arm")
+            self.facts[number] = f"(on-shelf t{number} {origin}) (mounted a{number} {origin})"
+        self.start()
+        self.assertEqual(sum(step["robot"].startswith("a") for step in self.serve_without_stopping()), 4)
+
+    def test_an_arm_that_takes_a_tote_off_its_shelf(self):
+        self.hand_over(ONTO_FLOOR)
+
+    def test_an_arm_that_puts_a_tote_onto_the_robot(self):
+        self.hand_over(ONTO_ROBOT)
+
+    def test_a_fact_that_names_the_place_first(self):
+        self.build(GRID, 5, 12, [WRAP])
+        self.facts += [f"(wrapper {place})" for place in (self.places[3], self.places[-4])]
+        self.goals[1::2] = [f"(and (wrapped t{number}) {self.goals[number]})" for number in range(1, 12, 2)]
+
+        def reverse(text):
+            text = text.replace("(tote-at ?t - tote ?p - place)", "(holds ?p - place ?t - tote)")
+            head, *facts = text.split("(tote-at ")
+            for fact in facts:
+                arguments, rest = fact.split(")", 1)
+                head += f"(holds {' '.join(reversed(arguments.split()))}){rest}"
+            return head
+
+        self.start(reverse)
+        self.serve_without_stopping()
+
+    def start_with_errands(self):
+        self.facts.append(f"(tote-at spare {self.places[0]})")
+        self.objects.append("spare - tote")
+        self.start()
+
+    def among_errands(self, **wanted):
+        """The steps of a mission's robot. Errands follow each other, so there is always one that a round would stop."""
+        self.team.pause()
+        mission = self.team.submit(**wanted)
+        for number in range(200):
+            self.team.submit(goal=f"(tote-at spare {self.places[-1 if number % 2 == 0 else 0]})")
+        self.team.resume()
+        self.done(mission)
+        robots = self.team.mission(mission.id).robots
+        steps = [step for step in self.steps() if step["robot"] in robots]
+        self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
+        own = [index for index, step in enumerate(steps) if "t0" in step["args"]]
+        return [step for step in steps[own[0] : own[-1] + 1] if step["robot"] == steps[own[0]]["robot"]]
+
+    def test_a_mission_that_needs_a_planner(self):
+        """Its bids do not know that the rule wants the tote wrapped first."""
+        self.build(GRID, 5, 1, [WRAP])
+        self.facts.append(f"(wrapper {self.places[3]})")
+        self.start_with_errands()
+        self.team.add_rule(constraint=f"(sometime-before {self.goals[0]} (wrapped t0))")
+        self.assertIn("wrap", [step["action"] for step in self.among_errands(goal=self.goals[0])])
+
+    def test_a_mission_with_a_prohibition_of_its_own(self):
+        self.build(GRID, 5, 1)
+        self.facts = ["(tote-at t0 p0-2)"]
+        self.start_with_errands()
+        steps = self.among_errands(instruction="Bring t0 to p6-2 without driving to p4-2")
+        self.assertEqual([step for step in steps if "p4-2" in step["args"]], [])
+
+
+class Corridors(OnMap):
+    def distance(self, origin, target):
+        reached, moves = {origin}, 0
+        while target not in reached:
+            reached, moves = reached | {it for lane in self.lanes if reached & set(lane) for it in lane}, moves + 1
+        return moves
+
+    def test_robots_do_not_shuffle_in_dead_ends(self):
+        self.build(TREES + [(f"w{wing}-1", f"w{(wing + 1) % 3}-0") for wing in range(3)], 12, 30)
+        self.start()
+        steps, last, needed = self.serve_without_stopping(), dict(self.starts), 0
+        for step in (step for step in steps if step["action"] != "drive"):
+            needed += self.distance(last[step["robot"]], step["args"][-1])
+            last[step["robot"]] = step["args"][-1]
+        self.assertLessEqual(sum(step["action"] == "drive" for step in steps), 2.5 * needed)
+
+    def test_robots_take_no_lift_to_make_way(self):
+        self.build(TREES, 10, 30, LIFT)
+        for lift in range(2):
+            lobbies = [f"w{floor}-{lift}" for floor in range(3)]
+            self.objects.append(f"l{lift} - lift")
+            self.facts += [f"(lift-at l{lift} {lobbies[0]})", *both_ways(f"shaft l{lift}", pairwise([*lobbies, lobbies[0]]))]
+        self.start()
+        steps, last, needed = self.serve_without_stopping(), dict(self.starts), 0
+        for step in (step for step in steps if step["action"] in ("pick-up", "put-down")):
+            needed += last[step["robot"]][:2] != step["args"][-1][:2]
+            last[step["robot"]] = step["args"][-1]
+        self.assertLessEqual(sum(step["action"] == "ride" for step in steps), 1.3 * needed)
+
+    def test_a_mission_that_no_planner_can_do_names_the_robot_in_its_way(self):
+        self.build([("a", "b"), ("b", "c"), ("c", "d")], 0, 0)
+        self.starts = {"r0": "a", "r1": "c"}
+        self.start()
+        mission = self.team.submit(goal="(robot-at r0 d)")
+        eventually(lambda: self.team.mission(mission.id).state == "blocked")
+        self.assertIn("r0 finds no way to d past r1 at c", self.team.mission(mission.id).reason)
+
+
+class Layouts(OnSite):
+    def start(self, layout, *options, edit=lambda text: text):
+        Path("layout.yaml").write_text(edit((LAYOUTS / layout).read_text()))
+        new = [os.environ["LAMMA"], "new", "--world=site", "--map=layout.yaml", "--goals=0"]
+        subprocess.run(new, check=True, capture_output=True)
+        self.team = self.up("site", "--run-dir=run", *options)
+
+    def deliver(self, *trips):
+        for number, trip in enumerate(trips):
+            self.team.add(f"k{number}", "tote", f"(tote-at k{number} {trip.split()[0]})")
+        self.done(*self.at_once([f"(tote-at k{number} {trip.split()[1]})" for number, trip in enumerate(trips)]))
+
+    def held(self, is_held):
+        """The option for an executor whose steps of this kind last until `self.release` is set."""
+        self.release, self.holding = threading.Event(), threading.Event()
+        executor = Executor()
+
+        def perform(step: Step, *_arguments):
+            if is_held(step):
+                self.holding.set()
+                self.release.wait(HANG)
+
+        for name in ("drive", "load", "unload", "recharge"):
+            executor.action(name)(perform)
+        return self.serve(executor)
+
+    def test_robots_do_not_shuffle_at_a_junction(self):
+        self.start("cross.yaml")
+        first = ["west east", "north east", "west east", "south east", "south west", "east south", "east west", "east north"]
+        self.deliver(*first)
+        # No two places are more than 8 moves apart, so one robot alone needs at most 18 steps for a delivery.
+        self.assertLessEqual(len(self.steps()), 1.5 * 18 * len(first))
+
+    def test_robots_pass_at_the_bay_and_not_by_the_slow_lane(self):
+        self.start("slow-lane.yaml")
+        self.deliver("west east", "east west", "west east", "east west")
+        self.assertEqual([step for step in self.steps() if "bench" in step["args"]], [])
+
+    def test_nobody_waits_for_a_robot_that_recharges(self):
+        self.start("hall.yaml", self.held(lambda step: step.action == "recharge"))
+        self.addCleanup(self.release.set)
+        self.team.observe("(= (charge r1) 10)")
+        self.assertTrue(self.holding.wait(HANG))
+        self.deliver(*["inbound outbound"] * 3)
+        self.assertNotIn("r1", [robot for mission in self.team.status().missions for robot in mission.robots])
+
+    def cancel_on_the_way(self, edit=lambda text: text):
+        """The pantry only hands totes out."""
+        self.start("pantry.yaml", self.held(lambda step: "hall1" in step.args), edit=edit)
+        self.addCleanup(self.release.set)
+        self.team.add("box", "tote", "(tote-at box pantry)")
+        self.team.submit(goal="(tote-at box office)", id="job")
+        self.assertTrue(self.holding.wait(HANG))
+        self.team.cancel("job")
+        self.release.set()
+        eventually(lambda: len(self.team.status().missions) == 2)
+
+    def unloaded(self):
+        return [step["args"] for step in self.steps() if step["action"] == "unload"]
+
+    def test_a_cancelled_load_that_cannot_go_back_goes_to_a_place_that_takes_it(self):
+        self.cancel_on_the_way(lambda text: text.replace("{name: home,", "{name: home, dropoff_ingestor: bin,"))
+        eventually(lambda: self.team.mission("job/return").state == "done")
+        self.assertEqual(self.unloaded(), [["box", "home"]])
+
+    def test_it_goes_to_the_cancelled_destination_only_if_it_is_asked_to(self):
+        self.cancel_on_the_way()
+        eventually(lambda: "submit a mission for it" in (self.team.mission("job/return").reason or ""))
+        self.team.add("crate", "tote", "(tote-at crate pantry)")
+        other = self.team.submit(goal="(tote-at crate office)")
+        eventually(lambda: self.team.mission(other.id).state == "blocked")
+        self.assertEqual(self.team.status().robots[0].load, ["box"])
+        self.done(self.team.submit(goal="(tote-at box office)"))
+        eventually(lambda: {it.state for it in self.team.status().missions} == {"done", "cancelled"})
+        self.assertEqual(self.unloaded(), [["box", "office"], ["crate", "office"]])
