@@ -84,7 +84,12 @@ async fn bid_for(
     let offers = (0..count).map(|mission| {
         let own = (0..lots.len()).filter(|&lot| missions[lots[lot].subgoal] == mission);
         if let Some(plan) = plans.get(&mission) {
-            return analysis.offers_of_plan(plan, &Lot::all(own.map(|lot| &lots[lot])));
+            let mut eligible = request.available.clone();
+            for lot in own.clone() {
+                let able = market.task.eligible(lots[lot].subgoal);
+                eligible.retain(|member| able.contains(member));
+            }
+            return analysis.offers_of_plan(plan, &Lot::all(own.map(|lot| &lots[lot])), &eligible);
         }
         let job = |lot: usize| (lot, wanted.iter().position(|other| *other == lot).map(JobId));
         jobs_of(&market, &mut catalogue, &Vec::from_iter(own.map(job)))
@@ -125,8 +130,7 @@ fn jobs_of(
     let mut offers = Vec::new();
     for job in jobs {
         let first = offers.len();
-        let shifted = |leg: Offer| Offer { after: leg.after.iter().map(|own| first + own).collect(), ..leg };
-        offers.extend(catalogue.offers(job)?.into_iter().map(shifted));
+        offers.extend(catalogue.offers(job)?.into_iter().map(|leg| leg.behind(first)));
     }
     Some(offers)
 }

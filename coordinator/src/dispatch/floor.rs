@@ -33,6 +33,26 @@ pub(super) struct Job {
     pub begun: Option<Begun>,
     /// The jobs whose steps have to be committed before the dispatcher gets it.
     pub after: BTreeSet<JobId>,
+    /// The other moving robot that its first stage needs.
+    pub partner: Option<Partner>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Partner {
+    /// It is the one that does this job.
+    Coming(JobId),
+    /// This member stands at its place.
+    Waiting(usize),
+}
+
+impl Job {
+    /// The member that waits for it to begin.
+    pub fn waiter(&self) -> Option<usize> {
+        match self.partner {
+            Some(Partner::Waiting(member)) if self.begun.is_none() => Some(member),
+            _ => None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -70,6 +90,8 @@ pub(super) struct Outcome {
     pub committed: Vec<Committed>,
     /// The missions whose loads have been set down.
     pub interrupted: Vec<u64>,
+    /// The members that have begun to wait for another robot.
+    pub waiting: BTreeSet<usize>,
     /// Some work has changed what moves depend on.
     pub changes_map: bool,
 }
@@ -113,11 +135,11 @@ impl ProjectedFloor<'_> {
         }
     }
 
-    /// Applies a work step with the robot wherever that needs it, and with all the charge that it needs.
+    /// Applies a work step with the robots wherever that needs them, and with all the charge that it needs.
     fn suppose(&mut self, trial: &mut Trial, robot: RobotId, action: &GroundAction) -> Option<()> {
         let (semantics, roles) = (self.semantics, &self.site.map().roles);
         let needed = requirements(&action.precondition);
-        let places = needed.iter().filter(|it| it.holds && roles.locates(&it.atom, self.site.name(robot)));
+        let places = needed.iter().filter(|it| it.holds && roles.positions.contains_key(&it.atom.predicate));
         let mut assumed = Vec::from_iter(places.map(|literal| literal.atom.clone()));
         assumed.retain(|fact| self.projection.state.facts.insert(fact.clone()));
         // By the time of the step all robots will be elsewhere, so it is enough if it keeps the rules with this one alone.
@@ -204,7 +226,20 @@ impl ProjectedFloor<'_> {
 
     /// The stage of a visit to a job's stop.
     fn stage(&self, job: JobId, recipe: usize, index: usize) -> Option<Stage> {
-        self.jobs.get(&job)?.offer.recipes.get(recipe)?.get(index).cloned()
+        let job = self.jobs.get(&job)?;
+        let mut stage = job.offer.recipes.get(recipe)?.get(index)?.clone();
+        if let (Some((_, name)), Errand::Act(act) | Errand::Joint(act)) =
+            (&job.offer.partner, &mut stage.errand)
+        {
+            let member = match job.partner? {
+                Partner::Coming(other) => self.jobs.get(&other)?.begun?.member,
+                Partner::Waiting(member) => member,
+            };
+            for arg in act.args.iter_mut().filter(|arg| *arg == name) {
+                *arg = self.semantics.team.members[member].name.clone();
+            }
+        }
+        Some(stage)
     }
 
     /// The step of a stage at another place.
@@ -288,7 +323,7 @@ impl ProjectedFloor<'_> {
         match errand {
             Errand::Act(act) | Errand::Joint(act) => self.apply_work(trial, robot, visit.job, &act, mode),
             Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
-            Errand::Pass | Errand::Stand | Errand::Recharge => Some(()),
+            Errand::Pass | Errand::Stand | Errand::Wait | Errand::Recharge => Some(()),
         }
     }
 
@@ -298,7 +333,7 @@ impl ProjectedFloor<'_> {
         let Progress { done, committed } = self.progress(robot);
         match self.stage(visit.job, recipe, index).map(|stage| stage.errand) {
             // It must be seen there before it is given another step.
-            Some(Errand::Stand) => done < committed,
+            Some(Errand::Stand | Errand::Wait) => done < committed,
             Some(Errand::Joint(act)) => {
                 self.semantics.team.member(&act.args[0]).is_some_and(|actor| self.busy.contains(&actor))
             }
@@ -320,6 +355,21 @@ impl ProjectedFloor<'_> {
     pub fn suppose_begun(&mut self, trial: &mut Trial, robot: RobotId, agenda: &[Visit]) {
         for visit in self.begun_visits(agenda) {
             self.apply_visit(trial, robot, &visit, Mode::Supposed);
+        }
+    }
+
+    /// Has any able robot take over from each that is on its way to a hand-over, or waits for one.
+    pub fn suppose_hand_overs(&mut self, trial: &mut Trial) {
+        let open = self.jobs.iter().filter(|(_, job)| job.partner.is_some() && job.begun.is_none());
+        for (job, stages) in Vec::from_iter(open.map(|(&id, job)| (id, job.offer.recipes[0].len()))) {
+            let stop = dispatch::Stop { place: None, duration: 0.0, energy: 0.0 };
+            let visit = |index| Visit { job, purpose: Purpose::Stop { recipe: 0, index }, stop };
+            let visits = Vec::from_iter((0..stages).map(visit));
+            if let Some(robot) = self.site.robot_ids().find(|&robot| self.can_do(robot, &visits)) {
+                for visit in &visits {
+                    self.apply_visit(trial, robot, visit, Mode::Supposed);
+                }
+            }
         }
     }
 
@@ -355,7 +405,16 @@ impl ProjectedFloor<'_> {
             Purpose::Stop { recipe, index } if index + 1 < job.offer.recipes[recipe].len() => {
                 job.begun = Some(Begun { member: self.site.member(robot), recipe, stages: index + 1 });
             }
-            Purpose::Stop { .. } => drop(self.jobs.remove(&visit.job)),
+            Purpose::Stop { .. } => {
+                self.jobs.remove(&visit.job);
+                let member = self.site.member(robot);
+                for other in self.jobs.values_mut() {
+                    if matches!(other.partner, Some(Partner::Coming(own)) if own == visit.job) {
+                        other.partner = Some(Partner::Waiting(member));
+                        self.outcome.waiting.insert(member);
+                    }
+                }
+            }
             Purpose::SetDown => self.outcome.interrupted.push(job.mission),
             Purpose::Recharge => {}
         }
@@ -368,7 +427,8 @@ impl Floor for ProjectedFloor<'_> {
     }
 
     fn takes_steps(&self, robot: RobotId) -> bool {
-        !self.busy.contains(&self.site.member(robot))
+        let member = self.site.member(robot);
+        !self.busy.contains(&member) && !self.outcome.waiting.contains(&member)
     }
 
     fn busy_for(&self, robot: RobotId) -> Time {

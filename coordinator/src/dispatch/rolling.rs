@@ -3,14 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_dispatch::{self as dispatch, Dispatcher, Floor, JobId, Obstruction, Prospect, Purpose, Urgency};
+use lamma_dispatch::{
+    self as dispatch, Dispatcher, Duty, Floor, JobId, Obstruction, Prospect, Purpose, Urgency,
+};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 
-use super::floor::{Availability, Begun, Job, Outcome, ProjectedFloor};
+use super::floor::{Availability, Begun, Job, Outcome, Partner, ProjectedFloor};
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::rules::Restraints;
 use super::site::Site;
@@ -66,6 +68,8 @@ pub(crate) struct RollingPlan {
     next_job: u64,
     /// By member.
     availability: Vec<Availability>,
+    /// The places of the steps that hang or are in doubt.
+    blocked: BTreeSet<dispatch::Place>,
     /// By member: how many steps it had been given when the dispatcher last forgot them.
     forgotten: BTreeMap<usize, usize>,
     /// Something has changed that the survey depends on.
@@ -85,6 +89,7 @@ impl RollingPlan {
             urgencies: BTreeMap::new(),
             next_job: 0,
             availability: Vec::new(),
+            blocked: BTreeSet::new(),
             forgotten: BTreeMap::new(),
             is_outdated: false,
         }
@@ -131,7 +136,9 @@ impl RollingPlan {
             self.next_job += 1;
             let begun = offer.carrier.map(|member| Begun { member, recipe: 0, stages: 0 });
             let after = offer.after.iter().map(|&position| JobId(first + position as u64)).collect();
-            self.jobs.insert(id, Job { mission, offer, bans: bans.to_vec(), begun, after });
+            let partner =
+                offer.partner.as_ref().map(|(position, _)| Partner::Coming(JobId(first + *position as u64)));
+            self.jobs.insert(id, Job { mission, offer, bans: bans.to_vec(), begun, after, partner });
             if !self.enter(id) {
                 return false;
             }
@@ -156,8 +163,9 @@ impl RollingPlan {
             self.withdraw(job.mission);
             return false;
         };
-        let robots =
-            job.offer.members.as_ref().map(|all| all.iter().filter_map(|&it| site.robot(it)).collect());
+        let robots = job.offer.members.as_ref().map(|members| {
+            members.iter().filter(|&&it| Some(it) != job.waiter()).filter_map(|&it| site.robot(it)).collect()
+        });
         let urgency = self.urgencies.get(&job.mission).copied().unwrap_or_default();
         self.dispatcher.insert(id, dispatch::Job { recipes, robots, urgency }, begun);
         true
@@ -224,6 +232,7 @@ impl RollingPlan {
     pub fn outlooks(&self) -> BTreeMap<MissionKey, Outlook> {
         let mut pending: BTreeMap<usize, f64> = BTreeMap::new();
         self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
+        let has_waiters = !self.waiters().is_empty();
         let mut outlooks = BTreeMap::new();
         for (&id, job) in self.jobs.iter().filter(|(_, job)| job.after.is_empty()) {
             let own = match self.dispatcher.prospect(id) {
@@ -238,6 +247,8 @@ impl RollingPlan {
                     Outlook::Assigned { time: pending + time, behind }
                 }
                 Prospect::Waiting => Outlook::Waiting,
+                // Robots that wait for a hand-over are soon out of the way, unless they keep their own partners out.
+                Prospect::Closed if has_waiters && job.waiter().is_none() => Outlook::Waiting,
                 Prospect::Closed => Outlook::Closed,
                 Prospect::Unreachable | Prospect::OutOfRange => Outlook::Impossible,
             };
@@ -321,15 +332,41 @@ impl RollingPlan {
         busy: &BTreeSet<usize>,
         horizon: usize,
     ) -> Vec<Committed> {
-        let (dispatcher, mut floor) = self.floor(semantics, busy);
-        dispatcher.advance(&mut floor, horizon);
-        let Outcome { mut committed, interrupted, changes_map } = floor.outcome;
-        self.is_outdated |= changes_map;
-        interrupted.into_iter().for_each(|mission| self.withdraw(mission));
-        if self.release_jobs() {
-            committed.extend(self.advance(semantics, busy, horizon));
+        let mut committed = Vec::new();
+        loop {
+            let waiters = self.waiters();
+            self.apply_duties(&waiters);
+            let (dispatcher, mut floor) = self.floor(semantics, busy);
+            dispatcher.advance(&mut floor, horizon);
+            let Outcome { committed: steps, interrupted, changes_map, .. } = floor.outcome;
+            committed.extend(steps);
+            self.is_outdated |= changes_map;
+            interrupted.into_iter().for_each(|mission| self.withdraw(mission));
+            if !self.release_jobs() && self.waiters() == waiters {
+                return committed;
+            }
         }
-        committed
+    }
+
+    /// The members that wait for another robot to come for a step.
+    fn waiters(&self) -> BTreeSet<usize> {
+        self.jobs.values().filter_map(Job::waiter).collect()
+    }
+
+    /// Tells the dispatcher which robots move, and closes the places of the others.
+    fn apply_duties(&mut self, waiters: &BTreeSet<usize>) {
+        let site = &self.site;
+        let mut closed = self.blocked.clone();
+        for robot in site.robot_ids() {
+            let Availability { mut duty, pace, .. } = self.availability[site.member(robot)];
+            if duty.moves() && waiters.contains(&site.member(robot)) {
+                duty = Duty::Stuck;
+            }
+            self.dispatcher.set_duty(robot, duty, pace);
+            closed.extend(self.dispatcher.place(robot).filter(|_| !duty.moves()));
+        }
+        closed.retain(|&cell| site.is_exclusive(cell));
+        self.dispatcher.close(closed);
     }
 
     /// The state once the robots have also finished the jobs that they have begun, but stand where they are. Bids for
@@ -341,6 +378,7 @@ impl RollingPlan {
         for robot in floor.site.robot_ids() {
             floor.suppose_begun(&mut trial, robot, dispatcher.agenda(robot));
         }
+        floor.suppose_hand_overs(&mut trial);
         let state = self.projection.state.clone();
         self.projection.take_back(trial);
         state
@@ -358,15 +396,7 @@ impl RollingPlan {
         for step in self.projection.pending.iter().filter(is_forgotten) {
             availability[step.agent.index()].busy_for += step.duration;
         }
-        let site = &self.site;
-        let mut closed = BTreeSet::from_iter(stuck.iter().flat_map(|act| site.cells_in(act)));
-        for robot in site.robot_ids() {
-            let Availability { duty, pace, .. } = availability[site.member(robot)];
-            self.dispatcher.set_duty(robot, duty, pace);
-            closed.extend(self.dispatcher.place(robot).filter(|_| !duty.moves()));
-        }
-        closed.retain(|&cell| site.is_exclusive(cell));
-        self.dispatcher.close(closed);
+        self.blocked = stuck.iter().flat_map(|act| self.site.cells_in(act)).collect();
         let footprints =
             stuck.iter().filter_map(|act| self.projection.footprint(semantics, &ground_act(act)));
         self.projection.reserved = footprints.flatten().collect();

@@ -10,7 +10,6 @@ use lamma_structure::{JobId, Place, RobotId, personal, requirements};
 use super::analysis::Analysis;
 use super::catalogue::Catalogue;
 use super::chain::Work;
-use super::legs::{Leg, legs};
 use super::modes::Recipe;
 use crate::plan::lots::Lot;
 
@@ -22,12 +21,14 @@ const MOST_CHOICES: usize = 16;
 pub(crate) enum Errand {
     /// This step, with the robot as its actor.
     Act(GroundAct),
-    /// This step of a robot that does not move, with the empty name for the one that takes part.
+    /// This step of another robot, with the empty name for the one that takes part.
     Joint(GroundAct),
     /// It drives there.
     Pass,
     /// It stands there.
     Stand,
+    /// It stands there until another robot has come for a step that they take together.
+    Wait,
     /// It fills its battery.
     Recharge,
 }
@@ -56,11 +57,26 @@ pub(crate) struct Offer {
     pub objects: BTreeSet<Name>,
     /// The positions, among its mission's offers, of those that come first.
     pub after: BTreeSet<usize>,
+    /// The position of the offer whose robot waits for this one's first stage, and what that stage calls the robot.
+    pub partner: Option<(usize, Name)>,
 }
 
 impl Offer {
     pub(super) fn new(recipes: Vec<Vec<Stage>>, members: Option<BTreeSet<usize>>, lot: &Lot) -> Offer {
-        Offer { recipes, members, carrier: None, objects: lot.objects.clone(), after: BTreeSet::new() }
+        Offer {
+            recipes,
+            members,
+            carrier: None,
+            objects: lot.objects.clone(),
+            after: BTreeSet::new(),
+            partner: None,
+        }
+    }
+
+    /// The same behind so many other offers of its mission.
+    pub fn behind(self, count: usize) -> Offer {
+        let after = self.after.iter().map(|position| count + position).collect();
+        Offer { after, partner: self.partner.map(|(position, name)| (count + position, name)), ..self }
     }
 }
 
@@ -76,28 +92,11 @@ impl Catalogue<'_> {
     }
 
     fn offers_of_legs(&mut self, job: JobId, recipe: usize) -> Option<Vec<Offer>> {
-        let analysis = self.analysis;
-        let goal = &self.goals[job];
-        let Recipe { chain, subjobs, .. } = &self.recipes[job][recipe];
+        let (goal, chain) = (&self.goals[job], &self.recipes[job][recipe].chain);
         let start = self.sandbox.log.len();
-        let replayed = chain.replay(analysis, &mut self.sandbox, goal);
+        let replayed = chain.replay(self.analysis, &mut self.sandbox, goal);
         self.sandbox.roll_back(start);
-        let offer = |leg: &Leg| {
-            let mut offer = leg.offer(analysis, &chain.steps, &goal.lot)?;
-            let is_in_leg = |step: &usize| leg.steps.contains(step);
-            let own = subjobs.iter().filter(|it| it.robot == leg.robot && it.steps.iter().any(is_in_leg));
-            let first = own.clone().next()?;
-            // Another robot can take a leg that begins and ends with its robot's hands free.
-            let is_whole = own.flat_map(|subjob| &subjob.steps).all(is_in_leg);
-            if first.is_loaded && is_in_leg(&first.steps[0]) {
-                offer.carrier = Some(analysis.members[leg.robot]);
-            } else if is_whole && analysis.map.is_mobile(leg.robot) {
-                let able = first.modes.iter().flat_map(|mode| &mode.robots);
-                offer.members = Some(able.map(|&robot| analysis.members[robot]).collect());
-            }
-            Some(offer)
-        };
-        legs(analysis, &replayed?)?.iter().map(offer).collect()
+        self.analysis.offers_of_steps(&chain.steps, &replayed?, goal, self.carriers[job])
     }
 
     /// The job's recipes for one robot. `None` if it has none.

@@ -15,7 +15,7 @@ LAYOUTS = Path(__file__).resolve().parent / "layouts"
 PREDICATES = """(robot-at ?r - robot ?p - place) (tote-at ?t - tote ?p - place) (carries ?r - robot ?t - tote)
   (lane ?a ?b - place) (free ?p - place) (empty ?r - robot) (doorway ?d - door ?a ?b - place) (open ?d - door)
   (shaft ?l - lift ?a ?b - place) (lift-at ?l - lift ?p - place) (on-shelf ?t - tote ?p - place)
-  (mounted ?r - robot ?p - place) (wrapper ?p - place) (wrapped ?t - tote)"""
+  (mounted ?r - robot ?p - place) (wrapper ?p - place) (wrapped ?t - tote) (hatch ?a ?b - place)"""
 
 
 def action(name, parameters, duration, needs=(), keeps=(), takes=(), gives=()):
@@ -162,6 +162,20 @@ class NobodyStopsTheFleet(OnMap):
 
     def test_an_arm_that_puts_a_tote_onto_the_robot(self):
         self.hand_over(ONTO_ROBOT)
+
+    def test_a_hand_over_from_one_moving_robot_to_another(self):
+        """No lane joins the two halves of the map."""
+        both = "?r ?s - carrier ?t - tote ?a ?b - place"
+        places, loads = ["(robot-at ?r ?a)", "(robot-at ?s ?b)"], ["(carries ?r ?t)", "(empty ?s)"]
+        hand_over = action("hand-over", both, 2, ["(hatch ?a ?b)"], places, loads, ["(carries ?s ?t)", "(empty ?r)"])
+        halves = [(a, b) for a, b in GRID if (a < "p4") == (b < "p4")] + [("p4-0", "p4-2"), ("p4-2", "p4-4")]
+        self.build(halves, 0, 8, [hand_over])
+        self.starts = {"r0": "p0-0", "r1": "p0-4", "r2": "p6-0", "r3": "p6-4"}
+        self.facts = [f"(tote-at t{number} p{number % 3}-{2 * (number % 2)})" for number in range(8)] + ["(hatch p3-2 p4-2)"]
+        self.goals = [f"(tote-at t{number} p6-{number % 5})" for number in range(8)]
+        self.start()
+        steps = [step for step in self.serve_without_stopping() if step["action"] == "hand-over"]
+        self.assertEqual((len(steps), {step["robot"] for step in steps}), (8, {"r0", "r1"}))
 
     def test_a_fact_that_names_the_place_first(self):
         self.build(GRID, 5, 12, [WRAP])

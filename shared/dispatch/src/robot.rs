@@ -14,7 +14,7 @@ pub enum Duty {
     Working,
     /// It finishes the jobs that it has, and makes way.
     Leaving,
-    /// Its step hangs. It takes no further one, and gets a job only while no other robot is at hand.
+    /// Its step hangs, or it waits for another robot. It takes no step, and gets a job only while no other robot is at hand.
     Stuck,
     /// Nothing.
     #[default]

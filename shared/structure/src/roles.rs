@@ -201,7 +201,7 @@ impl Roles {
                 || self.zones.contains(&atom.predicate)
                 || (self.is_monotone(&atom.predicate) || is_mirror) && is_about_the_way(atom)
                 || is_shared
-                    && (is_room || ridden.contains(&&atom.predicate) || shut.contains(&&atom.predicate))
+                    && (is_room || ridden.contains(&&atom.predicate) || is_of(schema, &(atom, value), &shut))
         };
         schema.writes.iter().find(|write| !goes_with_it(write)).map(|write| write.0)
     }
@@ -282,11 +282,10 @@ impl Roles {
         let moves = schemas.iter().filter(|schema| self.moves.contains(&schema.action.name));
         let gates =
             moves.flat_map(|schema| schema.requires.iter().filter(|(atom, _)| !schema.is_own(&atom.args)));
-        let mut gates: BTreeSet<&Name> = gates.map(|(atom, _)| &atom.predicate).collect();
+        let mut gates: Vec<&Name> = gates.map(|(atom, _)| &atom.predicate).collect();
         gates.retain(|gate| !self.occupancy.contains(*gate) && !self.positions.contains_key(*gate));
         let enablers = schemas.iter().filter(|schema| {
-            let opens =
-                |(atom, _): &Valued<'_>| gates.contains(&atom.predicate) && !schema.is_own(&atom.args);
+            let opens = |write: &Valued<'_>| is_of(schema, write, &gates) && !schema.is_own(&write.0.args);
             schema.is_plain && !schema.writes.is_empty() && schema.writes.iter().all(opens)
         });
         self.enablers = enablers.map(|schema| schema.action.name.clone()).collect();
@@ -326,6 +325,15 @@ impl Roles {
         let work = schemas.iter().filter(|it| self.is_work(&it.action.name) && is_skill(&it.action.name));
         self.unfit = work.filter_map(unfit).collect();
     }
+}
+
+/// Whether a change is of one of these predicates, or only states the opposite of such a change in the same action, as
+/// `closed` does for `open`.
+fn is_of(schema: &Schema<'_>, &(atom, value): &Valued<'_>, predicates: &[&Name]) -> bool {
+    let is_opposite = |&(other, other_value): &Valued<'_>| {
+        predicates.contains(&&other.predicate) && other.args == atom.args && other_value != value
+    };
+    predicates.contains(&&atom.predicate) || schema.writes.iter().any(is_opposite)
 }
 
 /// How many actions require a fact of this predicate.
@@ -372,7 +380,7 @@ impl<'a> Transition<'a> {
                 schema.writes.iter().any(|write| write.0.predicate == atom.predicate && write.1 != value)
             };
             let does_nothing_else = |schema: &Schema<'_>| {
-                schema.is_plain && schema.writes.iter().all(|write| write.0.predicate == atom.predicate)
+                schema.is_plain && schema.writes.iter().all(|write| is_of(schema, write, &[&atom.predicate]))
             };
             let mut openers = schemas.iter().filter(opens).peekable();
             !self.schema.is_own(&atom.args)

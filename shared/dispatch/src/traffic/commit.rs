@@ -33,6 +33,12 @@ impl Dispatcher {
                 && floor.takes_steps(id)
                 && floor.progress(id).pending() < horizon;
             drop(taken);
+            // The recharge that a route has counted on may have left the agenda with its job.
+            let robot = &self.robots[id.0];
+            if is_due && step.link().is_some_and(|link| !self.keeps_reserve(robot, robot.charge, link)) {
+                self.drop_route(id);
+                return true;
+            }
             match if is_due { self.hand_over(floor, id, step) } else { Err(Refusal::NotYet) } {
                 Ok(()) => {
                     has_worked |= step.visit().is_some();
@@ -86,15 +92,21 @@ impl Dispatcher {
         Ok(())
     }
 
+    /// The routes that have relied on it are cut before any further step is committed.
+    fn drop_route(&mut self, id: RobotId) {
+        self.robots[id.0].route.steps.clear();
+        self.robots[id.0].review_at = 0.0;
+        self.traffic.routed_at = None;
+    }
+
     /// Ends a robot's route before a refused step, and keeps the next route from repeating that.
     fn learn(&mut self, floor: &mut dyn Floor, id: RobotId, step: Step, refusal: Refusal) {
-        self.traffic.routed_at = None;
         // Routes can only be found from a state that keeps every limit.
         let is_kept = matches!(&refusal, Refusal::Crowded(zone) if self.robots_in(zone) <= zone.capacity);
-        let robot = &mut self.robots[id.0];
+        let robot = &self.robots[id.0];
         let job = robot.route.visits().next().map(|visit| visit.job).or(robot.makes_way_for);
-        robot.route.steps.clear();
-        robot.review_at = 0.0;
+        self.drop_route(id);
+        let robot = &mut self.robots[id.0];
         match (step.action, refusal) {
             // What is learnt here holds for all robots from now on, so the job has lost nothing.
             (Action::Move(_), Refusal::Crowded(zone)) if is_kept => {

@@ -62,15 +62,13 @@ impl Route {
     }
 
     /// Drops its work from the first visit on that is not the next of these. The moves stay, since other routes rely
-    /// on them. Says whether that is a change.
-    pub fn keep_visits(&mut self, goals: &[Visit]) -> bool {
+    /// on them.
+    pub fn keep_visits(&mut self, goals: &[Visit]) {
         let mut kept = self.visits().zip(goals).take_while(|(own, goal)| own == goal).count();
-        let before = self.steps.len();
         self.steps.retain(|step| {
             let is_kept = step.visit().is_none() || kept > 0;
             kept -= usize::from(is_kept && step.visit().is_some());
             is_kept
         });
-        self.steps.len() < before
     }
 }

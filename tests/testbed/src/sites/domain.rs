@@ -95,9 +95,14 @@ impl Site {
         let mut actions = vec![self.movement("drive", "", "lane ?from ?to")];
         if self.map.doors > 0 {
             let pass = self.movement("pass", "?d - door", "doorway ?d ?from ?to").needs("open ?d");
-            actions.push(if self.features.closing_doors { pass.ends_with("open ?d", false) } else { pass });
             let open = self.action("open-door", "?r - carrier ?d - door ?from ?to - place", "2");
-            actions.push(open.needs("doorway ?d ?from ?to").keeps("robot-at ?r ?from").gives("open ?d"));
+            let open = open.needs("doorway ?d ?from ?to").keeps("robot-at ?r ?from").gives("open ?d");
+            actions.push(if self.features.closed_facts { open.takes("closed ?d") } else { open });
+            actions.push(match (self.features.closing_doors, self.features.closed_facts) {
+                (true, true) => pass.ends_with("open ?d", false).gives("closed ?d"),
+                (true, false) => pass.ends_with("open ?d", false),
+                (false, _) => pass,
+            });
         }
         if !self.map.lifts.is_empty() {
             let ride = self.movement("ride", "?l - lift", "shaft ?l ?from ?to");

@@ -6,13 +6,14 @@ use std::collections::BTreeMap;
 use crate::rng::Rng;
 
 /// Each predicate with the types of its arguments.
-const PREDICATES: [(&str, &[&str]); 19] = [
+const PREDICATES: [(&str, &[&str]); 20] = [
     ("robot-at", &["robot", "place"]),
     ("tote-at", &["tote", "place"]),
     ("carries", &["robot", "tote"]),
     ("empty", &["robot"]),
     ("free", &["place"]),
     ("open", &["door"]),
+    ("closed", &["door"]),
     ("clear", &["zone"]),
     ("lane", &["place", "place"]),
     ("doorway", &["door", "place", "place"]),

@@ -18,6 +18,8 @@ const MOST_ROBOTS: u64 = 20;
 struct Features {
     /// Its doors close behind each robot.
     closing_doors: bool,
+    /// A second fact says that a door is not open.
+    closed_facts: bool,
     /// Some robots are slower, and too wide for some dead ends.
     kinds: bool,
     /// How long a recharge takes, if robots have batteries.
@@ -73,6 +75,7 @@ impl Site {
         let map = Map::draw(rng, places);
         let features = Features {
             closing_doors: rng.chance(0.6),
+            closed_facts: rng.chance(0.3),
             kinds: rng.chance(0.3),
             recharge: rng.chance(0.25).then(|| if rng.chance(0.3) { 1_000 } else { 10 }),
             draining_work: rng.chance(0.5),

@@ -47,7 +47,12 @@ impl Site {
         facts.extend(
             (0..map.places).map(|it| encoding.initially("free", &[place(it)], !self.starts.contains(&it))),
         );
-        facts.extend((0..map.doors).map(|door| encoding.initially("open", &[format!("d{door}")], false)));
+        for door in (0..map.doors).map(|door| [format!("d{door}")]) {
+            facts.extend([
+                encoding.initially("open", &door, false),
+                encoding.initially("closed", &door, true),
+            ]);
+        }
         facts.extend(
             (0..map.zones.len()).map(|zone| encoding.initially("clear", &[format!("z{zone}")], true)),
         );
