@@ -327,13 +327,11 @@ impl Roles {
     }
 }
 
-/// Whether a change is of one of these predicates, or only states the opposite of such a change in the same action, as
-/// `closed` does for `open`.
-fn is_of(schema: &Schema<'_>, &(atom, value): &Valued<'_>, predicates: &[&Name]) -> bool {
-    let is_opposite = |&(other, other_value): &Valued<'_>| {
-        predicates.contains(&&other.predicate) && other.args == atom.args && other_value != value
-    };
-    predicates.contains(&&atom.predicate) || schema.writes.iter().any(is_opposite)
+/// Whether a change is of one of these predicates, or goes with such a change of the same objects in the same action, as
+/// `closed` does with `open`.
+fn is_of(schema: &Schema<'_>, &(atom, _): &Valued<'_>, predicates: &[&Name]) -> bool {
+    let is_same = |(other, _): &Valued<'_>| predicates.contains(&&other.predicate) && other.args == atom.args;
+    schema.writes.iter().any(is_same)
 }
 
 /// How many actions require a fact of this predicate.
