@@ -100,8 +100,10 @@ impl Dispatcher {
                 continue;
             }
             // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
-            let helps =
-                |stop: &Stop| needed(stop.place.or(robot.place)) - battery.range < shortfall - TOLERANCE;
+            let helps = |stop: &Stop| {
+                !robot.used_chargers.contains(&stop.place)
+                    && needed(stop.place.or(robot.place)) - battery.range < shortfall - TOLERANCE
+            };
             if let Some(stop) = self.charger_for(robot, battery).filter(helps) {
                 let visit = Visit { job: first.job, purpose: Purpose::Recharge, stop };
                 self.robots[id.0].agenda.insert(0, visit);

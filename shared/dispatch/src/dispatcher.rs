@@ -90,6 +90,7 @@ impl Dispatcher {
         }
         for (robot, &place) in self.robots.iter_mut().zip(places) {
             robot.place = place;
+            robot.used_chargers.clear();
             robot.refusals = 0;
         }
         self.try_again();
@@ -346,6 +347,12 @@ impl Dispatcher {
         self.jobs.entry(visit.job).and_modify(|entry| entry.setbacks = 0);
         let robot = &mut self.robots[id.0];
         robot.agenda.remove(0);
+        robot.goals.retain(|goal| goal != visit);
+        if visit.purpose == Purpose::Recharge {
+            robot.used_chargers.insert(visit.stop.place);
+        } else {
+            robot.used_chargers.clear();
+        }
         robot.since = robot.ready;
         robot.has_moved = false;
         robot.unable.clear();

@@ -77,6 +77,8 @@ pub(crate) struct Robot {
     pub refusals: usize,
     /// What it has left after its committed steps.
     pub charge: f64,
+    /// Those since its last other work. One may give less than a full battery, and a second visit would add nothing.
+    pub used_chargers: BTreeSet<Option<Place>>,
 }
 
 impl Robot {

@@ -193,6 +193,21 @@ fn robots_share_a_charger_and_none_is_stranded() {
     }
 }
 
+#[test]
+fn a_charger_that_gives_less_than_is_wanted_is_used_once() {
+    let reserves = (0..24).map(|place| f64::from(place % 12 + place / 12)).collect();
+    let battery = Battery { chargers: vec![Some(0)], reserves, range: 80.0, duration: 3.0 };
+    let mut simulation = Simulation::new(grid_with(&["............"; 2], Some(battery)), &[1, 23]);
+    simulation.site.full_charge = 26.0;
+    simulation.site.robots[0].charge = 2.0;
+    simulation.site.robots[1].charge = 0.0;
+    simulation.dispatcher.set_duty(RobotId(1), Duty::Out, 1.0);
+    simulation.order(0, 2, 11, ORDINARY);
+    assert!((0..100).any(|_| !simulation.tick()), "the robot never comes to rest");
+    assert_eq!(count(&simulation, |deed| *deed == Deed::Recharge), 1);
+    assert_eq!(count(&simulation, |deed| matches!(deed, Deed::Unload(_))), 1);
+}
+
 /// Walls at random leave dead ends, corridors and rooms. Gives the map, and the places of its largest part in any order.
 fn random_map(random: &mut Random) -> (Roadmap, Vec<Place>) {
     let mut row = |_| String::from_iter((0..12).map(|_| if random.unit() < 0.25 { '#' } else { '.' }));
