@@ -75,13 +75,17 @@ pub(super) struct ProjectedFloor<'a> {
 }
 
 /// How a member stands.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Availability {
     pub duty: Duty,
     /// The multiple of the usual times that it takes.
     pub pace: f64,
     /// The logical time that is left of its steps that the dispatcher does not know of.
     pub busy_for: f64,
+    /// What the missions of its loads forbid. They may have no jobs at the moment.
+    pub load_bans: Vec<Ban>,
+    /// The cancelled destinations of its loads, as facts that must not come true.
+    pub revoked: Vec<GroundAtom>,
 }
 
 /// What the dispatcher has done.
@@ -216,12 +220,14 @@ impl ProjectedFloor<'_> {
         })
     }
 
-    /// What is forbidden to a robot that takes a step for a job, and for the others that it has begun.
+    /// What is forbidden to a robot that takes a step for a job, for the others that it has begun, and for its loads.
     fn bans(&self, robot: RobotId, cause: Option<JobId>) -> Vec<Ban> {
         let is_own = |job: &Job| job.begun.is_some_and(|begun| begun.member == self.site.member(robot));
         let jobs =
             self.jobs.iter().filter(|(id, job)| !job.bans.is_empty() && (Some(**id) == cause || is_own(job)));
-        jobs.flat_map(|(_, job)| &job.bans).cloned().collect()
+        let of_loads =
+            self.availability.get(self.site.member(robot)).into_iter().flat_map(|it| &it.load_bans);
+        jobs.flat_map(|(_, job)| &job.bans).chain(of_loads).cloned().collect()
     }
 
     /// The stage of a visit to a job's stop.
@@ -255,6 +261,10 @@ impl ProjectedFloor<'_> {
         let last = job.offer.recipes[job.begun?.recipe].last()?;
         let put_down = self.relocated(last, visit.stop.place?)?;
         self.apply_work(trial, robot, visit.job, &put_down, mode)?;
+        let revoked = &self.availability.get(self.site.member(robot))?.revoked;
+        if revoked.iter().any(|fact| self.projection.state.facts.contains(fact)) {
+            return None;
+        }
         let objects = &self.jobs.get(&visit.job)?.offer.objects;
         let is_lost = |fact: &&GroundAtom| {
             fact.args.iter().any(|arg| objects.contains(arg)) && !self.projection.state.facts.contains(fact)

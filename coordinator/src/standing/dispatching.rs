@@ -276,7 +276,7 @@ impl Standing {
     fn availability(&self) -> Vec<Availability> {
         let (tempo, now) = (self.core.tempo(), self.core.now());
         let mut all =
-            vec![Availability { duty: Duty::Out, pace: 1.0, busy_for: 0.0 }; self.core.team().members.len()];
+            vec![Availability { pace: 1.0, ..Availability::default() }; self.core.team().members.len()];
         for member in self.core.roster().available() {
             let agent = AgentId(member as u16);
             all[member].duty = if self.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
@@ -288,6 +288,16 @@ impl Standing {
         for attempt in tempo.overdue(now) {
             let duty = &mut all[attempt.agent.index()].duty;
             *duty = if *duty == Duty::Working { Duty::Stuck } else { Duty::Out };
+        }
+        let is_restricted = |mission: &&Open| !mission.bans().is_empty() || !mission.revoked.is_empty();
+        let restricted = Vec::from_iter(self.store.submitted().filter(is_restricted));
+        let plan = self.dispatching.plan.as_ref().filter(|_| !restricted.is_empty());
+        for (carrier, load) in plan.into_iter().flat_map(|plan| self.loads(&plan.state().facts)) {
+            let own = &mut all[carrier.index()];
+            for mission in restricted.iter().filter(|mission| mission.names(&load)) {
+                own.load_bans.extend_from_slice(mission.bans());
+                own.revoked.extend(mission.revoked_facts());
+            }
         }
         all
     }

@@ -111,7 +111,7 @@ impl Standing {
         let Some(mission) = self.store.get(key).filter(|it| !it.revoked.is_empty() && !it.is_diverted) else {
             return false;
         };
-        let revoked = Vec::from_iter(mission.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok()));
+        let revoked = Vec::from_iter(mission.revoked_facts());
         let goals = self.ground_goals(mission).unwrap_or_default();
         let origins = goals.iter().flat_map(|goal| goal.literals());
         let goal = all(origins.map(|origin| self.elsewhere(&origin.atom, &revoked)));
@@ -153,22 +153,23 @@ impl Standing {
         Condition::Exists(variables, Box::new(all(parts)))
     }
 
-    /// Keeps other missions from unloading a diverted load at its revoked destination, just to free its robot. A return
-    /// that is blocked ends once the operator has dealt with its load.
+    /// Keeps other missions from unloading a load that cannot go back at its revoked destination, just to free its robot.
+    /// A diverted return that is blocked ends once the operator has dealt with its load.
     pub(super) fn guard_diverted_loads(&mut self) {
         let mut bans = Vec::new();
-        for key in self.store.keys(|mission| mission.is_diverted) {
+        let is_guarded = |it: &Open| it.is_diverted || !it.revoked.is_empty() && it.is(State::Blocked);
+        for key in self.store.keys(is_guarded) {
             let Some(mission) = self.store.get(key) else { continue };
             let loads = self.loads(self.core.view().last_known_facts());
             let load = loads.iter().map(|(_, load)| load).find(|load| mission.names(load));
             let successor =
                 load.and_then(|load| self.store.submitted().find(|it| it.key != key && it.names(load)));
             if load.is_some() && successor.is_none() {
-                for atom in mission.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok()) {
+                for atom in mission.revoked_facts() {
                     let condition = condition_of(&Literal { atom, holds: false });
                     bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
                 }
-            } else if mission.is(State::Blocked) && self.core.view().is_readable() {
+            } else if mission.is_diverted && mission.is(State::Blocked) && self.core.view().is_readable() {
                 let why = match successor {
                     Some(other) => format!("{} takes its load", other.id()),
                     None => "its load has been taken off".into(),

@@ -199,7 +199,8 @@ impl Standing {
         let why = self.with_obstacles_named(why);
         let outdated = generation != self.scheduling.generation;
         let settled = !outdated && !self.is_short_handed();
-        if settled && self.divert_load(key) {
+        let is_final = settled && kind == OutcomeKind::Infeasible && self.core.roster().off_duty.is_empty();
+        if is_final && self.divert_load(key) {
             return;
         }
         let why = match self.store.get(key) {

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_bidding::schema::named_objects;
-use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::{Name, parse_ground_atom};
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
@@ -158,6 +159,10 @@ impl Open {
     /// Its own prohibitions and constraints.
     pub fn bans(&self) -> &[Ban] {
         self.understanding.as_ref().map_or(&[], |task| &task.bans)
+    }
+
+    pub fn revoked_facts(&self) -> impl Iterator<Item = GroundAtom> {
+        self.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok())
     }
 
     /// Why it needs a plan to its end, if it does.
