@@ -63,6 +63,7 @@ fn describe(
         among: Condition::TRUE,
         prior: Prior::Listed(facts),
         assumption,
+        listed_groups: [].into(),
         seen_when: parse_condition(seen_when).expect("the conditions of this file are read by a test"),
     };
     Some((name, predicate))

@@ -215,7 +215,7 @@ impl Belief {
         for (words, candidates) in &stored.searches {
             let Some((predicate, args)) = words.split_first() else { continue };
             let group = GroundAtom::new(predicate.as_str(), args.iter().map(String::as_str));
-            if belief.hidden.group(&group).as_ref() == Some(&group) {
+            if belief.hidden.is_group(&group) {
                 belief.search(group, facts(&belief, candidates)?);
             }
         }
@@ -244,6 +244,7 @@ mod tests {
             among: Condition::TRUE,
             prior: Prior::Uniform,
             assumption: Assumption::OneOf(0),
+            listed_groups: BTreeMap::new(),
             seen_when: Condition::TRUE,
         };
         let mut belief = Belief::new(Hidden([("at".into(), predicate)].into()));

@@ -98,6 +98,7 @@ mod tests {
                 among: parse_condition(among).unwrap(),
                 prior,
                 assumption: Assumption::OneOf(0),
+                listed_groups: [].into(),
                 seen_when: Condition::TRUE,
             };
             let found = candidates(&"at".into(), &hidden, &interpreter, &state, |_| true);

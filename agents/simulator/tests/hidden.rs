@@ -29,6 +29,7 @@ fn arbiter(truth: &str, journal: &[String]) -> Arbiter {
         among: Condition::TRUE,
         prior: Prior::Uniform,
         assumption,
+        listed_groups: [].into(),
         seen_when: parse_condition("(exists (?r - robot) (at ?r ?p))").unwrap(),
     };
     let place = TypedName::new("p", "place");

@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::internal::Assumption;
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
 use lamma_structure::PartialState;
 
@@ -280,11 +279,7 @@ impl Search<'_> {
         for fact in facts {
             let is_obstacle = polarities.negative.contains(&fact.predicate)
                 && !polarities.positive.contains(&fact.predicate)
-                && self
-                    .uncertainty
-                    .hidden
-                    .of(fact)
-                    .is_some_and(|it| matches!(it.assumption, Assumption::Each(_)));
+                && self.uncertainty.hidden.group(fact).is_none();
             if is_obstacle {
                 state.facts.insert(fact.clone());
             } else {

@@ -87,6 +87,7 @@ mod tests {
             among: Condition::TRUE,
             prior: Prior::Listed(weights.clone().into()),
             assumption: Assumption::OneOf(1),
+            listed_groups: BTreeMap::new(),
             seen_when: Condition::TRUE,
         };
         let uncertainty = Uncertainty {

@@ -25,6 +25,9 @@ pub struct HiddenPredicate {
     pub prior: Prior,
     /// What plans take for granted.
     pub assumption: Assumption,
+    /// Groups that are listed fact by fact: the name of each fact's group. Of each group one fact holds, and
+    /// [`Assumption::Each`] is about the facts that are in none.
+    pub listed_groups: BTreeMap<GroundAtom, GroundAtom>,
     /// While this holds, the team sees whether the fact does. It reads only facts, and no derived ones.
     pub seen_when: Condition,
 }
@@ -63,10 +66,18 @@ impl Hidden {
     /// The name of the fact's group, such as `(tote-at t1 ?p)`.
     pub fn group(&self, fact: &GroundAtom) -> Option<GroundAtom> {
         let hidden = self.of(fact)?;
-        let Assumption::OneOf(position) = hidden.assumption else { return None };
+        let Assumption::OneOf(position) = hidden.assumption else {
+            return hidden.listed_groups.get(fact).cloned();
+        };
         let mut group = fact.clone();
         *group.args.get_mut(position)? = Name::new(format!("?{}", hidden.params.get(position)?.name));
         Some(group)
+    }
+
+    /// Whether this is the name of a group.
+    pub fn is_group(&self, name: &GroundAtom) -> bool {
+        let is_listed = |hidden: &HiddenPredicate| hidden.listed_groups.values().any(|group| group == name);
+        self.group(name).as_ref() == Some(name) || self.of(name).is_some_and(is_listed)
     }
 }
 
@@ -125,6 +136,7 @@ mod tests {
                 args: vec![variable("p"), variable("t")],
             }),
             assumption: Assumption::OneOf(1),
+            listed_groups: BTreeMap::new(),
             seen_when: parse_condition("(lit ?p)").unwrap(),
         };
         let fact = GroundAtom::new("at", ["t1", "a"]);

@@ -240,6 +240,24 @@ impl Arbiter {
             }
         }
         self.publish_belief();
+        self.see_stale_conditions(action);
+    }
+
+    /// A step whose conditional effect went otherwise than the team believed shows the fact that it has read, or the
+    /// same step would be planned again and again. Facts about other objects than its arguments stay out of view.
+    fn see_stale_conditions(&mut self, action: &GroundAction) {
+        let shown = action.literal_effects().filter(|(_, effect)| !self.is_hidden(&effect.atom));
+        let read = shown.flat_map(|(condition, _)| condition.literals()).map(|literal| &literal.atom);
+        let is_stale = |fact: &&GroundAtom| {
+            self.is_hidden(fact)
+                && !self.belief.unknown().contains(fact)
+                && self.belief.believes(fact) != self.state.facts.contains(fact)
+                && fact.args.iter().all(|arg| action.act.args.contains(arg))
+        };
+        let stale = Vec::from_iter(read.filter(is_stale));
+        for fact in stale {
+            self.see(fact);
+        }
     }
 
     /// The team sees a fact as it is. A group whose value has turned out stale is searched again.

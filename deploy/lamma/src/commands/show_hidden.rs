@@ -1,5 +1,7 @@
 //! What `lamma show --world` says is hidden.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::ast::Condition;
 use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
 use serde::Serialize;
@@ -14,6 +16,9 @@ pub(super) struct HiddenRow {
     among: Option<String>,
     /// How many of its facts `:init` says are unknown.
     listed: Option<usize>,
+    /// How many `oneof`s these are in, unless `one_of` tells them apart.
+    #[serde(skip)]
+    groups: usize,
     assume: Option<bool>,
     seen_when: String,
 }
@@ -34,9 +39,21 @@ impl HiddenRow {
             Prior::Function(term) => (Some(term.to_string()), None),
             Prior::Listed(facts) => (None, Some(facts.len())),
         };
+        let groups = BTreeSet::from_iter(predicate.listed_groups.values()).len();
+        let assume = assume.filter(|_| listed != Some(predicate.listed_groups.len()));
         let among = (predicate.among != Condition::TRUE).then(|| predicate.among.to_string());
         let seen_when = predicate.seen_when.to_string();
-        HiddenRow { predicate: name.into(), parameters, one_of, prior, among, listed, assume, seen_when }
+        HiddenRow {
+            predicate: name.into(),
+            parameters,
+            one_of,
+            prior,
+            among,
+            listed,
+            groups,
+            assume,
+            seen_when,
+        }
     }
 
     /// The parts of a sentence.
@@ -47,6 +64,7 @@ impl HiddenRow {
         let parts = [
             Some(subject),
             self.listed.map(|count| format!("of {count} listed in :init")),
+            (self.groups > 0).then(|| format!("one of each of {} groups", self.groups)),
             self.among.as_ref().map(|among| format!("where {among}")),
             self.prior.as_ref().map(|prior| format!("weighed by {prior}")),
             self.assume.map(|value| format!("assumed {value}")),

@@ -77,11 +77,14 @@ impl Limits<'_> {
     /// What would depend on an unknown fact without any step requiring it.
     fn readers(&self) -> Result<(), String> {
         let Context { timing, constraints, .. } = *self.world;
-        let reads = |skill: &&Skill| effect_conditions(skill).into_iter().any(|when| self.is_read_by(when));
+        // The arbiter checks that a step's conditions are known only when it begins.
+        let reads = |skill: &&Skill| {
+            skill.durative.is_some() && effect_conditions(skill).into_iter().any(|when| self.is_read_by(when))
+        };
         if let Some(skill) = self.world.skills.iter().find(reads) {
             return Err(format!(
-                "cannot be read by a conditional effect, as in `{}`: write one action for each case, with the \
-                 fact in its precondition",
+                "cannot be read by a conditional effect of a durative action, as in `{}`: write one action for \
+                 each case, with the fact in its condition",
                 skill.action.name
             ));
         }

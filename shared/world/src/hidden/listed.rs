@@ -3,94 +3,128 @@
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::{Condition, Domain, GroundAtom};
+use lamma_pddl::ast::{Condition, Domain, GroundAtom, Init};
 use lamma_pddl::internal::{Assumption, Prior};
+use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Source};
 
 use crate::contingent::{Statement, unsupported};
 use crate::error::WorldError;
 
-const WITHOUT_GROUP: &str = "or write `(unknown ...)` for each fact instead, and state the true one";
+type Facts<'a> = BTreeSet<&'a GroundAtom>;
 
-/// The `oneof`s of one predicate.
-struct Groups<'a> {
-    /// The argument in which the facts of each differ.
-    position: usize,
-    /// By their other arguments.
-    members: BTreeMap<Vec<Name>, &'a BTreeSet<GroundAtom>>,
+/// What is unknown of a predicate. See `HiddenPredicate`.
+pub(super) struct Listed {
+    pub prior: Prior,
+    pub assumption: Assumption,
+    pub groups: BTreeMap<GroundAtom, GroundAtom>,
+}
+
+/// What the statements say of one predicate.
+#[derive(Default)]
+struct Stated<'a> {
+    groups: Vec<Facts<'a>>,
+    independent: Facts<'a>,
 }
 
 pub(super) fn by_predicate(
     statements: &[Statement],
-    domain: &Domain,
+    task: &TeamTask,
     problem: &Source,
-) -> Result<BTreeMap<Name, (Prior, Assumption)>, WorldError> {
-    let mut grouped: BTreeMap<&Name, Groups<'_>> = BTreeMap::new();
+) -> Result<BTreeMap<Name, Listed>, WorldError> {
+    if statements.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let mut stated: BTreeMap<&Name, Stated<'_>> = BTreeMap::new();
     let one_ofs = || statements.iter().filter(|statement| statement.is_one_of);
+    let mut group_of: BTreeMap<&GroundAtom, &BTreeSet<GroundAtom>> = BTreeMap::new();
+    let truth = Facts::from_iter(true_facts(task));
     // The only fact of a `oneof` is known.
     for statement in one_ofs().filter(|statement| statement.facts.len() > 1) {
-        add_group(&statement.facts, &mut grouped).map_err(|(message, advice)| {
-            unsupported(problem, statement.span, message, &format!("{advice}; {WITHOUT_GROUP}"))
-        })?;
+        let facts = &statement.facts;
+        let refusal = |message: String, advice: &str| {
+            let help =
+                format!("{advice}; or write `(unknown ...)` for each fact instead, and state the true one");
+            unsupported(problem, statement.span, message, &help)
+        };
+        let Some(first) = facts.first().filter(|first| group_of.get(first) != Some(&facts)) else { continue };
+        if facts.iter().any(|fact| fact.predicate != first.predicate) {
+            let message = "a `oneof` across predicates is not supported".into();
+            return Err(refusal(message, "use one predicate with an argument for the case"));
+        }
+        if let Some(shared) = facts.iter().find(|fact| group_of.contains_key(fact)) {
+            return Err(refusal(format!("{shared} is in an earlier `oneof` too"), "list each fact once"));
+        }
+        if let [one, other, ..] = Vec::from_iter(facts.iter().filter(|fact| truth.contains(fact)))[..] {
+            let message = format!("two facts of this `oneof` are stated as true, {one} and {other}");
+            return Err(unsupported(problem, statement.span, message, "state at most one of them in :init"));
+        }
+        group_of.extend(facts.iter().map(|fact| (fact, facts)));
+        stated.entry(&first.predicate).or_default().groups.push(facts.iter().collect());
     }
     let in_groups = BTreeSet::from_iter(one_ofs().flat_map(|statement| &statement.facts));
-    let mut independent: BTreeMap<&Name, Vec<&GroundAtom>> = BTreeMap::new();
-    for statement in statements {
-        for fact in statement.facts.iter().filter(|fact| !in_groups.contains(fact)) {
-            if grouped.contains_key(&fact.predicate) {
-                let message = format!("{fact} is in no `oneof`, but other facts of `{}` are", fact.predicate);
-                let help =
-                    "a predicate has groups or independent facts: add it to a `oneof`, or use two predicates";
-                return Err(unsupported(problem, statement.span, message, help));
-            }
-            independent.entry(&fact.predicate).or_default().push(fact);
+    for fact in statements.iter().flat_map(|statement| &statement.facts) {
+        if !in_groups.contains(fact) {
+            stated.entry(&fact.predicate).or_default().independent.insert(fact);
         }
     }
-    let groups = grouped.into_iter().map(|(name, Groups { position, members })| {
-        (name.clone(), (alike(members.into_values().flatten()), Assumption::OneOf(position)))
-    });
-    let independent = independent.into_iter().map(|(name, facts)| {
-        (name.clone(), (alike(facts), Assumption::Each(!is_only_negated(name, domain))))
-    });
-    Ok(groups.chain(independent).collect())
+    Ok(stated.into_iter().map(|(name, stated)| (name.clone(), stated.listed(name, task))).collect())
 }
 
-/// An error is a message and advice.
-fn add_group<'a>(
-    facts: &'a BTreeSet<GroundAtom>,
-    grouped: &mut BTreeMap<&'a Name, Groups<'a>>,
-) -> Result<(), (&'static str, &'static str)> {
-    let Some(first) = facts.first() else { return Ok(()) };
-    if facts.iter().any(|fact| fact.predicate != first.predicate) {
-        return Err((
-            "a `oneof` across predicates is not supported",
-            "use one predicate with an argument for the case",
-        ));
+impl Stated<'_> {
+    fn listed(&self, predicate: &Name, task: &TeamTask) -> Listed {
+        let candidates = self.groups.iter().flatten().chain(&self.independent);
+        let prior = Prior::Listed(candidates.map(|&fact| (fact.clone(), 1.0)).collect());
+        // Such a group also has the facts that are not listed, as when a thing is carried to another place.
+        if let Some(position) = self.varied_argument(predicate, task) {
+            return Listed { prior, assumption: Assumption::OneOf(position), groups: BTreeMap::new() };
+        }
+        let mut groups = BTreeMap::new();
+        for (index, facts) in self.groups.iter().enumerate() {
+            let Some(mut name) = facts.first().map(|&first| first.clone()) else { continue };
+            for position in varied(facts) {
+                name.args[position] = Name::new(format!("?oneof-{}", index + 1));
+            }
+            groups.extend(facts.iter().map(|&fact| (fact.clone(), name.clone())));
+        }
+        Listed { prior, assumption: Assumption::Each(!is_only_negated(predicate, &task.domain)), groups }
     }
+
+    /// The argument in which the facts of each group differ, if the other arguments tell the groups from each other and
+    /// from all else that holds.
+    fn varied_argument(&self, predicate: &Name, task: &TeamTask) -> Option<usize> {
+        let [position] = varied(self.groups.first()?)[..] else { return None };
+        let others = |fact: &GroundAtom| {
+            let mut args = fact.args.clone();
+            args.remove(position);
+            args
+        };
+        let mut groups = BTreeMap::new();
+        for facts in &self.groups {
+            if varied(facts) != [position] || groups.insert(others(facts.first()?), facts).is_some() {
+                return None;
+            }
+        }
+        let is_unlisted = |fact: &GroundAtom| {
+            fact.predicate == *predicate
+                && groups.get(&others(fact)).is_some_and(|facts| !facts.contains(fact))
+        };
+        (self.independent.is_empty() && !true_facts(task).any(is_unlisted)).then_some(position)
+    }
+}
+
+/// The positions in which the facts differ.
+fn varied(facts: &Facts<'_>) -> Vec<usize> {
+    let Some(first) = facts.first() else { return Vec::new() };
     let differs = |&at: &usize| facts.iter().any(|fact| fact.args.get(at) != first.args.get(at));
-    let [position] = Vec::from_iter((0..first.args.len()).filter(differs))[..] else {
-        return Err(("the facts of a `oneof` must differ in one argument", "name each case by one object"));
-    };
-    let groups = grouped.entry(&first.predicate).or_insert(Groups { position, members: BTreeMap::new() });
-    if groups.position != position {
-        return Err((
-            "an earlier `oneof` of this predicate varies another argument",
-            "vary the same one in all",
-        ));
-    }
-    let mut others = first.args.clone();
-    others.remove(position);
-    if groups.members.insert(others, facts).is_some_and(|earlier| earlier != facts) {
-        return Err((
-            "an earlier `oneof` of this predicate has the same other arguments",
-            "give the predicate an argument that tells the groups apart",
-        ));
-    }
-    Ok(())
+    (0..first.args.len()).filter(differs).collect()
 }
 
-fn alike<'a>(facts: impl IntoIterator<Item = &'a GroundAtom>) -> Prior {
-    Prior::Listed(facts.into_iter().map(|fact| (fact.clone(), 1.0)).collect())
+fn true_facts(task: &TeamTask) -> impl Iterator<Item = &GroundAtom> {
+    task.init.iter().filter_map(|item| match item {
+        Init::Fact(fact) => Some(fact),
+        Init::Value(..) => None,
+    })
 }
 
 /// Whether some action requires a fact of the predicate to be false, and none requires one to be true.

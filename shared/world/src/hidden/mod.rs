@@ -16,6 +16,7 @@ use lamma_pddl::internal::{Hidden, HiddenPredicate, any};
 use lamma_pddl::{Name, Source};
 
 pub(crate) use context::Context;
+use listed::Listed;
 
 use crate::contingent::{Statement, is_seen};
 use crate::error::{WorldError, unknown};
@@ -34,7 +35,7 @@ impl Declared<'_> {
     /// What the team of this world does not see.
     pub fn hidden(&self, world: &Context<'_>) -> Result<Hidden, WorldError> {
         let domain = &world.task.domain;
-        let mut listed = listed::by_predicate(self.statements, domain, self.problem)?;
+        let mut listed = listed::by_predicate(self.statements, world.task, self.problem)?;
         let mut hidden = BTreeMap::new();
         for (name, section) in world.settings.hidden() {
             let signature =
@@ -52,7 +53,7 @@ impl Declared<'_> {
             }
         }
         for signature in &domain.predicates {
-            let Some((prior, assumption)) = listed.remove(&signature.name) else { continue };
+            let Some(Listed { prior, assumption, groups }) = listed.remove(&signature.name) else { continue };
             let name = &signature.name;
             let seen_when = self.observed(signature).ok_or_else(|| {
                 let why = format!(
@@ -62,7 +63,14 @@ impl Declared<'_> {
                 self.refusal(world, name, &why)
             })?;
             let params = signature.params.clone();
-            let predicate = HiddenPredicate { params, among: Condition::TRUE, prior, assumption, seen_when };
+            let predicate = HiddenPredicate {
+                params,
+                among: Condition::TRUE,
+                prior,
+                assumption,
+                listed_groups: groups,
+                seen_when,
+            };
             hidden.insert(name.clone(), predicate);
         }
         let hidden = Hidden(hidden);

@@ -1,11 +1,14 @@
 //! One `[hidden.PREDICATE]` of `world.toml`.
 
+use std::collections::BTreeMap;
+
 use lamma_pddl::ast::{Comparison, Condition, FunctionTerm, NumericExpr, Signature, Term, TypedName};
 use lamma_pddl::internal::{Assumption, HiddenPredicate, Prior, any};
 use lamma_pddl::suggest::did_you_mean;
 use lamma_pddl::{Name, Source, parse_condition};
 
 use super::context::Context;
+use super::listed::Listed;
 use super::variables;
 use crate::goal::check_condition;
 use crate::settings::Section;
@@ -20,7 +23,7 @@ impl Section {
     pub(super) fn read(
         &self,
         signature: &Signature,
-        listed: Option<(Prior, Assumption)>,
+        listed: Option<Listed>,
         world: &Context<'_>,
     ) -> Result<HiddenPredicate, String> {
         if let Some(key) = self.others.keys().next() {
@@ -28,7 +31,7 @@ impl Section {
             return Err(format!("has no key `{key}`; {hint}"));
         }
         let reader = Reader { signature, world };
-        let (prior, assumption) = match listed {
+        let Listed { prior, assumption, groups } = match listed {
             Some(_) if self.one_of.is_some() || self.prior.is_some() || self.among.is_some() => {
                 return Err(
                     "says which facts are unknown, and so does the problem's :init; remove `one_of`, \
@@ -37,7 +40,10 @@ impl Section {
                 );
             }
             Some(listed) => listed,
-            None => self.candidates(&reader)?,
+            None => {
+                let (prior, assumption) = self.candidates(&reader)?;
+                Listed { prior, assumption, groups: BTreeMap::new() }
+            }
         };
         let assumption = match (assumption, self.assume) {
             (Assumption::OneOf(_), Some(_)) => {
@@ -47,7 +53,14 @@ impl Section {
         };
         let among = self.among.as_deref().map_or(Ok(Condition::TRUE), |text| reader.among(text))?;
         let seen_when = self.seen_when.as_deref().map_or(Ok(any([])), |text| reader.seen_when(text))?;
-        Ok(HiddenPredicate { params: signature.params.clone(), among, prior, assumption, seen_when })
+        Ok(HiddenPredicate {
+            params: signature.params.clone(),
+            among,
+            prior,
+            assumption,
+            listed_groups: groups,
+            seen_when,
+        })
     }
 
     fn candidates(&self, reader: &Reader<'_>) -> Result<(Prior, Assumption), String> {

@@ -99,16 +99,13 @@ fn mistakes_in_a_section_say_what_to_write() {
 
 #[test]
 fn what_is_out_of_scope_is_refused() {
-    let conditional = "(:action tip :parameters (?r - robot ?t - tote ?p - place)
-        :effect (when (tote-at ?t ?p) (ready ?r)))";
     let durative =
         "(:durative-action tip :parameters (?r - robot ?t - tote ?p - place) :duration (= ?duration 1)
         :condition (and) :effect (when (at start (tote-at ?t ?p)) (at end (ready ?r))))";
     let learning =
         "(:action learn :parameters (?r - robot ?t - tote ?p - place) :effect (increase (odds ?t ?p) 1))";
     for (old, new, expected) in [
-        (";ACTIONS", conditional, "conditional effect, as in `tip`"),
-        (";ACTIONS", durative, "conditional effect, as in `tip`"),
+        (";ACTIONS", durative, "conditional effect of a durative action, as in `tip`"),
         (";ACTIONS", learning, "`learn` changes `odds`"),
         (
             ";ACTIONS",
@@ -167,6 +164,26 @@ fn the_fields_notation_means_the_same() {
 }
 
 #[test]
+fn a_oneof_is_any_listed_set_of_one_predicate() {
+    let groups = |init: &str| {
+        let hidden = world("", &[(";ACTIONS", LOOK), (";INIT", init)]).hidden;
+        let facts = [["t1", "a"], ["t1", "c"], ["t2", "a"], ["t2", "c"]];
+        let name =
+            |args| hidden.group(&GroundAtom::new("tote-at", args)).inspect(|it| assert!(hidden.is_group(it)));
+        facts.map(|args| name(args).map_or("-".into(), |group| group.to_string())).join(" ")
+    };
+    let one_of = "(oneof (tote-at t2 a) (tote-at t2 c))";
+    assert_eq!(groups(&one_of.repeat(2)), "(tote-at t1 ?p) (tote-at t1 ?p) (tote-at t2 ?p) (tote-at t2 ?p)");
+    let listed = "- - (tote-at t2 ?oneof-1) (tote-at t2 ?oneof-1)";
+    assert_eq!(groups(&format!("{one_of} (unknown (tote-at t1 c))")), listed);
+    assert_eq!(groups(&format!("{one_of} (tote-at t2 b)")), listed);
+    assert_eq!(
+        groups("(oneof (tote-at t1 a) (tote-at t2 a)) (oneof (tote-at t1 c) (tote-at t2 b))"),
+        "(tote-at ?oneof-1 a) (tote-at ?oneof-2 ?oneof-2) (tote-at ?oneof-1 a) -"
+    );
+}
+
+#[test]
 fn a_section_may_say_when_listed_facts_are_seen() {
     let edits = [
         ("(:init", "(:init (and"),
@@ -186,11 +203,9 @@ fn notation_that_is_out_of_scope_is_refused_where_it_stands() {
     let group = "(oneof (tote-at t2 a) (tote-at t2 b))";
     for (init, expected) in [
         (format!("{group} (or (near a) (near b))"), "general clauses"),
-        (format!("{group} (oneof (tote-at t2 b) (tote-at t2 c))"), "the same other arguments"),
-        (format!("{group} (oneof (tote-at t1 c) (tote-at t2 c))"), "varies another argument"),
-        (format!("{group} (unknown (tote-at t1 c))"), "is in no `oneof`"),
+        (format!("{group} (oneof (tote-at t2 b) (tote-at t2 c))"), "(tote-at t2 b) is in an earlier `oneof`"),
+        (format!("{group} (tote-at t2 a) (tote-at t2 b)"), "two facts of this `oneof`"),
         ("(oneof (tote-at t2 a) (near a))".into(), "across predicates"),
-        ("(oneof (tote-at t2 a) (tote-at t1 c))".into(), "differ in one argument"),
         ("(oneof (near a) (not (near b)))".into(), "only plain facts"),
         ("(unknown (near a))".into(), "`near`, unknown in :init, is never seen"),
         ("(unknown (tote-at t2 nowhere))".into(), "problem.pddl:3:24"),
