@@ -17,6 +17,7 @@ mod outside;
 mod paces;
 mod requests;
 mod schedule;
+mod snapshot;
 mod steps;
 mod waits;
 mod wall_clock;
@@ -55,6 +56,8 @@ use crate::variables::Variables;
 use crate::vocabulary::FactTable;
 use crate::zones::Zones;
 use frames::Frames;
+use injection::Injection;
+use journal::{Recording, Version};
 use monitors::Watched;
 use objects::Declared;
 use paces::Paces;
@@ -155,7 +158,7 @@ pub struct Arbiter {
     reset_on_return: BTreeSet<Name>,
     lost: BTreeSet<AgentId>,
     epoch: Epoch,
-    version: u64,
+    version: Version,
     progress: Vec<StepIndex>,
     closed: Vec<StepIndex>,
     acks: SaidToEach<Ack>,
@@ -167,6 +170,8 @@ pub struct Arbiter {
     paces: Paces,
     /// Flexible plans keep to the clock although there are executors.
     keeps_clock: bool,
+    /// The actions and failures that an experiment has injected.
+    injected: Vec<Injection>,
     step_ms: u64,
     held: BTreeMap<AgentId, Held>,
     /// When the last input came.
@@ -249,7 +254,7 @@ impl Arbiter {
             reset_on_return: options.reset_on_return,
             lost: BTreeSet::new(),
             epoch: Epoch(0),
-            version: 0,
+            version: Version::default(),
             progress: vec![StepIndex(0); agents],
             closed: vec![StepIndex(0); agents],
             acks: SaidToEach::nothing(agents),
@@ -260,6 +265,7 @@ impl Arbiter {
             clock: LogicalClock::new(agents),
             paces: Paces::default(),
             keeps_clock: false,
+            injected: Vec::new(),
             step_ms: config.step_ms,
             held: BTreeMap::new(),
             now: Tick(0),
@@ -281,8 +287,7 @@ impl Arbiter {
         arbiter.hide();
         arbiter.watch_problem().map_err(invalid)?;
         arbiter.say_vocabulary();
-        arbiter.changed();
-        Ok(arbiter)
+        Ok(arbiter.into_first_version())
     }
 
     /// The world as it is, for checkers.
@@ -329,7 +334,7 @@ impl Arbiter {
     }
 
     /// Lets happen what happens before the agent's next step; true if that step fails.
-    fn happen(&mut self, agent: AgentId) -> bool {
+    fn happen(&mut self, recording: &Recording, agent: AgentId) -> bool {
         let mut failed = false;
         for happening in self.events.take(agent) {
             match happening {
@@ -341,14 +346,14 @@ impl Arbiter {
                         &Ok(Change::default()),
                     ));
                 }
-                Happening::Act(act) => self.befall(&act, Some(agent)),
+                Happening::Act(act) => self.befall(recording, &act, Some(agent)),
             }
         }
         failed
     }
 
     /// An action that is nobody's, if it is possible; `before` the step of one of the team.
-    fn befall(&mut self, act: &GroundAct, before: Option<AgentId>) {
+    fn befall(&mut self, recording: &Recording, act: &GroundAct, before: Option<AgentId>) {
         let action = self.interpreter.instantiate_in(&self.state, act);
         if let Err(limit @ ActError::TooLarge { .. }) = &action {
             self.write(record::Entry::Fault { text: format!("the simulator cannot apply {act}: {limit}") });
@@ -366,7 +371,7 @@ impl Arbiter {
                     self.excuse(self.time(), &change);
                 }
                 self.follow_as(self.time(), self.time(), &change, is_loss);
-                self.changed();
+                self.changed(recording);
             }
             Err(why) => self.outputs.push_back(Output::Log(format!("{act} did not happen: {why}"))),
         }
@@ -406,16 +411,6 @@ impl Arbiter {
             let text = atom.to_string();
             undos.for_each(|undo| undo.forget(&text));
         }
-    }
-
-    /// The world or its counters have changed: a new version, and a frame that shows it.
-    fn changed(&mut self) {
-        self.look();
-        self.tell_new_words();
-        self.version += 1;
-        self.events.changed(self.now);
-        self.frame_repeat.news(self.now);
-        self.show_change();
     }
 
     /// Says a vocabulary that has grown, but not again and again while it grows: the message is the whole list.

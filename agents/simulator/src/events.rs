@@ -37,7 +37,7 @@ pub(crate) struct Events {
     /// Steps of each agent that were judged for good.
     judged: Vec<u64>,
     /// Agents whose next step fails, without being held first.
-    failing: Vec<AgentId>,
+    pub failing: Vec<AgentId>,
     changed_at: Tick,
 }
 
@@ -71,11 +71,6 @@ impl Events {
         let now: Vec<Event> = now;
         let failing = self.failing.extract_if(.., |failing| *failing == agent).map(|_| Happening::Fail);
         now.into_iter().map(|e| e.what).chain(failing).collect()
-    }
-
-    /// Makes the agent's next step fail.
-    pub fn fail_next(&mut self, agent: AgentId) {
-        self.failing.push(agent);
     }
 
     /// A step of the agent was judged for good.

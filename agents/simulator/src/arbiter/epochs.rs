@@ -11,6 +11,7 @@ use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Revision, StepIndex};
 
 use super::Arbiter;
+use super::journal::Recording;
 use crate::observation::Observation;
 use crate::record;
 
@@ -28,13 +29,12 @@ impl Arbiter {
         self.granted = Some(revision);
         self.intervene(inputs);
         if grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |pending| pending.epoch) {
-            self.close_epoch(grant.clone(), carry_over);
-            self.keep_granted(grant, carry_over);
+            self.grant_epoch(grant, carry_over);
         }
     }
 
     /// No step begins any more. A lost robot's simulated step is aborted, and its executor's step is in doubt.
-    pub(super) fn close_epoch(&mut self, grant: Grant, carry_over: bool) {
+    pub(super) fn close_epoch(&mut self, recording: &Recording, grant: Grant, carry_over: bool) {
         for index in (0..self.open.len()).rev() {
             let begun = &self.open[index].begun;
             let real = self.executors.contains(&begun.agent);
@@ -50,15 +50,15 @@ impl Arbiter {
             let running = self.open.iter_mut().filter(|open| open.begun.attempt.is_some());
             running.for_each(|open| open.begun.on_clock = false);
             self.run_until(None);
-            self.open_epoch();
+            self.open_epoch(recording);
         } else {
-            self.proceed();
+            self.proceed(recording);
         }
-        self.changed();
+        self.changed(recording);
     }
 
     /// Runs the clock as far as it may, and opens a granted epoch once only steps in doubt are left.
-    pub(super) fn proceed(&mut self) {
+    pub(super) fn proceed(&mut self, recording: &Recording) {
         self.end_finished();
         if self.steps.draining.is_none() {
             if !self.steps.halted {
@@ -69,16 +69,16 @@ impl Arbiter {
         self.open.iter_mut().filter(|open| open.is_in_doubt()).for_each(|open| open.begun.on_clock = false);
         self.run_until(None);
         if self.open.iter().all(|open| open.is_in_doubt()) {
-            self.open_epoch();
+            self.open_epoch(recording);
         }
     }
 
-    fn open_epoch(&mut self) {
+    fn open_epoch(&mut self, recording: &Recording) {
         let Some(grant) = self.steps.draining.take() else { return };
         // The whole view of who is gone: one that is not in it any more is back.
         let before = std::mem::replace(&mut self.lost, grant.lost.into_iter().collect());
         for agent in self.lost.difference(&before).copied().collect::<Vec<_>>() {
-            self.let_go(agent);
+            self.let_go(recording, agent);
         }
         for agent in before.difference(&self.lost).copied().collect::<Vec<_>>() {
             self.reset(agent);
@@ -123,10 +123,10 @@ impl Arbiter {
     }
 
     /// What a lost simulated robot held is put down, if the domain says how. A dead process opens no real gripper.
-    fn let_go(&mut self, agent: AgentId) {
+    fn let_go(&mut self, recording: &Recording, agent: AgentId) {
         let (Some(action), Some(spec)) = (&self.on_lost, self.agents.get(agent.index())) else { return };
         if !self.executors.contains(&agent) {
-            self.befall(&GroundAct::new(action.clone(), [spec.name.clone()]), None);
+            self.befall(recording, &GroundAct::new(action.clone(), [spec.name.clone()]), None);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Publishing the world state: when a frame is made, and which robots are woken for it.
 //!
-//! A frame grows with the team. So with executors one frame shows all changes of a moment, and a robot sleeps until it
-//! is told that a frame has news of its own steps.
+//! A frame grows with the team. So with executors or many robots, one frame shows all changes of a moment. A robot with
+//! an executor sleeps until it is told that a frame has news of its own steps.
 
 use lamma_protocol::frame::write_frame;
 use lamma_protocol::internal::{Output, Payload};
@@ -13,6 +13,9 @@ use super::Arbiter;
 
 /// The rest between two frames, in microseconds for each open step: several times what it takes to send and read one.
 const FRAME_PAUSE_US: u64 = 15;
+/// Without executors: the rest for each full hundred of robots. The coordinator goes through its plan for each frame, and a frame for
+/// each step would make that grow with the square of the team.
+const FRAME_PAUSE_PER_HUNDRED_US: u64 = 300;
 
 /// Enough of what a frame says of one robot to tell that it has changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -64,7 +67,7 @@ fn summaries(status: &Status, agents: usize) -> Vec<Summary> {
 }
 
 impl Arbiter {
-    /// With executors, frames are from now on published on a timeout, which is asked for at once or after a short rest.
+    /// With executors or many robots, frames are from now on published on a timeout, which is asked for at once or after a short rest.
     #[doc(hidden)]
     #[must_use]
     pub fn with_batched_frames(mut self) -> Self {
@@ -72,8 +75,12 @@ impl Arbiter {
         self
     }
 
+    fn pause_for_team_size_us(&self) -> u64 {
+        FRAME_PAUSE_PER_HUNDRED_US * (self.agents.len() / 100) as u64
+    }
+
     pub(super) fn show_change(&mut self) {
-        if self.frames.is_batched && !self.executors.is_empty() {
+        if self.frames.is_batched && (!self.executors.is_empty() || self.pause_for_team_size_us() > 0) {
             self.frames.is_owed = true;
         } else {
             self.say_frame();
@@ -88,10 +95,15 @@ impl Arbiter {
 
     pub(super) fn say_frame(&mut self) {
         self.frames.is_owed = false;
-        self.frames.free_at = self.now.after_us(FRAME_PAUSE_US * self.open.len() as u64);
+        let pause_us = if self.executors.is_empty() {
+            self.pause_for_team_size_us()
+        } else {
+            FRAME_PAUSE_US * self.open.len() as u64
+        };
+        self.frames.free_at = self.now.after_us(pause_us);
         let header = FrameHeader {
             epoch: self.epoch,
-            version: self.version,
+            version: self.version.get(),
             requested: self.requested,
             applied: self.applied,
             makespan: self.clock.makespan(),
@@ -113,7 +125,7 @@ impl Arbiter {
     }
 
     fn wake(&mut self, agent: AgentId) {
-        self.outputs.push_back(Payload::Wake(agent, self.version).publish());
+        self.outputs.push_back(Payload::Wake(agent, self.version.get()).publish());
         // A reader may get only the last message of a topic.
         if let Some(ack) = self.acks.last(agent).filter(|ack| matches!(ack.verdict, Verdict::Refused(_))) {
             self.outputs.push_back(Payload::Ack(agent, ack.clone()).publish());

@@ -1,10 +1,29 @@
 //! Fault injection at a logical time, for experiments that wrap the arbiter.
 
 use lamma_protocol::AgentId;
-use lamma_protocol::message::Request;
+use lamma_protocol::message::{Act, Request};
+use lamma_protocol::timing::Time;
+use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
+use super::journal::Recording;
 use crate::events::Happening;
+use crate::open_step::ground_act;
+
+/// What an experiment does to the arbiter, as it is journalled.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Injection {
+    /// An action that is nobody's, before a step of this robot.
+    Act(AgentId, Act),
+    /// The robot's next step fails.
+    Failure(AgentId),
+    /// The robot's steps take so many times as long from now on.
+    Slowdown(AgentId, f64),
+    /// No step begins from this logical time on, until the coordinator has decided.
+    Pause(Time),
+    KeepClock,
+}
 
 impl Arbiter {
     /// The logical time at which `request`, the agent's next one and with open gates, would begin.
@@ -17,18 +36,50 @@ impl Arbiter {
         self.clocked_slot(request).map(|slot| self.is_turn_of(slot))
     }
 
-    /// Temporal plans keep to the clock also with executors, so that each step begins at a known logical time. This is
-    /// not journalled.
+    /// Temporal plans keep to the clock also with executors, so that each step begins at a known logical time.
     #[doc(hidden)]
     pub fn keep_clock(&mut self) {
-        self.keeps_clock = true;
+        if !self.keeps_clock {
+            self.submit_injection(Injection::KeepClock);
+        }
     }
 
-    /// Applies an action now, or makes the agent's next step fail. This is not journalled.
+    /// Applies an action now, or makes the agent's next step fail.
     pub fn inject(&mut self, agent: AgentId, what: Happening) {
-        match what {
-            Happening::Act(act) => self.befall(&act, Some(agent)),
-            Happening::Fail => self.events.fail_next(agent),
+        self.submit_injection(match what {
+            Happening::Act(act) => Injection::Act(agent, Act::new(&act.action, &act.args)),
+            Happening::Fail => Injection::Failure(agent),
+        });
+    }
+
+    /// All that [`Arbiter::inject`] was given, also before a restart.
+    #[doc(hidden)]
+    pub fn injected(&self) -> impl Iterator<Item = (AgentId, Happening)> {
+        self.injected.iter().filter_map(|injection| match injection {
+            Injection::Act(agent, act) => Some((*agent, Happening::Act(ground_act(act)))),
+            Injection::Failure(agent) => Some((*agent, Happening::Fail)),
+            Injection::Slowdown(..) | Injection::Pause(_) | Injection::KeepClock => None,
+        })
+    }
+
+    pub(super) fn apply_injection(&mut self, recording: &Recording, injection: &Injection) {
+        match injection {
+            Injection::Act(agent, act) => {
+                self.befall(recording, &ground_act(act), Some(*agent));
+                self.injected.push(injection.clone());
+            }
+            Injection::Failure(agent) => {
+                self.events.failing.push(*agent);
+                self.injected.push(injection.clone());
+            }
+            Injection::Slowdown(agent, factor) => {
+                self.paces.injected.insert(*agent, *factor);
+            }
+            Injection::Pause(time) => {
+                self.paces.paused_at = Some(*time);
+                self.changed(recording);
+            }
+            Injection::KeepClock => self.keeps_clock = true,
         }
     }
 }

@@ -13,6 +13,7 @@ use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
 
 use super::Arbiter;
+use super::journal::Recording;
 use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, footprint, ground_act};
 use crate::trial::{self, Trial};
 
@@ -74,25 +75,29 @@ impl Arbiter {
     }
 
     /// Grants a step that [follows](Arbiter::follows) the robot's open ones, if it is safe. If not, nothing changes.
-    pub(super) fn queue(&mut self, agent: AgentId, request: &Request, session: Session) -> bool {
+    pub(super) fn queue(
+        &mut self,
+        recording: &Recording,
+        agent: AgentId,
+        request: &Request,
+        session: Session,
+    ) {
         if self.objection(agent, request, Some(session)).is_some() {
-            return false;
+            return;
         }
         let Some(mut open) = self.try_out(|arbiter, trial| arbiter.queued_step(trial, agent, request)) else {
-            return false;
+            return;
         };
         let times = (open.begun.start, open.begun.end);
         if self.may_end(&open.action, times, agent, None).is_err() {
-            return false;
+            return;
         }
         self.requested += 1;
         self.events.judged(agent);
         open.begun.attempt = Some(self.new_attempt(agent, request, session, open.duration()));
         self.open.push(open);
         self.note_last_slot(request);
-        self.changed();
-        self.keep_queued(agent, request, session);
-        true
+        self.changed(recording);
     }
 
     /// The step, if it can begin after the robot's open ones and clashes with those of no other robot.

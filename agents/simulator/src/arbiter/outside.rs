@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::Arbiter;
+use super::journal::Recording;
 use super::monitors::RuleError;
 use super::objects::ObjectError;
 use crate::observation::ObservationError;
@@ -123,9 +124,8 @@ impl Arbiter {
         self.open.iter().position(has_id).ok_or_else(|| Rejection::NoAttempt(id.into()))
     }
 
-    /// Applies and journals an input.
-    pub(super) fn accept(&mut self, input: Outside) {
-        match input.clone() {
+    pub(super) fn apply_outside(&mut self, recording: &Recording, input: Outside) {
+        match input {
             Outside::Attempt { id, state } => match (self.find_attempt(&id), state) {
                 (Ok(index), AttemptState::Running) => {
                     self.attempts_mut(self.open[index].begun.agent).for_each(|attempt| attempt.doubt = None);
@@ -163,9 +163,8 @@ impl Arbiter {
                 }
             }
         }
-        self.proceed();
-        self.changed();
-        self.keep_outside(input);
+        self.proceed(recording);
+        self.changed(recording);
     }
 
     fn intervention(&mut self, what: OperatorInput) -> Result<(), Rejection> {

@@ -1,6 +1,4 @@
 //! Simulated robots that are slow: how long their steps take, and the pause in which the coordinator hears of it.
-//!
-//! Slowdowns are injected, so nothing here is journalled.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +6,15 @@ use lamma_protocol::AgentId;
 use lamma_protocol::internal::Pace;
 use lamma_protocol::message::Request;
 use lamma_protocol::timing::Time;
+use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
+use super::injection::Injection;
 
-#[derive(Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Paces {
     /// The factor on each robot's next steps.
-    injected: BTreeMap<AgentId, f64>,
+    pub injected: BTreeMap<AgentId, f64>,
     pub changes: Vec<Pace>,
     pub paused_at: Option<Time>,
     /// The coordinator has considered the paces that were known by then.
@@ -24,6 +24,11 @@ pub(super) struct Paces {
 }
 
 impl Paces {
+    /// For a snapshot that has none. The team may have seen something just before it.
+    pub fn unrecorded(has_hidden_state: bool) -> Paces {
+        Paces { has_discovery: has_hidden_state, ..Paces::default() }
+    }
+
     /// How long a step of `agent` really takes.
     pub fn duration(&self, agent: AgentId, planned: f64) -> f64 {
         planned * self.factor(agent)
@@ -53,14 +58,16 @@ impl Arbiter {
     /// The agent's steps that begin from now on take `factor` times as long.
     #[doc(hidden)]
     pub fn set_slowdown(&mut self, agent: AgentId, factor: f64) {
-        self.paces.injected.insert(agent, factor);
+        if self.paces.factor(agent) != factor {
+            self.submit_injection(Injection::Slowdown(agent, factor));
+        }
     }
 
     /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by then, or
     /// the team has made a discovery. They do until the coordinator goes on or opens an epoch, so that a repair takes no logical time.
     #[doc(hidden)]
     pub fn pauses_at(&mut self, time: f64) -> bool {
-        let (time, paces) = (Time::from_units(time), &mut self.paces);
+        let (time, paces) = (Time::from_units(time), &self.paces);
         let is_news = |pace: &Pace| {
             pace.from.0 == self.epoch
                 && pace.factor > 1.0
@@ -68,8 +75,7 @@ impl Arbiter {
                 && pace.known_at <= time
         };
         if paces.paused_at.is_none() && (paces.has_discovery || paces.changes.iter().any(is_news)) {
-            paces.paused_at = Some(time);
-            self.changed();
+            self.submit_injection(Injection::Pause(time));
         }
         self.paces.paused_at.is_some()
     }

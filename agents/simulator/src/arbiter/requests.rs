@@ -8,6 +8,7 @@ use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Revision, Tick};
 
 use super::Arbiter;
+use super::journal::Recording;
 use super::steps::BeginError;
 use crate::open_step::{Begun, OpenStep, footprint, ground_act};
 use crate::record;
@@ -77,7 +78,8 @@ impl Arbiter {
         if let (Some(after), Some(session)) = (&held.after, held.session)
             && !self.is_turn(agent, &held.request)
         {
-            if !(self.follows(agent, &held.request, after) && self.queue(agent, &held.request, session)) {
+            if !(self.follows(agent, &held.request, after) && self.grant_ahead(agent, &held.request, session))
+            {
                 self.held.insert(agent, Held { due: None, ..held });
             }
             return;
@@ -93,7 +95,7 @@ impl Arbiter {
         if due.is_some() || self.must_wait(agent, &held.request) || waits_for_constraint() {
             self.held.insert(agent, Held { due, ..held });
         } else {
-            self.settle(agent, &held.request, held.session);
+            self.judge(agent, held.request, held.session);
         }
     }
 
@@ -154,7 +156,13 @@ impl Arbiter {
     }
 
     /// Judges a request: the step begins, or is refused.
-    pub(super) fn settle(&mut self, agent: AgentId, request: &Request, session: Option<Session>) {
+    pub(super) fn settle(
+        &mut self,
+        recording: &Recording,
+        agent: AgentId,
+        request: &Request,
+        session: Option<Session>,
+    ) {
         if request.epoch != self.epoch {
             let reason = format!("epoch {} is over, {} is open", request.epoch.0, self.epoch.0);
             return self.refuse(agent, request, Cause::StaleEpoch, &reason);
@@ -168,7 +176,7 @@ impl Arbiter {
             return self.refuse(agent, request, Cause::TooEarly, &reason);
         }
         self.requested += 1;
-        let failed = self.happen(agent);
+        let failed = self.happen(recording, agent);
         self.events.judged(agent);
         if failed {
             self.refuse(agent, request, Cause::Failed, "by no fault of the plan");
@@ -182,8 +190,7 @@ impl Arbiter {
             };
             self.refuse(agent, request, cause, &error.to_string());
         }
-        self.changed();
-        self.keep_judged(agent, request, session);
+        self.changed(recording);
     }
 
     /// Why the agent may not do this in any state.

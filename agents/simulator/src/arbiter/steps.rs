@@ -292,7 +292,7 @@ impl Arbiter {
         let step = self.progress[agent.index()];
         self.progress[agent.index()] = step.next();
         self.clock.ended(agent, time);
-        let verdict = Verdict::Applied { version: self.version + 1 };
+        let verdict = Verdict::Applied { version: self.version.get() + 1 };
         self.answer(agent, Ack { epoch: self.epoch, step, verdict });
     }
 }

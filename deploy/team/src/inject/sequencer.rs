@@ -136,6 +136,14 @@ impl Sequencer {
                 Timed::Slowdown(agent, slowdown) => slowdowns.push((agent, slowdown)),
             }
         }
+        // After a restart, the arbiter's journal has those that have happened.
+        for (agent, happening) in arbiter.injected() {
+            let is_it =
+                |fault: &Pending| fault.agent == agent && fault.happening.as_ref() == Some(&happening);
+            if let Some(at) = pending.iter().position(is_it) {
+                pending.remove(at);
+            }
+        }
         let mut sequencer = Sequencer {
             arbiter,
             folder: folder.into(),
