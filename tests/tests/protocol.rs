@@ -57,6 +57,17 @@ fn thousands_of_faulty_schedules_keep_every_invariant() {
     }
 }
 
+/// Those of the test above that have hidden state. `LAMMA_SCHEDULES` sets how many.
+#[test]
+#[ignore = "on demand: it takes minutes"]
+fn schedules_with_hidden_state_keep_every_invariant() {
+    let schedules = std::env::var("LAMMA_SCHEDULES").ok().and_then(|n| n.parse().ok()).unwrap_or(20_000);
+    let (done, stop) = (AtomicU64::new(0), AtomicBool::new(false));
+    let summary = run_all(&Scenario::with_hidden_state(), 0..schedules, 2, &done, &stop);
+    println!("{summary:#?}");
+    assert!(summary.violations.is_empty() && summary.restarts > 0);
+}
+
 #[test]
 fn the_same_seed_gives_the_same_trace() {
     let scenarios = Scenario::all();

@@ -173,7 +173,10 @@ impl Coordinator {
     fn undecided_pause(&self) -> Option<Time> {
         let at =
             self.fleet.view.status().paused_at.filter(|_| self.fleet.view.epoch() == self.fleet.epoch)?;
-        self.fleet.interventions.iter().all(|(_, input)| *input != OperatorInput::GoOn(at)).then_some(at)
+        // A decision that the simulator has handled was about an earlier pause at the same time.
+        let handled = self.fleet.view.status().handled;
+        let mut pending = self.fleet.interventions.iter().filter(|(number, _)| *number > handled);
+        pending.all(|(_, input)| *input != OperatorInput::GoOn(at)).then_some(at)
     }
 
     /// Tells a simulator that waits for a decision that the plan stays.

@@ -1,5 +1,7 @@
 //! Small worlds for the testbed.
 
+mod hidden;
+
 use std::sync::Arc;
 
 use lamma_coordinator::{
@@ -7,12 +9,14 @@ use lamma_coordinator::{
     Patience, ScoreGoal, Subgoal, Team, Understanding,
 };
 use lamma_pddl::ast::{Condition, Domain, Effect, Init, TypedName};
+use lamma_pddl::internal::Hidden;
 use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_ground_atom, parse_problem};
 use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
 use lamma_planner::{GroundAct, MakespanLimits};
 use lamma_protocol::{AgentId, Tick};
 use lamma_robot::{Robot, RobotConfig};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
+use lamma_simulator::internal::with_hidden;
+use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 use lamma_world::internal::traffic_texts;
 
 use crate::bugs::Bug;
@@ -33,6 +37,8 @@ pub struct Scenario {
     pub(crate) on_lost: Name,
     /// Whether the coordinator searches for shorter plans.
     improves: bool,
+    /// What the team does not know at the start.
+    hidden: Hidden,
     understanding: Understanding,
     interpreter: Interpreter,
     goal: GroundCondition,
@@ -49,13 +55,14 @@ fn own_facts(robots: &[(&str, &[&str])], places: &[&str]) -> Vec<String> {
 }
 
 impl Scenario {
-    /// All of them: three worlds, with two to eight robots. A seed draws one.
+    /// All of them: three worlds, with two to eight robots, and two of the worlds with hidden state too. A seed draws one.
     pub fn all() -> Vec<Scenario> {
         let workshops = [2, 3, 5, 8].map(Scenario::workshop);
         [Scenario::hand_over(), Scenario::chain(), Scenario::cupboard(6)]
             .into_iter()
             .chain(workshops)
             .chain([Scenario::traffic()])
+            .chain(Scenario::with_hidden_state())
             .collect()
     }
 
@@ -280,6 +287,7 @@ impl Scenario {
             init,
             on_lost: Name::new("Lost"),
             improves: true,
+            hidden: Hidden::default(),
             understanding,
             interpreter,
             goal,
@@ -303,7 +311,9 @@ impl Scenario {
 
     /// The simulator that has kept these records.
     pub(crate) fn arbiter(&self, bug: Option<Bug>, records: &[String]) -> Result<Arbiter, String> {
-        Arbiter::resume(self.world(bug), records.iter().map(String::as_str)).map_err(|e| e.to_string())
+        Arbiter::with_options(self.world(bug), with_hidden(WorldOptions::default(), self.hidden.clone()))
+            .and_then(|new| new.replay(records.iter().map(String::as_str)))
+            .map_err(|e| e.to_string())
     }
 
     pub(crate) fn world(&self, bug: Option<Bug>) -> WorldConfig {
@@ -337,6 +347,7 @@ impl Scenario {
         Coordinator::resume(self.config(bug), records.iter().map(String::as_str), now)
             .expect("the team makes sense")
             .with_options(options)
+            .with_hidden(self.hidden.clone())
     }
 
     /// A coordinator that keeps no journal of its own.

@@ -20,7 +20,7 @@
 //! | ONE-PLAN | who is to act in an epoch is told the same steps each time |
 //! | KEPT-FIRST | nothing is acknowledged or shown that is not in the journal |
 //! | RESULT-STABLE | a step that was answered for good has that answer for ever |
-//! | SAME-WORLD | a simulator that is started again knows exactly the world that it had kept |
+//! | SAME-WORLD | a simulator that is started again knows exactly the world that it had kept, and shows the same belief |
 //! | GOES-ON | a journal that only its writer's death has cut short is no obstacle, and a damaged one is |
 //! | ASKED-ONCE | what a language model has answered is not asked again |
 //! | CHECKSUM | what was changed on the way is noticed |
@@ -65,6 +65,8 @@ pub struct Checker<'a> {
     /// The steps of each robot in each epoch.
     plans: BTreeMap<(Epoch, AgentId), Vec<Step>>,
     shown: Epoch,
+    /// The newest frame, with its version.
+    frame: (u64, Vec<u64>),
     opened: u32,
     understood: bool,
     violation: Option<String>,
@@ -80,6 +82,7 @@ impl<'a> Checker<'a> {
             answered: BTreeMap::new(),
             plans: BTreeMap::new(),
             shown: Epoch(0),
+            frame: (0, Vec::new()),
             opened: 0,
             understood: false,
             violation: None,
@@ -210,6 +213,15 @@ impl<'a> Checker<'a> {
         self.shown = self.shown.max(frame.epoch());
     }
 
+    /// A version of the world is shown in one way, and none is taken back, however often the simulator is started again.
+    pub(crate) fn published(&mut self, version: u64, words: &[u64]) {
+        let (last, shown) = std::mem::replace(&mut self.frame, (version, words.to_vec()));
+        let follows = version > last || version == last && shown == words;
+        self.must(follows, "SAME-WORLD", || {
+            format!("version {version} is shown after another version {last}")
+        });
+    }
+
     /// The language model is asked.
     pub fn model_asked(&mut self) {
         self.must(!self.understood, "ASKED-ONCE", || "the language model is asked again".into());
@@ -254,6 +266,10 @@ impl<'a> Checker<'a> {
                 let feasible = self.scenario.is_feasible_without(&lost, self.world.state());
                 self.must(!feasible, "TRUTHFUL", || format!("called infeasible without {lost:?}: {reason}"));
             }
+            // After steps on assumptions nothing is proved.
+            OutcomeKind::GaveUp
+                if self.scenario.has_hidden_state()
+                    && !self.scenario.is_feasible_without(&lost, self.world.state()) => {}
             OutcomeKind::GaveUp => self.violated("ENDS", format!("given up: {reason}")),
             OutcomeKind::Error | OutcomeKind::GoalNotReached | OutcomeKind::NeedsClarification => {
                 self.violated("NO-ERROR", format!("{:?}: {reason}", result.outcome));
@@ -262,7 +278,12 @@ impl<'a> Checker<'a> {
         let told = result.recoveries.iter().filter(|r| !r.text.starts_with("the coordinator")).count();
         // The first one needs no reason. Cutting the work more coarsely is told as a note, at most twice.
         let opened = self.opened as usize;
-        self.must(opened <= 1 + told + 2, "CAUSED-EPOCH", || format!("{opened} epochs and {told} reasons"));
+        // Nor is a discovery told as a recovery.
+        let frame = Frame::new(&self.frame.1).ok();
+        let discoveries = frame.map_or(0, |frame| frame.status().discoveries) as usize;
+        self.must(opened <= 1 + told + 2 + discoveries, "CAUSED-EPOCH", || {
+            format!("{opened} epochs and {told} reasons")
+        });
     }
 
     /// Whether the sub-tasks have been done in the order that was asked for, so far.

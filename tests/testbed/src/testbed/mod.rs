@@ -305,8 +305,21 @@ impl<'a> Testbed<'a> {
             return arbiter.handle_typed(self.now, Input::Timeout);
         };
         let mut packet = (*packet).clone();
+        // As the sequencer of a run does. The robot repeats its request.
+        if let Payload::Request(agent, request) = &packet.payload
+            && self.scenario.has_hidden_state()
+            && (request.epoch, request.step) == (arbiter.epoch(), arbiter.progress()[agent.index()])
+            && arbiter.pauses_at(arbiter.time_of(*agent, request))
+        {
+            return;
+        }
         self.given = match &packet.payload {
             Payload::Request(agent, request) => Given::Request(*agent, request.clone()),
+            Payload::Control { grant, inputs, .. }
+                if !inputs.is_empty() && grant.epoch <= arbiter.epoch() =>
+            {
+                Given::Other
+            }
             Payload::Control { grant, .. } => Given::Grant(grant.epoch, grant.lost.clone()),
             _ => Given::Other,
         };

@@ -192,6 +192,7 @@ impl Testbed<'_> {
         }
         if let Ok(frame) = Frame::new(&words) {
             self.checker.shown(&frame);
+            self.checker.published(frame.version(), &words);
         }
         self.send(Node::Simulator, self.now, Content::Frame(words.into()));
     }
