@@ -3,6 +3,7 @@
 pub mod answers;
 pub mod batch;
 pub mod codmap;
+mod common_reference;
 pub mod compare;
 pub mod compat;
 pub mod finished;

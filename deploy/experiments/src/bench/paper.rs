@@ -7,6 +7,7 @@ use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use serde_json::Value;
 
+use crate::bench::common_reference;
 use crate::bench::compare::{Pair, pairs};
 use crate::bench::method::MODULES;
 use crate::bench::published::CATEGORIES;
@@ -24,6 +25,12 @@ const REASON: usize = 160;
 pub fn tables(all: &[Results]) -> Vec<Table> {
     let tables = [metrics(all), pairs(&Pair::all(all)), failures(all)];
     tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
+}
+
+/// The `table` of each of the results, with one reference for each task.
+#[doc(hidden)]
+pub fn comparable_tables(all: &[Results]) -> Vec<Value> {
+    common_reference::tables(all)
 }
 
 /// Writes them as `table.md` and `table.tex`.
@@ -59,8 +66,8 @@ fn marks(results: &Results) -> String {
 
 fn metrics(all: &[Results]) -> Table {
     let (categories, ablation) = (categories(all), is_ablation(all));
-    let row = |results: &Results| {
-        let (table, model) = (&results.value["table"], &results.value["model"]);
+    let row = |(results, table): (&Results, Value)| {
+        let model = &results.value["model"];
         let share = |part: &str, whole: &str| match model[part].as_u64().zip(model[whole].as_u64()) {
             Some((part, whole)) => format!("{part} of {whole}"),
             None => "-".into(),
@@ -90,7 +97,7 @@ fn metrics(all: &[Results]) -> Table {
         title,
         heads: [first, "tasks", "answered", "valid at once"].into_iter().chain(heads).collect(),
         groups: categories.iter().map(|name| (plain(name), METRICS.len())).collect(),
-        rows: all.iter().map(row).collect(),
+        rows: all.iter().zip(comparable_tables(all)).map(row).collect(),
         notes: vec![
             "answered: tasks, by the model; valid at once: prompts; RU and Eff are over successes, Exe \
              over tasks in which somebody acted"

@@ -82,9 +82,22 @@ fn tests(all: &[Contender]) -> impl Iterator<Item = Vec<Pair<'_>>> {
     })
 }
 
+/// The totals of each. An experiment makes its clairvoyant runs with its own methods, which would flatter a slow one. So
+/// a case's reference is the least that any contender has for it.
+fn totals(all: &[Contender]) -> Vec<(&str, Totals)> {
+    let reference = |case: &Key| {
+        let known = all.iter().filter_map(|one| one.scores.get(case)?.clairvoyant_makespan);
+        known.min_by(f64::total_cmp)
+    };
+    let rescored =
+        |(case, score): (&Key, &Score)| Score { clairvoyant_makespan: reference(case), ..score.clone() };
+    let totals = |one: &Contender| Totals::of(&Vec::from_iter(one.scores.iter().map(rescored)));
+    all.iter().map(|one| (one.name.as_str(), totals(one))).collect()
+}
+
 /// The scores of each.
 pub fn scores(all: &[Contender]) -> Table {
-    Totals::table("method", all.iter().map(|one| (one.name.clone(), Totals::of(one.scores.values()), false)))
+    Totals::table("method", totals(all).into_iter().map(|(name, totals)| (name.to_owned(), totals, false)))
 }
 
 /// The paired tests; none for a single contender.
@@ -98,9 +111,6 @@ pub fn paired(all: &[Contender]) -> Vec<Table> {
 
 /// Scores and tests for programs.
 pub fn json(all: &[Contender]) -> Value {
-    let row = |one: &Contender| {
-        let totals = Totals::of(one.scores.values());
-        json!({ "name": one.name, "possible": totals.kept.of, "kept": totals.kept.did, "interval": totals.kept.interval(), "scores": totals })
-    };
-    json!({ "rows": all.iter().map(row).collect::<Value>(), "pairs": tests(all).flatten().map(|pair| pair.json()).collect::<Value>() })
+    let row = |(name, totals): (&str, Totals)| json!({ "name": name, "possible": totals.kept.of, "kept": totals.kept.did, "interval": totals.kept.interval(), "scores": totals });
+    json!({ "rows": totals(all).into_iter().map(row).collect::<Value>(), "pairs": tests(all).flatten().map(|pair| pair.json()).collect::<Value>() })
 }

@@ -88,9 +88,8 @@ pub fn compare(args: &CompareArgs) -> Result<u8, Failure> {
         Format::Text => tables.iter().for_each(|table| say(table.text())),
         Format::Json if all.is_empty() => say(with_methods(faults::json(&contenders))),
         Format::Json => {
-            let row =
-                |r: &Results| json!({ "name": r.name, "model": r.value["model"], "table": r.value["table"] });
-            let rows: Vec<_> = all.iter().map(row).collect();
+            let row = |(r, table): (&Results, Value)| json!({ "name": r.name, "model": r.value["model"], "table": table });
+            let rows: Vec<_> = all.iter().zip(paper::comparable_tables(&all)).map(row).collect();
             let pairs: Vec<_> = Pair::all(&all).iter().map(Pair::json).collect();
             say(with_methods(json!({ "rows": rows, "pairs": pairs })));
         }
