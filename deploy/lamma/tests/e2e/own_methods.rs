@@ -308,6 +308,55 @@ fn no_plan_is_no_proof_and_concerns_only_that_robot() {
 }
 
 #[test]
+fn fast_downwards_statuses_for_no_plan_cost_only_that_robots_bid() {
+    let folder = site("warehouse", 2, 2);
+    let ending = |status: u8| format!("r1=sh -c 'exit {status}' sh {{domain}} {{problem}} {{plan}}");
+    for status in [13, 23] {
+        let (code, result) = run(&folder, &["--planner", &ending(status)]);
+        assert_eq!(code, 0, "{result}");
+    }
+    assert_gives_up(run(&folder, &["--planner", &ending(33)]), "exit 33", "status 33 without a plan");
+}
+
+#[test]
+fn an_anytime_planner_is_ended_and_its_last_complete_plan_is_the_bid() {
+    let folder = Folder::new("own-methods-anytime");
+    fs::create_dir(folder.0.join("site")).unwrap();
+    folder.file(
+        "site/domain.pddl",
+        "(define (domain lamp) (:requirements :typing) (:types robot) (:predicates (lit))
+           (:action switch :parameters (?r - robot) :effect (lit)))",
+    );
+    folder.file(
+        "site/problem.pddl",
+        "(define (problem p) (:domain lamp) (:objects r1 - robot) (:init) (:goal (lit)))",
+    );
+    folder.file("anytime.sh", r#"echo "(switch r1)" >"$3.1"; printf "(swi" >"$3.2"; exec sleep 600"#);
+    let (code, result) =
+        run(&folder, &["--time-limit=12", "--planner", "sh anytime.sh {domain} {problem} {plan}"]);
+    assert_eq!(code, 0, "{result}");
+    assert_no_process_is_left(&folder);
+}
+
+#[test]
+fn compared_allocators_have_one_reference_for_each_case() {
+    let folder = site("warehouse", 3, 6);
+    let mut makespans = Vec::new();
+    for (out, options) in [("built-in", &[][..]), ("last", &["--allocator", LAST])] {
+        let args =
+            ["fault", "--world", "site", "--fault", "kill r1 at time 3", "--out", out, "--format", "json"];
+        let (code, result) = json(&output(&folder, &[&args, options].concat()));
+        assert_eq!(code, 0, "{result}");
+        makespans.push(result["cases"][0]["makespan"].as_f64().unwrap());
+    }
+    let (_, compared) = json(&output(&folder, &["compare", "built-in", "last", "--format", "json"]));
+    let shown =
+        |row: usize| compared["rows"][row]["scores"]["makespan_by_clairvoyant"]["mean"].as_f64().unwrap();
+    let ratio = makespans[1] / makespans[0];
+    assert!(ratio > 1.3 && (shown(1) / shown(0) - ratio).abs() < 0.01, "{makespans:?}: {compared}");
+}
+
+#[test]
 fn a_planner_that_fails_is_named_and_nothing_stands_in_for_it() {
     let folder = site("warehouse", 2, 2);
     let script = |text: &str| format!("sh -c '{text}' sh {{domain}} {{problem}} {{plan}}");

@@ -21,8 +21,9 @@ use crate::error::Failure;
 /// The longest that one bid may take: half of the time after which the coordinator counts its robot as lost.
 const LONGEST_BID: Duration = Duration::from_secs(30);
 const LARGEST_PLAN: u64 = 1 << 20;
-/// The exit statuses with which a planner may say that it has no plan: success, and Fast Downward's for that.
-const NO_PLAN: [i32; 4] = [0, 10, 11, 12];
+/// The exit statuses with which a planner may say that it has no plan: success, and Fast Downward's for a task that is
+/// unsolvable or unsolved (10 to 13) and for a limit on its time or memory (20 to 24). Its errors begin at 30.
+const NO_PLAN: [i32; 10] = [0, 10, 11, 12, 13, 20, 21, 22, 23, 24];
 /// Calls that come so soon after a failure have waited behind it. They fail with it, instead of each hanging in turn.
 const SAME_ROUND: Duration = Duration::from_millis(200);
 
@@ -121,12 +122,20 @@ impl OwnBidder {
         let status = process.wait(deadline);
         let messages = process.end();
         fs::write(self.folder.join("output.txt"), &messages)?;
-        let status = status?;
-        let plan = read_plan(&plan_file)?;
-        if plan.is_none() && !status.code().is_some_and(|code| NO_PLAN.contains(&code)) {
-            return Err(NoAnswer::Ended { status, last_words: last_words(&messages) });
+        if matches!(status, Err(Interrupted::Cancelled)) {
+            return Err(Interrupted::Cancelled.into());
         }
-        Ok(plan)
+        // An anytime planner searches until it is stopped, and its plans count however it ends.
+        let may_be_cut_off = !status.as_ref().is_ok_and(ExitStatus::success);
+        if let Some(plan) = last_plan(&plan_file, may_be_cut_off)? {
+            return Ok(Some(plan));
+        }
+        let status = status?;
+        if status.code().is_some_and(|code| NO_PLAN.contains(&code)) {
+            Ok(None)
+        } else {
+            Err(NoAnswer::Ended { status, last_words: last_words(&messages) })
+        }
     }
 
     fn start(&self, words: &[String]) -> io::Result<Process> {
@@ -139,10 +148,23 @@ impl OwnBidder {
     }
 }
 
-/// The text of a plan file, or of the last of `FILE.1`, `FILE.2`, … from an anytime planner. `None` if it is blank or missing.
-fn read_plan(file: &Path) -> Result<Option<String>, NoAnswer> {
+/// The plan in a file, or in the last complete one of `FILE.1`, `FILE.2`, … from an anytime planner.
+fn last_plan(file: &Path, may_be_cut_off: bool) -> Result<Option<String>, NoAnswer> {
     let numbered = (1..u16::MAX).map(|number| file.with_extension(number.to_string()));
-    let file = numbered.take_while(|file| file.is_file()).last().unwrap_or_else(|| file.to_owned());
+    let numbered = Vec::from_iter(numbered.take_while(|file| file.is_file()));
+    match numbered.as_slice() {
+        [] => read_plan(file),
+        [.., before, last] if may_be_cut_off => {
+            // Only the closing comment of the IPC format shows that the last file is complete. The one before it is.
+            let is_complete = |plan: &String| plan.lines().any(|line| line.starts_with("; cost"));
+            read_plan(last)?.filter(is_complete).map_or_else(|| read_plan(before), |plan| Ok(Some(plan)))
+        }
+        [.., last] => read_plan(last),
+    }
+}
+
+/// The text of a plan file. `None` if it is blank or missing.
+fn read_plan(file: &Path) -> Result<Option<String>, NoAnswer> {
     if !file.is_file() {
         return Ok(None);
     }
