@@ -1,5 +1,10 @@
 //! Hidden state: search, proofs, faults, traffic, durations, executors and standing teams.
 
+use std::process::Command;
+
+use lamma_team::run::spec::RunSpec;
+use lamma_team::team::journals::Kept;
+use lamma_team::team::machines::arbiter_parts;
 use serde_json::Value;
 
 use crate::timed_teams::entries;
@@ -293,4 +298,102 @@ fn a_standing_team_searches_keeps_its_belief_and_takes_new_candidates() {
             .any(|line| line.contains("\"applied\"") && line.contains("\"load\"") && line.contains(args))
     };
     assert!(has_loaded(r#"["t1","c6"]"#) && has_loaded(r#"["t2","c8"]"#) && has_loaded(r#"["t1","c3"]"#));
+}
+
+#[test]
+fn a_restarted_simulator_goes_on_after_a_discovery_that_leaves_the_plan_as_it_is() {
+    let folder = Ring { actions: DRIVE_SLOWLY, truth: "(tote-at t1 c3)", goal: "(tote-at t1 c4)", ..RING }
+        .write("restart");
+    for step in 3..=5 {
+        let (code, result) = in_world(&folder, "run", &["--fault", &format!("kill simulator before {step}")]);
+        let mut processes = result["processes"].as_array().unwrap().iter();
+        assert_eq!(code, 0, "{result}");
+        assert!(
+            processes.any(|process| process["role"] == "simulator" && process["restarts"] == 1),
+            "{result}"
+        );
+    }
+}
+
+#[test]
+fn a_released_journal_without_records_of_its_pauses_opens() {
+    let folder = Folder::new("hidden-released");
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/e10efd25/hidden-run/.");
+    assert!(Command::new("cp").args(["-r", stored]).arg(&folder.0).status().unwrap().success());
+    let stored_spec = std::fs::read_to_string(folder.0.join("run.json")).unwrap();
+    folder.file("run.json", &stored_spec.replace("\"./", &format!("\"{}/", folder.0.display())));
+    let spec = RunSpec::read(&folder.0).unwrap();
+    let world = spec.world().unwrap();
+    let text = std::fs::read_to_string(folder.0.join("journal/simulator.jsonl")).unwrap();
+    assert!(text.contains("go_on"));
+    // The journal of a finished run is put aside, so its records are fed in here.
+    let mut kept = Kept::open(&spec, &folder.0, "simulator").unwrap();
+    kept.records.clear();
+    for line in text.lines().skip(1).filter(|line| line.ends_with('}')) {
+        kept.records.push(line.split_once(' ').unwrap().1.into());
+        let resumed = arbiter_parts(&spec, &world, &folder.0, Some(&kept)).map(drop);
+        assert!(resumed.is_ok(), "{line}: {resumed:?}");
+    }
+}
+
+/// Runs a task in the notation of contingent planners, with these facts as its truth.
+fn run_contingent(case: &str, truth: &str, more: &[&str]) -> (Folder, Value) {
+    let folder = Folder::new("hidden-contingent");
+    let files = format!("{}/tests/cases/hidden/{case}", env!("CARGO_MANIFEST_DIR"));
+    let problem = std::fs::read_to_string(format!("{files}/problem.pddl")).unwrap();
+    folder.file("problem.pddl", &problem.replace("; truth", truth));
+    let domain = format!("{files}/domain.pddl");
+    let args = ["run", "--pddl", &domain, "problem.pddl", "--agent-type", "robot", "--format", "json"];
+    let (code, result) = json(&output(&folder, &[&args, more].concat()));
+    assert_eq!(code, 0, "{result}");
+    (folder, result)
+}
+
+#[test]
+fn an_effect_that_depends_on_an_unknown_fact_waits_until_that_is_seen() {
+    for room in ["attic", "cellar"] {
+        let (_, result) = run_contingent("conditional-effect", &format!("(lies parcel1 {room})"), &[]);
+        let grabs = Vec::from_iter(steps(&result).into_iter().filter(|step| step.contains("grab")));
+        assert!(matches!(&grabs[..], [only] if only.contains(room)), "{grabs:?}");
+    }
+}
+
+#[test]
+fn an_effect_that_fails_to_come_corrects_a_stale_belief() {
+    let grab = "(:action grab :parameters (?r - robot ?t - tote ?p - place) :precondition (robot-at ?r ?p)
+        :effect (when (tote-at ?t ?p) (and (not (tote-at ?t ?p)) (carries ?r ?t))))";
+    // The tote is nowhere. It counts as known to be at the last candidate, c7, where nothing is ever seen.
+    let settings = TOTES.replace("\"(robot-at ?r ?p)\"", "\"(and (robot-at ?r ?p) (not (= ?p c7)))\"");
+    let actions = format!("{DRIVE} {grab}");
+    let ring = Ring { actions: &actions, settings: &settings, truth: "", goal: "(carries r1 t1)", ..RING };
+    let folder = ring.write("stale-effect");
+    let problem = std::fs::read_to_string(folder.0.join("w/problem.pddl")).unwrap();
+    // Without a free hand, `load` is impossible.
+    folder.file("w/problem.pddl", &problem.replace("(empty r1) (empty r2)", ""));
+    let (code, result) = in_world(&folder, "run", &[]);
+    assert!(code == 11 && reason(&result).contains("not found"), "{result}");
+    assert_eq!(steps(&result).iter().filter(|step| step.contains("grab")).count(), 1, "{result}");
+}
+
+#[test]
+fn each_oneof_of_a_predicate_is_a_group() {
+    for [first, second] in [["b1", "b4"], ["b2", "b3"]] {
+        let truth = format!("(sound {first}) (sound {second})");
+        // The journal has the belief about these groups, too.
+        let (_, result) = run_contingent("oneof-groups", &truth, &["--fault", "kill simulator before 2"]);
+        let crossings = Vec::from_iter(steps(&result).into_iter().filter(|step| step.contains("cross")));
+        assert_eq!(crossings.len(), 4, "{crossings:?}");
+        assert!(crossings.iter().all(|step| step.contains(first) || step.contains(second)), "{crossings:?}");
+    }
+}
+
+#[test]
+fn an_export_says_that_it_reveals_the_truth() {
+    let (folder, code, result) = RING.run("export", &["--run-dir", "run"]);
+    assert_eq!(code, 0, "{result}");
+    let out = output(&folder, &["export", "run", "--to", "mapddl", "--out", "task"]);
+    let problem = std::fs::read_to_string(folder.0.join("task/problem.pddl")).unwrap();
+    for text in [&problem, &*String::from_utf8_lossy(&out.stderr)] {
+        assert!(text.contains("the true facts of what was hidden from the team: tote-at"), "{text}");
+    }
 }

@@ -62,6 +62,15 @@ fn start_waits(folder: &Path, course: &Course) -> Result<StartWaits, Failure> {
     })
 }
 
+/// Says that an export has what the run's team could not see, if anything was hidden. Gives the warning.
+fn warn_of_truth(folder: &Path, subject: &str) -> Option<String> {
+    let hidden = RunSpec::read(folder).and_then(|spec| spec.hidden()).ok().filter(|it| !it.is_empty())?;
+    let predicates = Vec::from_iter(hidden.0.keys().map(ToString::to_string)).join(", ");
+    let warning = format!("{subject} the true facts of what was hidden from the team: {predicates}");
+    eprintln!("warning: {warning}");
+    Some(warning)
+}
+
 /// What the run in `folder` is in another tool's format: one file, or a domain and a problem.
 pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
     let (begin, lines) = read(folder)?;
@@ -76,7 +85,11 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
     };
     Ok(match to {
         ExportTo::Perfetto => one("trace.pftrace", perfetto::trace(&begin, &lines)),
-        ExportTo::Mcap => one("run.mcap", recording(folder)?),
+        ExportTo::Mcap => {
+            let recording = recording(folder)?;
+            warn_of_truth(folder, "the recording has");
+            one("run.mcap", recording)
+        }
         ExportTo::Dot => one("plan.dot", dot::graph(&course()?)),
         ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course()?)),
         ExportTo::Bt => {
@@ -89,7 +102,10 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
             one("plan.xml", behaviour_tree::tree(&course, &waits))
         }
         ExportTo::Mapddl => {
-            let (domain, problem) = ma_pddl::task(folder, &lines)?;
+            let (domain, mut problem) = ma_pddl::task(folder, &lines)?;
+            if let Some(warning) = warn_of_truth(folder, "problem.pddl hides nothing, and has") {
+                problem.insert_str(0, &format!("; {warning}\n"));
+            }
             vec![
                 Export { name: "domain.pddl", bytes: domain.into() },
                 Export { name: "problem.pddl", bytes: problem.into() },
