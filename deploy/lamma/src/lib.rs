@@ -10,7 +10,6 @@ mod help;
 mod network;
 mod out;
 mod request;
-mod shell;
 #[cfg(feature = "zenoh")]
 mod tls;
 

@@ -35,6 +35,7 @@ mod prohibition;
 pub mod record;
 pub mod repeat;
 mod retime;
+mod shell;
 pub mod status;
 pub mod timing;
 pub mod topic;
@@ -62,6 +63,7 @@ pub mod internal {
     pub use crate::prohibition::{Argument, Prohibition};
     pub use crate::released_methods;
     pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};
+    pub use crate::shell::{shell_operand, shell_word};
     pub use crate::typed::{Input, Output};
     pub use crate::waits::{Awaited, Waits};
 }

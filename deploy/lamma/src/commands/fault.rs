@@ -10,6 +10,7 @@ use lamma_experiments::fault::summary;
 use lamma_experiments::fault::verdict::Verdict;
 use lamma_experiments::result_log::{Earlier, ResultLog, world_identity, write_file};
 use lamma_experiments::table::Table;
+use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::inject::evidence::Evidence;
@@ -19,7 +20,6 @@ use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, RankArgs, Replay
 use crate::out::say;
 use crate::request::ranking::Request;
 use crate::request::{campaign, suite};
-use crate::shell::quoted;
 
 /// Cases that are listed one by one.
 const LISTED: usize = 60;
@@ -308,6 +308,6 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
 /// The command that this process was started with.
 pub fn command_line() -> String {
     let words: Vec<String> =
-        std::env::args_os().skip(1).map(|word| quoted(word.to_string_lossy().into_owned())).collect();
+        std::env::args_os().skip(1).map(|word| shell_word(word.to_string_lossy())).collect();
     format!("lamma {}", words.join(" "))
 }

@@ -5,6 +5,7 @@ mod away;
 use std::path::Path;
 use std::sync::Arc;
 
+use lamma_protocol::internal::shell_word;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::{HUB, RunSpec};
@@ -63,12 +64,13 @@ pub fn open_hub(team: &TeamDir, args: &UpArgs) -> Result<(), Failure> {
     // The bridge could say this only in its log.
     drop(hosts::router(&spec, team.path(), &hub.listen, hub.identity.as_deref())?);
     keep_hosts(team, hub.clone(), spec.away.clone())?;
-    let connect = hub.listen.replace("0.0.0.0", "HUB").replace("[::]", "HUB");
+    let connect = shell_word(hub.listen.replace("0.0.0.0", "HUB").replace("[::]", "HUB"));
     eprintln!("copy {} to each other host, and start there:", team.path().display());
     for host in spec.away.keys() {
         let name = hosts::names(&spec, host).into_iter().next().filter(|_| hub.identity.is_some());
         let identity =
             name.map(|name| format!(" --identity DIR    # with ca.pem, {name}.pem and {name}-key.pem"));
+        let host = shell_word(host);
         eprintln!("  lamma host {host} --connect {connect} --run-dir COPY{}", identity.unwrap_or_default());
     }
     Ok(())

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::{HUB, RunSpec};
@@ -23,17 +24,17 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     spec.id = folder.id().to_string();
     spec.write(folder.path(), &world)?;
     if !spec.away.is_empty() {
-        let at = folder.path().display();
+        let at = shell_word(folder.path().display());
         say(format_args!("run {} is in {at}: copy that folder to every host, then start", spec.id));
         say(format_args!(
             "  lamma host {HUB} --listen tcp/0.0.0.0:7447 --run-dir {at}    # prints the outcome"
         ));
-        for name in spec.away.keys() {
+        for name in spec.away.keys().map(shell_word) {
             say(format_args!("  lamma host {name} --connect tcp/HUB:7447 --run-dir {at}"));
         }
         return Ok(exit::SUCCESS);
     }
-    let run = format!("--bus zenoh --connect tcp/HUB:7447 --run-dir {}", folder.path().display());
+    let run = format!("--bus zenoh --connect tcp/HUB:7447 --run-dir {}", shell_word(folder.path().display()));
     say(format_args!(
         "run {} is in {}: copy that folder to every host, then start",
         spec.id,

@@ -6,10 +6,10 @@ use lamma_coordinator::Recovery;
 use lamma_experiments::fault::campaign::Campaign;
 use lamma_experiments::fault::experiment::Plan;
 use lamma_experiments::fault::internal::{Contest, Method, write_examples};
+use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 
 use super::campaign::{program, resolve};
-use crate::shell::quoted;
 
 /// The options that a ranking sets itself, and what to do instead of having them in the campaign.
 const RESERVED: [(&str, &str); 2] =
@@ -48,7 +48,7 @@ impl Request {
     /// Writes the example allocators into a folder, and gives their rows.
     pub fn examples(&self, folder: &Path) -> Result<Vec<Method>, Failure> {
         let row = |(name, script): (&str, std::path::PathBuf)| {
-            self.method(name, format!("--allocator=command:python3 {}", quoted(script.display().to_string())))
+            self.method(name, format!("--allocator=command:python3 {}", shell_word(script.display())))
         };
         write_examples(folder)?.into_iter().map(row).collect()
     }

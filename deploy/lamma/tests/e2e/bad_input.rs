@@ -167,3 +167,25 @@ fn json_is_printed_for_failures_too() {
         "{result:#}"
     );
 }
+
+#[test]
+fn an_advised_command_quotes_a_folder() {
+    let folder = crate::worlds::shipped("advice-folder", "warehouse", 1, 1);
+    let team = crate::team::Team::at(&folder, "a; b");
+    assert!(output(&folder, &["up", "--world", "w", "--run-dir", "a; b"]).status.success());
+    team.ok(&["down"]);
+    let refusal = team.refused(&["pause"]);
+    assert!(refusal.contains("`lamma up --run-dir '") && refusal.contains("a; b'`"), "{refusal}");
+}
+
+#[test]
+#[ignore = "`offer` does not quote the id yet"]
+fn an_advised_command_quotes_a_missions_id() {
+    let folder = crate::worlds::shipped("advice-id", "warehouse", 1, 1);
+    let team = crate::team::Team::up(&folder, &["--world", "w"]);
+    let id = "order 17; echo other";
+    output(&folder, &["submit", "Bring tote1 to the moon", "--id", id, "--wait", "--run", "run"]);
+    assert_eq!(team.mission(id)["state"], "needs_clarification");
+    let status = String::from_utf8(output(&folder, &["status", "--run", "run"]).stdout).unwrap();
+    assert!(status.contains("lamma answer 'order 17; echo other' "), "{status}");
+}

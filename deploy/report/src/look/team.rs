@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lamma_coordinator::standing::MissionStatus;
+use lamma_protocol::internal::shell_word;
 use lamma_protocol::record::{Entry, Line, Ordered, PlannedStep};
 use serde::Serialize;
 use serde_json::Value;
@@ -265,7 +266,7 @@ impl Member {
     fn place(&mut self, plan: &BTreeMap<(String, u32), PlannedStep>, done: &BTreeMap<String, u32>) {
         self.what.clear();
         if let Some(attempt) = &self.attempt_in_doubt {
-            self.what = format!("in doubt: `lamma resolve {attempt} done|failed`");
+            self.what = format!("in doubt: `lamma resolve {} done|failed`", shell_word(attempt));
             return self.turn(State::Waiting);
         }
         if !matches!(self.state, State::Waiting | State::Acting | State::Done) {

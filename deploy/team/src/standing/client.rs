@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use lamma_coordinator::standing::{Answer, MissionStatus, Rejection, Request};
+use lamma_protocol::internal::shell_word;
 
 use super::folder::TeamDir;
 use super::wire::{self, MAX_LINE, Reply};
@@ -24,7 +25,7 @@ pub enum ClientError {
     #[error(transparent)]
     Rejected(#[from] Rejection),
     /// The team is not up.
-    #[error("the team is down: `lamma up --run-dir {0}` resumes it and its missions")]
+    #[error("the team is down: `lamma up --run-dir {}` resumes it and its missions", shell_word(.0.display()))]
     Down(PathBuf),
     /// The team is up and does not answer.
     #[error("no answer on {0} ({1}): see logs/coordinator.log beside it")]

@@ -9,6 +9,7 @@ use std::os::unix::net::{UnixListener, UnixStream};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use lamma_protocol::internal::shell_word;
 use serde::{Deserialize, Serialize};
 
 use crate::Transport;
@@ -195,7 +196,7 @@ impl TeamDir {
                 "{} is damaged ({error}): restore it, or run `lamma up --run-dir {} --repair` in the folder from which \
                  the team was started",
                 path.display(),
-                self.0.display()
+                shell_word(self.0.display())
             ))
         })
     }

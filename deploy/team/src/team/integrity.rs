@@ -5,6 +5,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use lamma_bus::journal::internal::replaced_records;
+use lamma_protocol::internal::shell_word;
 use lamma_protocol::journal::{self, Damage};
 
 use crate::error::Failure;
@@ -95,7 +96,7 @@ impl JournalFile<'_> {
 
     /// Why the team is not resumed, and how to go on.
     pub fn refusal(&self, what: &str) -> Failure {
-        let (path, folder) = (self.path(), self.folder.display());
+        let (path, folder) = (self.path(), shell_word(self.folder.display()));
         let lacking = if self.of == "simulator" {
             "the world state would be out of date"
         } else {
