@@ -98,7 +98,7 @@ class ComingAndGoing(Site):
         self.assertEqual(list(self.roster().values())[3:], ["later", "adopted", "stays", "new"])
 
     def test_a_host_with_few_open_files_refuses_what_it_has_no_room_for(self) -> None:
-        subprocess.check_call(["sh", "-c", 'ulimit -n 330; exec "$LAMMA" up --world=world --run-dir=run'], timeout=HANG)
+        subprocess.check_call(["sh", "-c", 'ulimit -n 290; exec "$LAMMA" up --world=world --run-dir=run'], timeout=HANG)
         self.team = self.up(None, "--run-dir=run")
         for cart in "a", "b":
             self.add_cart(cart)

@@ -94,3 +94,20 @@ fn a_crash_while_the_manifest_is_rewritten_loses_nothing_and_a_damaged_one_is_re
     );
     assert_eq!(Team::up(&folder, &["--repair"]).mission("kept")["state"], "done");
 }
+
+#[test]
+fn a_team_that_fits_the_open_files_runs_and_a_larger_one_is_told_of_workers() {
+    let folder = warehouse("open-files", "80");
+    let run = |limit: u32, more: &str| {
+        let line = format!("ulimit -n {limit}; exec \"$0\" run --world world --no-improve {more}");
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &line, env!("CARGO_BIN_EXE_lamma")]);
+        shell.current_dir(&folder.0).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        finish(shell.spawn().unwrap(), HANG)
+    };
+    let refused = run(775, "");
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("--workers"), "{refused:?}");
+    for out in [run(776, ""), run(775, "--workers 2")] {
+        assert!(out.status.success(), "{out:?}");
+    }
+}

@@ -16,6 +16,7 @@
 
 mod address_space;
 mod bell;
+mod closed_file;
 mod endpoint;
 mod head;
 mod layout;
@@ -25,6 +26,7 @@ mod scope;
 mod services;
 mod space;
 mod sweep;
+mod variant;
 mod writer;
 
 use std::path::PathBuf;
@@ -58,7 +60,8 @@ pub enum OpenError {
     },
     /// Past the limit the transport would reach only some readers, and say nothing.
     #[error(
-        "{node} needs {needed} open files in a team of {agents}, the limit is {limit}: raise it (`ulimit -n`)"
+        "{node} needs {needed} open files in a team of {agents}, the limit is {limit}: raise it (`ulimit -n`), or \
+         host the robots in fewer processes with --workers"
     )]
     OpenFiles {
         /// Who.

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use iceoryx2::identifiers::UniquePublisherId;
 use iceoryx2::port::subscriber::Subscriber;
-use iceoryx2::prelude::*;
 use lamma_protocol::internal::{Packet, decode};
 use lamma_protocol::{Frame, Topic};
 
@@ -12,6 +11,7 @@ use super::OpenError;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::services::{Handle, depth};
+use super::variant::Ipc;
 use crate::Inbox;
 use crate::typed::Arrival;
 
@@ -33,8 +33,8 @@ pub(super) struct Reader {
 }
 
 enum ReaderPort {
-    Bytes(Subscriber<ipc::Service, [u8], Head>),
-    Words(Subscriber<ipc::Service, [u64], Head>),
+    Bytes(Subscriber<Ipc, [u8], Head>),
+    Words(Subscriber<Ipc, [u64], Head>),
 }
 
 impl Reader {
@@ -124,7 +124,7 @@ fn is_gap(numbers: &mut Vec<(UniquePublisherId, u64)>, publisher: UniquePublishe
 
 /// Hands over the newest frame where it lies.
 fn receive_frame(
-    port: &Subscriber<ipc::Service, [u64], Head>,
+    port: &Subscriber<Ipc, [u64], Head>,
     inbox: &mut Inbox,
     sink: &mut dyn FnMut(Arrival<'_>),
 ) -> bool {

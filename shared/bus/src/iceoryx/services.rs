@@ -7,9 +7,10 @@ use lamma_protocol::Node as Member;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::space::is_full;
+use super::variant::Ipc;
 use super::{OpenError, Scope};
 
-pub(super) type LineService<T> = publish_subscribe::PortFactory<ipc::Service, [T], Head>;
+pub(super) type LineService<T> = publish_subscribe::PortFactory<Ipc, [T], Head>;
 
 /// Ports that the dead may hold on to until [`Run::bury_the_dead`], per service.
 const SPARE: usize = 6;
@@ -19,7 +20,7 @@ const BORROWED: usize = 2;
 
 /// A process's handle on the run's services. Everything it creates ends with it.
 pub(super) struct Handle {
-    pub(super) node: Node<ipc::Service>,
+    pub(super) node: Node<Ipc>,
     scope: Scope,
 }
 
@@ -32,7 +33,7 @@ impl Handle {
         let node = NodeBuilder::new()
             .config(&config)
             .signal_handling_mode(SignalHandlingMode::Disabled)
-            .create::<ipc::Service>()
+            .create::<Ipc>()
             .map_err(|e| fail(e.to_string()))?;
         Ok(Handle { node, scope: scope.clone() })
     }
@@ -96,14 +97,18 @@ fn error(scope: &Scope, what: String, reason: String) -> OpenError {
     OpenError::Service { what, tag: scope.tag().to_owned(), reason }
 }
 
-/// Descriptors of a process that speaks with all seats, and of those what each seat takes. Measured: up to 10 (services,
-/// ports, connections); a seat itself has 44 open.
+/// Descriptors of a process that speaks with all seats, beside those for the seats. A seat itself has fewer than 64 open.
 const OPEN_FILES: u64 = 256;
-const OPEN_FILES_OF_SEAT: u64 = 13;
+/// The simulator has most: the service towards the seat, a segment and a connection in each direction, and a connection
+/// for frames. The rest is for shards, and for connections of the dead.
+const OPEN_FILES_OF_SEAT: f64 = 6.5;
+/// A seat of many robots has further segments while its messages grow.
+const OPEN_FILES_OF_SHARED_SEAT: f64 = 13.0;
 
 /// The largest team that this limit on open files allows, a process for each robot.
 pub fn team_by_open_files(limit: u64) -> u16 {
-    u16::try_from(limit.saturating_sub(OPEN_FILES) / OPEN_FILES_OF_SEAT).unwrap_or(u16::MAX)
+    // The cast saturates.
+    (limit.saturating_sub(OPEN_FILES) as f64 / OPEN_FILES_OF_SEAT) as u16
 }
 
 /// Refuses to begin where descriptors would run out later.
@@ -112,7 +117,8 @@ pub(super) fn check_open_files(node: Member, layout: Layout) -> Result<(), OpenE
     let needed = match node {
         Member::Robot(_) => 128,
         Member::Supervisor | Member::Coordinator | Member::Simulator => {
-            OPEN_FILES + OPEN_FILES_OF_SEAT * u64::from(layout.seats())
+            let each = if layout.per_seat > 1 { OPEN_FILES_OF_SHARED_SEAT } else { OPEN_FILES_OF_SEAT };
+            OPEN_FILES + (each * f64::from(layout.seats())).ceil() as u64
         }
     };
     let limit = crate::process::open_files_limit();

@@ -11,12 +11,13 @@ use super::OpenError;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::services::{Handle, LineService};
+use super::variant::Ipc;
 use crate::PublishError;
 
 /// Bytes that a statement has room for, before its memory has to grow, where many of one publisher wait at once.
 const ROOM_OF_MANY: usize = 256;
 
-type Port<T> = Publisher<ipc::Service, [T], Head>;
+type Port<T> = Publisher<Ipc, [T], Head>;
 
 /// What a party publishes on one service.
 pub(super) struct Writer {

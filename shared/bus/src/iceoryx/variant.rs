@@ -1,0 +1,39 @@
+//! The variant of iceoryx2's service that runs use.
+
+use std::fmt::Debug;
+
+use iceoryx2::prelude::{Service, ZeroCopySend, ipc};
+use iceoryx2::service::internal::ServiceInternal;
+use iceoryx2_bb_elementary_traits::testing::abandonable::Abandonable;
+
+use super::closed_file::ClosedFile;
+
+/// The variant for processes, with fewer open files.
+#[derive(Clone, Debug)]
+pub(super) struct Ipc;
+
+impl Service for Ipc {
+    type StaticStorage = ClosedFile;
+
+    type ServiceNameHasher = <ipc::Service as Service>::ServiceNameHasher;
+    type ConfigSerializer = <ipc::Service as Service>::ConfigSerializer;
+    type PersistentDynamicStorage<T: Debug + Send + Sync + ZeroCopySend + 'static> =
+        <ipc::Service as Service>::PersistentDynamicStorage<T>;
+    type Bag = <ipc::Service as Service>::Bag;
+    type DynamicStorage<T: Debug + Send + Sync + ZeroCopySend + 'static> =
+        <ipc::Service as Service>::DynamicStorage<T>;
+    type SharedMemory = <ipc::Service as Service>::SharedMemory;
+    type ResizableSharedMemory = <ipc::Service as Service>::ResizableSharedMemory;
+    type Connection = <ipc::Service as Service>::Connection;
+    type Event = <ipc::Service as Service>::Event;
+    type Monitoring = <ipc::Service as Service>::Monitoring;
+    type Reactor = <ipc::Service as Service>::Reactor;
+    type ArcThreadSafetyPolicy<T: Send + Debug + Abandonable> =
+        <ipc::Service as Service>::ArcThreadSafetyPolicy<T>;
+    type BlackboardMgmt<T: Debug + Send + Sync + ZeroCopySend + 'static> =
+        <ipc::Service as Service>::BlackboardMgmt<T>;
+    type BlackboardPayload = <ipc::Service as Service>::BlackboardPayload;
+    type UniqueId = <ipc::Service as Service>::UniqueId;
+}
+
+impl ServiceInternal<Ipc> for Ipc {}
