@@ -11,7 +11,9 @@ use std::task::Waker;
 use std::time::{Duration, Instant};
 
 use lamma_bus::process::{tie_own_program, tie_to_parent};
-use rustix::event::{EventfdFlags, PollFd, PollFlags, Timespec, eventfd, poll};
+use rustix::buffer::spare_capacity;
+use rustix::event::epoll::{self, CreateFlags, EventData, EventFlags};
+use rustix::event::{EventfdFlags, Timespec, eventfd};
 use rustix::io::Errno;
 use rustix::process::{Pid, PidfdFlags, Signal, kill_process_group, pidfd_open, pidfd_send_signal};
 
@@ -21,6 +23,11 @@ use super::terms::{Ending, Event, Grace, Spec, SuperviseError};
 /// How long a killed process may take to end before the keeper leaves it to the kernel: it may hang in a
 /// driver or on a dead network disk, where not even SIGKILL reaches it.
 const LAST_PATIENCE: Duration = Duration::from_secs(10);
+
+/// What `epoll` gives for the bell and for signals. For a child it gives the process id, which is never this.
+const OWN_EVENT: u64 = 0;
+/// Ends of children that are taken in one wait.
+const EVENTS_AT_ONCE: usize = 256;
 
 /// What the owner asks for.
 pub(super) enum Order {
@@ -54,6 +61,10 @@ pub(super) struct Keeper {
     signals: Signals,
     interrupts: usize,
     children: BTreeMap<String, Member>,
+    /// The children's names by process id.
+    names: BTreeMap<u64, String>,
+    /// With `poll`, each start and each end would cost as much as there are children.
+    epoll: OwnedFd,
     ladder: Option<Ladder>,
 }
 
@@ -85,8 +96,24 @@ impl Keeper {
         events: Sender<Event>,
         waker: Option<Waker>,
     ) -> io::Result<Keeper> {
-        let (signals, children) = (Signals::new()?, BTreeMap::new());
-        Ok(Keeper { orders, bell, events, waker, signals, interrupts: 0, children, ladder: None })
+        let signals = Signals::new()?;
+        let epoll = epoll::create(CreateFlags::CLOEXEC)?;
+        for own in [bell.0.as_fd(), signals.as_fd()] {
+            epoll::add(&epoll, own, EventData::new_u64(OWN_EVENT), EventFlags::IN)?;
+        }
+        let (children, names) = (BTreeMap::new(), BTreeMap::new());
+        Ok(Keeper {
+            orders,
+            bell,
+            events,
+            waker,
+            signals,
+            interrupts: 0,
+            children,
+            names,
+            epoll,
+            ladder: None,
+        })
     }
 
     pub(super) fn run(mut self) {
@@ -121,20 +148,16 @@ impl Keeper {
 
     /// Sleeps until something has happened, and gives the names of children that have ended.
     fn wait(&self) -> io::Result<Vec<String>> {
-        let own = [self.bell.0.as_fd(), self.signals.as_fd()];
-        let theirs = self.children.values().map(|m| m.pidfd.as_fd());
-        let fds = own.into_iter().chain(theirs);
-        let mut fds: Vec<_> = fds.map(|fd| PollFd::from_borrowed_fd(fd, PollFlags::IN)).collect();
+        let mut events = Vec::with_capacity(EVENTS_AT_ONCE);
         let left = self.ladder.as_ref().map(|l| l.until.saturating_duration_since(Instant::now()));
         let left =
             left.map(|l| Timespec { tv_sec: l.as_secs().cast_signed(), tv_nsec: l.subsec_nanos().into() });
-        match poll(&mut fds, left.as_ref()) {
+        match epoll::wait(&self.epoll, spare_capacity(&mut events), left.as_ref()) {
             Ok(_) | Err(Errno::INTR) => {}
             Err(error) => return Err(error.into()),
         }
         let _ = rustix::io::read(&self.bell.0, &mut [0; 8]);
-        let names = self.children.keys().zip(&fds[2..]);
-        Ok(names.filter(|(_, fd)| !fd.revents().is_empty()).map(|(name, _)| name.clone()).collect())
+        Ok(events.iter().filter_map(|event| self.names.get(&{ event.data }.u64())).cloned().collect())
     }
 
     fn tell(&self, event: Event) {
@@ -174,12 +197,13 @@ impl Keeper {
                 cure: "give it another name",
             });
         }
-        let member = Member::start(spec).map_err(|error| SuperviseError::Spawn {
+        let member = Member::start(spec, &self.epoll).map_err(|error| SuperviseError::Spawn {
             name: spec.name.clone(),
             reason: error.to_string(),
             cure: cure(&error),
         })?;
         let pid = member.child.id();
+        self.names.insert(pid.into(), spec.name.clone());
         self.children.insert(spec.name.clone(), member);
         Ok(pid)
     }
@@ -194,6 +218,9 @@ impl Keeper {
 
     fn reap(&mut self, name: &str) {
         let Some(mut member) = self.children.remove(name) else { return };
+        self.names.remove(&member.child.id().into());
+        // Closing the descriptor would not do while a process that another thread is starting has a copy of it.
+        let _ = epoll::delete(&self.epoll, &member.pidfd);
         // Whatever it has started itself. Until it is reaped its number cannot become another's.
         member.signal_group(Signal::KILL);
         match member.child.wait() {
@@ -253,7 +280,7 @@ impl Drop for Keeper {
 }
 
 impl Member {
-    fn start(spec: &Spec) -> io::Result<Member> {
+    fn start(spec: &Spec, epoll: &OwnedFd) -> io::Result<Member> {
         let program = spec.program.clone().map_or_else(std::env::current_exe, Ok)?;
         let log = OpenOptions::new().create(true).append(true).open(&spec.log)?;
         let mut command = Command::new(program);
@@ -263,7 +290,9 @@ impl Member {
             if spec.ties_itself { tie_own_program(&mut command) } else { tie_to_parent(&mut command) };
         let mut child = command.spawn()?;
         let pid = Pid::from_child(&child);
-        match pidfd_open(pid, PidfdFlags::empty()) {
+        let event = EventData::new_u64(child.id().into());
+        let watch = |pidfd: OwnedFd| epoll::add(epoll, &pidfd, event, EventFlags::IN).map(|()| pidfd);
+        match pidfd_open(pid, PidfdFlags::empty()).and_then(watch) {
             Ok(pidfd) => Ok(Member { child, pid, pidfd }),
             Err(error) => {
                 let _ = child.kill();
@@ -282,8 +311,10 @@ impl Member {
 /// What to do when a child cannot be started.
 fn cure(error: &io::Error) -> &'static str {
     match error.raw_os_error().map(Errno::from_raw_os_error) {
-        Some(Errno::AGAIN | Errno::NOMEM) => "raise the limit on processes (`ulimit -u`), or use fewer",
-        Some(Errno::MFILE | Errno::NFILE) => "raise the limit on open files (`ulimit -n`)",
+        Some(Errno::AGAIN | Errno::NOMEM) => {
+            "raise the limit on processes (`ulimit -u`), or use fewer with --workers"
+        }
+        Some(Errno::MFILE | Errno::NFILE) => "raise the limit on open files (`ulimit -n`), or use --workers",
         Some(Errno::NOENT | Errno::ACCESS | Errno::PERM) => "check that program and log folder can be used",
         Some(Errno::NOSYS) => "Linux 5.3 or later is needed (pidfd_open); `--bus inproc` works without",
         _ => "see `lamma doctor`",
