@@ -157,6 +157,7 @@ impl Market<'_> {
     /// The plan as a sequence of single robots' plans.
     fn packages(&self, Plan { steps, trace, .. }: &Plan) -> Vec<PackageSpec> {
         let mut packages: Vec<PackageSpec> = Vec::new();
+        let mut serving: Vec<Vec<usize>> = vec![Vec::new(); self.request.subgoals.len()];
         let all: Vec<usize> = (0..steps.len()).collect();
         for run in
             all.chunk_by(|&a, &b| steps[a].agent == steps[b].agent && trace.serves[a] == trace.serves[b])
@@ -164,11 +165,10 @@ impl Market<'_> {
             let lots = &trace.serves[run[0]];
             let achieved = |lot: &&usize| trace.achievers[**lot].iter().flatten().last() == run.last();
             let subgoals = self.subgoals_of(lots);
-            let earlier: Vec<&usize> =
-                subgoals.iter().flat_map(|&s| &self.request.subgoals[s].after).collect();
-            let asked =
-                (0..packages.len()).filter(|&p| earlier.iter().any(|s| packages[p].subgoals.contains(s)));
-            let asked_after: Vec<usize> = asked.collect();
+            let earlier = subgoals.iter().flat_map(|&s| &self.request.subgoals[s].after);
+            let asked = BTreeSet::from_iter(earlier.flat_map(|&s| &serving[s]).copied());
+            let asked_after = Vec::from_iter(asked);
+            subgoals.iter().for_each(|&s| serving[s].push(packages.len()));
             let previous = packages.len().checked_sub(1).filter(|previous| !asked_after.contains(previous));
             packages.push(PackageSpec {
                 member: steps[run[0]].agent,

@@ -47,6 +47,8 @@ struct Tender<'a, 'm> {
     central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
     asked: BTreeSet<RobotId>,
+    /// How many kinds of robot there are.
+    kinds: usize,
     /// Up to so many bids, everybody is asked.
     small: usize,
 }
@@ -155,9 +157,14 @@ pub(super) async fn recipes<'a>(
 /// Those of the lots that need work, and the goal of each as a job.
 pub(super) fn jobs(market: &Market<'_>, analysis: &Analysis<'_>, lots: &[usize]) -> (Vec<usize>, Vec<Goal>) {
     let task = &market.task;
+    let everybody = analysis.robots_of(&market.request.available);
     let goal = |&index: &usize| {
         let lot = Some(&task.lots[index]).filter(|lot| task.absent_in(lot).is_none())?;
-        let goal = analysis.goal(lot, &task.eligible(lot.subgoal))?;
+        let goal = if task.is_open_to_all(lot.subgoal) {
+            analysis.goal_for(lot, everybody.clone())?
+        } else {
+            analysis.goal(lot, &task.eligible(lot.subgoal))?
+        };
         (!goal.lot.holds(market.model, analysis.world.state)).then_some((index, goal))
     };
     let mut jobs: Vec<(usize, Goal)> = lots.iter().filter_map(goal).collect();
@@ -178,6 +185,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             unfit: BTreeMap::new(),
             central: BTreeSet::new(),
             asked: BTreeSet::new(),
+            kinds: BTreeSet::from_iter(analysis.members.iter().map(|&member| market.kinds[member])).len(),
             small: SMALL,
         }
     }
@@ -273,58 +281,58 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    /// The robots that are asked for a job in a round.
+    /// The robots that are asked for a job in a round: one of each class that has not answered. In a large team of few
+    /// kinds, this looks at few robots.
     fn bidders(&mut self, job: JobId, most: usize, is_wide: bool, is_first: bool) -> Vec<RobotId> {
-        let analysis = self.catalogue.analysis;
-        let goal = &self.catalogue.goals[job];
-        let record = &self.bid_records[job];
-        let was_asked = |robot: &RobotId| {
-            [
-                record.bids.contains_key(&analysis.members[*robot]),
-                record.refusals.contains_key(&analysis.members[*robot]),
-            ]
-            .contains(&true)
-        };
-        let named = goal
-            .lot
-            .objects
-            .iter()
-            .filter_map(|object| analysis.robot(object))
-            .filter(|robot| goal.eligible.contains(robot));
-        let mut robots: Vec<RobotId> = self.catalogue.carriers[job].into_iter().chain(named).collect();
-        if is_wide && self.catalogue.has_recipe(job) || self.catalogue.included_in[job].is_some() {
+        let (analysis, goals, kinds) = (self.catalogue.analysis, self.catalogue.goals, &self.market.kinds);
+        let eligible = &goals[job].eligible[..];
+        let has_recipe = self.catalogue.has_recipe(job);
+        if is_wide && has_recipe || self.catalogue.included_in[job].is_some() {
             return Vec::new();
         }
-        if robots.is_empty() {
-            if is_first && self.bid_records.len() * goal.eligible.len() <= self.small {
-                return goal.eligible.clone();
-            }
-            // The robots take turns, so that they plan in parallel.
-            robots = goal.eligible.clone();
-            robots.rotate_left(job.0 % goal.eligible.len().max(1));
-            let near = self.catalogue.robots_near(job);
-            robots.sort_by_key(|robot| !near.contains(robot));
+        let named = goals[job].lot.objects.iter().filter_map(|object| analysis.robot(object));
+        let named = named.filter(|robot| eligible.binary_search(robot).is_ok());
+        let tied = Vec::from_iter(self.catalogue.carriers[job].into_iter().chain(named));
+        if tied.is_empty() && is_first && self.bid_records.len() * eligible.len() <= self.small {
+            return eligible.to_vec();
         }
-        let able = self.catalogue.able(job);
-        let has_recipe = self.catalogue.has_recipe(job);
-        let class = |catalogue: &Catalogue<'_>, robot: RobotId| {
-            if has_recipe || is_wide {
-                self.market.kinds[analysis.members[robot]]
-            } else {
-                catalogue.group(robot)
-            }
+        let may_bid = |robot: &RobotId| {
+            if tied.is_empty() { eligible.binary_search(robot).is_ok() } else { tied.contains(robot) }
         };
-        let known = robots.iter().filter(|robot| !is_wide && (able.contains(robot) || was_asked(robot)));
-        let mut classes: BTreeSet<usize> = known.map(|&robot| class(&self.catalogue, robot)).collect();
+        let is_by_kind = has_recipe || is_wide;
+        let class = |catalogue: &Catalogue<'_>, robot: RobotId| {
+            if is_by_kind { kinds[analysis.members[robot]] } else { catalogue.group(robot) }
+        };
+
+        let mut classes = BTreeSet::new();
+        let record = &self.bid_records[job];
+        let asked =
+            record.bids.keys().chain(record.refusals.keys()).filter_map(|&member| analysis.robot_of(member));
+        for robot in asked.chain(self.catalogue.able(job)).take_while(|_| !is_wide).filter(may_bid) {
+            classes.insert(class(&self.catalogue, robot));
+            if is_by_kind && classes.len() == self.kinds {
+                return Vec::new();
+            }
+        }
+
+        let (first, others) = if tied.is_empty() {
+            // The robots take turns, so that they plan in parallel. Those near the job come first.
+            let (earlier, later) = eligible.split_at(job.0 % eligible.len().max(1));
+            let mut near = Vec::from_iter(self.catalogue.robots_near(job).into_iter().filter(may_bid));
+            near.sort_by_key(|robot| Some(robot) < later.first());
+            (near, [later, earlier])
+        } else {
+            (tied.clone(), [&[][..]; 2])
+        };
         let mut chosen = Vec::new();
         // A robot that cannot get to the job says nothing about its class.
         for must_reach in [true, false] {
-            for &robot in &robots {
+            for &robot in first.iter().chain(others.into_iter().flatten()) {
+                if chosen.len() == most {
+                    return chosen;
+                }
                 let own = class(&self.catalogue, robot);
-                if chosen.len() < most
-                    && !classes.contains(&own)
-                    && (!must_reach || self.catalogue.reaches(robot, job))
-                {
+                if !classes.contains(&own) && (!must_reach || self.catalogue.reaches(robot, job)) {
                     classes.insert(own);
                     chosen.push(robot);
                 }

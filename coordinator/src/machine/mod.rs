@@ -33,7 +33,7 @@ use lamma_pddl::internal::{Hidden, TaskConstraints};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::internal::{Input, Output, Payload};
+use lamma_protocol::internal::{Input, Output, Packet, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::{EventKind, Report};
 use lamma_protocol::{AgentId, JobId, Revision, Tick};
@@ -323,6 +323,10 @@ impl Coordinator {
         if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
             self.fleet.active_at = now;
         }
+        let is_plain_report = matches!(
+            &input,
+            Input::Message(_, Packet { payload: Payload::Report(_, Report { refused: None, .. }), .. })
+        );
         match input {
             Input::Message(_, packet) => self.message(packet.revision, packet.payload),
             Input::Frame(frame) => {
@@ -347,7 +351,10 @@ impl Coordinator {
             Input::PeerHint(_) => {}
         }
         self.welcome_back();
-        self.advance();
+        // Progress is read from frames. Going through the whole plan for each report would cost robots times steps.
+        if !(is_plain_report && matches!(self.phase, Phase::Executing(_))) {
+            self.advance();
+        }
         self.tell_return();
         if self.outbox.untold {
             self.say_outcome();
@@ -356,6 +363,8 @@ impl Coordinator {
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Tick> {
-        [Some(self.outbox.repeat_at), self.phase_deadline(), self.time_limit()].into_iter().flatten().min()
+        // This is asked after each bid. The bidders' deadlines are many and far off, and are checked with each repetition.
+        let phase = if matches!(self.phase, Phase::Bidding(_)) { None } else { self.phase_deadline() };
+        [Some(self.outbox.repeat_at), phase, self.time_limit()].into_iter().flatten().min()
     }
 }

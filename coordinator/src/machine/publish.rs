@@ -89,8 +89,9 @@ impl Coordinator {
     pub(crate) fn announce(&mut self, allocation: &Allocation) {
         let Some(understanding) = &self.mission.understanding else { return };
         let mut announced = Vec::new();
+        let mut serving = allocation.members_by_subgoal();
         for (s, subgoal) in understanding.subgoals.iter().enumerate() {
-            let members = allocation.members_of(s);
+            let members = Vec::from_iter(serving.remove(&s).unwrap_or_default());
             let names: Vec<String> = members.iter().map(|&m| self.name_of(AgentId(m as u16))).collect();
             if !members.is_empty() && self.mission.who.insert(s, members.clone()) != Some(members) {
                 let who = if names.len() > MOST_NAMES {

@@ -7,7 +7,7 @@ use lamma_protocol::record::{Entry, Gate, Outcome, Plan, PlannedStep, Subtask, U
 
 use crate::machine::Coordinator;
 use crate::mission::result::RunResult;
-use crate::plan::team_plan::{TeamPlan, TimedStep};
+use crate::plan::team_plan::{PackageEnd, TeamPlan, TimedStep};
 
 impl Coordinator {
     pub(crate) fn write(&mut self, entry: Entry) {
@@ -48,11 +48,15 @@ impl Coordinator {
 
     /// The plan that is carried out.
     pub(crate) fn write_team_plan(&mut self, plan: &TeamPlan, bound: f64) {
-        let steps = plan.timeline.iter().map(|timed| self.planned_step(plan, timed)).collect();
+        let mut ends: Vec<Vec<&PackageEnd>> = vec![Vec::new(); plan.steps.len()];
+        plan.ends.iter().filter(|end| !end.idle).for_each(|end| ends[end.member].push(end));
+        let steps =
+            plan.timeline.iter().map(|timed| self.planned_step(plan, timed, &ends[timed.member])).collect();
         self.write(Entry::Plan(Plan { epoch: self.fleet.epoch.0, makespan: plan.makespan, bound, steps }));
     }
 
-    fn planned_step(&self, plan: &TeamPlan, timed: &TimedStep) -> PlannedStep {
+    /// `ends` are those of the step's member.
+    fn planned_step(&self, plan: &TeamPlan, timed: &TimedStep, ends: &[&PackageEnd]) -> PlannedStep {
         let robot = self.config.team.members[timed.member].name.to_string();
         let own = |text: &String| own_name(text, &robot).to_string();
         let step: Option<&Step> = plan.steps[timed.member].get(timed.index.index());
@@ -62,9 +66,7 @@ impl Coordinator {
             step: gate.done.0,
         };
         // The package that it is part of is the first of its member that ends after it.
-        let ends =
-            plan.ends.iter().filter(|end| !end.idle && end.member == timed.member && end.done > timed.index);
-        let package = ends.min_by_key(|end| end.done);
+        let package = ends.iter().filter(|end| end.done > timed.index).min_by_key(|end| end.done);
         PlannedStep {
             step: timed.index.0 + 1,
             start: timed.start,

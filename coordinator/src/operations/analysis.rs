@@ -42,14 +42,17 @@ pub(crate) struct Analysis<'a> {
     pub has_hidden_state: bool,
 }
 
+/// Robots, ascending.
+pub(crate) type Eligible = Vec<RobotId>;
+
 /// A lot without the final places of robots.
 #[derive(Clone)]
 pub(crate) struct Goal {
     pub lot: Lot,
     /// Its objects other than places and robots.
     pub things: BTreeSet<Name>,
-    /// The robots that may work on it, ascending.
-    pub eligible: Vec<RobotId>,
+    /// The robots that may work on it.
+    pub eligible: Eligible,
 }
 
 /// A model's world in one state, still without robots.
@@ -332,6 +335,16 @@ impl<'a> Analysis<'a> {
 
     /// The rest of a lot, for these members. `None` if it asks for a battery's level, which all other work changes.
     pub fn goal(&self, lot: &Lot, members: &[usize]) -> Option<Goal> {
+        self.goal_for(lot, self.robots_of(members))
+    }
+
+    pub fn robots_of(&self, members: &[usize]) -> Eligible {
+        let robots = BTreeSet::from_iter(members.iter().filter_map(|&member| self.robot_of(member)));
+        robots.into_iter().collect()
+    }
+
+    /// As [`Analysis::goal`], for these robots.
+    pub fn goal_for(&self, lot: &Lot, eligible: Eligible) -> Option<Goal> {
         fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
             match condition {
                 GroundCondition::And(parts) => parts.iter().flat_map(conjuncts).collect(),
@@ -349,8 +362,6 @@ impl<'a> Analysis<'a> {
             _ => false,
         };
         let things = lot.objects.iter().filter(|object| self.is_thing(object)).cloned().collect();
-        let mut eligible = Vec::from_iter(members.iter().filter_map(|&member| self.robot_of(member)));
-        eligible.sort_unstable();
         (!lot.goal.leaves().iter().any(reads_battery)).then_some(Goal { lot, things, eligible })
     }
 

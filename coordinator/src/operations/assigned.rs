@@ -32,7 +32,7 @@ impl Catalogue<'_> {
             let leader = leader(analysis, recipe);
             for subjob in recipe.subjobs.iter_mut().filter(|subjob| Some(subjob.robot) == leader) {
                 subjob.modes.retain(|mode| mode.robots.contains(&robot));
-                subjob.modes.iter_mut().for_each(|mode| mode.robots = vec![robot]);
+                subjob.modes.iter_mut().for_each(|mode| mode.robots = [robot].into());
             }
         }
     }

@@ -9,7 +9,7 @@ use lamma_structure::{JobId, Paths, Place, RobotId, fillers, requirements};
 use super::analysis::{Analysis, Goal};
 use super::chain::{Chain, Work};
 use super::demands::Capacities;
-use super::modes::{Builder, Recipe};
+use super::modes::{Builder, Partition, Recipe};
 use super::outline::{Excerpt, Index};
 use super::sandbox::Sandbox;
 use super::unfit::Unfit;
@@ -34,6 +34,7 @@ pub(crate) struct Catalogue<'a> {
     capacities: Capacities,
     /// For each robot: its group in the sandbox's state.
     groups: Vec<usize>,
+    partition: Partition,
     /// For each job: the robot that holds its object.
     pub carriers: Vec<Option<RobotId>>,
     /// For each job: another one whose steps reach its goal on the way, as the last stage of a part does its first.
@@ -67,6 +68,7 @@ impl<'a> Catalogue<'a> {
                 .doubting(analysis.doubtful_edges.clone()),
             capacities: Capacities::new(),
             groups: analysis.groups(&sandbox.state),
+            partition: Partition::default(),
             carriers: goals.iter().map(|goal| index.carrier(goal)).collect(),
             analysis,
             goals,
@@ -88,22 +90,21 @@ impl<'a> Catalogue<'a> {
         self.groups[robot]
     }
 
-    /// The robots that have a part in some recipe of a job, and can get there.
-    pub fn able(&self, job: JobId) -> BTreeSet<RobotId> {
+    /// The robots that have a part in some recipe of a job, and can get there. One may come several times.
+    pub fn able(&self, job: JobId) -> impl Iterator<Item = RobotId> {
         let map = &self.analysis.map;
         let modes =
             self.recipes[job].iter().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes);
-        let able = modes.flat_map(|mode| {
+        modes.flat_map(move |mode| {
             // Kinds of robot may have different facts for one place.
-            let has_places = |&robot: &RobotId| {
+            let has_places = move |&robot: &RobotId| {
                 let mut places = mode.operations.iter().filter_map(|operation| operation.demands.place);
                 places.all(|place| {
                     map.starts[robot] == Some(place) || !map.graph(robot).incoming[place].is_empty()
                 })
             };
             mode.robots.iter().copied().filter(has_places)
-        });
-        able.collect()
+        })
     }
 
     /// What some robots are shown of a job.
@@ -138,8 +139,9 @@ impl<'a> Catalogue<'a> {
         if self.included_in[job].is_some() || self.recipes[job].iter().any(covers) {
             return Ok(());
         }
-        let Catalogue { analysis, sandbox, paths, capacities, groups, goals, .. } = self;
-        let mut builder = Builder { analysis, sandbox, paths, capacities, groups, goal: &goals[job] };
+        let Catalogue { analysis, sandbox, paths, capacities, groups, partition, goals, .. } = self;
+        let mut builder =
+            Builder { analysis, sandbox, paths, capacities, groups, partition, goal: &goals[job] };
         let recipe = builder.recipe(chain, self.carriers[job])?;
         for &other in recipe.changes.iter().filter_map(|literal| self.wanting.get(literal)).flatten() {
             let is_reached = self.goals[other]
@@ -168,6 +170,7 @@ impl<'a> Catalogue<'a> {
         }
         if self.sandbox.log.len() > start {
             self.groups = analysis.groups(&self.sandbox.state);
+            self.partition = Partition::default();
             self.capacities.clear();
         }
     }
@@ -294,7 +297,8 @@ impl<'a> Catalogue<'a> {
         let goal = &self.goals[job];
         let Recipe { chain, subjobs, .. } = &self.recipes[job][recipe];
         let subjob = &subjobs[subjob];
-        let first = &subjob.modes.iter().find(|mode| mode.robots.contains(&robot))?.operations[0];
+        let first =
+            &subjob.modes.iter().find(|mode| mode.robots.binary_search(&robot).is_ok())?.operations[0];
         if self.carriers[job].is_some() || subjob.is_joint || subjob.outcome.is_empty() {
             return None;
         }
@@ -318,7 +322,7 @@ impl<'a> Catalogue<'a> {
         let analysis = self.analysis;
         let atom = lamma_structure::personal(&analysis.map.places[place], analysis.name(robot));
         let lot = Lot::new(analysis.model, 0, GroundCondition::Literal(Literal { atom, holds: true }));
-        let goal = Goal { lot, things: BTreeSet::new(), eligible: Vec::new() };
+        let goal = Goal { lot, things: BTreeSet::new(), eligible: [].into() };
         let placed = [(robot, analysis.map.starts[robot])];
         Confirmation {
             robot,

@@ -1,6 +1,7 @@
 //! The ways in which each group of robots can do a subjob, found by replaying it with other robots, stations and docks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -9,7 +10,7 @@ use lamma_planner::interpreter::Outcome;
 use lamma_schedule::SubjobOperation;
 use lamma_structure::{Paths, Place, RobotId};
 
-use super::analysis::{Analysis, Goal};
+use super::analysis::{Analysis, Eligible, Goal};
 use super::chain::{Chain, Hold, Part, Replayed, Work, action_of, holds, parts, replay};
 use super::demands::{Capacities, Demands, Meter};
 use super::sandbox::{Sandbox, instances};
@@ -46,7 +47,7 @@ pub(super) struct Subjob {
 #[derive(Clone)]
 pub(super) struct Mode {
     /// Ascending.
-    pub robots: Vec<RobotId>,
+    pub robots: Arc<[RobotId]>,
     pub operations: Vec<Operation>,
 }
 
@@ -57,6 +58,30 @@ pub(super) struct Operation {
     pub demands: Demands,
 }
 
+/// The eligible robots of the last job, by group. Most jobs have the same, and so their modes share the lists.
+#[derive(Default)]
+pub(super) struct Partition {
+    of: Eligible,
+    parts: Vec<Arc<[RobotId]>>,
+}
+
+impl Partition {
+    fn parts(&mut self, eligible: &Eligible, groups: &[usize]) -> Vec<Arc<[RobotId]>> {
+        if self.of != *eligible {
+            *self = Partition { of: eligible.clone(), parts: by_group(eligible.iter().copied(), groups) };
+        }
+        self.parts.clone()
+    }
+}
+
+fn by_group(robots: impl IntoIterator<Item = RobotId>, groups: &[usize]) -> Vec<Arc<[RobotId]>> {
+    let mut parts: BTreeMap<usize, Vec<RobotId>> = BTreeMap::new();
+    for robot in robots {
+        parts.entry(groups[robot]).or_default().push(robot);
+    }
+    parts.into_values().map(Arc::from).collect()
+}
+
 /// Turns chains into recipes.
 pub(super) struct Builder<'a, 'b> {
     pub analysis: &'a Analysis<'a>,
@@ -65,6 +90,7 @@ pub(super) struct Builder<'a, 'b> {
     pub capacities: &'b mut Capacities,
     /// For each robot.
     pub groups: &'b [usize],
+    pub partition: &'b mut Partition,
     pub goal: &'b Goal,
 }
 
@@ -196,21 +222,19 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         part: &Part,
         subjob: &Subjob,
     ) -> Option<Vec<Mode>> {
-        let mut groups: BTreeMap<usize, Vec<RobotId>> = BTreeMap::new();
-        if subjob.is_loaded || self.is_named(part.robot) {
-            groups.insert(0, vec![part.robot]);
+        let eligible = &self.goal.eligible;
+        let mut groups = if subjob.is_loaded || self.is_named(part.robot) {
+            vec![Arc::from([part.robot])]
+        } else if !chain.kept.is_empty() && eligible.binary_search(&part.robot).is_err() {
+            by_group(BTreeSet::from_iter(eligible.iter().copied().chain([part.robot])), self.groups)
         } else {
-            let own = (!chain.kept.is_empty()).then_some(part.robot);
-            let robots: BTreeSet<RobotId> = self.goal.eligible.iter().copied().chain(own).collect();
-            let suits = |robot: &RobotId| !subjob.is_joint || self.groups[*robot] == self.groups[part.robot];
-            for robot in robots.into_iter().filter(suits) {
-                groups.entry(self.groups[robot]).or_default().push(robot);
-            }
-        }
+            self.partition.parts(eligible, self.groups)
+        };
+        groups.retain(|robots| !subjob.is_joint || self.groups[robots[0]] == self.groups[part.robot]);
         let work: Vec<&Work> = part.steps.iter().map(|&at| &chain.steps[at].1).collect();
         let mut modes = Vec::new();
-        for robots in groups.into_values() {
-            let robot = if robots.contains(&part.robot) { part.robot } else { robots[0] };
+        for robots in groups {
+            let robot = if robots.binary_search(&part.robot).is_ok() { part.robot } else { robots[0] };
             let meter = Meter {
                 analysis: self.analysis,
                 goal: self.goal,

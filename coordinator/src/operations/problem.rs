@@ -195,7 +195,7 @@ impl<'a> Translator<'a> {
             .flat_map(|mode| (0..self.resources.choices(mode)).map(move |choice| (mode, choice)));
         for (mode, choice) in choices {
             let next = self.groups.len();
-            let group = *self.groups.entry(&mode.robots).or_insert(next);
+            let group = *self.groups.entry(&mode.robots[..]).or_insert(next);
             let mut timed = vec![Vec::<schedule::Operation>::new()];
             let mut held = 0;
             for (at, operation) in mode.operations.iter().enumerate() {

@@ -90,6 +90,17 @@ impl Allocation {
         members.dedup();
         members
     }
+
+    /// The same for all sub-tasks that are served, in one pass.
+    pub(crate) fn members_by_subgoal(&self) -> BTreeMap<usize, BTreeSet<usize>> {
+        let mut members: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
+        for package in &self.packages {
+            for &subgoal in &package.subgoals {
+                members.entry(subgoal).or_default().insert(package.member);
+            }
+        }
+        members
+    }
 }
 
 /// Why there is no allocation.

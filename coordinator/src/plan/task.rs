@@ -75,6 +75,15 @@ impl<'a> DecomposedTask<'a> {
             .find(|member| self.request.available.binary_search(member).is_err())
     }
 
+    /// Whether all available members may work on a sub-goal.
+    pub fn is_open_to_all(&self, subgoal: usize) -> bool {
+        let request = self.request;
+        let is_advised =
+            request.rule == AllocationRule::AsAdvised && !request.subgoals[subgoal].advice.is_empty();
+        let mut excluded = request.excluded.range((subgoal, 0)..(subgoal + 1, 0));
+        !is_advised && !self.named.contains_key(&subgoal) && excluded.next().is_none()
+    }
+
     /// Who may work on a sub-goal.
     pub fn eligible(&self, subgoal: usize) -> Vec<usize> {
         let advice = &self.request.subgoals[subgoal].advice;

@@ -41,6 +41,10 @@ impl Trace {
             watched.into_iter().for_each(|(resource, _)| watchers.entry(resource).or_default().push(index));
             open[lot.subgoal].insert(index);
         }
+        let mut followers: Vec<Vec<usize>> = vec![Vec::new(); subgoals.len()];
+        for (index, subgoal) in subgoals.iter().enumerate() {
+            subgoal.after.iter().for_each(|&earlier| followers[earlier].push(index));
+        }
         // For each sub-goal, the steps after which it and all before it are reached.
         let mut marks: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); subgoals.len()];
         let mut witnesses: BTreeMap<usize, Vec<Literal>> = BTreeMap::new();
@@ -75,8 +79,7 @@ impl Trace {
                     witnesses.insert(index, lot.ground.witness(&state).unwrap_or_default());
                 }
                 open[lot.subgoal].remove(&index);
-                let next = (0..subgoals.len()).filter(|&s| subgoals[s].after.contains(&lot.subgoal));
-                touched.extend(next.flat_map(|s| &open[s]));
+                touched.extend(followers[lot.subgoal].iter().flat_map(|&s| &open[s]));
             }
             let Some(step) = steps.get(at) else { break };
             let used = accesses(model, &state, step);
