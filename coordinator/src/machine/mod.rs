@@ -323,10 +323,13 @@ impl Coordinator {
         if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
             self.fleet.active_at = now;
         }
-        let is_plain_report = matches!(
-            &input,
-            Input::Message(_, Packet { payload: Payload::Report(_, Report { refused: None, .. }), .. })
-        );
+        // Most inputs of a large team are such reports. Work for each that grows with the team would be quadratic.
+        let is_routine = match &input {
+            Input::Message(_, Packet { payload: Payload::Report(agent, report), .. }) => {
+                report.refused.is_none() && self.fleet.roster.lost_reason(*agent).is_none()
+            }
+            _ => false,
+        };
         match input {
             Input::Message(_, packet) => self.message(packet.revision, packet.payload),
             Input::Frame(frame) => {
@@ -350,9 +353,11 @@ impl Coordinator {
             // Certainty comes from the supervisor and from progress.
             Input::PeerHint(_) => {}
         }
-        self.welcome_back();
-        // Progress is read from frames. Going through the whole plan for each report would cost robots times steps.
-        if !(is_plain_report && matches!(self.phase, Phase::Executing(_))) {
+        if !is_routine {
+            self.welcome_back();
+        }
+        // A plan's progress is read from frames.
+        if !(is_routine && matches!(self.phase, Phase::Executing(_))) {
             self.advance();
         }
         self.tell_return();
