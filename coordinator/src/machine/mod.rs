@@ -33,7 +33,7 @@ use lamma_pddl::internal::{Hidden, TaskConstraints};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::internal::{Input, Output, Payload};
+use lamma_protocol::internal::{Input, Output, Packet, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::{EventKind, Report};
 use lamma_protocol::{AgentId, JobId, Revision, Tick};
@@ -323,6 +323,13 @@ impl Coordinator {
         if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
             self.fleet.active_at = now;
         }
+        // Most inputs of a large team are such reports. Work for each that grows with the team would be quadratic.
+        let is_routine = match &input {
+            Input::Message(_, Packet { payload: Payload::Report(agent, report), .. }) => {
+                report.refused.is_none() && self.fleet.roster.lost_reason(*agent).is_none()
+            }
+            _ => false,
+        };
         match input {
             Input::Message(_, packet) => self.message(packet.revision, packet.payload),
             Input::Frame(frame) => {
@@ -346,8 +353,13 @@ impl Coordinator {
             // Certainty comes from the supervisor and from progress.
             Input::PeerHint(_) => {}
         }
-        self.welcome_back();
-        self.advance();
+        if !is_routine {
+            self.welcome_back();
+        }
+        // A plan's progress is read from frames.
+        if !(is_routine && matches!(self.phase, Phase::Executing(_))) {
+            self.advance();
+        }
         self.tell_return();
         if self.outbox.untold {
             self.say_outcome();
@@ -356,6 +368,8 @@ impl Coordinator {
     }
 
     pub(crate) fn next_timeout(&self) -> Option<Tick> {
-        [Some(self.outbox.repeat_at), self.phase_deadline(), self.time_limit()].into_iter().flatten().min()
+        // This is asked after each bid. The bidders' deadlines are many and far off, and are checked with each repetition.
+        let phase = if matches!(self.phase, Phase::Bidding(_)) { None } else { self.phase_deadline() };
+        [Some(self.outbox.repeat_at), phase, self.time_limit()].into_iter().flatten().min()
     }
 }
