@@ -64,7 +64,7 @@ fn shared_memory() -> Check {
     }
 }
 
-/// The launcher has most of them open: some for itself, and for each robot.
+/// The simulator has most of them open: some for itself, and for each robot.
 fn open_files() -> Check {
     let limit = open_files_limit();
     let team = lamma_bus::iceoryx::team_by_open_files(limit);

@@ -159,6 +159,7 @@ fn last_plan(file: &Path, may_be_cut_off: bool) -> Result<Option<String>, NoAnsw
             let is_complete = |plan: &String| plan.lines().any(|line| line.starts_with("; cost"));
             read_plan(last)?.filter(is_complete).map_or_else(|| read_plan(before), |plan| Ok(Some(plan)))
         }
+        [only] if may_be_cut_off => Ok(read_plan(only)?.filter(|plan| plan.rfind(')') >= plan.rfind('('))),
         [.., last] => read_plan(last),
     }
 }

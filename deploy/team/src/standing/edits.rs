@@ -33,7 +33,10 @@ fn robot_slots(spec: &RunSpec, bus: Transport) -> Option<u16> {
     let declared = u16::try_from(roster::declared(spec).len()).unwrap_or(u16::MAX);
     let by_files = raise_open_files_limit().map_or(u16::MAX, team_by_open_files);
     let by_memory = Space::now().map_or(u16::MAX, Space::largest_team);
-    let room = by_files.min(by_memory).saturating_sub(declared.div_ceil(spec.per_seat()));
+    let seats = declared.div_ceil(spec.per_seat());
+    // A seat of several robots needs twice the open files.
+    let by_files = by_files.saturating_sub(if spec.per_seat() > 1 { seats } else { 0 });
+    let room = by_files.min(by_memory).saturating_sub(seats);
     let mut room = room.min(MAX_ADDED_ROBOTS);
     if let (Some(limit), Transport::Iceoryx2) = (address_space_limit(), bus) {
         let bridged = spec.away.values().map(Vec::len).sum::<usize>() as u16;
