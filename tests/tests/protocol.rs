@@ -57,14 +57,19 @@ fn thousands_of_faulty_schedules_keep_every_invariant() {
     }
 }
 
-/// Those of the test above that have hidden state. `LAMMA_SCHEDULES` sets how many.
+/// Only the scenarios with hidden state. `LAMMA_SCHEDULES` sets how many.
 #[test]
 #[ignore = "on demand: it takes minutes"]
 fn schedules_with_hidden_state_keep_every_invariant() {
     let schedules = std::env::var("LAMMA_SCHEDULES").ok().and_then(|n| n.parse().ok()).unwrap_or(20_000);
     let (done, stop) = (AtomicU64::new(0), AtomicBool::new(false));
-    let summary = run_all(&Scenario::with_hidden_state(), 0..schedules, 2, &done, &stop);
+    let scenarios = Scenario::with_hidden_state();
+    let summary = run_all(&scenarios, 0..schedules, 2, &done, &stop);
     println!("{summary:#?}");
+    // `lamma fault sim` has another scenario for the same seed.
+    if let Some((seed, _)) = summary.violations.first() {
+        println!("{}", retell(&scenarios[scenario_of(&scenarios, *seed)], *seed).story.join("\n"));
+    }
     assert!(summary.violations.is_empty() && summary.restarts > 0);
 }
 

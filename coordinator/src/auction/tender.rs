@@ -308,10 +308,12 @@ impl<'a, 'm> Tender<'a, 'm> {
         let record = &self.bid_records[job];
         let asked =
             record.bids.keys().chain(record.refusals.keys()).filter_map(|&member| analysis.robot_of(member));
-        for robot in asked.chain(self.catalogue.able(job)).take_while(|_| !is_wide).filter(may_bid) {
-            classes.insert(class(&self.catalogue, robot));
-            if is_by_kind && classes.len() == self.kinds {
-                return Vec::new();
+        if !is_wide {
+            for robot in asked.chain(self.catalogue.able(job)).filter(may_bid) {
+                classes.insert(class(&self.catalogue, robot));
+                if is_by_kind && classes.len() == self.kinds {
+                    return Vec::new();
+                }
             }
         }
 

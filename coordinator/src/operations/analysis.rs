@@ -1,6 +1,7 @@
 //! What is known of a world before any robot bids.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
@@ -43,7 +44,7 @@ pub(crate) struct Analysis<'a> {
 }
 
 /// Robots, ascending.
-pub(crate) type Eligible = Vec<RobotId>;
+pub(crate) type Eligible = Arc<[RobotId]>;
 
 /// A lot without the final places of robots.
 #[derive(Clone)]

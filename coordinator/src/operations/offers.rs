@@ -122,7 +122,7 @@ impl Catalogue<'_> {
         let recipes: Vec<Vec<Stage>> = usable.iter().map(stages).collect::<Option<_>>()?;
         let is_personal = goal.lot.objects.iter().any(|object| analysis.owner(object).is_some());
         let robots =
-            if is_personal { Vec::from_iter(usable.first()?.chain.robots()) } else { goal.eligible.clone() };
+            if is_personal { Vec::from_iter(usable.first()?.chain.robots()) } else { goal.eligible.to_vec() };
         let is_restricted = is_personal || robots.len() < analysis.members.len();
         let members = is_restricted.then(|| robots.iter().map(|&robot| analysis.members[robot]).collect());
         let carrier = carrier.map(|robot| analysis.members[robot]);

@@ -77,17 +77,18 @@ impl<'a> DecomposedTask<'a> {
 
     /// Whether all available members may work on a sub-goal.
     pub fn is_open_to_all(&self, subgoal: usize) -> bool {
-        let request = self.request;
-        let is_advised =
-            request.rule == AllocationRule::AsAdvised && !request.subgoals[subgoal].advice.is_empty();
-        let mut excluded = request.excluded.range((subgoal, 0)..(subgoal + 1, 0));
-        !is_advised && !self.named.contains_key(&subgoal) && excluded.next().is_none()
+        let mut excluded = self.request.excluded.range((subgoal, 0)..(subgoal + 1, 0));
+        !self.is_advised(subgoal) && !self.named.contains_key(&subgoal) && excluded.next().is_none()
+    }
+
+    fn is_advised(&self, subgoal: usize) -> bool {
+        self.request.rule == AllocationRule::AsAdvised && !self.request.subgoals[subgoal].advice.is_empty()
     }
 
     /// Who may work on a sub-goal.
     pub fn eligible(&self, subgoal: usize) -> Vec<usize> {
         let advice = &self.request.subgoals[subgoal].advice;
-        let advised = self.request.rule == AllocationRule::AsAdvised && !advice.is_empty();
+        let advised = self.is_advised(subgoal);
         let may = |member: &usize| match self.named.get(&subgoal) {
             _ if self.request.excluded.contains(&(subgoal, *member)) => false,
             Some(named) => named.contains(member),
