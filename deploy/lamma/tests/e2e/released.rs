@@ -1,4 +1,4 @@
-//! Files written by the releases 849a6c6 (`tests/released`), 15a6256 and adcfa98 (below it) keep working.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98 and e10efd25 (below it) keep working.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -160,5 +160,60 @@ fn stopped_teams_keep_their_deadlines_and_what_their_constraints_have_seen() {
             assert_eq!(team.achieve(forbidden)["state"], "blocked", "{name}: {forbidden}");
         }
         assert_eq!(team.achieve("(in r2 lab)")["state"], "done", "{name}");
+    }
+}
+
+#[test]
+fn an_imported_world_a_run_with_hidden_state_and_a_ranking_are_read() {
+    let folder = fixtures("released-hidden");
+    let inside = |command: &str| {
+        let args = Vec::from_iter(command.split(' '));
+        lamma(&folder, &args).current_dir(folder.0.join("e10efd25")).output().unwrap()
+    };
+    for (command, prints) in [
+        ("show --world imported", "14 places with limited capacity"),
+        ("run --world imported --bus inproc", "3 of 3 facts hold"),
+        ("run --world hidden --bus inproc", "2 of 2 facts hold"),
+        ("logs hidden-run", "the team has seen something"),
+        ("top hidden-run --once", "success"),
+        ("report hidden-run", "report.html"),
+        ("export hidden-run --to bt --out -", "tote2"),
+        ("logs ranking/runs/run-4", "ended: success"),
+        ("logs team", "mission asked needs_clarification"),
+        ("report team", "report.html"),
+        ("fault rank ranking/ranked-campaign.toml --deadline 12 --out again", "hungarian"),
+    ] {
+        let out = inside(command);
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+    let [old, new] = ["ranking", "again"].map(|name| {
+        let file = std::fs::read(folder.0.join("e10efd25").join(name).join("ranking.json")).unwrap();
+        serde_json::from_slice::<Value>(&file).unwrap()
+    });
+    assert_same_shape(&old, &new, "ranking");
+}
+
+#[test]
+fn a_stopped_team_keeps_its_pause_its_rules_its_question_and_its_series() {
+    let folder = fixtures("released-paused");
+    let team = Team::resume(&folder, "e10efd25/team");
+    let status = team.ok(&["status"]);
+    assert_eq!(status["paused"], true);
+    assert_eq!([&status["rules"][0]["id"], &status["rules"][1]["id"]], ["wet-floor", "clear-bay"]);
+    assert_eq!(team.mission("open")["state"], "queued");
+    assert_eq!(team.mission("round/1")["state"], "done");
+    assert_eq!(team.mission("round")["every_ms"], 3_600_000);
+    assert_eq!(team.mission("asked")["readings"][0]["goal"][0], "(tote-at tote2 bay4)");
+
+    team.ok(&["resume"]);
+    team.until_done("open");
+    team.ok(&["answer", "asked", "1"]);
+    team.until_done("asked");
+    team.ok(&["cancel", "round"]);
+    for forbidden in ["(robot-at r1 bay9)", "(tote-at tote2 bay1)"] {
+        assert_eq!(team.achieve(forbidden)["state"], "blocked", "{forbidden}");
     }
 }

@@ -1,0 +1,45 @@
+; The objects, robots among them, and the initial state.
+(define (problem day) (:domain site)
+  (:objects
+    r1 r2 - robot
+    tote1 tote2 tote3 - tote
+    n0 n1 n2 n3 n4 n5 n6 n7 s0 s1 - place
+    s2 s3 s4 s5 - place)
+  (:init
+    (robot-at r1 n4) (empty r1)
+    (robot-at r2 n6) (empty r2)
+    (tote-at tote1 s3)
+    (tote-at tote2 s1)
+    (tote-at tote3 s2)
+    (can-load s0) (can-load s1) (can-load s2) (can-load s3) (can-load s4)
+    (can-load s5)
+    (can-unload s0) (can-unload s1) (can-unload s2) (can-unload s3) (can-unload s4)
+    (can-unload s5)
+    (free n0) (free n1) (free n2) (free n3) (free n5)
+    (free n7) (free s0) (free s1) (free s2) (free s3)
+    (free s4) (free s5)
+    (lane n0 n1) (= (travel-time n0 n1) 4.00)
+    (lane n0 s0) (= (travel-time n0 s0) 3.00)
+    (lane n1 n2) (= (travel-time n1 n2) 4.00)
+    (lane n1 s1) (= (travel-time n1 s1) 3.00)
+    (lane n2 n3) (= (travel-time n2 n3) 4.00)
+    (lane n3 n4) (= (travel-time n3 n4) 4.00)
+    (lane n3 s2) (= (travel-time n3 s2) 3.00)
+    (lane n4 n5) (= (travel-time n4 n5) 4.00)
+    (lane n4 s3) (= (travel-time n4 s3) 3.00)
+    (lane n5 n6) (= (travel-time n5 n6) 4.00)
+    (lane n6 n7) (= (travel-time n6 n7) 4.00)
+    (lane n6 s4) (= (travel-time n6 s4) 3.00)
+    (lane n7 n0) (= (travel-time n7 n0) 4.00)
+    (lane n7 s5) (= (travel-time n7 s5) 3.00)
+    (lane s0 n0) (= (travel-time s0 n0) 3.00)
+    (lane s1 n1) (= (travel-time s1 n1) 3.00)
+    (lane s2 n3) (= (travel-time s2 n3) 3.00)
+    (lane s3 n4) (= (travel-time s3 n4) 3.00)
+    (lane s4 n6) (= (travel-time s4 n6) 3.00)
+    (lane s5 n7) (= (travel-time s5 n7) 3.00))
+  ; Optional: an instruction or --goal takes its place.
+  (:goal (and
+    (tote-at tote1 s5)
+    (tote-at tote2 s3)
+    (tote-at tote3 s0))))
