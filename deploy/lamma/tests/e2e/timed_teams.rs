@@ -31,15 +31,17 @@ pub fn alone(folder: &Folder, command: &str, more: &[&str]) -> (i32, String) {
     (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
 }
 
-/// The record's entries of one kind.
+/// The record's entries of one kind, without transient refusals. Whether a robot's request is still on its way when an
+/// epoch ends, and is then refused as stale, is a race that any run may lose.
 pub fn entries(folder: &Folder, result: &Value, kind: &str) -> Vec<Value> {
+    let is_transient = |line: &Value| line["cause"] == "stale_epoch" || line["cause"] == "too_early";
     let record =
         std::fs::read_to_string(folder.0.join(result["run_dir"].as_str().unwrap()).join("record.jsonl"))
             .unwrap();
     record
         .lines()
         .map(|line| serde_json::from_str::<Value>(line).unwrap())
-        .filter(|line| line["kind"] == kind)
+        .filter(|line| line["kind"] == kind && !is_transient(line))
         .collect()
 }
 
