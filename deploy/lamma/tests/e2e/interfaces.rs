@@ -1,4 +1,4 @@
-//! HTTP, MCP and the controls of the live page. The clients of the first two are in `deploy/python/tests`.
+//! The OpenAPI document, and the controls of the live page. The tests of HTTP and MCP are in `deploy/python/tests`.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -15,28 +15,8 @@ use crate::worlds::shipped;
 const PATIENCE: Duration = Duration::from_secs(60);
 
 #[test]
-fn http_needs_its_tokens_and_off_loopback_tls() {
-    python(&[], "ssl", &["unittest", "-b", "test_http.Tokens"]);
-}
-
-#[test]
-fn http_offers_every_request_within_its_limits() {
-    python(&[], "ssl", &["unittest", "-b", "test_http.Requests", "test_http.Limits"]);
-}
-
-#[test]
-fn the_event_stream_has_no_gap_and_no_repeat() {
-    python(&[], "ssl", &["unittest", "-b", "test_http.Events"]);
-}
-
-#[test]
 fn schemathesis_finds_nothing_against_the_openapi_document() {
     python(&[], "schemathesis", &["http_fuzz", "--examples=3", "--phases=coverage,fuzzing"]);
-}
-
-#[test]
-fn the_official_mcp_client_plans_and_completes_missions() {
-    python(&[], "mcp", &["unittest", "-b", "test_mcp"]);
 }
 
 /// A team with HTTP and its live page, which end with the test.

@@ -1,6 +1,7 @@
 //! A standing team, the Python package and its examples. The tests are in `deploy/python/tests`; the examples need
 //! `target/readers/bin/pip install -r deploy/python/tests/requirements.txt`.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -19,6 +20,10 @@ const ISOLATED: &[&str] = &[
 
 /// Runs `python -m ARGS` inside `wrapper`, if the package `needed` is installed.
 pub fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
+    assert!(passes(wrapper, needed, args), "{args:?}");
+}
+
+fn passes(wrapper: &[&str], needed: &str, args: &[&str]) -> bool {
     let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("../python");
     let own = package.join("../../target/readers/bin/python");
     let run = |flag: &str, args: &[&str]| {
@@ -38,26 +43,69 @@ pub fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
         )
     };
     if let (false, why) = run("-c", &[&format!("import {needed}")]) {
-        return missing(&format!("Python with {needed}: {why}"));
+        missing(&format!("Python with {needed}: {why}"));
+        return true;
     }
     let (passed, text) = run("-m", args);
-    println!("{text}");
-    assert!(passed, "{args:?}");
+    println!("{args:?}\n{text}");
+    passed
+}
+
+/// The modules that import a package beyond the standard library.
+const PACKAGES: [(&str, &str); 4] = [
+    ("test_executor", "numpy"),
+    ("test_mcp", "mcp"),
+    ("test_pyrobosim", "pyrobosim"),
+    ("test_ros2", "rclpy"),
+];
+/// The modules are dealt out to so many tests, which run side by side.
+const SHARES: usize = 4;
+
+/// Runs every class of this share of the files `test_*.py`.
+fn python_tests(share: usize) {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../python/tests");
+    let names =
+        std::fs::read_dir(&folder).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
+    let modules = names.filter_map(|name| name.strip_suffix(".py").map(String::from));
+    let modules = BTreeSet::from_iter(modules.filter(|module| module.starts_with("test_")));
+    assert!(modules.len() >= SHARES);
+    let has_failed = |module: &&String| {
+        let source = std::fs::read_to_string(folder.join(format!("{module}.py"))).unwrap();
+        // Where there are no namespaces, such a module skips the tests that need them.
+        let wrapper = if source.contains("LAMMA_ISOLATED") && can_isolate() { ISOLATED } else { &[] };
+        let package = PACKAGES.iter().find(|(name, _)| *name == module.as_str()).map_or("sqlite3", |it| it.1);
+        !passes(wrapper, package, &["unittest", "-b", module])
+    };
+    let failed = Vec::from_iter(modules.iter().skip(share).step_by(SHARES).filter(has_failed));
+    assert!(failed.is_empty(), "{failed:?}");
+}
+
+fn can_isolate() -> bool {
+    let works = Command::new("env").args(ISOLATED).arg("true").status().unwrap().success();
+    if !works {
+        missing("user, network and mount namespaces");
+    }
+    works
 }
 
 #[test]
-fn the_tutorial_the_commands_and_the_control_socket() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_standing.Commands"]);
+fn python_tests_1_of_4() {
+    python_tests(0);
 }
 
 #[test]
-fn missions_observations_and_crashes_during_a_step() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_standing.MidStep"]);
+fn python_tests_2_of_4() {
+    python_tests(1);
 }
 
 #[test]
-fn a_full_disk_harms_no_accepted_mission() {
-    python(ISOLATED, "sqlite3", &["unittest", "-b", "test_standing.FullDisk"]);
+fn python_tests_3_of_4() {
+    python_tests(2);
+}
+
+#[test]
+fn python_tests_4_of_4() {
+    python_tests(3);
 }
 
 #[test]
@@ -66,89 +114,6 @@ fn the_benchmark_loses_no_mission_to_kills() {
 }
 
 #[test]
-fn pyrobosim_confirms_every_finished_mission() {
-    python(&[], "pyrobosim", &["unittest", "test_pyrobosim"]);
-}
-
-#[test]
-fn the_ros2_adapter_drives_real_action_servers() {
-    python(ISOLATED, "rclpy", &["unittest", "test_ros2"]);
-}
-
-#[test]
-fn stored_state_is_never_lost_in_silence() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_service.StoredState"]);
-}
-
-#[test]
-fn objects_robots_and_files_change() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_service.ChangingWorld"]);
-}
-
-#[test]
-fn robots_come_and_go_for_ever() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_hosts.ComingAndGoing"]);
-}
-
-#[test]
-fn a_team_outlives_its_shared_memory() {
-    python(ISOLATED, "sqlite3", &["unittest", "-b", "test_hosts.SharedMemory"]);
-}
-
-#[test]
-fn three_hosts_with_tls_survive_a_cut_link_and_restarts() {
-    python(ISOLATED, "sqlite3", &["unittest", "-b", "test_hosts.ThreeHosts"]);
-}
-
-#[test]
-fn nothing_stops_the_whole_fleet_and_failures_pass() {
-    python(
-        &[],
-        "sqlite3",
-        &["unittest", "-b", "test_service.NobodyWaits", "test_service.Failures", "test_service.LateExecutor"],
-    );
-}
-
-#[test]
-fn orders_are_chosen_well_and_urgency_is_kept() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_dispatching.Choice", "test_dispatching.Urgency"]);
-}
-
-#[test]
-fn trouble_stays_local() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_dispatching.LocalTrouble"]);
-}
-
-#[test]
-fn batteries_deadlines_and_the_wall_clock() {
-    python(
-        &[],
-        "sqlite3",
-        &["unittest", "-b", "test_service.BatteriesAndTime", "test_service.AmongExclusiveCells"],
-    );
-}
-
-#[test]
-fn an_executor_reports_only_what_it_knows() {
-    python(ISOLATED, "numpy", &["unittest", "-b", "test_executor"]);
-}
-
-#[test]
-fn pauses_timed_missions_and_events() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_operating"]);
-}
-
-#[test]
-fn look_ahead_availability_and_robots_moved_by_hand() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_look_ahead"]);
-}
-
-#[test]
 fn vehicles_that_brake_never_share_a_place() {
     python(&[], "sqlite3", &["braking", "--only=safety", "--speed=200", "--robots=3", "--kills=3"]);
-}
-
-#[test]
-fn rules_and_constraints_bind_a_team_that_changes() {
-    python(&[], "sqlite3", &["unittest", "-b", "test_rules"]);
 }

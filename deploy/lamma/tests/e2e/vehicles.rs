@@ -21,6 +21,7 @@ fn script(args: &[&str]) -> Option<String> {
     let out = finish(command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap(), HANG);
     let printed = String::from_utf8_lossy(&[out.stdout, out.stderr].concat()).into_owned();
     assert!(out.status.success(), "{printed}");
+    printed.lines().filter(|line| line.contains("skipped: ")).for_each(|line| eprintln!("{line}"));
     Some(printed)
 }
 
@@ -39,21 +40,10 @@ fn four_vehicles_complete_twenty_missions_on_the_demo_layout_of_opentcs() {
 
 #[test]
 fn missions_survive_kills_of_the_team_the_broker_and_a_vehicle() {
-    script(&["test_cases.py", "Audit"]);
     completes("8", &["--map", "hall.lif.json", "--vehicles", "3", "--kills", "3"]);
 }
 
 #[test]
-fn vehicles_of_3_0_misplaced_ones_and_rejected_orders() {
-    script(&["test_cases.py", "Teams"]);
-}
-
-#[test]
-fn the_tutorial_works() {
-    script(&["test_cases.py", "Tutorial"]);
-}
-
-#[test]
-fn mistakes_are_told_at_the_start_and_tls_is_verified() {
-    script(&["test_cases.py", "Mistakes", "Tls"]);
+fn the_python_tests_of_vehicles() {
+    script(&["-m", "unittest", "discover"]);
 }
