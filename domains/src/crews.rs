@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::robots::Robot;
-use crate::world::Thing;
+use crate::thing::Thing;
 
 /// Rounding in masses and capacities that is not meant, in kilograms.
 const SLACK_KG: f64 = 1e-9;

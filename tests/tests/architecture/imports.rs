@@ -1,7 +1,7 @@
 //! Which file imports from which, read off the source, and the circles among them.
 //!
-//! A name that is re-exported counts as imported from where it is defined. What a module takes from those it is a part
-//! of is no arrow: a module and its parts are one room.
+//! A name that is re-exported counts as imported from each module on its way, up to where it is defined. What a module
+//! takes from those it is a part of is no arrow: a module and its parts are one room.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,8 +43,8 @@ impl Crate {
         self.modules.insert(place, module);
     }
 
-    /// The module that a path means when `from` names it.
-    fn resolve(&self, from: &Place, path: &[String], depth: usize) -> Option<Place> {
+    /// The module that a path means when `from` names it, after those from which that one re-exports the name.
+    fn resolve(&self, from: &Place, path: &[String], depth: usize) -> Option<Vec<Place>> {
         let (first, mut rest) = path.split_first()?;
         let mut place = match first.as_str() {
             "crate" => Place::new(),
@@ -74,15 +74,15 @@ impl Crate {
             (place, rest) = (child, after);
         }
         let handed_on = rest.first().and_then(|name| self.modules.get(&place)?.hands_on.get(name));
-        match handed_on {
-            Some(path) if depth < 8 => self.resolve(&place, path, depth + 1).or(Some(place)),
-            _ => Some(place),
-        }
+        let further = handed_on.filter(|_| depth < 8).and_then(|path| self.resolve(&place, path, depth + 1));
+        let mut places = further.unwrap_or_default();
+        places.push(place);
+        Some(places)
     }
 
     fn arrows(&self) -> BTreeMap<&Place, BTreeSet<Place>> {
         let to = |place: &Place, module: &Module| {
-            let named = module.names.iter().filter_map(|path| self.resolve(place, path, 0));
+            let named = module.names.iter().filter_map(|path| self.resolve(place, path, 0)).flatten();
             named.filter(|to| !place.starts_with(to) && self.modules.contains_key(to)).collect()
         };
         self.modules.iter().map(|(place, module)| (place, to(place, module))).collect()
@@ -193,6 +193,15 @@ fn a_circle_is_found_and_a_module_with_its_parts_is_none() {
     one.add("b/part.rs", "b/part.rs", "use super::B;\n");
     assert!(one.circles().is_empty(), "{:?}", one.circles());
     one.add("b.rs", "b.rs", "mod part;\nfn f() { crate::a::g(); }\n");
+    assert_eq!(one.circles(), ["a.rs imports from b.rs", "b.rs imports from a.rs"]);
+}
+
+#[test]
+fn a_circle_through_a_re_export_is_found() {
+    let mut one = Crate::default();
+    one.add("a.rs", "a.rs", "use crate::b::C;\n");
+    one.add("b.rs", "b.rs", "pub use crate::c::C;\nuse crate::a::A;\n");
+    one.add("c.rs", "c.rs", "");
     assert_eq!(one.circles(), ["a.rs imports from b.rs", "b.rs imports from a.rs"]);
 }
 
