@@ -128,4 +128,5 @@ pub mod internal {
     pub use crate::language::known::known_facts;
     pub use crate::mission::reading::Choice;
     pub use crate::plan::own_methods::{OpenJob, OwnAllocator, OwnMethods};
+    pub use crate::plan::stages::{switch_off, who_planned};
 }

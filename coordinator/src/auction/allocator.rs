@@ -3,14 +3,19 @@
 use std::pin::Pin;
 
 use super::attempts::{Attempts, Failure, Sold};
+use crate::plan::stages::PlanningStage;
 
 /// An allocator at work. It pauses whenever it needs bids.
 pub(super) type Allocating<'s, 'a> = Pin<Box<dyn Future<Output = Result<Sold<'a>, Failure>> + Send + 's>>;
 
 /// A way from lots to a first plan.
 pub(super) trait Allocator: Sync {
+    fn stage(&self) -> PlanningStage;
+
     /// Its name in a result.
-    fn name(&self) -> &'static str;
+    fn name(&self) -> &'static str {
+        self.stage().name()
+    }
 
     /// A plan for all lots that are not proved unreachable. One for fewer goes into [`Attempts::partial`].
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a>;

@@ -16,6 +16,7 @@ use crate::optimise;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::lots::depths;
 use crate::plan::request::{Effort, LeftOut, Scope};
+use crate::plan::stages::PlanningStage;
 
 /// How often lots that came too late are moved to the front.
 const REORDERINGS: usize = 2;
@@ -28,8 +29,8 @@ const WITH_A_PLAN: Duration = Duration::from_secs(5);
 pub(super) struct Scheduler;
 
 impl Allocator for Scheduler {
-    fn name(&self) -> &'static str {
-        "scheduler"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Scheduler
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -81,14 +82,17 @@ pub(super) struct SequentialAuction;
 impl SequentialAuction {
     /// One attempt, after what still works of the last plan.
     pub async fn once<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> {
+        if PlanningStage::Sequential.is_off() {
+            return Err(attempts.declined());
+        }
         attempts.allocator = SequentialAuction.name();
         attempts.sell(attempts.market_with_kept_steps(), Reached::MayBeUndone, Method::Sequential).await
     }
 }
 
 impl Allocator for SequentialAuction {
-    fn name(&self) -> &'static str {
-        "sequential"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Sequential
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -120,8 +124,8 @@ async fn sell_in_turn<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failu
 pub(super) struct CarefulAuction;
 
 impl Allocator for CarefulAuction {
-    fn name(&self) -> &'static str {
-        SequentialAuction.name()
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Sequential
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -138,8 +142,8 @@ impl Allocator for CarefulAuction {
 pub(super) struct JointSearch;
 
 impl Allocator for JointSearch {
-    fn name(&self) -> &'static str {
-        "joint"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Joint
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -163,6 +167,9 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
         Some(why) => Err(NoAllocation::Infeasible(why)),
         // Joint search knows only the final state, so an order or named robots get one lot after the other instead.
         None if !request.is_unconstrained() => {
+            if PlanningStage::Sequential.is_off() {
+                return Err(attempts.declined());
+            }
             attempts.allocator = SequentialAuction.name();
             return attempts.sell(attempts.market(), Reached::Protected, Method::Sequential).await;
         }

@@ -10,6 +10,7 @@ use std::task::Poll;
 
 use lamma_protocol::message::PlanResult;
 
+use super::stage_log::StageLog;
 use crate::plan::lots::Lot;
 
 /// A member, and the text of a call to it.
@@ -43,6 +44,7 @@ struct Shared {
     /// Members by sub-goal and goal, which are the same in every attempt.
     assigned: BTreeMap<(usize, String), usize>,
     failure: Option<String>,
+    stage_log: StageLog,
 }
 
 impl Exchange {
@@ -69,6 +71,10 @@ impl Exchange {
 
     pub fn failure(&self) -> Option<String> {
         self.shared().failure.clone()
+    }
+
+    pub fn stage_log(&self) -> StageLog {
+        self.shared().stage_log.clone()
     }
 
     /// The answers, in the order of the calls.

@@ -1,4 +1,4 @@
-//! Insertion on timelines, as an allocator and as an optimiser.
+//! Insertion on timelines, as an allocator and as an improver.
 //!
 //! A few robots each get the whole task with a seed of their own. They insert the jobs, remove a few and bid for them
 //! again, many times over, and answer with the team's plan. The interpreter checks the answers, and the best one counts.
@@ -16,12 +16,14 @@ use lamma_timeline::{Options, Start};
 use super::allocator::{Allocating, Allocator};
 use super::attempts::{Attempts, Failure, Sold};
 use super::exchange::Stage;
+use super::improver::{Improvement, Improver, Improving};
 use super::market::{BYTES_PER_ROBOT, Market};
 use crate::mission::result::Origin;
 use crate::operations::Unfit;
 use crate::plan::Plan;
 use crate::plan::allocation::Cut;
 use crate::plan::request::{Request, Scope};
+use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 
 /// How many robots search side by side. They share the effort.
@@ -49,8 +51,8 @@ const WORTHWHILE: f64 = 0.98;
 pub(super) struct Insertion;
 
 impl Allocator for Insertion {
-    fn name(&self) -> &'static str {
-        "insertion"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Insertion
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -61,7 +63,8 @@ impl Allocator for Insertion {
 impl Insertion {
     /// Whether it is tried before the sequential auction.
     pub fn comes_first(attempts: &Attempts<'_>) -> bool {
-        suits(attempts.request, attempts.lots.len())
+        !PlanningStage::Insertion.is_off()
+            && suits(attempts.request, attempts.lots.len())
             && objection(attempts.request, attempts.model, attempts.cut).is_none()
     }
 
@@ -104,33 +107,49 @@ fn objection(request: &Request, model: &crate::plan::model::Model, cut: Cut) -> 
     }
 }
 
-/// The plan or a better one. A short search here tells whether the robots' long one is worth its time.
-pub(super) async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> Plan {
+/// Insertion that starts from another allocator's plan.
+pub(super) struct Reinsertion;
+
+impl Improver for Reinsertion {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Reinsertion
+    }
+
+    fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s> {
+        // No later improver needs it, and this search may need the memory.
+        work.grounded = None;
+        Box::pin(improve(work.market, &mut work.plan, work.countdown))
+    }
+}
+
+/// A short search here tells whether the robots' long one is worth its time.
+async fn improve(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
     let (request, model) = (market.request, market.model);
     let is_optimal = model.objective.is_makespan() && plan.makespan() <= plan.bound;
     let is_open = request.improvement.is_some() && request.kept.is_empty() && market.task.left_out.is_empty();
     let has_choice = !market.task.optional_goals().is_empty();
     let is_wanted = is_open && (has_choice || !is_optimal) && market.allocator != Insertion.name();
     if !is_wanted || objection(request, model, request.cut).is_some() {
-        return plan;
+        return false;
     }
     if !suits(request, market.task.lots.len()) && market.task.has_demands() {
-        return plan;
+        return false;
     }
-    let Some(limit) = probe_effort(market, &plan, has_choice) else { return plan };
+    let Some(limit) = probe_effort(market, plan, has_choice) else { return false };
     let mut rebid = call(market, Start::Rival(plan.planned_steps()), countdown);
     rebid.options.limit = Some(limit);
     let Ok(probed) = check(market, &rebid, rebid.answer(market.task.cancel), Origin::Improved) else {
-        return plan;
+        return true;
     };
-    if probed.value >= WORTHWHILE * value(&market.task, &plan) {
-        return plan;
+    if probed.value >= WORTHWHILE * value(&market.task, plan) {
+        return true;
     }
     let searched = ask(market, Start::Rival(probed.plan.planned_steps()), countdown).await;
     let best = searched.ok().filter(|searched| searched.value <= probed.value).unwrap_or(probed);
     market.allocator = Insertion.name();
     market.is_scheduled = false;
-    accept(market, best)
+    *plan = accept(market, best);
+    true
 }
 
 /// `None` where a better plan is unlikely.
@@ -156,7 +175,7 @@ struct Checked<'a> {
 }
 
 /// The objective with the penalties, and the makespan as the tie-break.
-fn value(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
+pub(super) fn value(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
     let score = plan.score(task.model);
     score.objective + task.penalties(&plan.end) + 1e-9 * score.makespan
 }

@@ -1,7 +1,8 @@
 //! From sub-goals to the team's plan, in any world: robots bid with plans of their own.
 //!
 //! Lots go to the scheduler all at once (`tender`) or, where it recognises no structure, through a sequential single-item
-//! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators.
+//! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators and
+//! the improvers.
 
 mod allocator;
 mod allocators;
@@ -17,6 +18,7 @@ mod delays;
 mod exchange;
 mod explain;
 mod factored;
+mod improver;
 mod insertion;
 pub(crate) mod inspect;
 mod market;
@@ -26,6 +28,7 @@ mod pipeline;
 pub mod reach;
 mod sale;
 mod search;
+mod stage_log;
 mod survey;
 mod tender;
 
@@ -42,6 +45,7 @@ pub(crate) use alone::plan_alone;
 pub(crate) use exchange::{Addressed, Stage};
 use exchange::{Exchange, Round};
 pub(crate) use offers::{Enquiry, Offers, Undispatchable};
+pub(crate) use stage_log::StageLog;
 
 /// An auction between two rounds.
 pub(crate) struct Auction<'a, T = Outcome> {
@@ -96,6 +100,10 @@ impl Auction<'static, Result<Offers, Undispatchable>> {
 }
 
 impl<'a, T> Auction<'a, T> {
+    pub fn stage_log(&self) -> StageLog {
+        self.exchange.stage_log()
+    }
+
     /// Goes on with the answers to its last calls. This may take long.
     pub fn resume(mut self, bids: Vec<PlanResult>) -> Progress<'a, T> {
         self.exchange.replace(Some(Round::Bids(bids)));

@@ -1,4 +1,4 @@
-//! The course of an auction: allocators until one has a plan, and then the optimisers.
+//! The course of an auction: allocators until one has a plan, and then the improvers.
 
 use std::sync::atomic::AtomicBool;
 
@@ -8,13 +8,18 @@ use super::allocator::Allocator;
 use super::allocators::{CarefulAuction, JointSearch, Scheduler, SequentialAuction};
 use super::attempts::{Attempts, Failure, Sold};
 use super::exchange::{Exchange, Stage};
-use super::insertion::{self, Insertion};
+use super::improver::{Grounding, Improvement, Improver, LocalSearch};
+use super::insertion::{Insertion, Reinsertion, value};
+use super::market::Market;
+use super::stage_log::{StageEntry, StageTimer};
 use crate::mission::result::Declined;
 use crate::operations::stranding;
-use crate::optimise::{self, Hints};
+use crate::optimise::{self, Relocation, Shortest, Windows};
+use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::model::Model;
 use crate::plan::request::{Effort, LeftOut, Planned, Request, Scope};
+use crate::plan::stages::PlanningStage;
 
 /// The allocators, in the order of their use.
 fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
@@ -30,6 +35,10 @@ fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
         &[&Scheduler, &SequentialAuction, &Insertion, &JointSearch]
     }
 }
+
+/// The improvers, in the order of their use. Exact searches come first: a plan that they prove shortest needs no more.
+const IMPROVERS: [&dyn Improver; 7] =
+    [&Grounding, &optimise::JointSearch, &Windows, &Shortest, &Relocation, &Reinsertion, &LocalSearch];
 
 pub(super) async fn plan(
     request: &Request,
@@ -49,24 +58,38 @@ pub(super) async fn plan(
         return Err(NoAllocation::GaveUp(why));
     }
     exchange.enter(Stage::Combining).await;
-    // A plan with a bound comes from joint search, which has improved it. Optimisers know nothing of delays.
+    // A plan with a bound comes from joint search, which has improved it. Improvers know nothing of delays.
     let may_change = request.scope != Scope::KeptOnly && !request.has_own_method();
     if plan.bound == 0.0 && may_change && request.delays.is_empty() {
-        let hints =
-            Hints { focus: &market.focus, bidders: market.bidders(), is_scheduled: market.is_scheduled };
-        if market.task.left_out.is_empty() || market.allocator != Insertion.name() {
-            plan = optimise::improve(&market.task, plan, &hints, countdown);
-        }
-        plan = insertion::improve(&mut market, plan, countdown).await;
-        if !market.has_traffic {
-            plan = optimise::improve_locally(&market.task, plan, market.is_scheduled, countdown);
-        }
+        plan = improve(&mut market, plan, countdown).await;
     }
     declined.retain(|other| other.allocator != market.allocator);
     if let Some(unfit) = &market.unscheduled {
         declined.insert(0, Declined::new(Scheduler.name(), unfit.to_string()));
     }
     Ok(market.explain(plan, declined))
+}
+
+/// The plan after all improvers.
+async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> Plan {
+    let task = market.task.clone();
+    let mut work = Improvement { plan, market, task: &task, grounded: None, countdown };
+    for improver in IMPROVERS {
+        let stage = improver.stage();
+        let (timer, before) = (StageTimer::start(), value(&work.market.task, &work.plan));
+        if stage.is_off() || !improver.improve(&mut work).await {
+            continue;
+        }
+        let saved = before - value(&work.market.task, &work.plan);
+        work.market.exchange.stage_log().add(StageEntry {
+            makespan: Some(work.plan.makespan()),
+            bound: (work.plan.bound > 0.0).then_some(work.plan.bound),
+            gain: Some(if before == 0.0 { 0.0 } else { saved / before.abs() }),
+            who: (saved > 0.0).then(|| stage.planners(work.plan.origin)),
+            ..timer.entry(stage)
+        });
+    }
+    work.plan
 }
 
 /// The plan of the first allocator that has one, or else the one that leaves out least.
@@ -78,13 +101,29 @@ async fn allocate<'a>(
         if let Some(why) = attempts.exchange.failure() {
             return Err(NoAllocation::GaveUp(why));
         }
+        if allocator.stage().is_off() {
+            if attempts.why.is_empty() {
+                attempts.why = format!("the {} allocator is switched off", allocator.name());
+            }
+            continue;
+        }
         attempts.allocator = allocator.name();
+        let timer = StageTimer::start();
         match allocator.allocate(&mut attempts).await {
-            Ok(sold) => return Ok(with_second_opinion(&mut attempts, sold).await),
-            Err(Failure::Declined(reason)) => declined.push(Declined::new(allocator.name(), reason)),
+            Ok(sold) => {
+                let sold = with_second_opinion(&mut attempts, sold).await;
+                log_first_plan(&sold, &timer);
+                return Ok(sold);
+            }
+            Err(Failure::Declined(reason)) => {
+                let entry = StageEntry { why: Some(reason.clone()), ..timer.entry(allocator.stage()) };
+                attempts.exchange.stage_log().add(entry);
+                declined.push(Declined::new(allocator.name(), reason));
+            }
             Err(Failure::Final(end)) => return Err(end),
         }
     }
+    let timer = StageTimer::start();
     // What misses its deadline is given up, for the sake of the rest.
     while attempts.partial.is_none()
         && attempts.request.scope != Scope::Everything
@@ -97,7 +136,20 @@ async fn allocate<'a>(
             return Err(end);
         }
     }
-    attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why))
+    let sold = attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why))?;
+    log_first_plan(&sold, &timer);
+    Ok(sold)
+}
+
+/// An allocator may have called on another, so the market says whose plan it is.
+fn log_first_plan(Sold { market, plan }: &Sold<'_>, timer: &StageTimer) {
+    let Some(stage) = PlanningStage::named(market.allocator) else { return };
+    market.exchange.stage_log().add(StageEntry {
+        makespan: Some(plan.makespan()),
+        bound: (plan.bound > 0.0).then_some(plan.bound),
+        who: Some(stage.planners(plan.origin)),
+        ..timer.entry(stage)
+    });
 }
 
 /// With thorough effort, the scheduler's plan for a small task has to beat that of the sequential auction.

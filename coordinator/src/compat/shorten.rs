@@ -10,7 +10,7 @@ use lamma_planner::{Countdown, Interpreter, MakespanLimits, WorldState};
 use crate::baselines::merge::Merger;
 use crate::mission::result::Origin;
 use crate::mission::understand::{Subgoal, Understanding};
-use crate::optimise::{Hints, improve};
+use crate::optimise::{GroundedTask, Hints, JointSearch};
 use crate::plan::Plan;
 use crate::plan::allocation::{Cut, PackageSpec};
 use crate::plan::draft::Draft;
@@ -106,13 +106,17 @@ fn improved(
     let task =
         DecomposedTask::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     let draft = Draft::of(&model, merger.steps.iter().map(|step| &step.action.act))?;
-    let plan = Plan {
+    let mut plan = Plan {
         schedule: given.plan.clone(),
         bound: how.bound,
         ..Plan::new(&task, draft, Origin::Robots).ok()?
     };
     let hints = Hints { focus: &Focus::new(&model), bidders: request.available.clone(), is_scheduled: false };
-    let plan = improve(&task, plan, &hints, Countdown::from(request.time));
+    if let Some(mut grounded) = GroundedTask::around(&task, &mut plan, &hints, Countdown::from(request.time))
+    {
+        grounded.optimise(&JointSearch, &mut plan);
+        grounded.refine(&mut plan);
+    }
     let bound = plan.bound.max(how.bound);
     let Some(wanted) = how.wanted.as_ref().filter(|_| plan.origin == Origin::Improved) else {
         return Some(Combined { bound, ..given.clone() });

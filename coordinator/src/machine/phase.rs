@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lamma_protocol::message::Step;
 use lamma_protocol::{AgentId, JobId, PackageId, StepIndex, Tick};
 
-use crate::auction::{Auction, Stage};
+use crate::auction::{Auction, Stage, StageLog};
 use crate::plan::allocation::Allocation;
 use crate::plan::team_plan::TeamPlan;
 
@@ -81,6 +81,7 @@ pub(crate) struct Bidding {
     pub round: u32,
     /// The robots called in this round, and when each was last heard.
     pub asked: BTreeMap<AgentId, Tick>,
+    pub stage_log: StageLog,
     pub _cancel: CancelOnDrop,
 }
 

@@ -11,6 +11,7 @@ use crate::mission::result::Origin;
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::draft::Draft;
+use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 use crate::proof::bound::JointTask;
 use crate::proof::reason::{Obstacles, why_infeasible, with_causes};
@@ -25,7 +26,7 @@ const TIMED_OPERATORS: usize = 150;
 const TIMED_EXPANSIONS: u64 = 50_000;
 
 /// A second opinion on the robots' plan.
-pub(super) struct JointSearch;
+pub(crate) struct JointSearch;
 
 /// Whether the classical planner suits, with each step's cost or duration as its length.
 fn is_sequential(space: &Space<'_>) -> bool {
@@ -34,6 +35,10 @@ fn is_sequential(space: &Space<'_>) -> bool {
 }
 
 impl Optimiser for JointSearch {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::JointSearch
+    }
+
     fn suits(&self, space: &Space<'_>, _: &Plan) -> bool {
         let (task, request) = (space.task, space.task.request);
         let is_timed = !space.is_propositional() && temporal::is_needed(task) && space.has_everybody();

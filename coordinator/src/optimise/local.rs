@@ -25,13 +25,13 @@ const LONG_PLAN: usize = 100;
 const PER_STEP_PAIR: f64 = 100_000.0;
 const MOST_WORK: f64 = 400_000_000.0;
 
-/// The plan or a better one. The search gives up on a scheduler's plan unless it gains at once.
+/// Says whether it has searched. The search gives up on a scheduler's plan unless it gains at once.
 pub(crate) fn improve_locally(
     task: &DecomposedTask<'_>,
-    plan: Plan,
+    plan: &mut Plan,
     is_scheduled: bool,
     countdown: Countdown,
-) -> Plan {
+) -> bool {
     let (model, request) = (task.model, task.request);
     let is_open = request.improvement.is_some() && request.kept.is_empty() && task.left_out.is_empty();
     let is_small = request.available.len() <= MOST_ROBOTS
@@ -46,12 +46,12 @@ pub(crate) fn improve_locally(
         || !request.is_unconstrained()
         || !request.knowledge.is_empty()
     {
-        return plan;
+        return false;
     }
-    match search(task, &plan, is_scheduled, countdown) {
-        Some(better) if better.beats(&plan, model) => better,
-        _ => plan,
+    if let Some(better) = search(task, plan, is_scheduled, countdown).filter(|it| it.beats(plan, model)) {
+        *plan = better;
     }
+    true
 }
 
 fn search(task: &DecomposedTask<'_>, plan: &Plan, is_scheduled: bool, countdown: Countdown) -> Option<Plan> {

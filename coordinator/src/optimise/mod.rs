@@ -16,13 +16,20 @@ use lamma_planner::Countdown;
 
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
+use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
+pub(crate) use joint::JointSearch;
 pub(crate) use local::improve_locally;
+pub(crate) use relocation::Relocation;
+pub(crate) use shortest::Shortest;
 pub(crate) use space::Hints;
 use space::Space;
+pub(crate) use windows::Windows;
 
-/// A way to a better plan.
-trait Optimiser {
+/// An improver that searches the grounded task.
+pub(crate) trait Optimiser: Sync {
+    fn stage(&self) -> PlanningStage;
+
     fn suits(&self, space: &Space<'_>, plan: &Plan) -> bool;
 
     fn propose(&self, space: &Space<'_>, plan: &Plan) -> Proposal;
@@ -30,26 +37,66 @@ trait Optimiser {
 
 /// What an optimiser has found.
 #[derive(Default)]
-struct Proposal {
+pub(crate) struct Proposal {
     plan: Option<Plan>,
     /// No plan of the robots in the search space is shorter.
     bound: u32,
 }
 
-/// In the order of their use. The first starts afresh, and the others from the best plan so far.
-const OPTIMISERS: [&dyn Optimiser; 4] =
-    [&joint::JointSearch, &windows::Windows, &shortest::Shortest, &relocation::Relocation];
+/// A task that is grounded for some of the robots, and what is proved of it.
+pub(crate) struct GroundedTask<'a> {
+    space: Space<'a>,
+    /// No plan of these robots is shorter.
+    bound: f64,
+}
 
-/// The plan or a better one, with a lower bound.
-pub(crate) fn improve(
-    task: &DecomposedTask<'_>,
-    plan: Plan,
-    hints: &Hints<'_>,
-    countdown: Countdown,
-) -> Plan {
-    match Space::around(task, &plan, hints, countdown) {
-        Some(space) => optimise(&space, plan, &OPTIMISERS),
-        None => plan,
+impl<'a> GroundedTask<'a> {
+    /// Also gives the plan a first lower bound. `None` if the task is too large to be worth it.
+    pub fn around(
+        task: &'a DecomposedTask<'a>,
+        plan: &mut Plan,
+        hints: &Hints<'_>,
+        countdown: Countdown,
+    ) -> Option<Self> {
+        Some(Self::of(Space::around(task, plan, hints, countdown)?, plan))
+    }
+
+    fn of(space: Space<'a>, plan: &mut Plan) -> Self {
+        let grounded = GroundedTask { bound: plan.bound.max(f64::from(space.floor())), space };
+        plan.bound = grounded.bound_for_team(plan);
+        grounded
+    }
+
+    /// What is proved of some robots is no bound for all.
+    fn bound_for_team(&self, plan: &Plan) -> f64 {
+        if self.space.has_everybody() { self.bound.min(plan.makespan()) } else { 0.0 }
+    }
+
+    /// Says whether the optimiser has searched.
+    pub fn optimise(&mut self, optimiser: &dyn Optimiser, plan: &mut Plan) -> bool {
+        let (space, model) = (&self.space, self.space.task.model);
+        // A search among these robots may start from their own bound.
+        plan.bound = self.bound;
+        let is_optimal = model.objective.is_makespan() && plan.makespan() <= self.bound;
+        let is_wanted =
+            !is_optimal && !space.is_over() && !optimiser.stage().is_off() && optimiser.suits(space, plan);
+        if is_wanted {
+            let proposal = optimiser.propose(space, plan);
+            self.bound = self.bound.max(f64::from(proposal.bound));
+            if let Some(better) = proposal.plan.filter(|proposed| proposed.beats(plan, model)) {
+                *plan = better;
+            }
+        }
+        plan.bound = self.bound_for_team(plan);
+        is_wanted
+    }
+
+    /// The optimisers that start from the given plan, for callers outside the auction's list of improvers.
+    pub fn refine(&mut self, plan: &mut Plan) {
+        let optimisers: [&dyn Optimiser; 3] = [&Windows, &Shortest, &Relocation];
+        for optimiser in optimisers {
+            self.optimise(optimiser, plan);
+        }
     }
 }
 
@@ -58,25 +105,11 @@ pub(crate) fn plan_jointly(task: &DecomposedTask<'_>, countdown: Countdown) -> R
     if temporal::is_needed(task) {
         return temporal::search(task, countdown, None);
     }
-    let (joint, plan) = joint::search(task, countdown)?;
-    let space = Space::whole(task, joint, countdown);
-    Ok(optimise(&space, plan, if task.request.improvement.is_some() { &OPTIMISERS[1..] } else { &[] }))
-}
-
-fn optimise(space: &Space<'_>, mut best: Plan, optimisers: &[&dyn Optimiser]) -> Plan {
-    let model = space.task.model;
-    best.bound = best.bound.max(f64::from(space.floor()));
-    for optimiser in optimisers {
-        let is_optimal = model.objective.is_makespan() && best.makespan() <= best.bound;
-        if is_optimal || space.is_over() || !optimiser.suits(space, &best) {
-            continue;
-        }
-        let Proposal { plan, bound } = optimiser.propose(space, &best);
-        let bound = best.bound.max(f64::from(bound));
-        best = plan.filter(|plan| plan.beats(&best, model)).unwrap_or(best);
-        best.bound = bound;
+    let (joint, mut plan) = joint::search(task, countdown)?;
+    // Here and not among the improvers, which would have to ground the task again.
+    let mut grounded = GroundedTask::of(Space::whole(task, joint, countdown), &mut plan);
+    if task.request.improvement.is_some() {
+        grounded.refine(&mut plan);
     }
-    // What is proved of some robots is no bound for all.
-    best.bound = if space.has_everybody() { best.bound.min(best.makespan()) } else { 0.0 };
-    best
+    Ok(plan)
 }

@@ -14,6 +14,7 @@ use super::{Optimiser, Proposal};
 use crate::mission::result::Origin;
 use crate::plan::Plan;
 use crate::plan::draft::Draft;
+use crate::plan::stages::PlanningStage;
 
 /// The most steps that are moved together: going somewhere, taking something, and bringing it elsewhere through a door.
 const LONGEST_BLOCK: usize = 6;
@@ -24,9 +25,13 @@ const REPLAYS: usize = 4;
 /// The budget does not get a longer plan far.
 const MOST_STEPS: usize = 200;
 
-pub(super) struct Relocation;
+pub(crate) struct Relocation;
 
 impl Optimiser for Relocation {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Relocation
+    }
+
     fn suits(&self, space: &Space<'_>, plan: &Plan) -> bool {
         let task = space.task;
         (space.team.travel.is_some() || !task.model.objective.is_makespan())

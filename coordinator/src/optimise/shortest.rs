@@ -4,10 +4,15 @@ use super::milestones::{milestones, taken_from_others};
 use super::space::{HORIZON, Space};
 use super::{Optimiser, Proposal};
 use crate::plan::Plan;
+use crate::plan::stages::PlanningStage;
 
-pub(super) struct Shortest;
+pub(crate) struct Shortest;
 
 impl Optimiser for Shortest {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::SatShortest
+    }
+
     fn suits(&self, space: &Space<'_>, plan: &Plan) -> bool {
         let steps = if space.team.travel.is_some() { 0.0 } else { plan.makespan() };
         let is_in_reach = steps <= HORIZON || space.task.request.extra_time().is_some();

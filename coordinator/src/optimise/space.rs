@@ -38,7 +38,7 @@ pub(crate) struct Hints<'a> {
 }
 
 /// The task for some of the robots, grounded.
-pub(super) struct Space<'a> {
+pub(crate) struct Space<'a> {
     pub task: &'a DecomposedTask<'a>,
     pub members: Vec<usize>,
     /// The team and the state without the other robots.

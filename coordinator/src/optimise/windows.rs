@@ -3,10 +3,15 @@
 use super::space::Space;
 use super::{Optimiser, Proposal};
 use crate::plan::Plan;
+use crate::plan::stages::PlanningStage;
 
-pub(super) struct Windows;
+pub(crate) struct Windows;
 
 impl Optimiser for Windows {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::SatWindows
+    }
+
     fn suits(&self, space: &Space<'_>, _: &Plan) -> bool {
         space.has_separable_parts()
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_protocol::message::{Order, Package, PlanResult};
+use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::auction::{Addressed, Auction, Progress, Request, Stage};
@@ -26,9 +27,12 @@ impl Coordinator {
             ..request
         };
         let cancel = CancelOnDrop::default();
-        let job = self.hand_out(WorkKind::Resume(Auction::new(request, cancel.0.clone()), Vec::new()));
+        let auction = Auction::new(request, cancel.0.clone());
+        let stage_log = auction.stage_log();
+        let job = self.hand_out(WorkKind::Resume(auction, Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));
-        let bidding = Bidding { stage, awaited, round: 0, asked: BTreeMap::new(), _cancel: cancel };
+        let bidding =
+            Bidding { stage, awaited, round: 0, asked: BTreeMap::new(), stage_log, _cancel: cancel };
         self.enter(Phase::Bidding(Box::new(bidding)));
     }
 
@@ -38,6 +42,13 @@ impl Coordinator {
             Phase::Bidding(bidding) if matches!(bidding.awaited, Awaited::Worker(id) if id == job) => bidding,
             other => return self.put_phase(other),
         };
+        let stages = bidding.stage_log.take();
+        // A standing team plans many times a second, and has no improvers.
+        if !self.fleet.standing {
+            for stage in &stages {
+                self.write(Entry::extension(stage));
+            }
+        }
         match progress {
             Progress::Calls(auction, calls) => {
                 bidding.awaited =
