@@ -1,8 +1,9 @@
 //! The commands in `lamma --help`, grouped by use. clap has only one heading for all of them.
+//! And the few options that `-h` shows of a command with many.
 
 use std::fmt::Write;
 
-use clap::Command;
+use clap::{Arg, Command};
 
 use crate::out::{columns, wrap};
 
@@ -21,6 +22,15 @@ const GROUPS: [(&str, &[&str]); 8] = [
     ("Several hosts", &["prepare", "host", "router"]),
     ("Single processes", &["coordinator", "robot", "simulator"]),
     ("This host", &["doctor", "clean", "completions"]),
+];
+
+/// What most people need of the commands with dozens of options.
+const COMMON_OPTIONS: [(&str, &str); 5] = [
+    ("run", "world goal scene team pddl lm effort executor fault time-limit report format"),
+    ("solve", "world goal scene team pddl lm effort time-limit plan-file format"),
+    ("up", "world scene team run-dir executor http foreground step-ms lm format"),
+    ("fault", "world goal scene team pddl tasks fault recovery jobs out format"),
+    ("bench", "tasks mat-thor robots codmap only method lm jobs out format"),
 ];
 
 const WIDEST: usize = 100;
@@ -52,7 +62,26 @@ pub fn grouped(command: Command) -> Command {
         template,
         "\n{heading}Options:{heading:#}\n{{options}}\n\n`lamma help COMMAND` describes one command."
     );
-    command.help_template(template)
+    with_short_helps(command.help_template(template))
+}
+
+/// Leaves all options but the common ones to `--help`.
+fn with_short_helps(mut command: Command) -> Command {
+    for (name, _) in COMMON_OPTIONS {
+        let pointer = format!("These are the common options; `lamma {name} --help` has all.");
+        // The long form keeps the pointer out of `--help`, and tells clap before it builds that the two helps differ.
+        command = command.mut_subcommand(name, |sub| sub.after_help(pointer).after_long_help(""));
+    }
+    // The subcommands' arguments are deferred until now.
+    command.build();
+    for (name, common) in COMMON_OPTIONS {
+        let hide_if_rare = |arg: Arg| {
+            let is_rare = arg.get_long().is_some_and(|long| !common.split(' ').any(|option| option == long));
+            arg.hide_short_help(is_rare)
+        };
+        command = command.mut_subcommand(name, |sub| sub.mut_args(hide_if_rare));
+    }
+    command
 }
 
 #[cfg(test)]
@@ -69,6 +98,23 @@ mod tests {
             assert_eq!(listed, usize::from(!sub.is_hide_set()), "{}: {help}", sub.get_name());
         }
         assert!(help.contains("Standing teams:\n  up ") && help.contains("--verbose"), "{help}");
+    }
+
+    #[test]
+    fn the_short_help_has_only_the_common_options_and_the_long_one_all() {
+        for (name, common) in super::COMMON_OPTIONS {
+            let help = |flag| {
+                let command = super::grouped(Cli::command());
+                command.try_get_matches_from(["lamma", name, flag]).unwrap_err().to_string()
+            };
+            let (short, long) = (help("-h"), help("--help"));
+            for option in common.split(' ') {
+                let is_listed = |line: &str| line.split_whitespace().next() == Some(&format!("--{option}"));
+                assert!(short.lines().any(is_listed), "{name} --{option}: {short}");
+            }
+            assert!(!short.contains("--lm-price") && short.contains("--help` has all"), "{short}");
+            assert!(long.contains("--lm-price") && !long.contains("--help` has all"), "{long}");
+        }
     }
 
     #[test]
