@@ -28,7 +28,7 @@ impl Notes {
 
     pub fn add(&mut self, kind: &str, mut line: Value) {
         let most = match kind {
-            "awarded" | "plan" | "model" => MOST_OTHERS,
+            "awarded" | "plan" | "model" | "stage" => MOST_OTHERS,
             _ => MOST_FAILURES,
         };
         if self.count(kind) > most {

@@ -46,6 +46,14 @@ function does(run, award) {
   return plan?.robots[award.subtask] || [];
 }
 
+/** The stages that made or improved a plan, and which processes worked in them. */
+function planners(run) {
+  const stages = run.of('stage').filter(stage => stage.who);
+  const row = stage => [stage.stage, time(stage.t), stage.who, number(stage.makespan), time(stage.us)];
+  const made = stages.length > 0 && table('Who planned', ['Stage', 'Ended after', 'Who planned', 'Makespan', 'Took'], stages.map(row));
+  return stages.length > 12 ? h('details', {}, h('summary', {}, 'Who planned'), made) : made;
+}
+
 function awards(run) {
   const all = run.of('awarded');
   if (!all.length) return null;
@@ -73,7 +81,8 @@ function awards(run) {
     return rows.length > 0 && [line && h('h3', {}, caption),
       table(caption, ['Sub-goal', 'Assigned to', 'Reason', 'Other bids', 'Unable'], rows)];
   });
-  return section('awards', 'Task allocation', 'A bid is the cost of a plan in the robot’s own domain.',
+  return section('awards', 'Task allocation', 'A bid is the cost of a plan in the robot’s own domain. The plan that is carried out may come from elsewhere.',
+    planners(run),
     all.length > 12 ? h('details', {}, h('summary', {}, plural(all.length, 'award')), tables) : tables,
     leftOut(run.count('awarded') - all.length, 'award'));
 }
