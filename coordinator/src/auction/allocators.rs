@@ -120,6 +120,24 @@ async fn sell_in_turn<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failu
     Err(attempts.declined())
 }
 
+/// Where a part of the goal is enough and no attempt has given a plan: gives up what misses its deadline, one lot after
+/// the other, until [`Attempts::partial`] has a plan for the rest. Later attempts are offered these lots again.
+pub(super) async fn give_up_late_lots(attempts: &mut Attempts<'_>) -> Result<(), Failure> {
+    let (dropped_before, allocator) = (attempts.dropped.clone(), attempts.allocator);
+    while attempts.partial.is_none() && attempts.request.scope != Scope::Everything {
+        // A late step may serve several lots, such as a goal and its `within`. It stays until all of them are given up.
+        let failed = std::mem::take(&mut attempts.failed);
+        let Some(late) = failed.into_iter().find(|lot| !attempts.dropped.contains_key(lot)) else { break };
+        attempts.dropped.insert(late, LeftOut { why: attempts.why.clone(), proved: false });
+        if let Err(Failure::Final(end)) = SequentialAuction::once(attempts).await {
+            return Err(Failure::Final(end));
+        }
+    }
+    attempts.dropped = dropped_before;
+    attempts.allocator = allocator;
+    Ok(())
+}
+
 /// The sequential auction with full search limits, in which no plan may undo what is reached.
 pub(super) struct CarefulAuction;
 
@@ -179,6 +197,8 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
             return Err(Failure::Declined("the task is too large".into()));
         }
         None => {
+            // Without a plan at hand, a search that cannot keep a deadline would use up half of the time limit.
+            give_up_late_lots(attempts).await?;
             attempts.exchange.enter(Stage::Planning).await;
             let left = attempts.countdown.left().unwrap_or(Duration::MAX);
             let most = if attempts.partial.is_some() { WITH_A_PLAN } else { Duration::MAX };

@@ -26,6 +26,7 @@ mod offers;
 mod own_allocator;
 mod pipeline;
 pub mod reach;
+mod repair;
 mod sale;
 mod search;
 mod stage_log;

@@ -5,12 +5,13 @@ use std::sync::atomic::AtomicBool;
 use lamma_planner::Countdown;
 
 use super::allocator::Allocator;
-use super::allocators::{CarefulAuction, JointSearch, Scheduler, SequentialAuction};
+use super::allocators::{CarefulAuction, JointSearch, Scheduler, SequentialAuction, give_up_late_lots};
 use super::attempts::{Attempts, Failure, Sold};
 use super::exchange::{Exchange, Stage};
 use super::improver::{Grounding, Improvement, Improver, LocalSearch};
 use super::insertion::{Insertion, Reinsertion, value};
 use super::market::Market;
+use super::repair;
 use super::stage_log::{StageEntry, StageTimer};
 use crate::mission::result::Declined;
 use crate::operations::stranding;
@@ -18,7 +19,7 @@ use crate::optimise::{self, Relocation, Shortest, Windows};
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::model::Model;
-use crate::plan::request::{Effort, LeftOut, Planned, Request, Scope};
+use crate::plan::request::{Effort, Planned, Request, Scope};
 use crate::plan::stages::PlanningStage;
 
 /// The allocators, in the order of their use.
@@ -40,7 +41,28 @@ fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
 const IMPROVERS: [&dyn Improver; 7] =
     [&Grounding, &optimise::JointSearch, &Windows, &Shortest, &Relocation, &Reinsertion, &LocalSearch];
 
+/// A repair that has turned out poor competes with a plan that keeps nothing.
 pub(super) async fn plan(
+    request: &Request,
+    exchange: &Exchange,
+    cancel: &AtomicBool,
+) -> Result<Planned, NoAllocation> {
+    let countdown = Countdown::from(request.time);
+    let planned = allocate_and_improve(request, exchange, cancel).await?;
+    if !repair::is_poor(request, &planned) {
+        return Ok(planned);
+    }
+    let timer = StageTimer::start();
+    // The repair is still to be carried out if this finds nothing.
+    let time = countdown.left().map_or(request.time, |left| left / 2);
+    let afresh = Request { kept: Vec::new(), time, ..request.clone() };
+    let fresh = allocate_and_improve(&afresh, exchange, cancel).await.ok();
+    let (chosen, entry) = repair::choose(planned, fresh, timer.entry_named("replanning"));
+    exchange.stage_log().add(entry);
+    Ok(chosen)
+}
+
+async fn allocate_and_improve(
     request: &Request,
     exchange: &Exchange,
     cancel: &AtomicBool,
@@ -124,17 +146,8 @@ async fn allocate<'a>(
         }
     }
     let timer = StageTimer::start();
-    // What misses its deadline is given up, for the sake of the rest.
-    while attempts.partial.is_none()
-        && attempts.request.scope != Scope::Everything
-        && !attempts.failed.is_empty()
-    {
-        let late = std::mem::take(&mut attempts.failed)[0];
-        if attempts.dropped.insert(late, LeftOut { why: attempts.why.clone(), proved: false }).is_none()
-            && let Err(Failure::Final(end)) = SequentialAuction::once(&mut attempts).await
-        {
-            return Err(end);
-        }
+    if let Err(Failure::Final(end)) = give_up_late_lots(&mut attempts).await {
+        return Err(end);
     }
     let sold = attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why))?;
     log_first_plan(&sold, &timer);

@@ -54,8 +54,12 @@ impl StageTimer {
     }
 
     pub fn entry(&self, stage: PlanningStage) -> StageEntry {
+        self.entry_named(stage.name())
+    }
+
+    pub fn entry_named(&self, stage: &'static str) -> StageEntry {
         let elapsed = Self::LONGEST.saturating_sub(self.0.left().unwrap_or(Self::LONGEST));
-        StageEntry { stage: stage.name(), us: elapsed.as_micros() as u64, ..StageEntry::default() }
+        StageEntry { stage, us: elapsed.as_micros() as u64, ..StageEntry::default() }
     }
 }
 

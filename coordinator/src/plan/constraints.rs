@@ -113,7 +113,7 @@ impl Hinted {
         let more = named.len().saturating_sub(MOST_NAMED);
         named.truncate(MOST_NAMED);
         named.extend((more > 0).then(|| format!("and {more} more")));
-        let why = self.compiled.in_users_terms(why);
+        let why = without_twin_alternatives(&self.compiled.in_users_terms(why));
         if named.is_empty() { why } else { format!("{why} ({})", named.join("; ")) }
     }
 
@@ -137,6 +137,23 @@ impl Hinted {
             functions: domain.functions[before.functions.len()..].iter().map(|it| it.name.clone()).collect(),
         }
     }
+}
+
+/// `(or A A)` as `A`. Several facts of the hints may stand for one constraint, and all read the same to the user.
+fn without_twin_alternatives(text: &str) -> String {
+    let mut plain = text.to_owned();
+    for (at, opening) in text.match_indices("(or ") {
+        let rest = &text[at + opening.len()..];
+        let mut depth = 0;
+        let end = rest.find(|letter| {
+            depth += i32::from(letter == '(') - i32::from(letter == ')');
+            depth <= 0
+        });
+        if let Some(first) = end.and_then(|end| rest.get(..=end)) {
+            plain = plain.replace(&format!("(or {first} {first})"), first);
+        }
+    }
+    plain
 }
 
 /// The team with another version of its actions. Members that share a domain still do.

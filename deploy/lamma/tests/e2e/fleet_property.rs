@@ -1,4 +1,4 @@
-//! Over the solvable worlds of `tests/fleets/generated.py`, which mix loads, batteries, a shared resource, windows,
+//! Over the solvable worlds of `tests/benchmarks/fleets/generated.py`, which mix loads, batteries, a shared resource, windows,
 //! exclusive places, doors, a lift with seats and precedence: the team's plan is valid, and its makespan hardly depends on
 //! how the world is written, or on its unit of time.
 //!
@@ -8,7 +8,7 @@ use std::process::Command;
 
 use crate::tools::{Folder, json, missing, output};
 
-const GENERATOR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fleets/generated.py");
+const GENERATOR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/benchmarks/fleets/generated.py");
 
 /// The first has readable names. The others draw names, orders and polarities.
 const RENAMINGS: [&str; 3] = ["0", "1", "2"];

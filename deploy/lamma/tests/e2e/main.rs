@@ -37,6 +37,7 @@ mod pauses;
 mod pddl;
 mod pddl3;
 mod picture;
+mod pipeline;
 mod planner;
 #[cfg(feature = "zenoh")]
 mod privacy;

@@ -1,0 +1,70 @@
+//! The stages of planning: what they log, who is said to have planned, the benchmarks' switch, and repairs.
+
+use std::process::Output;
+
+use serde_json::Value;
+
+use crate::timed_teams::entries;
+use crate::tools::{Folder, json, lamma, output};
+use crate::worlds::shipped;
+
+fn case(name: &str) -> String {
+    format!("{}/tests/cases/planning/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
+fn run(folder: &Folder, world: &str, more: &[&str]) -> (i32, Value) {
+    json(&output(folder, &[&["run", "--world", world, "--bus=inproc", "--format=json"], more].concat()))
+}
+
+fn solve_without(folder: &Folder, stages: &str) -> Output {
+    lamma(folder, &["solve", "--world=w", "--bus=inproc"]).env("LAMMA_WITHOUT", stages).output().unwrap()
+}
+
+#[test]
+fn the_terminal_says_who_planned_with_each_allocator_that_is_left() {
+    let folder = shipped("who-planned", "warehouse", 2, 2);
+    for (without, who) in [
+        ("grounding,reinsertion", "the coordinator assigned the jobs and planned the moves\n"),
+        ("grounding,reinsertion,scheduler", "robots planned their own jobs in their own domains"),
+        ("grounding,scheduler,sequential", "at most two robots planned for the whole team"),
+        ("scheduler,sequential,insertion", "the coordinator planned for the whole team"),
+    ] {
+        let out = solve_without(&folder, without);
+        assert!(out.status.success() && String::from_utf8_lossy(&out.stdout).contains(who), "{out:?}");
+    }
+    assert_eq!(solve_without(&folder, "scheduler,sequential,insertion,joint").status.code(), Some(11));
+    let misspelt = solve_without(&folder, "sheduler");
+    assert_eq!(misspelt.status.code(), Some(20));
+    assert!(String::from_utf8_lossy(&misspelt.stderr).contains("choose from scheduler,"), "{misspelt:?}");
+}
+
+/// The scheduler gives all of a total to one robot, in the first plan and in the repair.
+#[test]
+fn improvers_log_their_gain_and_share_out_a_total_again_after_a_failed_step() {
+    let folder = Folder::new("repair-of-a-total");
+    let (code, result) =
+        run(&folder, &case("repair-of-a-total"), &["--time-limit=600", "--fault=fail tanker1 at time 20"]);
+    assert_eq!((code, &result["injected"][0]["landed"]), (0, &Value::Bool(true)), "{result}");
+
+    let stages = entries(&folder, &result, "stage");
+    let first = |name: &str| stages.iter().find(|entry| entry["stage"] == name).unwrap();
+    let number = |entry: &Value, key: &str| entry[key].as_f64().unwrap();
+    let (before, after) = (number(first("scheduler"), "makespan"), number(first("reinsertion"), "makespan"));
+    assert!(after < before && number(first("reinsertion"), "us") > 0.0, "{stages:?}");
+    assert!((number(first("reinsertion"), "gain") - (1.0 - after / before)).abs() < 1e-6, "{stages:?}");
+
+    assert!(number(first("replanning"), "gain") > 0.5, "{stages:?}");
+    let clean = number(&entries(&folder, &result, "plan")[0], "makespan");
+    assert!(number(&result["plan"], "makespan") <= 1.25 * clean, "{clean}: {stages:?}");
+}
+
+#[test]
+fn a_deadline_that_a_fault_has_put_out_of_reach_stops_no_other_work() {
+    let folder = Folder::new("missed-within");
+    let options = ["--effort=quick", "--fault=disturb r1 at time 3 move urgent to store"];
+    let (code, result) = run(&folder, &case("missed-within"), &options);
+    assert_ne!(code, 0, "{result}");
+    assert_eq!(result["goal"]["missing"], serde_json::json!(["(tote-at urgent dock)"]), "{result}");
+    let reason = result["reason"].as_str().unwrap();
+    assert!(reason.contains("holds by time 12") && !reason.contains("(or (within"), "{reason}");
+}
