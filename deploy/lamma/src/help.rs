@@ -109,7 +109,8 @@ mod tests {
             };
             let (short, long) = (help("-h"), help("--help"));
             for option in common.split(' ') {
-                let is_listed = |line: &str| line.split_whitespace().next() == Some(&format!("--{option}"));
+                let is_listed =
+                    |line: &str| line.split_whitespace().next() == Some(format!("--{option}").as_str());
                 assert!(short.lines().any(is_listed), "{name} --{option}: {short}");
             }
             assert!(!short.contains("--lm-price") && short.contains("--help` has all"), "{short}");
