@@ -6,7 +6,7 @@
 set -euo pipefail
 
 lamma=$(realpath "${1:-target/release/lamma}")
-teams=$(realpath "$(dirname "$0")/teams")
+teams=$(realpath "$(dirname "$0")/benchmarks/teams")
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"

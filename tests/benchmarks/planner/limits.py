@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Whether `lamma plan` keeps its limits of time and memory, from outside: as a whole process, on tasks too hard for them.
 
-    python3 tests/planner/limits.py COLLECTION [--seconds 3,10] [--mib 256,1024]
+    run.py limits -- COLLECTION [--seconds 3,10] [--mib 256,1024]
 
 COLLECTION is a checkout of github.com/aibasel/downward-benchmarks (not shipped). Printed is, for each task and limit,
 how long the process took or the most memory it had, and how much above the limit that is. Tasks that end before the

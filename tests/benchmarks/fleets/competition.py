@@ -84,17 +84,6 @@ def plan(lamma: program.Lamma, folder: Path, domain: str, problem: str) -> float
         raise SystemExit(f"the planner's plan in {folder} is INVALID: {why}") from why
 
 
-def solve(lamma: program.Lamma, folder: Path, options: list[str]) -> program.Solved:
-    usage = [sys.executable, "-I", "-S", str(Path(__file__).resolve().with_name("usage.py")), "usage.txt"]
-    command = [lamma.path, "solve", "--format=json", "--plan-file=team.plan", *options]
-    done = subprocess.run([*usage, *command], cwd=folder, capture_output=True, text=True, check=False)
-    if not (folder / "usage.txt").exists():
-        raise SystemExit(done.stderr)
-    (folder / "result.json").write_text(done.stdout)
-    cpu_s, peak_kib = map(float, (folder / "usage.txt").read_text().split())
-    return program.Solved(program.result_of(done), cpu_s, peak_kib / 1024)
-
-
 def measure(lamma: program.Lamma, options: list[str], instance: Instance, folder: Path) -> Measured:
     domain = instance.domain.read_text()
     problem = instance.problem.read_text()
@@ -103,7 +92,7 @@ def measure(lamma: program.Lamma, options: list[str], instance: Instance, folder
 
     write(folder / "team", domain, problem)
     task = ["--pddl", "domain.pddl", "problem.pddl", "--agent-type", ",".join(instance.agent_types)]
-    solved = solve(lamma, folder / "team", [*task, *options])
+    solved = lamma.solve(folder / "team", [*task, *options], task=None)
     team = None
     if solved.result["outcome"] != "success":
         note = f"{solved.result['outcome']}: {solved.result.get('reason')}"

@@ -1,21 +1,20 @@
 #!/usr/bin/env python3
 """What the record of a run costs: the same run with and without it, in pairs.
 
-    python3 tests/record_cost.py --pairs 40                 # the README's run
-    python3 tests/record_cost.py --pairs 10 --robots 1000   # a large team, in a few processes
+    run.py record-cost -- --pairs 40                 # the README's run
+    run.py record-cost -- --pairs 10 --robots 1000   # a large team, in a few processes
 
 Each pair is two runs, one after the other, in an order that alternates; what counts is the median of the differences
 within the pairs, so that what else the machine does falls out. Where that is much, look at the processor time.
 """
 
 import argparse
-import json
 import random
-import resource
 import statistics
-import subprocess
 import tempfile
 from pathlib import Path
+
+import program
 
 README = [
     "run",
@@ -29,7 +28,7 @@ README = [
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--lamma", default="target/release/lamma", help="the program [default: %(default)s]")
+    program.add_option(parser)
     parser.add_argument("--pairs", type=int, default=20)
     parser.add_argument("--bus", default="iceoryx2", help="`inproc` is one process, and varies less [default: %(default)s]")
     parser.add_argument("--robots", type=int, help="measure `lamma scale` with so many robots instead")
@@ -39,22 +38,20 @@ def arguments() -> argparse.Namespace:
 
 def command(options: argparse.Namespace, folder: Path) -> list[str]:
     if options.robots is None:
-        return [*README, "--bus", options.bus, "--run-dir", str(folder), "--format", "json"]
+        return [*README, "--bus", options.bus, "--run-dir", str(folder)]
     team = ["--agents", str(options.robots), "--workers", str(options.workers)]
-    return ["scale", *team, "--run-dir", str(folder), "--plot", str(folder / "scale.svg"), "--format", "json"]
+    return ["scale", *team, "--run-dir", str(folder), "--plot", str(folder / "scale.svg")]
 
 
 def measure(options: argparse.Namespace, *more: str) -> tuple[float, float]:
     """The time that a run took and the processor time of all its processes, in milliseconds."""
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
     with tempfile.TemporaryDirectory() as folder:
-        run = [options.lamma, *command(options, Path(folder) / "run"), *more]
-        done = subprocess.run(run, check=True, capture_output=True, text=True)
-        result = json.loads(done.stdout)
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    cpu = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+        done = program.find(options.lamma).measure(*command(options, Path(folder) / "run"), *more)
+    result = done.result
+    if result.get("outcome", "success") != "success":
+        raise SystemExit(f"{result['outcome']}: {result.get('reason')}")
     wall = result["elapsed_ms"] if options.robots is None else 1e3 * result["levels"][0]["total_s"]
-    return wall, 1e3 * cpu
+    return wall, 1e3 * done.cpu_s
 
 
 def interval(values: list[float]) -> tuple[float, float]:

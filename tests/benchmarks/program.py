@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import sys
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -16,7 +17,9 @@ class Invalid(Exception):
 
 
 @dataclass(frozen=True)
-class Solved:
+class Measured:
+    """A command's result, the CPU time of all its processes, and the memory of the largest."""
+
     result: dict[str, Any]
     cpu_s: float
     peak_mib: float
@@ -41,17 +44,24 @@ class Lamma:
             raise SystemExit(f"lamma {' '.join(map(str, args))}: exit code {done.returncode}\n{done.stderr[-500:]}")
         return done.stdout
 
-    def solve(self, world: Path, options: list[str]) -> Solved:
-        """Leaves the run's folder, `result.json` and `team.plan` in the world's folder."""
-        (world / "team.plan").unlink(missing_ok=True)
-        measured = [sys.executable, "-I", "-S", str(Path(__file__).resolve().with_name("usage.py")), "usage.txt"]
-        command = [self.path, "solve", "--world=.", "--format=json", "--plan-file=team.plan", *options]
-        done = subprocess.run([*measured, *command], cwd=world, capture_output=True, text=True, check=False)
-        if not (world / "usage.txt").exists():
+    def measure(self, *args: object, folder: Path | None = None) -> Measured:
+        """Runs a command that takes `--format`."""
+        with tempfile.NamedTemporaryFile("r") as usage:
+            counter = [sys.executable, "-I", "-S", str(Path(__file__).resolve().with_name("usage.py")), usage.name]
+            command = [*counter, self.path, *map(str, args), "--format=json"]
+            done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+            figures = usage.read().split()
+        if not figures:
             raise SystemExit(done.stderr)
-        (world / "result.json").write_text(done.stdout)
-        cpu_s, peak_kib = map(float, (world / "usage.txt").read_text().split())
-        return Solved(result_of(done), cpu_s, peak_kib / 1024)
+        cpu_s, peak_kib = map(float, figures)
+        return Measured(result_of(done), cpu_s, peak_kib / 1024)
+
+    def solve(self, folder: Path, options: list[str], task: str | None = "--world=.") -> Measured:
+        """Leaves the run's folder, `result.json` and `team.plan` in `folder`. With no `task`, the options name it."""
+        (folder / "team.plan").unlink(missing_ok=True)
+        solved = self.measure("solve", *filter(None, [task]), "--plan-file=team.plan", *options, folder=folder)
+        (folder / "result.json").write_text(json.dumps(solved.result))
+        return solved
 
     def validate(self, world: Path, plan: str) -> Price:
         domain = "union.pddl" if (world / "union.pddl").exists() else "domain.pddl"
@@ -67,7 +77,7 @@ class Lamma:
         # The validator's steps take no time, and a team's take 1.
         return Price(price.makespan + 1 - min(start for start, _ in steps), price.cost)
 
-    def price(self, world: Path, solved: Solved) -> Price:
+    def price(self, world: Path, solved: Measured) -> Price:
         """What the validator makes of the team's plan."""
         plan = solved.result["plan"]
         lines = [line for line in (world / "team.plan").read_text().splitlines() if line and line[0] != ";"]

@@ -7,7 +7,6 @@ Peers are taken from $FAST_DOWNWARD (fast-downward.py) and $KAIROS, and left out
 import argparse
 import json
 import os
-import resource
 import signal
 import statistics
 import subprocess
@@ -19,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import depot
+import program
 
 LAMMA = os.path.abspath(os.environ["LAMMA"]) if "LAMMA" in os.environ else "lamma"
 SENTENCE = "Put the tomato and the lettuce in the fridge, then switch off the light"
@@ -51,18 +51,15 @@ def lamma(*args: object) -> str:
     return done.stdout
 
 
-def children_cpu() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
-
-
 def run(*args: object) -> Run:
-    before = children_cpu()
-    result = json.loads(lamma("run", *args, "--format=json", "--time-limit=600", "--join-limit=120"))
+    done = program.Lamma(LAMMA).measure("run", *args, "--time-limit=600", "--join-limit=120")
+    result = done.result
+    if result["outcome"] != "success":
+        raise SystemExit(f"lamma run {' '.join(map(str, args))}: {result['outcome']}: {result.get('reason')}")
     folder = Path(result["run_dir"])
     record = [json.loads(line) for line in (folder / "record.jsonl").read_text().splitlines()]
     peak_kib = json.loads((folder / "usage-coordinator.json").read_text())["peak_kib"]
-    return Run(result, record, children_cpu() - before, peak_kib / 1024)
+    return Run(result, record, done.cpu_s, peak_kib / 1024)
 
 
 def depots(sizes: list[tuple[int, int, int]]) -> Iterator[Row]:

@@ -73,7 +73,7 @@ def report(row: str, runs: list[Run]) -> None:
     tables.line(
         row,
         *(tables.number(run.ratio, 2) for run in runs),
-        tables.number(mean(ratios) if len(ratios) == len(runs) else None, 2),
+        tables.number(mean(ratios) if len(ratios) == len(runs) else None, 3),
         tables.number(max(run.cpu_s for run in runs), 1),
         "; ".join(dict.fromkeys(" ".join(run.note.split())[:120] for run in runs)),
     )

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """How long `lamma plan` takes, as a whole process, on household tasks of 6 to 60 objects.
 
-    python3 tests/planner/household.py [--tasks 20] [--lamma-p DIR] [--peer-every 10] [--warm 50]
+    run.py planner-household -- [--tasks 20] [--lamma-p DIR] [--peer-every 10] [--warm 50]
 
 Tasks are generated from the seed: for `kitchen.pddl` beside this file and, with `--lamma-p`, for the domains
 `allactionrobot.pddl` (numbers) and `robot1.pddl` of LaMMA-P in that folder (not shipped). Printed are the median and
@@ -108,7 +108,7 @@ def main():
     downward = ipc.tool("FAST_DOWNWARD", "fast-downward.py")
     if not downward:
         print("fast-downward.py is not installed: no comparison", file=sys.stderr)
-    worlds = [("kitchen", os.path.join(ipc.HERE, "kitchen.pddl"), kitchen)]
+    worlds = [("kitchen", os.path.join(ipc.ROOT, "tests/planner/kitchen.pddl"), kitchen)]
     if options.lamma_p:
         given = os.path.abspath(options.lamma_p)
         worlds.append(("robot1", os.path.join(given, "robot1.pddl"), lamma_p))

@@ -9,7 +9,6 @@ further plans. The exit code is 1 if a run does not reach its goal.
 
 import argparse
 import json
-import subprocess
 import sys
 import tempfile
 from dataclasses import dataclass
@@ -50,20 +49,16 @@ class Run:
     revealed_cpu_s: float
 
 
-def measured(lamma: program.Lamma, folder: Path, *options: str) -> tuple[subprocess.CompletedProcess[str], float]:
-    """A run of the world in this folder, and its CPU seconds."""
-    usage = [sys.executable, "-I", "-S", str(Path(__file__).resolve().with_name("usage.py")), "usage.txt"]
-    command = [lamma.path, "run", "--world=.", "--format=json", "--time-limit=600", *options]
-    done = subprocess.run([*usage, *command], cwd=folder, capture_output=True, text=True, check=False)
-    return done, float((folder / "usage.txt").read_text().split()[0])
+def measured(lamma: program.Lamma, folder: Path, *options: str) -> program.Measured:
+    return lamma.measure("run", "--world=.", "--time-limit=600", *options, folder=folder)
 
 
 def revealed_cpu_s(lamma: program.Lamma, folder: Path) -> float:
     """The CPU seconds of the same run with nothing hidden."""
-    done, cpu_s = measured(lamma, folder, "--run-dir=revealed", "--reveal")
-    if done.returncode != 0:
-        raise SystemExit(f"the run with --reveal failed: {done.stdout}{done.stderr}")
-    return cpu_s
+    done = measured(lamma, folder, "--run-dir=revealed", "--reveal")
+    if done.result["outcome"] != "success":
+        raise SystemExit(f"the run with --reveal failed: {done.result.get('reason')}")
+    return done.cpu_s
 
 
 def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
@@ -71,8 +66,8 @@ def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         hidden_worlds.write(world, folder, hide=True)
-        done, cpu_s = measured(lamma, folder, "--run-dir=run")
-        result = program.result_of(done)
+        done = measured(lamma, folder, "--run-dir=run")
+        result = done.result
         if "plan" not in result:
             raise SystemExit(f"seed {seed}: {result['reason']}")
         if result["outcome"] != "success":
@@ -84,7 +79,7 @@ def run(lamma: program.Lamma, row: Row, seed: int) -> Run:
             greedy=hidden_worlds.search(world, informed=False),
             clairvoyant=hidden_worlds.clairvoyant(world)[1],
             plans=sum(json.loads(entry)["kind"] == "plan" for entry in entries),
-            cpu_s=cpu_s,
+            cpu_s=done.cpu_s,
             revealed_cpu_s=revealed_cpu_s(lamma, folder),
         )
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs planners over the planning competition's tasks and prints how they compare.
 
-    python3 tests/planner/ipc.py COLLECTION [--suite satisficing|optimal] [--time-limit 30] [--only TEXT] [--rows FILE]
+    run.py ipc -- COLLECTION [--suite satisficing|optimal] [--time-limit 30] [--only TEXT] [--rows FILE]
 
 COLLECTION is a checkout of github.com/aibasel/downward-benchmarks (not shipped here). The instances come from
 `satisficing.txt` or `optimal.txt` beside this file; `--list-rule` prints the suite's list anew from the collection, by the rule
@@ -42,7 +42,7 @@ import tempfile
 import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-ROOT = os.path.dirname(os.path.dirname(HERE))
+ROOT = os.path.normpath(os.path.join(HERE, "../../.."))
 
 
 # --- the collection ------------------------------------------------------------------------------------------

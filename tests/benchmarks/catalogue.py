@@ -1,0 +1,167 @@
+"""Every benchmark: its command, and the columns of its tables that are compared."""
+
+from dataclasses import dataclass, replace
+
+
+@dataclass(frozen=True)
+class Benchmark:
+    about: str
+    # From the repository's root. {lamma} is the binary, and {data} the folder of third-party data.
+    command: str
+    # What the caller must add behind `--`.
+    needs: str = ""
+    # How many cells at its beginning name a row.
+    keys: int = 1
+    # Columns of plan quality, by what is better, and columns of time.
+    lower: tuple[str, ...] = ()
+    higher: tuple[str, ...] = ()
+    times: tuple[str, ...] = ()
+    # The share by which a column's geometric mean may get worse. A standing team's figures vary from run to run.
+    tolerance: float = 0.01
+    # Whether that holds for each row, too.
+    is_strict: bool = False
+
+
+FLEETS, TEAMS, PLANNER = (f"tests/benchmarks/{folder}" for folder in ("fleets", "teams", "planner"))
+STANDING = "deploy/python/tests"
+VARYING = 0.1
+
+fleets = Benchmark(
+    "public routing, shop and path-finding instances; `-- --peers` adds PyVRP and CP-SAT",
+    f"{FLEETS}/measure.py {{data}}/fleets",
+    lower=("ours",),
+    times=("CPU, s",),
+)
+twists = Benchmark(
+    "deliveries with one of 26 twists, beside a greedy dispatcher",
+    f"{FLEETS}/twists.py",
+    lower=("mean",),
+    times=("most CPU, s",),
+)
+depot = Benchmark(
+    "deliveries by 16 and 100 robot processes",
+    f"{TEAMS}/measure.py depot",
+    keys=2,
+    lower=("makespan",),
+    times=("first step, s",),
+)
+
+
+def variant(benchmark: Benchmark, about: str, arguments: str) -> Benchmark:
+    return replace(benchmark, about=about, command=f"{benchmark.command} {arguments}")
+
+
+BENCHMARKS = {
+    "quick": Benchmark(
+        "small tasks that need every stage of planning; CI runs it",
+        "tests/benchmarks/quick.py",
+        lower=("value",),
+        higher=("lower bound",),
+        times=("CPU, s",),
+        is_strict=True,
+    ),
+    "stages": Benchmark("the same tasks without each stage in turn", "tests/benchmarks/stages.py"),
+    "fleets": fleets,
+    "fleets-second": variant(fleets, "the same in another encoding", "--encoding=second"),
+    "twists": twists,
+    "twists-40": variant(twists, "the same with 40 robots", "--robots=40"),
+    "twists-further": variant(twists, "ten more twists", "--further"),
+    "twists-unseen": variant(twists, "the ten twists that are kept for evaluation", "--unseen"),
+    "scaling": Benchmark(
+        "growing teams on the same goals",
+        f"{FLEETS}/scaling.py",
+        keys=2,
+        lower=("4 robots", "8 robots", "16 robots", "32 robots"),
+        times=("CPU, s",),
+    ),
+    "competition": Benchmark(
+        "temporal competition instances as teams, beside `lamma plan`",
+        f"{FLEETS}/competition.py",
+        needs="COLLECTION",
+        lower=("team",),
+        times=("team's CPU, s",),
+    ),
+    "hidden": Benchmark(
+        "hidden state, beside a greedy search",
+        f"{FLEETS}/hidden.py",
+        lower=("lamma",),
+        higher=("Reached",),
+        times=("CPU s a plan",),
+    ),
+    "depot": depot,
+    "depot-1000": replace(depot, about="the same with 1,000", command=f"{TEAMS}/measure.py depot-1000"),
+    "worlds": Benchmark(
+        "shipped worlds with 50 robots", f"{TEAMS}/measure.py worlds", lower=("makespan",), times=("first step, s",)
+    ),
+    "kill": Benchmark(
+        "the repair after one of 100 robots is killed",
+        f"{TEAMS}/measure.py kill",
+        higher=("survivors that keep their plans",),
+        times=("death to new plan, s",),
+    ),
+    "household": Benchmark(
+        "one instruction for 3 to 100 robots", f"{TEAMS}/measure.py household", lower=("makespan",), times=("CPU, s",)
+    ),
+    "service": Benchmark(
+        "a standing team on a site with two floors, beside nearest-order dispatching",
+        f"{TEAMS}/service.py table --lamma={{lamma}}",
+        keys=3,
+        higher=("Delivered", "Replayed", "Clocked"),
+        times=("CPU s an order",),
+        tolerance=VARYING,
+    ),
+    "service-world": Benchmark("writes one of its worlds", f"{TEAMS}/service.py write", needs="DIR ROW"),
+    "lifelong": Benchmark(
+        "a standing team's deliveries on public maps, beside the same reference",
+        f"{STANDING}/lifelong_table.py {{lamma}} {{data}}",
+        keys=2,
+        higher=("Throughput",),
+        times=("CPU s an order",),
+        tolerance=VARYING,
+    ),
+    "lifelong-run": Benchmark("one such run", f"{STANDING}/lifelong.py {{lamma}}", needs="MAP ROBOTS ORDERS"),
+    "latency": Benchmark(
+        "a standing team's missions a second, and the time to a mission's first step",
+        f"{STANDING}/benchmark.py --missions=1000",
+        keys=0,
+        times=("median_ms", "p99_ms"),
+    ),
+    "stream": Benchmark("the latency of missions, beside nearest-robot dispatching", f"{STANDING}/stream.py"),
+    "soak": Benchmark("5,000 missions with kills", f"{STANDING}/soak.py"),
+    "step-cost": Benchmark("each process's CPU time for an executor's step", f"{STANDING}/step_cost.py"),
+    "look-ahead": Benchmark("what steps ahead gain for vehicles that brake", f"{STANDING}/braking.py"),
+    "http": Benchmark("the HTTP API under load", f"{STANDING}/http_load.py"),
+    "vehicles": Benchmark("missions of virtual VDA 5050 vehicles, with kills", "tests/vehicles/missions.py"),
+    "vehicles-braking": Benchmark(
+        "such vehicles with one and with two open steps",
+        "tests/vehicles/braking.py",
+        lower=("Ratio",),
+        tolerance=VARYING,
+    ),
+    "record-cost": Benchmark("what the event log costs", f"{TEAMS}/record_cost.py"),
+    "hosts": Benchmark("three network namespaces with a cut link", "tests/hosts.sh {lamma}"),
+    "tls": Benchmark("600 deliveries over TLS", "tests/tls.sh {lamma}"),
+    "impossible": Benchmark("Fast Downward on the verdicts of a campaign", f"{TEAMS}/impossible.py", needs="DIR"),
+    "sentences": Benchmark("instructions with constraints", "tests/language/score.py {lamma}", needs="DIR"),
+    "map-thor": Benchmark("MAP-THOR's instructions", "tests/language/map_thor.py {lamma}", needs="CHECKOUT"),
+    "chat": Benchmark("the paper's tables for a chat model", "tests/chat/tables.sh", needs="record|replay CASSETTES OUT"),
+    "ipc": Benchmark("`lamma plan` beside other planners", f"{PLANNER}/ipc.py --lamma={{lamma}}", needs="COLLECTION"),
+    "planner-household": Benchmark("its time on household tasks", f"{PLANNER}/household.py --lamma={{lamma}}"),
+    "limits": Benchmark("how it keeps its limits", f"{PLANNER}/limits.py --lamma={{lamma}}", needs="COLLECTION"),
+    "temporal": Benchmark(
+        "temporal planning, beside Kairos and LPG-td",
+        f"{PLANNER}/temporal.py --lamma={{lamma}}",
+        needs="--instances COLLECTION --lpg PATH --out DIR",
+    ),
+    "docks": Benchmark("one rule as a constraint and as a predicate", f"{PLANNER}/docks.py --lamma={{lamma}}"),
+    "val": Benchmark("`lamma validate` beside VAL", f"{PLANNER}/val.py --lamma={{lamma}}", needs="--val PATH"),
+    "val-constraints": Benchmark(
+        "the same with constraints", f"{PLANNER}/val_constraints.py --lamma={{lamma}}", needs="--val PATH"
+    ),
+    "ipc2006": Benchmark(
+        "competition instances with preferences, before VAL",
+        f"{PLANNER}/ipc2006.py --lamma={{lamma}}",
+        needs="COLLECTION --val PATH",
+    ),
+    "pddl3": Benchmark("random constraints, beside Kairos", "tests/language/pddl3.py {lamma}", needs="KAIROS"),
+}

@@ -1,0 +1,126 @@
+"""Runs small tasks, of which each stage of planning decides at least one, and prints the quality of their plans.
+
+The simulator checks every step. Effort is counted, so the values are the same on every host. The value is the metric
+where a task has one, and else the makespan. The exit code is 1 if a task does not reach its goal.
+"""
+
+import argparse
+import json
+import sys
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import program
+import tables
+from sites import standard
+from sites.grid import Size
+
+HERE = Path(__file__).resolve().parent
+CASES = HERE.parents[1] / "deploy/lamma/tests/cases"
+# Writes what a task needs into an empty folder, and gives the arguments of `lamma run` there.
+Task = Callable[[program.Lamma, Path], list[str]]
+
+
+def shipped(example: str, robots: int, goals: int, *options: str) -> Task:
+    def write(lamma: program.Lamma, folder: Path) -> list[str]:
+        lamma.output("new", "--world", folder / "w", "--example", example, f"--robots={robots}", f"--goals={goals}")
+        return ["--world=w", *options]
+
+    return write
+
+
+def twist(name: str, robots: int, jobs: int, *options: str) -> Task:
+    def write(_: program.Lamma, folder: Path) -> list[str]:
+        standard.write(name, Size(robots, jobs, side=8), 1, folder / "w")
+        return ["--world=w", *options]
+
+    return write
+
+
+def pddl(source: Path, *options: str) -> Task:
+    return lambda _lamma, _folder: ["--pddl", str(source / "domain.pddl"), str(source / "problem.pddl"), *options]
+
+
+def household(instruction: str, team: str, *options: str) -> Task:
+    return lambda _lamma, _folder: [instruction, "--scene=FloorPlan6", f"--team={team}", *options]
+
+
+CHORES = "Wash the plate, slice the bread and put the egg in the microwave"
+QUICK = "--effort=quick"
+TASKS: dict[str, Task] = {
+    "warehouse": shipped("warehouse", 12, 24),
+    "small-warehouse": shipped("warehouse", 3, 4),
+    "hospital": shipped("hospital", 8, 12),
+    "assembly": shipped("assembly", 4, 4),
+    "traffic": shipped("traffic", 16, 16),
+    "fridge": household("Put the tomato, the apple and the lettuce in the fridge", "robot1,robot2"),
+    "fridge-travel": household("Put the tomato, the apple and the lettuce in the fridge", "robot1,robot2", "--travel"),
+    # Without improvers, which would make up for a missing allocator.
+    "chores": household(CHORES, "robot1,robot2,robot3", QUICK, "--no-improve"),
+    "held": twist("held", 4, 8, QUICK, "--no-improve"),
+    "heading": twist("heading", 4, 8, QUICK),
+    "stock": twist("stock", 4, 8, QUICK),
+    "total": pddl(CASES / "planning/repair-of-a-total", "--agent-type=tanker"),
+    "deadline": pddl(CASES / "teams/timed-literals"),
+    "towers": pddl(HERE / "tasks/towers", "--agent-type=arm", QUICK),
+    "priced-towers": pddl(HERE / "tasks/priced-towers", "--agent-type=arm", QUICK),
+    "tiles": pddl(HERE / "tasks/tiles", "--agent-type=arm", QUICK),
+}
+
+
+@dataclass(frozen=True)
+class Run:
+    value: float | None
+    bound: float
+    cpu_s: float
+    # The event log's entries of the kind `stage`.
+    stages: list[dict[str, Any]]
+    failure: str
+
+    def planners(self) -> list[str]:
+        """The stages that have made the plan or a better one."""
+        return [entry["stage"] for entry in self.stages if "who" in entry]
+
+
+def run(lamma: program.Lamma, task: Task) -> Run:
+    with tempfile.TemporaryDirectory(prefix="lamma-quick-") as scratch:
+        folder = Path(scratch)
+        # The limits are far away, so that the host's load decides nothing.
+        options = ["--bus=inproc", "--run-dir=run", "--time-limit=600", "--stall-limit=120"]
+        done = lamma.measure("run", *task(lamma, folder), *options, folder=folder)
+        log = folder / "run/record.jsonl"
+        entries = [json.loads(line) for line in log.read_text().splitlines()] if log.exists() else []
+    stages, result = [entry for entry in entries if entry["kind"] == "stage"], done.result
+    if result["outcome"] != "success":
+        return Run(None, 0, done.cpu_s, stages, " ".join(f"{result['outcome']}: {result['reason']}".split())[:120])
+    plan = result["plan"]
+    return Run(plan.get("cost", plan["makespan"]), plan["makespan_lower_bound"], done.cpu_s, stages, "")
+
+
+def arguments(description: str) -> tuple[program.Lamma, list[str]]:
+    parser = argparse.ArgumentParser(description=description)
+    parser.add_argument("tasks", nargs="*", help=f"of {', '.join(TASKS)}; all by default")
+    program.add_option(parser)
+    args = parser.parse_args()
+    if unknown := [name for name in args.tasks if name not in TASKS]:
+        parser.error(f"there is no task {unknown[0]}")
+    return program.find(args.lamma), args.tasks or list(TASKS)
+
+
+def main() -> int:
+    lamma, names = arguments(__doc__)
+    tables.head("task", "value", "lower bound", "CPU, s", "planned by")
+    has_failed = False
+    for name in names:
+        done = run(lamma, TASKS[name])
+        figures = tables.number(done.value, 2), f"{done.bound:g}", f"{done.cpu_s:.1f}"
+        tables.line(name, *figures, done.failure or ", ".join(done.planners()) or "-")
+        has_failed |= done.value is None
+    return int(has_failed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

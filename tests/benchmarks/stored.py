@@ -1,0 +1,56 @@
+"""The stored results, and the tables that the manual and DECISIONS.md take from them."""
+
+import os
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+from markdown import Table, tables_in
+
+ROOT = Path(__file__).resolve().parents[2]
+RESULTS = Path(__file__).resolve().with_name("results")
+PAGES = [ROOT / "docs/benchmarks.md", ROOT / "DECISIONS.md"]
+# On a page, the tables of a benchmark stand between these two comments.
+PLACE = re.compile(r"(<!-- results: (\S+) -->\n).*?(<!-- end of results -->)", re.DOTALL)
+
+
+@dataclass(frozen=True)
+class Result:
+    # The build and the processor. Times are comparable only where these agree.
+    setting: str
+    tables: list[Table]
+
+    def __str__(self) -> str:
+        return "\n\n".join([*map(str, self.tables), self.setting]) + "\n"
+
+
+def setting(lamma: str) -> str:
+    folder = Path(lamma).parent.name
+    build = f"a {folder} build" if folder in ("debug", "release") else "a build of an unknown profile"
+    model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
+    processor = " ".join(model[1].split()) if model else os.uname().machine
+    return f"Measured with {build} on {len(os.sched_getaffinity(0))} cores ({processor})."
+
+
+def load(name: str) -> Result | None:
+    file = RESULTS / f"{name}.md"
+    if not file.exists():
+        return None
+    text = file.read_text()
+    return Result(text.splitlines()[-1], tables_in(text))
+
+
+def with_results(page: str) -> str:
+    """A table without a stored result stays as it is."""
+
+    def filled(place: re.Match[str]) -> str:
+        result = load(place[2])
+        return f"{place[1]}\n{result}\n{place[3]}" if result else place[0]
+
+    return PLACE.sub(filled, page)
+
+
+def store(name: str, result: Result) -> None:
+    (RESULTS / f"{name}.md").write_text(str(result))
+    for page in PAGES:
+        page.write_text(with_results(page.read_text()))
