@@ -16,6 +16,7 @@ use crate::optimise;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::lots::depths;
 use crate::plan::request::{Effort, LeftOut, Scope};
+use crate::plan::stages::PlanningStage;
 
 /// How often lots that came too late are moved to the front.
 const REORDERINGS: usize = 2;
@@ -28,8 +29,8 @@ const WITH_A_PLAN: Duration = Duration::from_secs(5);
 pub(super) struct Scheduler;
 
 impl Allocator for Scheduler {
-    fn name(&self) -> &'static str {
-        "scheduler"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Scheduler
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -81,14 +82,17 @@ pub(super) struct SequentialAuction;
 impl SequentialAuction {
     /// One attempt, after what still works of the last plan.
     pub async fn once<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> {
+        if PlanningStage::Sequential.is_off() {
+            return Err(attempts.declined());
+        }
         attempts.allocator = SequentialAuction.name();
         attempts.sell(attempts.market_with_kept_steps(), Reached::MayBeUndone, Method::Sequential).await
     }
 }
 
 impl Allocator for SequentialAuction {
-    fn name(&self) -> &'static str {
-        "sequential"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Sequential
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -116,12 +120,30 @@ async fn sell_in_turn<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failu
     Err(attempts.declined())
 }
 
+/// Where a part of the goal is enough and no attempt has given a plan: gives up what misses its deadline, one lot after
+/// the other, until [`Attempts::partial`] has a plan for the rest. Later attempts are offered these lots again.
+pub(super) async fn give_up_late_lots(attempts: &mut Attempts<'_>) -> Result<(), Failure> {
+    let (dropped_before, allocator) = (attempts.dropped.clone(), attempts.allocator);
+    while attempts.partial.is_none() && attempts.request.scope != Scope::Everything {
+        // A late step may serve several lots, such as a goal and its `within`. It stays until all of them are given up.
+        let failed = std::mem::take(&mut attempts.failed);
+        let Some(late) = failed.into_iter().find(|lot| !attempts.dropped.contains_key(lot)) else { break };
+        attempts.dropped.insert(late, LeftOut { why: attempts.why.clone(), proved: false });
+        if let Err(Failure::Final(end)) = SequentialAuction::once(attempts).await {
+            return Err(Failure::Final(end));
+        }
+    }
+    attempts.dropped = dropped_before;
+    attempts.allocator = allocator;
+    Ok(())
+}
+
 /// The sequential auction with full search limits, in which no plan may undo what is reached.
 pub(super) struct CarefulAuction;
 
 impl Allocator for CarefulAuction {
-    fn name(&self) -> &'static str {
-        SequentialAuction.name()
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Sequential
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -138,8 +160,8 @@ impl Allocator for CarefulAuction {
 pub(super) struct JointSearch;
 
 impl Allocator for JointSearch {
-    fn name(&self) -> &'static str {
-        "joint"
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Joint
     }
 
     fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
@@ -163,6 +185,9 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
         Some(why) => Err(NoAllocation::Infeasible(why)),
         // Joint search knows only the final state, so an order or named robots get one lot after the other instead.
         None if !request.is_unconstrained() => {
+            if PlanningStage::Sequential.is_off() {
+                return Err(attempts.declined());
+            }
             attempts.allocator = SequentialAuction.name();
             return attempts.sell(attempts.market(), Reached::Protected, Method::Sequential).await;
         }
@@ -172,6 +197,8 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
             return Err(Failure::Declined("the task is too large".into()));
         }
         None => {
+            // Without a plan at hand, a search that cannot keep a deadline would use up half of the time limit.
+            give_up_late_lots(attempts).await?;
             attempts.exchange.enter(Stage::Planning).await;
             let left = attempts.countdown.left().unwrap_or(Duration::MAX);
             let most = if attempts.partial.is_some() { WITH_A_PLAN } else { Duration::MAX };

@@ -318,7 +318,7 @@ fn a_restarted_simulator_goes_on_after_a_discovery_that_leaves_the_plan_as_it_is
 #[test]
 fn a_released_journal_without_records_of_its_pauses_opens() {
     let folder = Folder::new("hidden-released");
-    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/e10efd25/hidden-run/.");
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/e10efd25/hidden-journal/.");
     assert!(Command::new("cp").args(["-r", stored]).arg(&folder.0).status().unwrap().success());
     let stored_spec = std::fs::read_to_string(folder.0.join("run.json")).unwrap();
     folder.file("run.json", &stored_spec.replace("\"./", &format!("\"{}/", folder.0.display())));
