@@ -8,6 +8,15 @@ use thiserror::Error;
 /// Begins each assumption that records a part of the instruction as ignored.
 pub const LEFT_OUT: &str = "this can be left out: ";
 
+/// Begins each assumption that records a choice among objects which the instruction has left open. What is proved of
+/// such a mission holds for that choice only.
+#[doc(hidden)]
+pub const OPEN_CHOICE: &str = "the choice was left open: ";
+
+/// The same for an action that is forbidden as a whole, for an effect that it may have.
+#[doc(hidden)]
+pub const WIDENED: &str = "more is forbidden than was said: ";
+
 /// The longest instruction that is read without a chat model, in bytes.
 const LONGEST_INSTRUCTION: usize = 16 * 1024;
 

@@ -1,6 +1,6 @@
 //! Records a model's answers and plays them back, keyed by what was asked.
 //!
-//! A cassette is JSON Lines: `{"key", "prompts", "request", "reply" | "error"}`. The key is a hash of the request's body;
+//! A cassette is JSON Lines: `{"key", "prompts", "format", "request", "reply" | "error"}`. The key is a hash of the request's body;
 //! neither the endpoint nor any key of an account is part of it. Answers are found by what was asked, not by their order,
 //! so a replay may ask in parallel or in part. `prompts` names the version of the questions; earlier releases had but one
 //! and did not name it. A cassette may be packed by gzip: each line repeats the room.
@@ -22,6 +22,7 @@ use lamma_domains::records::{decode, records};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::modules::format::Format;
 use crate::prompt;
 use crate::transport::{Reply, Transport, TransportError};
 
@@ -32,12 +33,18 @@ struct Line {
     again: Option<u32>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     prompts: Option<String>,
+    /// The version of the schemas and of what is filled into the prompts. A user's own prompts hide it in `prompts`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    format: Option<u32>,
     request: Value,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     reply: Option<Reply>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     error: Option<TransportError>,
 }
+
+/// Cassettes name their format from this one on.
+const FORMAT: u32 = 5;
 
 /// FNV-1a with 128 bits over the canonical body (serde_json orders keys), after a number that every cassette has there.
 fn key(body: &Value) -> String {
@@ -54,20 +61,19 @@ struct WorldPrompt {
     key: (String, usize),
     /// The facts that it shows, without their parentheses.
     facts: BTreeSet<String>,
-    /// Releases up to adcfa98 began it with the named objects.
-    is_released: bool,
 }
 
 impl WorldPrompt {
     fn of(body: &Value) -> Option<Self> {
         body["messages"].as_array()?.iter().rev().enumerate().find_map(|(later, message)| {
             let text = message["content"].as_str()?;
-            let is_released = text.starts_with("Named: ");
+            // Releases up to adcfa98 began it with the named objects.
+            let is_about_world = text.starts_with("True now") || text.starts_with("Named: ");
             let (state, instruction) = text.split_once("\nInstruction: ")?;
             let facts =
                 state.split('(').filter_map(|part| Some(part.split_once(')')?.0.to_owned())).collect();
             let key = (instruction.to_owned(), later);
-            (is_released || text.starts_with("True now")).then_some(WorldPrompt { key, facts, is_released })
+            is_about_world.then_some(WorldPrompt { key, facts })
         })
     }
 }
@@ -148,7 +154,8 @@ impl<T: Transport> Transport for Record<T> {
         let (reply, error) = (result.as_ref().ok().cloned(), result.as_ref().err().cloned());
         let key = key(body);
         let again = Some(self.asked.before(&key)).filter(|&times| times > 0);
-        let line = Line { key, again, prompts: self.prompts.clone(), request: body.clone(), reply, error };
+        let (prompts, format) = (self.prompts.clone(), Some(FORMAT));
+        let line = Line { key, again, prompts, format, request: body.clone(), reply, error };
         let failed = |error: String| TransportError::Cassette(format!("{}: {error}", self.path.display()));
         let mut text = serde_json::to_string(&line).map_err(|error| failed(error.to_string()))?;
         text.push('\n');
@@ -168,8 +175,8 @@ pub struct Replay {
     earlier: BTreeMap<(String, usize), Vec<(WorldPrompt, Reply)>>,
     asked: Asked,
     model: Option<String>,
-    /// Its last schema was not strict, as up to version 3 of the prompts.
-    pub(crate) lenient: bool,
+    /// That of its last request.
+    pub(crate) format: Format,
     prompts: Option<String>,
 }
 
@@ -185,7 +192,7 @@ impl Replay {
         let bytes = unpacked(path).map_err(|error| unread(&error.to_string()))?;
         let text = decode(&bytes).map_err(|what| unread(&what))?;
         let mut lines: BTreeMap<String, Vec<_>> = BTreeMap::new();
-        let (mut model, mut prompts, mut lenient) = (None, None, false);
+        let (mut model, mut prompts, mut format) = (None, None, Format::V4);
         let mut earlier: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for record in records(&text) {
             let line: Line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
@@ -197,11 +204,14 @@ impl Replay {
                     return Err(unread(&what));
                 }
             };
-            lenient = line.request["response_format"]["json_schema"]["strict"]
-                .as_bool()
-                .map_or(lenient, |strict| !strict);
+            format = match (line.format, line.request["response_format"]["json_schema"]["strict"].as_bool()) {
+                (Some(_), _) => Format::Current,
+                (None, Some(true)) => Format::V4,
+                (None, Some(false)) => Format::V3,
+                (None, None) => format,
+            };
             if let (Some(asked), Ok(reply)) = (WorldPrompt::of(&line.request), &result)
-                && asked.is_released
+                && line.format.is_none()
             {
                 earlier.entry(asked.key.clone()).or_default().push((asked, reply.clone()));
             }
@@ -211,7 +221,7 @@ impl Replay {
             answers.truncate(line.again.unwrap_or(0) as usize);
             answers.push(result);
         }
-        Ok(Self { path: path.to_owned(), lines, earlier, asked: Asked::default(), model, lenient, prompts })
+        Ok(Self { path: path.to_owned(), lines, earlier, asked: Asked::default(), model, format, prompts })
     }
 
     /// The version of the questions that were recorded; none where an earlier release has recorded its one.

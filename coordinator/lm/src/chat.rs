@@ -1,21 +1,24 @@
 //! A language model behind a chat-completions interface: the structured-output ladder, strict decoding with
 //! bounded repair, and the account of tokens. How a request travels is the [`Transport`]'s business.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::answer::json_part;
+use crate::answer::{LEFT_OUT, json_part};
+use crate::completeness::{Checked, REMEDY};
+use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
+use crate::modules::format::Format;
 use crate::modules::order_of_plans;
 use crate::modules::parts::Part;
 use crate::modules::prompts::Prompts;
+use crate::offline::parsed::Constraints;
 pub use crate::transport::{Reply, Transport, TransportError};
 pub use crate::usage::Usage;
 use crate::usage::{Ledger, Spent};
-use crate::world::chat::answer::Checked;
 use crate::world::chat::glossary;
 use crate::world::chat::prompt::Prompt;
 use crate::world::dialogue::Ranked;
@@ -84,6 +87,10 @@ pub struct ChatModel<T> {
 
 /// Tokens of an answer, where nothing else is said.
 pub const LONGEST: u32 = 4096;
+
+/// Begins an objection to the robots of an answer, and not to its goals.
+#[doc(hidden)]
+pub const FAILED_ALLOCATION: &str = "your last allocation leads to no plan: ";
 
 /// No answer has fewer tokens than this; where the budget leaves less, none is asked for.
 const SHORTEST: u32 = 256;
@@ -222,9 +229,14 @@ impl<T: Transport> ChatModel<T> {
         }
     }
 
-    /// False while requests must match the cassettes of earlier releases.
+    /// Whether the answers come from a cassette of an earlier release, which has none to today's repairs.
+    fn replays_earlier_release(&self) -> bool {
+        self.prompts.as_ref().is_some_and(|prompts| prompts.format != Format::Current)
+    }
+
+    /// False while requests must match the cassettes of version 3 and before.
     fn is_current(&self) -> bool {
-        self.prompts.as_ref().is_some_and(|prompts| !prompts.v3)
+        self.prompts.as_ref().is_some_and(|prompts| !prompts.is_v3())
     }
 
     fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
@@ -292,6 +304,41 @@ impl<T: Transport> ChatModel<T> {
         }
         self.ledger.book(schema.0, Spent { usage, ms: start.elapsed().as_secs_f64() * 1e3 });
         said
+    }
+
+    /// The same, where an answer that leaves something out goes back too. If no better one comes, it is returned with its
+    /// omissions, however often it was repeated.
+    pub(crate) fn insist_on_complete<A>(
+        &mut self,
+        first: &[Value],
+        schema: &Schema,
+        deadline: Deadline,
+        cancel: &AtomicBool,
+        read: &dyn Fn(&str) -> Result<Checked<A>, Vec<String>>,
+    ) -> Result<Said<Checked<A>>, LmError> {
+        let (incomplete, repairs) = (RefCell::new(None), Cell::new(self.repairs));
+        let read = |text: &str| {
+            let is_last = repairs.replace(repairs.get().saturating_sub(1)) == 0;
+            let checked = read(text)?;
+            if checked.omissions.is_empty() || is_last {
+                return Ok(checked);
+            }
+            let errors = [&checked.omissions[..], &[REMEDY.to_owned()]].concat();
+            incomplete.replace(Some(checked));
+            Err(errors)
+        };
+        let error = match self.insist(first, schema, deadline, cancel, &read) {
+            Err(error) if !matches!(error, LmError::Cancelled) => error,
+            said => return said,
+        };
+        // The release that recorded the answer did not send it back, so it found nothing missing.
+        let was_accepted = self.replays_earlier_release() && matches!(error, LmError::Configuration(_));
+        let mut checked = incomplete.take().ok_or(error)?;
+        if was_accepted {
+            checked.omissions.clear();
+            self.ledger.failure = None;
+        }
+        Ok(Said::Answer(checked))
     }
 
     fn tries<A>(
@@ -366,25 +413,46 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     }
 
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
-        let deadline = Deadline::within(request.deadline);
+        let constraints = &Constraints::of(request);
+        let asked = HouseholdRequest { request, constraints, fixtures: &[], planner: None };
+        let (mut answer, supplement) = self.read_household(&asked, cancel)?;
+        if let Answer::Understood(reading) = &mut answer
+            && (supplement.has_deadline() || !supplement.prohibitions.is_empty())
+        {
+            let why = "a decomposition has no place for a deadline, or for a prohibition on single robots";
+            reading.assumptions.push(format!("{LEFT_OUT}{why}"));
+        }
+        Ok(answer)
+    }
+
+    fn read_household(
+        &mut self,
+        asked: &HouseholdRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<HouseholdAnswer, LmError> {
+        let (request, deadline) = (asked.request, Deadline::within(asked.request.deadline));
         self.cut = None;
-        let answer = match self.prompts.clone() {
-            Some(prompts) => self.by_modules(&prompts, request, deadline, cancel)?,
+        let said = match self.prompts.clone() {
+            Some(prompts) => self.by_modules(&prompts, asked, deadline, cancel)?,
             None => {
                 let first = prompt::messages(request, &self.wording);
-                let read = |text: &str| decode::decode(text, request);
+                let read =
+                    |text: &str| Ok((decode::decode(text, request)?, Supplement::of(asked.constraints)));
                 self.insist(&first, &("decomposition", prompt::schema()), deadline, cancel, &read)?
             }
         };
-        let mut answer = match answer {
+        let (mut answer, supplement) = match said {
             Said::Answer(answer) => answer,
-            Said::No(words) => Answer::Clarify(refusal::question(&self.model, &words, &request.instruction)),
+            Said::No(words) => {
+                let question = refusal::question(&self.model, &words, &request.instruction);
+                (Answer::Clarify(question), Supplement::default())
+            }
         };
         match &mut answer {
             Answer::Understood(decomposition) => decomposition.assumptions.extend(self.cut.take()),
             Answer::Clarify(question) => question.not_understood.extend(self.cut.take()),
         }
-        Ok(answer)
+        Ok((answer, supplement))
     }
 
     fn interpret(
@@ -397,27 +465,19 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
 
     fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
         let prompt = Prompt::new(request, self.wording.allocate);
-        let first = prompt.messages(&std::mem::take(&mut self.objections));
+        let mut objections = std::mem::take(&mut self.objections);
+        objections.retain(|why| !(self.replays_earlier_release() && why.starts_with(FAILED_ALLOCATION)));
+        let first = prompt.messages(&objections);
         let schema = ("goals", prompt.schema());
         let deadline = Deadline::within(request.deadline);
         self.cut = None;
-        // An answer that leaves something out is sent back. If no better one comes, the user decides about it.
-        let incomplete = RefCell::new(None);
-        let read = |text: &str| match prompt.read(text)? {
-            Checked::Complete(ranked) => Ok(ranked),
-            Checked::Incomplete { omissions, meanwhile } => {
-                incomplete.replace(Some(meanwhile));
-                Err(omissions)
-            }
-        };
-        let mut answer = match self.insist(&first, &schema, deadline, cancel, &read) {
-            Ok(Said::Answer(answer)) => answer,
-            Ok(Said::No(words)) => {
-                Ranked::Clarify(refusal::question(&self.model, &words, request.instruction), Vec::new())
-            }
-            Err(LmError::Cancelled) => return Err(LmError::Cancelled),
-            Err(error) => incomplete.take().ok_or(error)?,
-        };
+        let mut answer =
+            match self.insist_on_complete(&first, &schema, deadline, cancel, &|text| prompt.read(text))? {
+                Said::Answer(checked) => prompt.offered(checked),
+                Said::No(words) => {
+                    Ranked::Clarify(refusal::question(&self.model, &words, request.instruction), Vec::new())
+                }
+            };
         match &mut answer {
             Ranked::Understood(meaning) => meaning.assumptions.extend(self.cut.take()),
             Ranked::Clarify(question, _) => question.not_understood.extend(self.cut.take()),
@@ -451,9 +511,10 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         cancel: &AtomicBool,
     ) -> Result<Script, LmError> {
         let (first, schema) = match &self.prompts {
-            Some(prompts) => {
-                (script::messages(asked, &self.wording, prompts), script::schema(&asked.request, prompts.v3))
-            }
+            Some(prompts) => (
+                script::messages(asked, &self.wording, prompts),
+                script::schema(&asked.request, prompts.is_v3()),
+            ),
             None => (script::earlier_messages(asked, &self.wording), script::earlier_schema()),
         };
         let read = |text: &str| {

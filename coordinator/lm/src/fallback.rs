@@ -3,6 +3,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::usage::{Ledger, Usage};
 use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
@@ -19,20 +20,13 @@ impl<M: LanguageModel> Fallback<M> {
     pub fn new(model: M, offline: Offline) -> Self {
         Self { model, offline }
     }
-}
 
-impl<M: LanguageModel> LanguageModel for Fallback<M> {
-    fn name(&self) -> String {
-        self.model.name()
-    }
-
-    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
-        let error = match self.model.decompose(request, cancel) {
-            Ok(answer) => return Ok(answer),
-            // What the person must see, the embedded default must not hide.
-            Err(error @ (LmError::Cancelled | LmError::Configuration(_))) => return Err(error),
-            Err(error) => error,
-        };
+    /// The embedded default's answer, after the model has failed.
+    fn instead(&self, request: &Request, error: LmError) -> Result<Answer, LmError> {
+        // What the person must see, the embedded default must not hide.
+        if matches!(error, LmError::Cancelled | LmError::Configuration(_)) {
+            return Err(error);
+        }
         let note = format!(
             "{} failed ({error}); the built-in model read the instruction instead",
             self.model.name()
@@ -49,6 +43,25 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
                 Answer::Clarify(clarification)
             }
         })
+    }
+}
+
+impl<M: LanguageModel> LanguageModel for Fallback<M> {
+    fn name(&self) -> String {
+        self.model.name()
+    }
+
+    fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
+        self.model.decompose(request, cancel).or_else(|error| self.instead(request, error))
+    }
+
+    fn read_household(
+        &mut self,
+        asked: &HouseholdRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<HouseholdAnswer, LmError> {
+        let answer = self.model.read_household(asked, cancel);
+        answer.or_else(|error| Ok((self.instead(asked.request, error)?, Supplement::of(asked.constraints))))
     }
 
     fn interpret(

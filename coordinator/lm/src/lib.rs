@@ -26,9 +26,11 @@
 pub mod answer;
 pub mod cassette;
 pub mod chat;
+mod completeness;
 pub mod decode;
 mod endpoint;
 pub mod fallback;
+mod household;
 pub mod http;
 mod language;
 mod models;
@@ -67,6 +69,8 @@ pub use usage::{Ledger, Spent, Usage};
 /// For the other crates of the workspace; no part of the API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::chat::FAILED_ALLOCATION;
+    pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
     pub use crate::offline::parsed::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
     pub use crate::world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
@@ -88,6 +92,16 @@ pub trait LanguageModel: Send {
 
     /// Decomposes the instruction. Returns within the request's deadline, or soon after `cancel` is set.
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError>;
+
+    /// The same, with the deadlines and the prohibitions of single robots. By default they are the grammar's.
+    #[doc(hidden)]
+    fn read_household(
+        &mut self,
+        asked: &internal::HouseholdRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<internal::HouseholdAnswer, LmError> {
+        Ok((self.decompose(asked.request, cancel)?, internal::Supplement::of(asked.constraints)))
+    }
 
     /// Reads an instruction in any PDDL world. By default its words are matched with the world's names.
     fn interpret(

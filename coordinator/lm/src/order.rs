@@ -58,9 +58,9 @@ impl Serialize for Ordered<'_> {
         match self.0 {
             Value::Object(map) => {
                 let mut entries: Vec<(&String, &Value)> = map.iter().collect();
-                // Parts of a question have numbers: 10 comes after 2.
+                // Parts of a question have numbers: 10 comes after 2, and `unused` after both.
                 let place = |key: &String| KEYS.iter().position(|k| k == key).unwrap_or(KEYS.len());
-                entries.sort_by_key(|(key, _)| (place(key), key.parse::<usize>().unwrap_or_default()));
+                entries.sort_by_key(|(key, _)| (place(key), key.parse().unwrap_or(usize::MAX)));
                 serializer.collect_map(entries.into_iter().map(|(key, value)| (key, Ordered(value))))
             }
             Value::Array(items) => serializer.collect_seq(items.iter().map(Ordered)),

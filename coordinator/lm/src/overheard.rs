@@ -3,6 +3,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
+use crate::household::{HouseholdAnswer, HouseholdRequest};
 use crate::usage::{Ledger, Usage};
 use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
@@ -46,6 +47,14 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
 
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
         self.call("decompose", |model| model.decompose(request, cancel))
+    }
+
+    fn read_household(
+        &mut self,
+        asked: &HouseholdRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<HouseholdAnswer, LmError> {
+        self.call("decompose", |model| model.read_household(asked, cancel))
     }
 
     fn interpret(

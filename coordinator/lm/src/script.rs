@@ -77,7 +77,7 @@ pub(crate) fn messages(asked: &ScriptRequest, wording: &prompt::Wording, prompts
     for (action, parameters) in actions(&asked.request) {
         let _ = write!(known, "\n{action} {}", parameters.join(" "));
     }
-    if !prompts.v3 && !wording.bare {
+    if !prompts.is_v3() && !wording.bare {
         known.push_str(&rules(&asked.request));
     }
     let mut said = asked.request.instruction.clone();

@@ -7,6 +7,7 @@ use lamma_domains::records::decode;
 use crate::cassette::{Record, Replay};
 use crate::chat::{ChatModel, LONGEST};
 use crate::http::Http;
+use crate::modules::format::Format;
 use crate::{Fallback, LanguageModel, LmError, Offline, Prompts, Wording};
 
 /// Settings from flags; what is missing is looked up in the environment.
@@ -92,10 +93,10 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
                 .map_err(|error| LmError::Configuration(format!("--lm replay: {error}")))?;
             let recorded = replay.model().map(str::to_owned);
             let options = Options { model: options.model.clone().or(recorded), ..options.clone() };
-            let (by_modules, v3) = (replay.prompts().is_some(), replay.lenient);
+            let (by_modules, format) = (replay.prompts().is_some(), replay.format);
             let mut model = chat(replay, &options)?;
             if by_modules {
-                model = model.with_prompts(prompts_of_version(&options, v3)?);
+                model = model.with_prompts(prompts_of_format(&options, format)?);
             }
             Ok(backed(model, offline, &options))
         }
@@ -107,11 +108,11 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
 
 /// The questions, with the user's own in place of the built-in ones.
 pub(crate) fn prompts(options: &Options) -> Result<Prompts, LmError> {
-    prompts_of_version(options, false)
+    prompts_of_format(options, Format::Current)
 }
 
-fn prompts_of_version(options: &Options, v3: bool) -> Result<Prompts, LmError> {
-    let prompts = Prompts::of_version(v3);
+fn prompts_of_format(options: &Options, format: Format) -> Result<Prompts, LmError> {
+    let prompts = Prompts::of_format(format);
     let prompts = match &options.prompts {
         Some(folder) => prompts.and_then(|prompts| prompts.with_folder(folder)),
         None => prompts,

@@ -6,26 +6,26 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_domains::condition::{Goal, condition as goal};
-use lamma_domains::goal::{Content, GoalEntry};
+use lamma_domains::condition::condition as goal;
 use lamma_domains::view::views;
-use lamma_domains::world::{Thing, WorldSetup};
+use lamma_domains::world::WorldSetup;
 use lamma_lm::answer::LEFT_OUT;
-use lamma_lm::internal::{Constraints, Prohibition, completions, named_robots, split};
+use lamma_lm::internal::{Constraints, HouseholdRequest, Supplement, completions, named_robots, split};
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
-    Subtask,
 };
 use lamma_pddl::ast::GroundAtom;
 
+use super::fixtures::fixtures;
+pub use super::grounding::{given, ground, score_goal};
+use super::needs::TeamPlanner;
 use super::read_back::read_back;
+use super::restrictions::{further_bans, keep_states};
 use super::unseen::Knowledge;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::language::interpreted::{Candidate, Interpreted};
-use crate::mission::bans::Ban;
-use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
-use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
+use crate::mission::understand::Understood;
 
 /// Asks the model and grounds its answer in the scene.
 pub fn decompose(
@@ -51,10 +51,11 @@ pub fn interpret_in_household(
     if model.name() != "offline" {
         let mut request = request(world, &knowledge.known(), instruction);
         knowledge.label(&mut request.objects);
-        return read(model, world, request, instruction, cancel);
+        return read(model, world, &knowledge.believed, request, instruction, cancel);
     }
     // The built-in model takes every place for certain, so its reading must be the same wherever the unseen items are.
-    let mut read_in = |facts| read(model, world, request(world, facts, instruction), instruction, cancel);
+    let mut read_in =
+        |facts| read(model, world, facts, request(world, facts, instruction), instruction, cancel);
     let mut likeliest = read_in(&knowledge.believed);
     let alternatives = knowledge.alternatives(world, &instruction.text);
     if alternatives.iter().all(|facts| means_the_same(&likeliest, &read_in(facts))) {
@@ -85,6 +86,7 @@ fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
 fn read(
     model: &mut dyn LanguageModel,
     world: &WorldSetup,
+    facts: &BTreeSet<GroundAtom>,
     mut request: Request,
     instruction: &Instruction,
     cancel: &AtomicBool,
@@ -92,29 +94,43 @@ fn read(
     let (said, answers) = split(&instruction.text);
     if let Some(last) = answers.last().filter(|_| model.name() == "offline") {
         let completed = completed(model, &request, cancel);
-        let rivals = distinct_missions(world, &completed);
+        let rivals = distinct_missions(world, facts, &completed);
         if rivals.len() > 1 && !instruction.assume {
             let question = format!("Where does \"{last}\" belong?");
             return Interpreted::asking(Clarification { question, ..Clarification::default() }, rivals);
         }
         request.instruction = completed.first().map_or(said, |(best, _)| &best.instruction).to_owned();
     }
-    // No model's answer has a place for a deadline, or for a prohibition on one robot.
-    let constraints = Constraints::of(&request);
-    if let Some(gap) = constraints.unread_deadline.clone().filter(|_| !instruction.assume) {
+    let (constraints, fixtures) = (Constraints::of(&request), fixtures(world));
+    let planner = TeamPlanner { world, facts, cancel };
+    let asked = HouseholdRequest {
+        request: &request,
+        constraints: &constraints,
+        fixtures: &fixtures,
+        planner: Some(&planner),
+    };
+    let answer = model.read_household(&asked, cancel);
+    // A chat model may have read the deadline that the grammar could not.
+    let has_deadline =
+        answer.as_ref().is_ok_and(|(_, it)| !it.deadlines.is_empty() || it.deadline != constraints.deadline);
+    if let Some(gap) = constraints.unread_deadline.clone().filter(|_| !instruction.assume && !has_deadline) {
         let question = format!("I cannot act on {gap}. Within how many steps shall all of it be done?");
         let question = Clarification { question, not_understood: vec![gap], ..Clarification::default() };
         return Interpreted::asking(question, Vec::new());
     }
-    let candidate = |decomposition: &Decomposition| candidate(world, &request, &constraints, decomposition);
-    let mut decomposition = match model.decompose(&request, cancel) {
-        Ok(Answer::Understood(decomposition)) => decomposition,
-        Ok(Answer::Clarify(question)) => {
+    let (answer, supplement) = match answer {
+        Ok(answer) => answer,
+        Err(error) => return Understood::from(error).into(),
+    };
+    let candidate =
+        |reading: &Decomposition| candidate(world, facts, &request, &constraints, &supplement, reading);
+    let mut decomposition = match answer {
+        Answer::Understood(decomposition) => decomposition,
+        Answer::Clarify(question) => {
             let fitting = question.readings.iter().filter_map(|reading| candidate(reading).ok());
             let candidates = fitting.filter(|it| !it.mission.subgoals.is_empty()).collect();
             return Interpreted::asking(question, candidates);
         }
-        Err(error) => return Understood::from(error).into(),
     };
     if instruction.assume {
         drop_unfit(world, &mut decomposition);
@@ -162,10 +178,18 @@ fn completed(
     understood
 }
 
-fn distinct_missions(world: &WorldSetup, readings: &[(Request, Decomposition)]) -> Vec<Candidate> {
+fn distinct_missions(
+    world: &WorldSetup,
+    facts: &BTreeSet<GroundAtom>,
+    readings: &[(Request, Decomposition)],
+) -> Vec<Candidate> {
     let mut distinct: Vec<Candidate> = Vec::new();
     for (request, reading) in readings {
-        let Ok(next) = candidate(world, request, &Constraints::of(request), reading) else { continue };
+        let constraints = Constraints::of(request);
+        let Ok(next) = candidate(world, facts, request, &constraints, &Supplement::of(&constraints), reading)
+        else {
+            continue;
+        };
         let is_known = distinct.iter().any(|known| known.mission.asks_the_same(&next.mission));
         if !is_known && !next.mission.subgoals.is_empty() {
             distinct.push(next);
@@ -176,8 +200,10 @@ fn distinct_missions(world: &WorldSetup, readings: &[(Request, Decomposition)]) 
 
 fn candidate(
     world: &WorldSetup,
+    facts: &BTreeSet<GroundAtom>,
     request: &Request,
     constraints: &Constraints,
+    supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
     let mut mission = ground(world, decomposition)?;
@@ -186,28 +212,10 @@ fn candidate(
     for subgoal in &mut mission.subgoals {
         subgoal.meant_for = subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
     }
-    mission.bans.extend(further_bans(world, constraints, &mission.subgoals));
-    Ok(Candidate { read_back: read_back(world, decomposition, &mission), mission })
-}
-
-fn further_bans(world: &WorldSetup, constraints: &Constraints, subgoals: &[Subgoal]) -> Vec<Ban> {
-    let mut bans = Vec::new();
-    for Prohibition { robots, skill, args } in
-        constraints.prohibitions.iter().filter(|it| it.as_ban().is_none())
-    {
-        let actions = world.domain.actions.iter().map(|action| action.name.as_str());
-        for action in actions.filter(|action| skill.is_none_or(|skill| skill == *action)) {
-            let actors = robots.iter().cloned().map(Some).chain(robots.is_empty().then_some(None));
-            bans.extend(actors.map(|actor| Ban::matching(action, &[vec![actor], args.clone()].concat())));
-        }
-    }
-    let due = |time: f64| {
-        subgoals.iter().map(move |subgoal| {
-            Ban::carrying(&MissionConstraint::Within { time, goal: subgoal.goal.clone() })
-        })
-    };
-    bans.extend(constraints.deadline.into_iter().flat_map(due));
-    bans
+    mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
+    keep_states(&mut mission, &constraints.avoided, facts);
+    let read_back = read_back(world, decomposition, &mission);
+    Ok(Candidate::new(read_back, mission, &supplement.unused))
 }
 
 /// Leaves out the sub-tasks that do not fit the scene, unless none would remain.
@@ -290,122 +298,4 @@ fn request(world: &WorldSetup, facts: &BTreeSet<GroundAtom>, instruction: &Instr
         assume: instruction.assume,
         deadline: instruction.deadline,
     }
-}
-
-/// Grounds a reading: every goal entry becomes a closed PDDL condition over the scene's objects.
-pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Understanding, String> {
-    let subtasks = &decomposition.subtasks;
-    let index = |id: &str| subtasks.iter().position(|s| s.id == id);
-    let mut subgoals = Vec::with_capacity(subtasks.len());
-    for (i, subtask) in subtasks.iter().enumerate() {
-        let after: Vec<usize> = subtask.after.iter().filter_map(|id| index(id)).collect();
-        if after.iter().any(|&p| p >= i) {
-            return Err(format!("\"{}\" is ordered after a later sub-task", subtask.text));
-        }
-        let entries = with_tied(subtask, &subtasks[..i]);
-        subgoals.push(Subgoal {
-            id: subtask.id.clone(),
-            text: subtask.text.clone(),
-            goal: goal(&entries, world)
-                .map_err(|e| format!("\"{}\": {}", subtask.text, e.in_words()))?
-                .condition(),
-            after,
-            lasting: subtask.lasting,
-            advice: subtask.robots.clone(),
-            meant_for: Vec::new(),
-            words: subtask.words.clone(),
-        });
-    }
-    let lasting: Vec<GoalEntry> =
-        subtasks.iter().filter(|s| s.lasting).flat_map(|s| s.goal.iter().cloned()).collect();
-    Ok(Understanding {
-        goal: match lasting.as_slice() {
-            [] => ScoreGoal::default(),
-            lasting => scored(goal(lasting, world).map_err(|e| e.in_words())?),
-        },
-        subgoals,
-        assumptions: decomposition.assumptions.clone(),
-        bans: decomposition.bans.iter().flat_map(|ban| bans(world, ban)).collect(),
-    })
-}
-
-/// A ban on a type or an object, for each object it is about.
-fn bans(world: &WorldSetup, ban: &lamma_lm::Ban) -> Vec<Ban> {
-    let named = |said: &str| -> Vec<String> {
-        let is_meant = |thing: &&Thing| thing.name.eq_ignore_ascii_case(said) || thing.kind == said;
-        world.things.iter().filter(is_meant).map(|thing| thing.name.clone()).collect()
-    };
-    let items: Vec<Option<String>> = match &ban.item {
-        Some(item) => named(item).into_iter().map(Some).collect(),
-        None => vec![None],
-    };
-    let of = |object: String| {
-        items.iter().map(move |item| Ban {
-            skill: ban.skill.clone(),
-            object: object.clone(),
-            item: item.clone(),
-        })
-    };
-    let mut bans: Vec<Ban> = named(&ban.object).into_iter().flat_map(of).collect();
-    // What one robot may not carry, a crew may not either.
-    let has_crews = world.objects.iter().any(|object| object.types.iter().any(|kind| kind == "crew"));
-    if let Some(verb @ ("Pickup" | "Put")) = ban.skill.strip_suffix("Object").filter(|_| has_crews) {
-        let together =
-            |ban: &Ban| Ban::matching(&format!("{verb}Together"), &[vec![None], ban.pattern()].concat());
-        bans.extend(bans.iter().map(together).collect::<Vec<_>>());
-    }
-    bans
-}
-
-/// The goal of a sub-task with what earlier ones demand of the same objects: "wash the fork, put it in the
-/// bowl" is about one fork, and the robot that puts it must know which.
-fn with_tied(subtask: &Subtask, earlier: &[Subtask]) -> Vec<GoalEntry> {
-    let marks: BTreeSet<&str> = subtask.goal.iter().flat_map(marks).collect();
-    let tied = |entry: &&GoalEntry| self::marks(entry).iter().any(|m| marks.contains(m));
-    let mut entries = subtask.goal.clone();
-    for entry in earlier.iter().filter(|s| s.lasting).flat_map(|s| &s.goal).filter(tied) {
-        if !entries.contains(entry) {
-            entries.push(entry.clone());
-        }
-    }
-    entries
-}
-
-/// All marks of an entry, those of what it contains included.
-fn marks(entry: &GoalEntry) -> Vec<&str> {
-    let inner = entry.contains.iter().flat_map(|content| match content {
-        Content::Named(_) => Vec::new(),
-        Content::With(inner) => marks(inner),
-    });
-    entry.same.as_deref().into_iter().chain(inner).collect()
-}
-
-/// A task's goal entries as what an outcome is judged by.
-pub fn score_goal(world: &WorldSetup, entries: &[GoalEntry]) -> Result<ScoreGoal, String> {
-    goal(entries, world).map(scored).map_err(|e| e.to_string())
-}
-
-fn scored(goal: Goal) -> ScoreGoal {
-    ScoreGoal { groups: goal.groups.into_iter().map(score_group).collect() }
-}
-
-fn score_group(group: lamma_domains::condition::GoalGroup) -> GoalGroup {
-    let items = group.facts.into_iter().map(|fact| GoalItem { text: fact.text, condition: fact.condition });
-    GoalGroup { items: items.collect(), joint: group.joint }
-}
-
-/// An understanding from goal entries alone: each independent part is a sub-task, and none has to wait.
-pub fn given(world: &WorldSetup, entries: &[GoalEntry]) -> Result<Understanding, String> {
-    let goal = score_goal(world, entries)?;
-    let subgoals = goal.groups.iter().enumerate().map(|(i, group)| Subgoal {
-        id: format!("s{}", i + 1),
-        text: group.items.iter().map(|item| item.text.as_str()).collect::<Vec<_>>().join(", "),
-        goal: group.joint.clone(),
-        after: Vec::new(),
-        lasting: true,
-        advice: Vec::new(),
-        meant_for: Vec::new(),
-        words: Vec::new(),
-    });
-    Ok(Understanding { subgoals: subgoals.collect(), goal, assumptions: Vec::new(), bans: Vec::new() })
 }

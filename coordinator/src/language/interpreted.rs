@@ -6,6 +6,9 @@ use lamma_lm::internal::MOST_READINGS;
 use crate::mission::reading::{Choice, Reading};
 use crate::mission::understand::{Understanding, Understood};
 
+/// The question about a reading that the user has to confirm.
+pub(crate) const CONFIRMATION: &str = "Shall this be done?";
+
 /// A mission that may be meant.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Candidate {
@@ -15,6 +18,14 @@ pub struct Candidate {
 }
 
 impl Candidate {
+    /// `unused` is what a chat model says leads to no goal. Nothing can check that, so the user is shown it.
+    pub(crate) fn new(mut read_back: String, mission: Understanding, unused: &[String]) -> Self {
+        if !unused.is_empty() {
+            read_back.push_str(&format!(" Not used: {}.", unused.join(", ")));
+        }
+        Candidate { read_back, mission }
+    }
+
     pub(crate) fn reading(&self) -> Reading {
         Reading::new(&self.read_back, Some(&self.mission))
     }
@@ -63,6 +74,17 @@ impl Interpreted {
             }
             _ => self.candidates,
         }
+    }
+
+    /// Makes a question with one offer of a mission that is understood.
+    pub(crate) fn unconfirmed(self) -> Self {
+        if !matches!(self.understood, Understood::Yes(_)) {
+            return self;
+        }
+        Self::asking(
+            Clarification { question: CONFIRMATION.to_owned(), ..Clarification::default() },
+            self.into_candidates(),
+        )
     }
 
     /// Settles a question by the user's choice. An instruction that is understood has one reading, and a choice of any other

@@ -206,6 +206,10 @@ impl TurnReader<'_> {
         let instruction = Instruction { text: text.to_owned(), assume, deadline: self.deadline };
         match self.words {
             Words::World(vocabulary) => {
+                // A chat model is shown the present numbers, and the distances that follow from them.
+                let with_values = || vocabulary.clone().with_values(said.state.values.clone());
+                let present = (self.model.name() != "offline").then(with_values);
+                let vocabulary = present.as_ref().unwrap_or(vocabulary);
                 interpret(self.model, vocabulary, &known_facts(&said.fact_table()), &instruction, self.cancel)
             }
             Words::Household(read) => read(self.model, &said.fact_table(), &instruction),

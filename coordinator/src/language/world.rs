@@ -50,9 +50,10 @@ pub(super) fn interpreted(
     vocabulary: &Vocabulary,
     facts: &BTreeSet<GroundAtom>,
 ) -> Interpreted {
-    let candidate = |meaning: Meaning| Candidate {
-        read_back: internal::read_back(&meaning, vocabulary, facts),
-        mission: understanding(meaning),
+    let candidate = |mut meaning: Meaning| {
+        let (read_back, unused) =
+            (internal::read_back(&meaning, vocabulary, facts), std::mem::take(&mut meaning.unused));
+        Candidate::new(read_back, understanding(meaning), &unused)
     };
     match ranked {
         Ranked::Understood(meaning) => Interpreted::sure(candidate(meaning)),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::answer::LEFT_OUT;
+use lamma_lm::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED};
 use lamma_lm::{Clarification, LmError};
 use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
@@ -117,6 +117,16 @@ impl Understanding {
     /// The parts of the instruction that led to nothing.
     pub fn ignored(&self) -> Vec<String> {
         ignored(&self.assumptions)
+    }
+
+    /// The reason to give up, if a proof that the mission is impossible is none for its instruction: the mission is
+    /// narrower, by a choice of objects or by a wider prohibition.
+    pub(crate) fn unproved(&self, proof: &str) -> Option<String> {
+        let is_narrowing = |note: &&String| note.starts_with(OPEN_CHOICE) || note.starts_with(WIDENED);
+        let note = self.assumptions.iter().find(is_narrowing)?;
+        Some(format!(
+            "{note}. Nothing else was tried, so name the objects or actions that are meant. As it is, {proof}"
+        ))
     }
 
     /// Whether two missions have the same goals, order, robots and prohibitions. Deadlines do not count, since a standing

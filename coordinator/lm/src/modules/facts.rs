@@ -5,11 +5,13 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::format::Format;
 use super::numbers;
 use super::parts::Part;
 use crate::decode::{MOST_SUBTASKS, spelt};
 use crate::offline::commands::for_each_visitor;
 use crate::offline::instruments;
+use crate::offline::parsed::Prohibition;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, spaced};
 use crate::offline::sequence::{Stage, join};
@@ -19,6 +21,8 @@ use crate::{Ban, Request};
 
 /// The largest count that is read.
 const MOST: usize = 1000;
+/// Services limit the size of a schema.
+const MOST_LISTED_ROBOTS: usize = 100;
 
 /// One fact as it is written; `facts.txt` explains the keys.
 #[derive(Deserialize)]
@@ -36,10 +40,40 @@ struct Fact {
     item: Option<String>,
     ask: Option<String>,
     note: Option<String>,
+    robots: Option<Vec<String>>,
+    idle: Option<String>,
+    within: Option<f64>,
+}
+
+/// An answer, checked against the scene.
+#[derive(Default)]
+pub struct Facts {
+    pub reading: Reading,
+    /// Those of single robots.
+    pub prohibitions: Vec<Prohibition>,
+    /// In steps, for the whole instruction.
+    pub deadline: Option<u32>,
+    /// The types and objects that it names as instruments.
+    pub instruments: Vec<String>,
+    /// The parts that have only a note.
+    pub remarks: Vec<String>,
+    pub unused: Vec<String>,
 }
 
 /// The schema of the answer to so many parts.
 pub fn schema(request: &Request, parts: usize) -> Value {
+    let robot = json!({"$ref": "#/$defs/robot"});
+    let further = vec![json!({"idle": robot}), json!({"within": {"type": "integer"}})];
+    let mut schema = schema_of(request, parts, json!({"robots": {"type": "array", "items": robot}}), further);
+    let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.as_str()));
+    let is_listed = (1..=MOST_LISTED_ROBOTS).contains(&team.len());
+    schema["$defs"]["robot"] = if is_listed { json!({"enum": team}) } else { json!({"type": "string"}) };
+    schema["properties"]["unused"] = json!({"type": "array", "items": {"type": "string"}});
+    schema
+}
+
+/// The same, from further keys of a prohibition and further kinds of fact.
+pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec<Value>) -> Value {
     let room = Room::new(&request.objects);
     let names = |affordance: Option<&str>| {
         let kinds = room.kinds().filter(|kind| {
@@ -63,18 +97,21 @@ pub fn schema(request: &Request, parts: usize) -> Value {
     let most = room.kinds().map(|kind| room.all(kind).len()).max().unwrap_or(1);
     let many = json!({"enum": (1..=most).map(|count| count.to_string()).chain(["all".to_owned()]).collect::<Vec<_>>()});
     let states: Vec<_> = STATES.iter().chain(&FURTHER_STATES).flat_map(|(_, words)| *words).collect();
+    never["never"] = json!({"enum": FORBIDDEN.map(|(verb, _)| verb)});
+    never["object"] = name.clone();
+    never["item"] = optional.clone();
     let facts = [
         json!({"put": names(Some("pickupable")), "in": names(Some("receptacle")), "many": many, "other": other}),
         json!({"make": name, "be": {"enum": states}, "many": many, "other": other, "using": optional}),
-        json!({"never": {"enum": FORBIDDEN.map(|(verb, _)| verb)}, "object": name, "item": optional}),
+        never,
         // Without a way out, constrained decoding would turn a banana that is not there into the bread that is.
         json!({"ask": text}),
         json!({"note": text}),
     ];
+    let facts = Vec::from_iter(facts.into_iter().chain(further).map(object));
     // Defined once for all parts: services count the schema among the input tokens.
     let mut schema = numbers::schema(parts, &json!({"$ref": "#/$defs/facts"}));
-    schema["$defs"] =
-        json!({"name": names(None), "facts": {"type": "array", "items": {"anyOf": facts.map(object)}}});
+    schema["$defs"] = json!({"name": names(None), "facts": {"type": "array", "items": {"anyOf": facts}}});
     schema
 }
 
@@ -84,39 +121,85 @@ pub fn question(body: &str) -> Option<String> {
     facts.values().flatten().find_map(|fact| fact["ask"].as_str()).map(str::to_owned)
 }
 
-/// What the facts of all parts come to, or everything that is wrong with them. With `v3` they are merged by type, as
-/// the later requests in a cassette of that version expect.
-pub fn read(body: &str, parts: &[Part], request: &Request, v3: bool) -> Result<Reading, Vec<String>> {
-    let facts: BTreeMap<String, Vec<Fact>> = serde_json::from_str(body).map_err(|error| {
-        let error = error.to_string();
-        let newer = if v3 { ", `other`, `using`, `item`, `ask`, `note`" } else { "" };
-        vec![format!("not the format asked for: {}", error.replace(newer, ""))]
-    })?;
+type ByPart = BTreeMap<String, Vec<Fact>>;
+
+/// The facts of each part, and `unused`.
+fn parse(body: &str, format: Format) -> Result<(ByPart, Vec<String>), String> {
+    if format == Format::Current {
+        let mut answer: serde_json::Map<String, Value> =
+            serde_json::from_str(body).map_err(|it| it.to_string())?;
+        let unused =
+            serde_json::from_value::<Option<Vec<String>>>(answer.remove("unused").unwrap_or_default());
+        let unused = unused.map_err(|error| format!("unused: {error}"))?.unwrap_or_default();
+        return Ok((serde_json::from_value(answer.into()).map_err(|it| it.to_string())?, unused));
+    }
+    // The message is a part of the next request, so it must not name the keys that have come since.
+    let since_v3 = if format == Format::V3 { ", `other`, `using`, `item`, `ask`, `note`" } else { "" };
+    let newer = format!("{since_v3}, `robots`, `idle`, `within`");
+    Ok((serde_json::from_str(body).map_err(|error| error.to_string().replace(&newer, ""))?, Vec::new()))
+}
+
+/// What the facts of all parts come to, or everything that is wrong with them. In version 3 they are merged by type, as
+/// the later requests in its cassettes expect.
+pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Result<Facts, Vec<String>> {
+    let (facts, unused) =
+        parse(body, format).map_err(|why| vec![format!("not the format asked for: {why}")])?;
     if facts.values().flatten().count() > MOST_SUBTASKS {
         return Err(vec![format!("give at most {MOST_SUBTASKS} facts")]);
     }
-    let room = Room::new(&request.objects);
+    let (room, v3) = (Room::of(request), format == Format::V3);
     let robots: Vec<String> = request.robots.iter().map(|robot| robot.name.clone()).collect();
-    let (mut stages, mut errors) = (Vec::new(), Vec::new());
+    let (mut all, mut stages, mut errors) = (Facts { unused, ..Facts::default() }, Vec::new(), Vec::new());
     for (number, part) in (1..).zip(parts) {
-        let mut reading = Reading::default();
+        let mut own = Facts::default();
         match facts.get(&number.to_string()).map(Vec::as_slice) {
-            Some([]) if !v3 => reading.notes.push(format!("\"{}\" asks for nothing", part.text)),
+            Some([]) if !v3 => own.reading.notes.push(format!("\"{}\" asks for nothing", part.text)),
             None | Some([]) => errors.push(format!("\"{number}\": there is no fact for this part")),
             Some(said) => {
                 let failures =
-                    said.iter().filter_map(|fact| fact.add_to(&mut reading, part, request, &room, v3).err());
+                    said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room, v3).err());
                 errors.extend(failures.map(|why| format!("\"{number}\": {why}")));
+                all.remarks.extend(said.iter().all(|fact| fact.note.is_some()).then(|| part.text.clone()));
             }
         }
-        reading.wishes =
-            reading.wishes.into_iter().flat_map(|wish| for_each_visitor(wish, &robots)).collect();
+        let Facts { mut reading, prohibitions, deadline, instruments, .. } = own;
+        if reading.wishes.is_empty() {
+            all.deadline = all.deadline.into_iter().chain(deadline).min();
+        }
+        let wishes = reading.wishes.into_iter().map(|wish| Wish { deadline, ..wish });
+        reading.wishes = wishes.flat_map(|wish| for_each_visitor(wish, &robots)).collect();
+        all.prohibitions.extend(prohibitions);
+        all.instruments.extend(instruments);
         stages.push(Stage { reading, then: part.then, after: part.after.clone() });
     }
     if !errors.is_empty() {
         return Err(errors);
     }
-    Ok(if v3 { super::v3::merge(stages, &room) } else { join(stages, &room) })
+    all.reading = if v3 { super::v3::merge(stages, &room) } else { join(stages, &room) };
+    Ok(all)
+}
+
+/// A robot of the team, as the team spells it.
+fn member(typed: &str, request: &Request) -> Result<String, String> {
+    let mut name = typed.to_owned();
+    spelt(&mut name, request.robots.iter().map(|robot| robot.name.as_str()));
+    let is_member = request.robots.iter().any(|robot| robot.name == name);
+    if is_member { Ok(name) } else { Err(format!("{typed:?} is no robot of the team")) }
+}
+
+/// A ban that binds only some robots, for each object that it is about.
+fn of_robots(ban: &Ban, skill: &'static str, robots: &[String], room: &Room<'_>) -> Vec<Prohibition> {
+    let objects = |name: &str| Vec::from_iter(room.all(name).iter().map(|object| Some(object.name.clone())));
+    let items = ban.item.as_deref().map_or(vec![None], objects);
+    let mut found = Vec::new();
+    for object in objects(&ban.object) {
+        for item in &items {
+            let args =
+                if skill == "PutObject" { vec![item.clone(), object.clone()] } else { vec![object.clone()] };
+            found.push(Prohibition { robots: robots.to_vec(), skill: Some(skill), args });
+        }
+    }
+    found
 }
 
 impl Fact {
@@ -134,12 +217,13 @@ impl Fact {
 
     fn add_to(
         &self,
-        reading: &mut Reading,
+        facts: &mut Facts,
         part: &Part,
         request: &Request,
         room: &Room<'_>,
         v3: bool,
     ) -> Result<(), String> {
+        let reading = &mut facts.reading;
         let known = |typed: &String| {
             let mut name = typed.clone();
             spelt(&mut name, room.kinds().chain(request.objects.iter().map(|object| object.name.as_str())));
@@ -187,6 +271,7 @@ impl Fact {
                 }
                 let mut wish = wish(thing, states_of(&state), None)?;
                 let tool = self.using.as_ref().map(known).transpose()?;
+                facts.instruments.extend(tool.clone());
                 wish.tool = tool
                     .filter(|tool| instruments::choices(&wish).any(|all| all.contains(&room.kind_of(tool))));
                 reading.wishes.push(wish);
@@ -205,10 +290,34 @@ impl Fact {
                     object: object.clone(),
                     item: item.clone().filter(|_| *skill == "PutObject"),
                 };
-                reading.bans.extend(skills.iter().map(ban));
+                let robots = self.robots.iter().flatten().map(|robot| member(robot, request));
+                let robots = robots.collect::<Result<Vec<_>, _>>()?;
+                if robots.is_empty() {
+                    reading.bans.extend(skills.iter().map(ban));
+                } else {
+                    let own = skills.iter().flat_map(|skill| of_robots(&ban(skill), skill, &robots, room));
+                    facts.prohibitions.extend(own);
+                }
             }
-            [None, None, None, None, None, None] if self.ask.is_some() || self.note.is_some() => {}
+            [None, None, None, None, None, None]
+                if self.ask.is_some()
+                    || self.note.is_some()
+                    || self.idle.is_some()
+                    || self.within.is_some() => {}
             _ => return Err("a fact is put and in, make and be, or never and object".to_owned()),
+        }
+        if self.never.is_none() && self.robots.as_ref().is_some_and(|robots| !robots.is_empty()) {
+            return Err("only a fact with never has robots".to_owned());
+        }
+        if let Some(robot) = &self.idle {
+            let robots = vec![member(robot, request)?];
+            facts.prohibitions.push(Prohibition { robots, skill: None, args: Vec::new() });
+        }
+        if let Some(steps) = self.within {
+            if !(1.0..=1e6).contains(&steps) {
+                return Err("within: give 1 to 1000000 steps".to_owned());
+            }
+            facts.deadline = facts.deadline.into_iter().chain([steps as u32]).min();
         }
         reading.gaps.extend(self.ask.iter().map(|question| format!("\"{}\" ({question})", part.text)));
         reading.notes.extend(self.note.clone());

@@ -4,14 +4,16 @@
 //! | module | question | checked |
 //! |---|---|---|
 //! | Precondition Identifier | [`parts`]: what is to be done, part by part | form |
-//! | Problem Generator | [`facts`]: what holds when a part is done | names, states and places that the room has |
-//! | Task Allocator | [`robots`]: who does it, where the model decides that | the skills that a part needs |
+//! | Problem Generator | [`facts`]: what holds when a part is done | names, states and places that the room has; completeness |
+//! | Task Allocator | [`robots`]: who does it, where the model decides that | by the planner |
 //! | Sub-Plan Combiner | [`order_of_plans`]: which plan waits for which, where the model decides that | by the coordinator |
 //!
 //! The room comes first and the instruction last, so that servers keep what they have read of the room.
 
 mod coverage;
 mod facts;
+pub(crate) mod format;
+mod mission;
 mod numbers;
 pub(crate) mod order_of_plans;
 pub(crate) mod parts;
@@ -19,18 +21,22 @@ pub(crate) mod prompts;
 mod robots;
 pub(crate) mod scene;
 mod v3;
+mod v4;
 
 pub use prompts::{Prompts, Question};
 
 use std::sync::atomic::AtomicBool;
 
-use crate::chat::{Deadline, Said, Transport};
-use crate::offline::answer::answer;
+use crate::chat::{Deadline, FAILED_ALLOCATION, Said, Transport};
+use crate::completeness::Checked;
+use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::room::Room;
 use crate::offline::states::{FURTHER_STATES, STATES};
-use crate::{Answer, ChatModel, Clarification, LmError, Request, decode};
+use crate::{Answer, ChatModel, Clarification, Decomposition, LmError, Request, decode};
+use format::Format;
 use numbers::{numbered, object};
 use parts::Part;
+use robots::Allocation;
 
 /// What comes of a question.
 enum Told<A> {
@@ -59,83 +65,149 @@ fn told<A>(
     }
 }
 
+/// One instruction on its way through the modules.
+struct Inquiry<'a> {
+    asked: &'a HouseholdRequest<'a>,
+    prompts: &'a Prompts,
+    deadline: Deadline,
+    cancel: &'a AtomicBool,
+    /// The model is told only the names of things.
+    is_bare: bool,
+}
+
+impl Inquiry<'_> {
+    /// The messages of a question about the room.
+    fn messages(&self, question: Question, said: &str) -> Vec<serde_json::Value> {
+        let (request, format) = (self.asked.request, self.prompts.format);
+        let (mut things, mut states) = (scene::room(request, self.is_bare), scene::states(request, &STATES));
+        if self.is_bare {
+            states.clear();
+        } else if format != Format::V3 {
+            things.push_str(&scene::details(request));
+            states = scene::states(request, &[&STATES[..], &FURTHER_STATES[..1]].concat());
+            if (format, question) == (Format::Current, Question::Facts) {
+                things.push_str(&scene::particulars(request, self.asked.fixtures));
+            }
+        }
+        let room = Room::new(&request.objects);
+        let known = [("room", things.as_str()), ("states", &states)];
+        self.prompts.messages(question, &known, |kind| !room.all(kind).is_empty(), said)
+    }
+}
+
 impl<T: Transport> ChatModel<T> {
     /// Has the modules read an instruction, one after the other.
     pub(crate) fn by_modules(
         &mut self,
         prompts: &Prompts,
-        request: &Request,
+        asked: &HouseholdRequest<'_>,
         deadline: Deadline,
         cancel: &AtomicBool,
-    ) -> Result<Said<Answer>, LmError> {
-        let room = Room::new(&request.objects);
-        let here = |kind: &str| !room.all(kind).is_empty();
-        let (mut things, mut states) =
-            (scene::room(request, self.wording.bare), scene::states(request, &STATES));
-        if !prompts.v3 && !self.wording.bare {
-            things.push_str(&scene::details(request));
-            states = scene::states(request, &[&STATES[..], &FURTHER_STATES[..1]].concat());
+    ) -> Result<Said<HouseholdAnswer>, LmError> {
+        let inquiry = Inquiry { asked, prompts, deadline, cancel, is_bare: self.wording.bare };
+        let told = match self.parts(&inquiry)? {
+            Said::Answer(Told::This(parts)) => self.facts(&inquiry, &parts)?,
+            Said::Answer(Told::All(answer)) => {
+                let Checked { answer, omissions } = mission::of_subtasks(answer, asked, prompts.format);
+                Said::Answer(Checked { answer: (answer, true), omissions })
+            }
+            Said::No(words) => Said::No(words),
+        };
+        let Checked { answer: (answer, is_allocated), omissions } = match told {
+            Said::Answer(checked) => checked,
+            Said::No(words) => return Ok(Said::No(words)),
+        };
+        let (Answer::Understood(mut reading), supplement) = answer else { return Ok(Said::Answer(answer)) };
+        if self.wording.allocate && !is_allocated {
+            reading = match self.robots(&inquiry, &reading, &supplement)? {
+                Said::Answer(allocated) => allocated,
+                Said::No(words) => return Ok(Said::No(words)),
+            };
         }
-        let known = [("room", things.as_str()), ("states", if self.wording.bare { "" } else { &states })];
+        Ok(Said::Answer((mission::offered(reading, omissions, asked.request), supplement)))
+    }
 
+    /// A reading that goes back keeps its parts.
+    fn parts(&mut self, inquiry: &Inquiry<'_>) -> Result<Said<Told<Vec<Part>>>, LmError> {
+        let request = inquiry.asked.request;
         if self.divided.take_if(|(before, _)| *before != request.instruction).is_some() {
             self.objections.clear();
         }
-        let parts = if let Some((_, parts)) = self.divided.take().filter(|_| !self.objections.is_empty()) {
-            parts
+        let said = if let Some((_, parts)) = self.divided.take().filter(|_| !self.objections.is_empty()) {
+            Said::Answer(Told::This(parts))
         } else if self.wording.whole {
-            vec![Part::whole(request)]
+            Said::Answer(Told::This(vec![Part::whole(request)]))
         } else {
-            let first = prompts.messages(Question::Parts, &known, here, &request.instruction);
+            let first = inquiry.messages(Question::Parts, &request.instruction);
             let read = |text: &str| told(text, request, |body| parts::read(body, request));
-            match self.insist(
-                &first,
-                &("parts", parts::schema(request, prompts.v3)),
-                deadline,
-                cancel,
-                &read,
-            )? {
-                Said::Answer(Told::This(parts)) => parts,
-                Said::Answer(Told::All(answer)) => return Ok(Said::Answer(answer)),
-                Said::No(words) => return Ok(Said::No(words)),
-            }
+            let schema = ("parts", parts::schema(request, inquiry.prompts.is_v3()));
+            self.insist(&first, &schema, inquiry.deadline, inquiry.cancel, &read)?
         };
-        self.divided = Some((request.instruction.clone(), parts.clone()));
+        if let Said::Answer(Told::This(parts)) = &said {
+            self.divided = Some((request.instruction.clone(), parts.clone()));
+        }
+        Ok(said)
+    }
 
+    /// The mission, and whether it came with its robots.
+    fn facts(
+        &mut self,
+        inquiry: &Inquiry<'_>,
+        parts: &[Part],
+    ) -> Result<Said<Checked<(HouseholdAnswer, bool)>>, LmError> {
+        let (asked, request, format) = (inquiry.asked, inquiry.asked.request, inquiry.prompts.format);
         let mut said = numbered(parts.iter().map(|part| part.text.as_str()));
-        if !prompts.v3 && parts.len() > 1 {
+        let is_reworded = format == Format::Current && parts[0].text != request.instruction.trim();
+        if format != Format::V3 && parts.len() > 1 || is_reworded {
             said = format!("The whole instruction: {}\n{said}", request.instruction);
         }
-        for why in &self.objections {
+        for why in self.objections.iter().filter(|why| !why.starts_with(FAILED_ALLOCATION)) {
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");
             said.push_str(why);
         }
-        let first = prompts.messages(Question::Facts, &known, here, &said);
-        let read = |text: &str| told(text, request, |body| facts::read(body, &parts, request, prompts.v3));
-        let schema = if prompts.v3 { v3::facts_schema } else { facts::schema };
-        let schema = ("facts", schema(request, parts.len()));
-        let reading = match self.insist(&first, &schema, deadline, cancel, &read)? {
-            Said::Answer(Told::This(reading)) => reading,
-            Said::Answer(Told::All(answer)) => return Ok(Said::Answer(answer)),
-            Said::No(words) => return Ok(Said::No(words)),
+        let first = inquiry.messages(Question::Facts, &said);
+        let read = |text: &str| {
+            let (Checked { answer, omissions }, is_allocated) =
+                match told(text, request, |body| facts::read(body, parts, request, format))? {
+                    Told::This(facts) => (mission::of_facts(&facts, asked, format), false),
+                    Told::All(answer) => (mission::of_subtasks(answer, asked, format), true),
+                };
+            Ok(Checked { answer: (answer, is_allocated), omissions })
         };
-
-        let names: Vec<String> = request.robots.iter().map(|robot| robot.name.clone()).collect();
-        let mut answer = answer(reading, Vec::new(), request, &names, &room);
-        if let (true, Answer::Understood(told)) = (self.wording.allocate, &mut answer) {
-            let first = robots::messages(&told.subtasks, request, prompts);
-            let read = |text: &str| robots::read(object(text)?, &told.subtasks, request);
-            let schema = ("robots", robots::schema(&told.subtasks, request, prompts.v3));
-            match self.insist(&first, &schema, deadline, cancel, &read)? {
-                Said::Answer(robots) => {
-                    told.subtasks
-                        .iter_mut()
-                        .zip(robots)
-                        .for_each(|(subtask, robots)| subtask.robots = robots);
-                }
-                Said::No(words) => return Ok(Said::No(words)),
-            }
+        let schema = match format {
+            Format::V3 => v3::facts_schema(request, parts.len()),
+            Format::V4 => v4::facts_schema(request, parts.len()),
+            Format::Current => facts::schema(request, parts.len()),
+        };
+        let (schema, deadline, cancel) = (("facts", schema), inquiry.deadline, inquiry.cancel);
+        if format == Format::Current {
+            self.insist_on_complete(&first, &schema, deadline, cancel, &read)
+        } else {
+            self.insist(&first, &schema, deadline, cancel, &read)
         }
-        Ok(Said::Answer(if prompts.v3 { answer } else { coverage::checked(request, answer) }))
+    }
+
+    fn robots(
+        &mut self,
+        inquiry: &Inquiry<'_>,
+        reading: &Decomposition,
+        supplement: &Supplement,
+    ) -> Result<Said<Decomposition>, LmError> {
+        let (request, prompts) = (inquiry.asked.request, inquiry.prompts);
+        let is_current = prompts.format == Format::Current;
+        let allocation =
+            Allocation::new(request, reading, supplement, inquiry.asked.planner.filter(|_| is_current));
+        let (first, schema) = if is_current {
+            let failures = self.objections.iter().filter(|why| why.starts_with(FAILED_ALLOCATION));
+            (allocation.messages(prompts, &Vec::from_iter(failures.cloned())), allocation.schema())
+        } else {
+            let subtasks = &reading.subtasks;
+            (
+                v4::robots::messages(subtasks, request, prompts),
+                v4::robots::schema(subtasks, request, prompts.is_v3()),
+            )
+        };
+        let read = |text: &str| allocation.read(object(text)?);
+        self.insist(&first, &("robots", schema), inquiry.deadline, inquiry.cancel, &read)
     }
 }

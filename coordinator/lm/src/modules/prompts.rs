@@ -1,7 +1,7 @@
 //! What a chat model is told: a file for each of its questions, which a user may replace.
 //!
 //! ```text
-//! version 4
+//! version 5
 //! --- system
 //! {room}
 //! You divide what a person says …
@@ -19,6 +19,8 @@ use std::path::Path;
 
 use lamma_domains::kinds::Kinds;
 use serde_json::{Value, json};
+
+use super::format::Format;
 
 /// The questions, by the paper's module that asks them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,25 +67,30 @@ struct Prompt {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prompts {
     texts: BTreeMap<Question, Prompt>,
-    /// Requests are built as in version 3, to replay a cassette.
-    pub(crate) v3: bool,
+    pub(crate) format: Format,
 }
 
 impl Prompts {
     /// Those of this program.
     pub fn built_in() -> Result<Self, String> {
-        Self::of_version(false)
+        Self::of_format(Format::Current)
     }
 
-    pub(crate) fn of_version(v3: bool) -> Result<Self, String> {
+    pub(crate) fn of_format(format: Format) -> Result<Self, String> {
+        let earlier = match format {
+            Format::V3 => [&super::v3::PROMPTS[..], &super::v4::PROMPTS].concat(),
+            Format::V4 => super::v4::PROMPTS.to_vec(),
+            Format::Current => Vec::new(),
+        };
         let read = |&(question, name, text): &(Question, &str, &str)| {
-            let text = super::v3::PROMPTS
-                .iter()
-                .find(|(known, _)| v3 && *known == name)
-                .map_or(text, |(_, old)| old);
+            let text = earlier.iter().find(|(known, _)| *known == name).map_or(text, |(_, old)| old);
             Ok((question, Prompt::read(text).map_err(|why| format!("the prompt {name}: {why}"))?))
         };
-        BUILT_IN.iter().map(read).collect::<Result<_, String>>().map(|texts| Self { texts, v3 })
+        BUILT_IN.iter().map(read).collect::<Result<_, String>>().map(|texts| Self { texts, format })
+    }
+
+    pub(crate) fn is_v3(&self) -> bool {
+        self.format == Format::V3
     }
 
     /// The same with the files of a folder in place of those of the same name.
@@ -115,7 +122,7 @@ impl Prompts {
         BUILT_IN.iter().map(|(_, name, text)| (format!("{name}{ENDING}"), *text))
     }
 
-    /// What a record of answers calls them: `4`, or each that has another version.
+    /// What a record of answers calls them: `5`, or each that has another version.
     pub fn version(&self) -> String {
         let mut versions: Vec<&str> = self.texts.values().map(|prompt| prompt.version.as_str()).collect();
         versions.sort_unstable();
@@ -193,7 +200,10 @@ mod tests {
     fn a_prompt_is_filled_in_and_its_examples_speak_of_the_room() {
         let text = "version 7\n\n--- system\nHere: {room}.\n--- user\ncut it\n--- assistant\n{\"make\": \"Apple\"}\n\
                     --- user\ncool it\n--- assistant\n{\"put\": \"Egg\"}";
-        let prompts = Prompts { texts: [(Facts, Prompt::read(text).expect("it is one"))].into(), v3: false };
+        let prompts = Prompts {
+            texts: [(Facts, Prompt::read(text).expect("it is one"))].into(),
+            format: Format::Current,
+        };
         let messages = prompts.messages(Facts, &[("room", "a mug")], |kind| kind == "Egg", "wash it");
         let said: Vec<&str> = messages.iter().filter_map(|m| m["content"].as_str()).collect();
         assert_eq!(said, ["Here: a mug.", "cool it", "{\"put\": \"Egg\"}", "wash it"]);
@@ -216,7 +226,7 @@ mod tests {
         std::fs::write(folder.join("Facts.txt"), "version mine\n--- system\nSay it.").expect("a file");
         let built_in = Prompts::built_in().expect("they can be read");
         let prompts = built_in.clone().with_folder(&folder).expect("it is one");
-        assert_eq!(prompts.version(), "4, mine");
+        assert_eq!(prompts.version(), "5, mine");
         std::fs::write(folder.join("fact.txt"), "version 1\n--- system\n").expect("a file");
         let error = built_in.with_folder(&folder).expect_err("there is no such prompt");
         assert!(error.contains("parts, facts, robots, order, steps"), "{error}");

@@ -9,90 +9,127 @@ use super::numbers::{self, numbered};
 use super::prompts::{Prompts, Question};
 use super::scene;
 use crate::decode::spelt;
-use crate::{Request, RobotView, Subtask};
+use crate::household::{Needs, SubtaskPlanner, Supplement};
+use crate::offline::subtasks::entry_in_short;
+use crate::{Decomposition, Request, RobotView, Subtask};
 
-/// The question, with the skills that each part needs.
-pub fn messages(subtasks: &[Subtask], request: &Request, prompts: &Prompts) -> Vec<Value> {
-    let part = |subtask: &Subtask| {
-        let needs: Vec<&str> = needs(&subtask.goal).into_iter().collect();
-        format!("{} (needs {})", subtask.text, needs.join(", "))
-    };
-    let parts: Vec<String> = subtasks.iter().map(part).collect();
-    let told = scene::team(request);
-    prompts.messages(
-        Question::Robots,
-        &[("robots", told.as_str())],
-        |_| true,
-        &numbered(parts.iter().map(String::as_str)),
-    )
+/// The question about the sub-tasks of one reading.
+pub struct Allocation<'a> {
+    request: &'a Request,
+    reading: &'a Decomposition,
+    supplement: &'a Supplement,
+    planner: Option<&'a dyn SubtaskPlanner>,
+    /// Of each sub-task, where the planner has a plan for it.
+    planned: Vec<Option<Needs>>,
 }
 
-/// The schema of its answer: for each part a closed list of those who can do it.
-pub fn schema(subtasks: &[Subtask], request: &Request, v3: bool) -> Value {
-    let of = |subtask: &Subtask| {
-        let crews = crews(&to_be_had(subtask, request), &request.robots);
-        let alone: Vec<&str> = crews.iter().filter(|crew| crew.len() == 1).flatten().copied().collect();
-        match alone.len() {
-            0 if v3 => json!({"enum": crews}),
-            0 => {
-                json!({"type": "array", "minItems": 1, "items": {"enum": crews.iter().flatten().collect::<BTreeSet<_>>()}})
-            }
-            count => json!({"type": "array", "minItems": 1, "maxItems": count, "items": {"enum": alone}}),
+impl<'a> Allocation<'a> {
+    pub fn new(
+        request: &'a Request,
+        reading: &'a Decomposition,
+        supplement: &'a Supplement,
+        planner: Option<&'a dyn SubtaskPlanner>,
+    ) -> Self {
+        let mut planned = planner.map(|planner| planner.needs(reading, supplement)).unwrap_or_default();
+        planned.resize(reading.subtasks.len(), None);
+        Allocation { request, reading, supplement, planner, planned }
+    }
+
+    /// Without a plan, only the goal tells what is needed. No allocation mends that nobody has a skill: the run says so.
+    fn needs(&self, at: usize) -> Needs {
+        let is_had = |skill: &&str| self.request.robots.iter().any(|robot| has(robot, skill));
+        let by_goal = || needs(&self.reading.subtasks[at].goal).into_iter().filter(is_had).map(String::from);
+        self.planned[at].clone().unwrap_or_else(|| Needs { skills: by_goal().collect(), ..Needs::default() })
+    }
+
+    fn mass(&self, name: &str) -> f64 {
+        self.request.objects.iter().find(|object| object.name == name).map_or(0.0, |object| object.mass_kg)
+    }
+
+    /// `failures` say why the plan for an earlier allocation has failed.
+    pub fn messages(&self, prompts: &Prompts, failures: &[String]) -> Vec<Value> {
+        // Sub-tasks are told by their goals: several may come from the same words.
+        let line = |(at, subtask): (usize, &Subtask)| {
+            let goal = Vec::from_iter(subtask.goal.iter().map(entry_in_short)).join("; ");
+            let Needs { skills, carried } = self.needs(at);
+            let loads = carried.iter().map(|name| format!("{name} {} kg", self.mass(name)));
+            let lists = [
+                ("needs", Vec::from_iter(skills)),
+                ("lifts", loads.collect()),
+                ("the person names", subtask.robots.clone()),
+            ];
+            let told = lists.iter().filter(|(_, list)| !list.is_empty());
+            let told = Vec::from_iter(told.map(|(title, list)| format!("{title} {}", list.join(", "))));
+            format!("{goal} ({})", if told.is_empty() { "needs nothing".to_owned() } else { told.join("; ") })
+        };
+        let lines = Vec::from_iter(self.reading.subtasks.iter().enumerate().map(line));
+        let mut said =
+            format!("The job: {}\n{}", self.request.instruction, numbered(lines.iter().map(String::as_str)));
+        said.extend(failures.iter().map(|why| format!("\nAllocate otherwise, since {why}")));
+        prompts.messages(Question::Robots, &[("robots", &scene::team(self.request))], |_| true, &said)
+    }
+
+    /// Any robots of the team for each sub-task.
+    pub fn schema(&self) -> Value {
+        let names = Vec::from_iter(self.request.robots.iter().map(|robot| robot.name.as_str()));
+        numbers::schema(
+            self.planned.len(),
+            &json!({"type": "array", "minItems": 1, "items": {"enum": names}}),
+        )
+    }
+
+    /// The reading with the robots of an answer, or what they cannot do.
+    pub fn read(&self, body: &str) -> Result<Decomposition, Vec<String>> {
+        let said: BTreeMap<String, Vec<String>> =
+            serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+        let mut allocated = self.reading.clone();
+        for (number, subtask) in (1..).zip(&mut allocated.subtasks) {
+            let mut robots = said.get(&number.to_string()).cloned().unwrap_or_default();
+            robots
+                .iter_mut()
+                .for_each(|robot| spelt(robot, self.request.robots.iter().map(|r| r.name.as_str())));
+            let mut named = BTreeSet::new();
+            robots.retain(|robot| named.insert(robot.clone()));
+            subtask.robots = robots;
         }
-    };
-    numbers::schema_of(subtasks.iter().map(of).collect())
-}
+        let is_beyond =
+            self.planner.map(|it| it.is_beyond_crew(&allocated, self.supplement)).unwrap_or_default();
+        let error = |(at, subtask): (usize, &Subtask)| {
+            let why = self.objection(at, &subtask.robots, is_beyond.get(at) == Some(&true))?;
+            Some(format!("\"{}\": {why}", at + 1))
+        };
+        let errors = Vec::from_iter(allocated.subtasks.iter().enumerate().filter_map(error));
+        if errors.is_empty() { Ok(allocated) } else { Err(errors) }
+    }
 
-/// Each robot that has one of some skills, with the first of the team who have the others.
-fn crews<'t>(skills: &[&str], team: &'t [RobotView]) -> BTreeSet<BTreeSet<&'t str>> {
-    let crew = |robot: &'t RobotView| {
-        let mut crew = vec![robot];
-        for skill in skills {
-            if !crew.iter().any(|robot| has(robot, skill)) {
-                crew.extend(team.iter().find(|robot| has(robot, skill)));
-            }
+    fn objection(&self, at: usize, robots: &[String], is_beyond: bool) -> Option<String> {
+        let crew = Vec::from_iter(self.request.robots.iter().filter(|robot| robots.contains(&robot.name)));
+        if crew.len() < robots.len().max(1) {
+            return Some("name robots of the team".to_owned());
         }
-        crew.iter().map(|robot| robot.name.as_str()).collect()
-    };
-    let helps = |robot: &&RobotView| skills.is_empty() || skills.iter().any(|skill| has(robot, skill));
-    team.iter().filter(helps).map(crew).collect()
+        let Needs { mut skills, carried } = self.needs(at);
+        skills.retain(|skill| !crew.iter().any(|robot| has(robot, skill)));
+        // A crew may have another way than the team's plan, so only the planner can rule it out.
+        let is_unable = if self.planned[at].is_some() { is_beyond } else { !skills.is_empty() };
+        if !is_unable {
+            return None;
+        }
+        let lifted: f64 = crew.iter().filter(|it| has(it, "PickupObject")).map(|it| it.capacity_kg).sum();
+        let what = match carried.iter().find(|name| self.mass(name) > lifted) {
+            _ if !skills.is_empty() => format!("do {}", Vec::from_iter(skills).join(", ")),
+            Some(name) => format!("lift {name}, which weighs {} kg", self.mass(name)),
+            None => "do it: name others, or more".to_owned(),
+        };
+        Some(format!("{} cannot {what}", robots.join(" and ")))
+    }
 }
 
-fn has(robot: &RobotView, skill: &str) -> bool {
+pub fn has(robot: &RobotView, skill: &str) -> bool {
     robot.skills.iter().any(|known| known == skill)
 }
 
-/// The skills that a part needs and somebody has. No allocation mends that nobody has one: the run says so.
-fn to_be_had(subtask: &Subtask, request: &Request) -> Vec<&'static str> {
-    let is_had = |skill: &&str| request.robots.iter().any(|robot| has(robot, skill));
-    needs(&subtask.goal).into_iter().filter(is_had).collect()
-}
-
-/// The robots of each part, or what they cannot do.
-pub fn read(body: &str, subtasks: &[Subtask], request: &Request) -> Result<Vec<Vec<String>>, Vec<String>> {
-    let said: BTreeMap<String, Vec<String>> =
-        serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
-    let (mut all, mut errors) = (Vec::new(), Vec::new());
-    for (number, subtask) in (1..).zip(subtasks) {
-        let mut robots = said.get(&number.to_string()).cloned().unwrap_or_default();
-        robots.iter_mut().for_each(|robot| spelt(robot, request.robots.iter().map(|r| r.name.as_str())));
-        let mut named = BTreeSet::new();
-        robots.retain(|robot| named.insert(robot.clone()));
-        let team = || request.robots.iter().filter(|robot| robots.contains(&robot.name));
-        let mut missing = to_be_had(subtask, request);
-        missing.retain(|skill| !team().any(|robot| has(robot, skill)));
-        if team().count() < robots.len().max(1) {
-            errors.push(format!("\"{number}\": name robots of the team"));
-        } else if !missing.is_empty() {
-            errors.push(format!("\"{number}\": {} cannot do {}", robots.join(" and "), missing.join(", ")));
-        }
-        all.push(robots);
-    }
-    if errors.is_empty() { Ok(all) } else { Err(errors) }
-}
-
 /// The skills without which a goal cannot be brought about, unless it is so already.
-fn needs(goal: &[GoalEntry]) -> BTreeSet<&'static str> {
+pub fn needs(goal: &[GoalEntry]) -> BTreeSet<&'static str> {
     let mut skills = BTreeSet::new();
     for entry in goal {
         for (property, value) in &entry.is {
@@ -120,19 +157,4 @@ fn needs(goal: &[GoalEntry]) -> BTreeSet<&'static str> {
         }
     }
     skills
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn crews_have_every_skill_and_nobody_who_has_none() {
-        let team = [("a", "Open"), ("b", "Put"), ("c", "Break"), ("d", "Open Put")].map(|(name, skills)| {
-            let skills = skills.split(' ').map(str::to_owned).collect();
-            RobotView { name: name.to_owned(), skills, ..RobotView::default() }
-        });
-        assert_eq!(json!(crews(&["Open", "Put"], &team)), json!([["a", "b"], ["d"]]));
-        assert_eq!(json!(crews(&[], &team[..2])), json!([["a"], ["b"]]));
-    }
 }

@@ -82,6 +82,24 @@ pub fn details(request: &Request) -> String {
     )
 }
 
+/// What tells objects apart beyond their states: masses, and where the fixtures are.
+pub fn particulars(request: &Request, fixtures: &[String]) -> String {
+    let room = Room::new(&request.objects);
+    let mut masses = Vec::new();
+    for all in room.kinds().filter(|kind| room.affords(kind, "pickupable")).map(|kind| room.all(kind)) {
+        if all.iter().all(|object| object.mass_kg == all[0].mass_kg) {
+            masses.push(format!("{} {}", all[0].kind, all[0].mass_kg));
+        } else {
+            masses.extend(all.iter().map(|object| format!("{} {}", object.name, object.mass_kg)));
+        }
+    }
+    let lines = [("Masses in kg", &masses[..]), ("Fixtures", fixtures)].into_iter();
+    lines
+        .filter(|(_, list)| !list.is_empty())
+        .map(|(title, list)| format!("\n{title}: {}.", list.join(", ")))
+        .collect()
+}
+
 /// Which states things can have.
 pub fn states(request: &Request, states: &[(&str, &[&str])]) -> String {
     let room = Room::new(&request.objects);

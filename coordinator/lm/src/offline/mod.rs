@@ -20,7 +20,7 @@ mod gloss;
 mod instances;
 pub(crate) mod instruments;
 mod lexicon;
-mod nouns;
+pub(crate) mod nouns;
 pub(crate) mod parsed;
 mod pipeline;
 pub(crate) mod reading;
@@ -30,7 +30,7 @@ pub(crate) mod sequence;
 mod situation;
 mod spelling;
 pub(crate) mod states;
-mod subtasks;
+pub(crate) mod subtasks;
 mod tagger;
 mod text;
 mod unrequested;
@@ -134,7 +134,7 @@ impl Offline {
         if let Some(language) = language::foreign(said) {
             return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
         }
-        let room = Room::new(&request.objects);
+        let room = Room::of(request);
         let (mut instruction, slips) = spelling::corrected(said, &room);
         let request = &Request { instruction: instruction.clone(), ..request.clone() };
         let caveats = caveats::Caveats::extract(&mut instruction);

@@ -68,6 +68,8 @@ pub struct Wish {
     pub tool: Option<String>,
     /// A later wish undoes it.
     pub intermediate: bool,
+    /// The step by which it is to be so.
+    pub deadline: Option<u32>,
 }
 
 impl Wish {
@@ -84,7 +86,14 @@ impl Wish {
             others: Vec::new(),
             tool: None,
             intermediate: false,
+            deadline: None,
         }
+    }
+
+    /// Whether its object has to be lifted.
+    pub fn is_carried(&self) -> bool {
+        let lifts = |property: &&str| self.states.contains_key(*property);
+        self.place.is_some() || ["isPickedUp", "isCooked", "temperature"].iter().any(lifts)
     }
 
     /// Whether two wishes are about one thing: two books that go to different places are two.

@@ -4,13 +4,15 @@ use std::collections::BTreeMap;
 
 use lamma_domains::property::Property;
 
-use crate::ObjectView;
+use crate::{Ban, ObjectView, Request, RobotView};
 
 const SLICED: &str = "Sliced";
 
 /// The objects of a request by type.
 pub struct Room<'a> {
     kinds: BTreeMap<&'a str, Vec<&'a ObjectView>>,
+    /// Empty where it is not known.
+    team: &'a [RobotView],
 }
 
 impl<'a> Room<'a> {
@@ -24,7 +26,31 @@ impl<'a> Room<'a> {
             // `Book_10` after `Book_2`
             list.sort_by_key(|object| (object.name.len(), object.name.as_str()));
         }
-        Self { kinds }
+        Self { kinds, team: &[] }
+    }
+
+    /// The same with the team, whose abilities guide the choice among the objects of a type.
+    pub fn of(request: &'a Request) -> Self {
+        Self { team: &request.robots, ..Self::new(&request.objects) }
+    }
+
+    /// Whether something may keep the team from working on an object, so that another of its type is the better choice.
+    pub fn is_obstructed(&self, object: &ObjectView, is_carried: bool, bans: &[Ban]) -> bool {
+        let has = |robot: &RobotView, skill: &str| robot.skills.iter().any(|known| known == skill);
+        let is_so = |object: &ObjectView, state: &str| object.states.iter().any(|known| known == state);
+        let stays_shut = |place: &&ObjectView| {
+            let is_banned =
+                |ban: &Ban| ban.skill == "OpenObject" && [&place.name, &place.kind].contains(&&ban.object);
+            let can_be_opened =
+                self.team.iter().any(|it| has(it, "OpenObject")) && !bans.iter().any(is_banned);
+            self.affords(&place.name, "openable") && !is_so(place, "isOpen") && !can_be_opened
+        };
+        let lifts = |robot: &RobotView| has(robot, "PickupObject") && robot.capacity_kg >= object.mass_kg;
+        let is_banned = |ban: &Ban| *ban.item.as_ref().unwrap_or(&ban.object) == object.name;
+        bans.iter().any(is_banned)
+            || is_so(object, "isBroken")
+            || object.parents.iter().flat_map(|parent| self.all(parent)).any(stays_shut)
+            || is_carried && !self.team.iter().any(lifts)
     }
 
     /// The types there are.

@@ -8,6 +8,7 @@ use lamma_domains::goal::PropertyValue;
 use super::reading::{Count, Reading, Wish};
 use super::room::{Room, spaced};
 use super::states::{REACHED, States, holds};
+use crate::answer::OPEN_CHOICE;
 
 /// A clause's reading and its place in the order.
 pub struct Stage {
@@ -54,7 +55,8 @@ pub fn join(stages: Vec<Stage>, room: &Room<'_>) -> Reading {
 fn add(wishes: &mut Vec<Wish>, since: usize, mut wish: Wish, room: &Room<'_>) -> usize {
     if let Some(at) = wishes.iter().rposition(|known| known.kind == wish.kind).filter(|at| *at >= since) {
         let known = &mut wishes[at];
-        let alike = (known.count, &known.robots) == (wish.count, &wish.robots) && wish.others.is_empty();
+        let alike = (known.count, &known.robots, known.deadline) == (wish.count, &wish.robots, wish.deadline)
+            && wish.others.is_empty();
         if alike && wish.place.is_some() {
             // Picking up is part of putting.
             known.states.remove("isPickedUp");
@@ -88,13 +90,15 @@ fn choose_instances(reading: &mut Reading, room: &Room<'_>) {
                 .any(|own| own != kind && room.kind_of(own) == kind)
     };
     let (mut last, mut used) = (BTreeMap::<String, Vec<String>>::new(), BTreeSet::new());
+    let (bans, mut open_choices) = (reading.bans.clone(), BTreeSet::new());
     let mut choose = |name: &str, count: Count, wish: &Wish| {
         let (other, kind) = (wish.others.iter().any(|other| other == name), room.kind_of(name));
         let mut free: Vec<_> =
             room.all(name).iter().filter(|object| !other || !used.contains(&object.name)).collect();
         let last = last.entry(kind.to_owned()).or_default();
         free.sort_by_key(|object| {
-            (!last.contains(&object.name), name == wish.kind && holds(object, &wish.states))
+            let is_obstructed = room.is_obstructed(object, name == wish.kind && wish.is_carried(), &bans);
+            (!last.contains(&object.name), is_obstructed, name == wish.kind && holds(object, &wish.states))
         });
         let count = if let Count::Some(count) = count { count } else { free.len() };
         let Some(chosen @ [_, ..]) = free.get(..count) else {
@@ -107,6 +111,9 @@ fn choose_instances(reading: &mut Reading, room: &Room<'_>) {
         };
         *last = chosen.iter().map(|object| object.name.clone()).collect();
         used.extend(last.iter().cloned());
+        if is_shared(name) && chosen.len() < room.all(name).len() {
+            open_choices.extend(last.iter().cloned());
+        }
         Ok(is_shared(name).then(|| {
             if room.all(kind).len() > 1 || !room.all(&format!("{kind}Basin")).is_empty() {
                 last.clone()
@@ -137,6 +144,9 @@ fn choose_instances(reading: &mut Reading, room: &Room<'_>) {
             }
         }
         origins.resize(reading.wishes.len(), at);
+    }
+    if !open_choices.is_empty() {
+        reading.notes.push(format!("{OPEN_CHOICE}{} taken", Vec::from_iter(open_choices).join(", ")));
     }
     reading.renumber(&origins);
 }

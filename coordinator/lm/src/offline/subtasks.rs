@@ -8,7 +8,7 @@ use super::reading::{Count, Reading, Wish};
 use super::room::Room;
 use super::states::{States, holds, in_words};
 use super::text::words;
-use crate::{ObjectView, Subtask};
+use crate::{Ban, ObjectView, Subtask};
 
 /// What divides a sentence for the eye.
 const JOINTS: [&str; 8] = [", ", ". ", "; ", ": ", "! ", "? ", " and ", " then "];
@@ -25,8 +25,8 @@ struct Part {
     passing: bool,
 }
 
-/// Makes the sub-tasks of a reading. `text` is what the person said, `names` are the robots in it.
-pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>) -> Vec<Subtask> {
+/// The parts of a reading, one for each sub-task.
+fn ordered_parts(reading: &Reading, room: &Room<'_>) -> Vec<Part> {
     let wishes = &reading.wishes;
     let ranks = ranks(wishes.len(), &reading.order);
     let mut parts = parts(wishes, &ranks, room);
@@ -38,6 +38,17 @@ pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>
     if !reading.plain || reading.order.iter().any(|&(earlier, later)| last[earlier] >= first[later]) {
         parts.sort_by_key(|part| part.rank);
     }
+    parts
+}
+
+/// The deadline of each sub-task of a reading.
+pub fn deadlines(reading: &Reading, room: &Room<'_>) -> Vec<Option<u32>> {
+    ordered_parts(reading, room).iter().map(|part| reading.wishes[part.wishes[0]].deadline).collect()
+}
+
+/// Makes the sub-tasks of a reading. `text` is what the person said, `names` are the robots in it.
+pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>) -> Vec<Subtask> {
+    let (wishes, parts) = (&reading.wishes, ordered_parts(reading, room));
     let begins: Vec<usize> = parts.iter().map(|part| begin(text, wishes, part)).collect();
     let part_of = |wish: usize| parts.iter().rposition(|part| part.wishes.contains(&wish));
     let mut subtasks: Vec<Subtask> = Vec::new();
@@ -56,7 +67,7 @@ pub fn subtasks(reading: &Reading, text: &str, names: &[String], room: &Room<'_>
         subtasks.push(Subtask {
             id: format!("s{}", number + 1),
             text: trimmed(&text[begins[number]..end]).to_owned(),
-            goal: goal(part, wishes, room),
+            goal: goal(part, reading, room),
             after: after.into_iter().map(|earlier| format!("s{}", earlier + 1)).collect(),
             robots: wishes[part.wishes[0]]
                 .robots
@@ -104,6 +115,7 @@ fn parts(wishes: &[Wish], ranks: &[usize], room: &Room<'_>) -> Vec<Part> {
                 && wish.intermediate == other.intermediate
                 && part.rank == ranks[number]
                 && wish.robots == other.robots
+                && wish.deadline == other.deadline
                 && alike
         };
         match parts.iter_mut().find(goes_with) {
@@ -129,12 +141,14 @@ fn undone(wish: &Wish, room: &Room<'_>) -> States {
 }
 
 /// The goal of a part: what goes into one place in one entry, with what is in it.
-fn goal(part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
+fn goal(part: &Part, reading: &Reading, room: &Room<'_>) -> Vec<GoalEntry> {
+    let wishes = &reading.wishes;
     if part.passing {
         let wish = &wishes[part.wishes[0]];
         let states = wish.first.clone().into_iter().chain(undone(wish, room)).collect();
         let same = mark(wish, part, wishes, room);
-        let objects = if same.is_some() { vec![wish.kind.clone()] } else { things(wish, &states, room) };
+        let objects =
+            if same.is_some() { vec![wish.kind.clone()] } else { things(wish, &states, &reading.bans, room) };
         let entry =
             |object| GoalEntry { object, is: states.clone(), same: same.clone(), ..GoalEntry::default() };
         return objects.into_iter().map(entry).collect();
@@ -155,14 +169,15 @@ fn goal(part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
                 entries.push(GoalEntry { object: place.to_owned(), contains, same, ..GoalEntry::default() });
             }
             Some(_) => {}
-            None => entries.extend(alone(wish, part, wishes, room)),
+            None => entries.extend(alone(wish, part, reading, room)),
         }
     }
     entries
 }
 
 /// Things that go nowhere.
-fn alone(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<GoalEntry> {
+fn alone(wish: &Wish, part: &Part, reading: &Reading, room: &Room<'_>) -> Vec<GoalEntry> {
+    let wishes = &reading.wishes;
     let (contains, same) = (contents(&wish.kind, part, wishes, room, 0), mark(wish, part, wishes, room));
     let entry = |object: String, all: bool| GoalEntry {
         object,
@@ -178,7 +193,7 @@ fn alone(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Vec<Goal
     if wish.count == Count::All && contains.is_empty() && room.all(&wish.kind).len() > 1 {
         return vec![entry(wish.kind.clone(), true)];
     }
-    things(wish, &wish.states, room).into_iter().map(|object| entry(object, false)).collect()
+    things(wish, &wish.states, &reading.bans, room).into_iter().map(|object| entry(object, false)).collect()
 }
 
 /// Contents within contents go no deeper than this.
@@ -225,8 +240,8 @@ fn mark(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Option<St
     ((passes || filled_apart) && one_of_several).then(|| format!("{}-1", wish.kind.to_lowercase()))
 }
 
-/// The things that a wish is about: of several, those that are not so yet.
-fn things(wish: &Wish, states: &States, room: &Room<'_>) -> Vec<String> {
+/// The things that a wish is about: of several, those that are not so yet, and that the team can get at.
+fn things(wish: &Wish, states: &States, bans: &[Ban], room: &Room<'_>) -> Vec<String> {
     let there = room.all(&wish.kind);
     let Count::Some(count) = wish.count else {
         return there.iter().map(|object| object.name.clone()).collect();
@@ -234,8 +249,9 @@ fn things(wish: &Wish, states: &States, room: &Room<'_>) -> Vec<String> {
     if there.len() < 2 {
         return vec![wish.kind.clone()];
     }
-    let (other, so): (Vec<&ObjectView>, Vec<&ObjectView>) =
+    let (mut other, so): (Vec<&ObjectView>, Vec<&ObjectView>) =
         there.iter().partition(|object| !holds(object, states));
+    other.sort_by_key(|object| room.is_obstructed(object, wish.is_carried(), bans));
     other.into_iter().chain(so).take(count).map(|object| object.name.clone()).collect()
 }
 
@@ -278,7 +294,8 @@ pub fn in_short(subtasks: &[Subtask]) -> String {
     entries.map(entry_in_short).collect::<Vec<_>>().join("; ")
 }
 
-fn entry_in_short(entry: &GoalEntry) -> String {
+/// "Fridge with Apple"
+pub fn entry_in_short(entry: &GoalEntry) -> String {
     let shown = entry
         .is
         .iter()

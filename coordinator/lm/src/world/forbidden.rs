@@ -1,7 +1,7 @@
 //! Prohibitions as patterns over ground actions.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Term, TypedName};
+use lamma_pddl::ast::{Atom, Condition, Effect, Term, TypedName};
 
 use super::effects::{effects, literals};
 use super::vocabulary::Vocabulary;
@@ -14,6 +14,14 @@ pub struct Forbidden {
     pub action: Name,
     /// Its arguments, the actor first; `None` matches any object.
     pub args: Vec<Option<Name>>,
+    /// It stands for a forbidden effect that the action has only under a condition.
+    pub(crate) is_too_wide: bool,
+}
+
+impl Forbidden {
+    pub(crate) fn new(action: Name, args: Vec<Option<Name>>) -> Self {
+        Forbidden { action, args, is_too_wide: false }
+    }
 }
 
 /// A pattern for each of the robots, or the pattern itself if there are none.
@@ -29,8 +37,7 @@ pub fn for_robots(pattern: Forbidden, robots: &[Name]) -> Vec<Forbidden> {
 /// Every action of these robots.
 pub fn against_robots(robots: &[Name], vocabulary: &Vocabulary) -> Vec<Forbidden> {
     let actions = vocabulary.domain.actions.iter().filter(|_| !robots.is_empty());
-    let any = actions
-        .map(|action| Forbidden { action: action.name.clone(), args: vec![None; action.params.len()] });
+    let any = actions.map(|action| Forbidden::new(action.name.clone(), vec![None; action.params.len()]));
     any.flat_map(|pattern| for_robots(pattern, robots)).collect()
 }
 
@@ -55,13 +62,27 @@ pub fn against_effects(condition: &Condition, robots: &[Name], vocabulary: &Voca
                     };
                     patterns = patterns.iter().flat_map(longer).collect();
                 }
-                let patterns =
-                    patterns.into_iter().map(|args| Forbidden { action: action.name.clone(), args });
+                let is_too_wide = is_conditional(&action.effect, effect);
+                let patterns = patterns.into_iter().map(|args| Forbidden {
+                    action: action.name.clone(),
+                    args,
+                    is_too_wide,
+                });
                 found.extend(patterns.flat_map(|pattern| for_robots(pattern, robots)));
             }
         }
     }
     found
+}
+
+/// Whether this very atom of an effect stands under a `when`.
+fn is_conditional(effect: &Effect, atom: &Atom) -> bool {
+    match effect {
+        Effect::And(parts) => parts.iter().any(|part| is_conditional(part, atom)),
+        Effect::Forall(_, inner) => is_conditional(inner, atom),
+        Effect::When(_, inner) => effects(inner).iter().any(|(own, _)| std::ptr::eq(*own, atom)),
+        _ => false,
+    }
 }
 
 /// The values of a parameter for which an effect is the term of a prohibition. A variable keeps its type.

@@ -10,7 +10,7 @@ use lamma_pddl::ast::{Condition, GroundAtom, Term};
 use super::effects::{Literal, is_position, is_used_up, literals, undoes};
 use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
-use crate::answer::{Clarification, LEFT_OUT};
+use crate::answer::{Clarification, LEFT_OUT, WIDENED};
 
 /// An instruction may expand to this many sub-goals.
 pub const MOST_GOALS: usize = 4096;
@@ -65,6 +65,9 @@ pub struct Meaning {
     pub invariants: Vec<Condition>,
     /// What was assumed or left out.
     pub assumptions: Vec<String>,
+    /// What a chat model says leads to no goal.
+    #[doc(hidden)]
+    pub unused: Vec<String>,
 }
 
 impl Meaning {
@@ -194,6 +197,12 @@ impl Draft {
         } else if says_something && (request.assume || self.gaps.is_empty()) {
             self.meaning.assumptions.extend(self.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
             self.meaning.drop_repeated_prohibitions();
+            if let Some(Forbidden { action, .. }) = self.meaning.forbidden.iter().find(|ban| ban.is_too_wide)
+            {
+                self.meaning
+                    .assumptions
+                    .push(format!("{WIDENED}{action}, also where it would not have that effect"));
+            }
             return Interpretation::Understood(self.meaning);
         } else if self.gaps.is_empty() {
             "The instruction names nothing to do.".to_owned()

@@ -12,7 +12,7 @@ pub(crate) mod meaning;
 mod proposer;
 mod stem;
 mod vocabulary;
-mod words;
+pub(crate) mod words;
 
 pub use forbidden::Forbidden;
 pub use meaning::{Interpretation, Meaning, Step, WorldRequest};

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom, Signature, TypedName};
 use lamma_pddl::internal::{Objects, State};
 use lamma_pddl::suggest::did_you_mean;
+use lamma_pddl::{Name, TimedLiteral};
 
 use crate::LmError;
 
@@ -21,6 +21,8 @@ pub struct Vocabulary {
     pub(super) abilities: BTreeMap<Name, Vec<Name>>,
     /// The current numbers, where they are known.
     pub(super) values: BTreeMap<GroundAtom, f64>,
+    /// What changes by itself, and when.
+    pub(super) timed: Vec<TimedLiteral>,
     pub(super) time_unit: Option<Duration>,
     /// What a comment such as "Durations are minutes" says of it.
     pub(super) commented_unit: Option<Duration>,
@@ -42,6 +44,7 @@ impl Vocabulary {
             robots: robots.iter().cloned().collect(),
             abilities: BTreeMap::new(),
             values: BTreeMap::new(),
+            timed: Vec::new(),
             time_unit: None,
             commented_unit: None,
             comments: BTreeMap::new(),
@@ -119,6 +122,13 @@ impl Vocabulary {
     #[must_use]
     pub fn with_values(self, values: BTreeMap<GroundAtom, f64>) -> Self {
         Self { values, ..self }
+    }
+
+    /// Adds the problem's timed initial literals.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_timed_literals(self, timed: Vec<TimedLiteral>) -> Self {
+        Self { timed, ..self }
     }
 
     /// Adds the unit of time, in which deadlines are counted from the start of the job.

@@ -1,6 +1,7 @@
 //! The language models from outside.
 
 mod chat;
+mod completeness;
 mod constraints;
 mod hearing;
 mod household;

@@ -13,10 +13,10 @@ use lamma_pddl::{Source, parse_condition, parse_domain, parse_problem};
 
 use crate::server::{Server, says};
 
-struct World {
+pub struct World {
     vocabulary: Vocabulary,
     facts: BTreeSet<GroundAtom>,
-    commands: String,
+    pub commands: String,
 }
 
 fn text(path: &str) -> String {
@@ -24,7 +24,7 @@ fn text(path: &str) -> String {
 }
 
 impl World {
-    fn load(name: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
+    pub fn load(name: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
         Self::with_domain(name, &text(&format!("tests/data/worlds/{name}/domain.pddl")), more)
     }
 
@@ -56,7 +56,12 @@ impl World {
         }
     }
 
-    fn ask(&self, model: &mut dyn LanguageModel, instruction: &str, assume: bool) -> Result<Meaning, String> {
+    pub fn ask(
+        &self,
+        model: &mut dyn LanguageModel,
+        instruction: &str,
+        assume: bool,
+    ) -> Result<Meaning, String> {
         let Self { vocabulary, facts, .. } = self;
         let request =
             WorldRequest { vocabulary, facts, instruction, assume, deadline: Duration::from_secs(900) };
@@ -359,7 +364,7 @@ fn a_chat_answer_need_not_use_a_name_that_only_describes() {
 }
 
 #[test]
-fn a_chat_answer_must_fit_a_description_and_exclude_all_but_the_only_robot() {
+fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
     let domain = "(define (domain paint) (:types robot crate colour)
         (:predicates (painted ?c - crate ?k - colour) (shipped ?c - crate) (opened ?c - crate))
         (:action ship :parameters (?r - robot ?c - crate) :effect (shipped ?c))
@@ -368,40 +373,25 @@ fn a_chat_answer_must_fit_a_description_and_exclude_all_but_the_only_robot() {
         "(define (problem day) (:domain paint) (:objects r1 r2 r3 - robot c1 c2 - crate red blue - colour)
         (:init (painted c1 red) (painted c2 blue)) (:goal (and)))";
     let world = World::of("paint", domain, problem, []);
-    let ask = |said: &str, shipped: &str, banned: &[&str]| {
-        let never = banned
-            .iter()
-            .map(|robot| serde_json::json!({"robots": [robot], "actions": [{"action": "open"}]}));
+    let ask = |said: &str, shipped: &str, unused: &[&str]| {
         let steps = [serde_json::json!({"text": "a", "goal": [{"pddl": format!("(shipped {shipped})")}]})];
-        let answer = serde_json::json!({"steps": steps, "never": Vec::from_iter(never)}).to_string();
+        let answer = serde_json::json!({"steps": steps, "unused": unused}).to_string();
         let server = Server::start(Box::new(move |_, _| says(&answer)));
-        world.ask(&mut server.model(0), said, false)
+        (world.ask(&mut server.model(0), said, false), server.requests().len())
     };
-    let described = "Get that red thingamajig on its way";
-    assert!(ask(described, "c1", &[]).is_ok());
-    let question = ask(described, "c2", &[]).expect_err("c2 is blue");
-    assert!(question.contains("names red"), "{question}");
-    for said in ["Get that red thingamajig on its way if it suits", "Get that red thingamajig off or away"] {
-        let question = ask(said, "c2", &[]).expect_err(said);
-        assert!(question.contains("names red"), "{question}");
-    }
-    for said in [
-        "Get a red or blue thingamajig on its way",
-        "Get the red thingamajig or c2 on its way",
-        "Get the red thingamajig or any other on its way",
-        "Get the red thingamajig on its way, sorry, the blue one",
-        "If there is a red thingamajig, get some crate on its way",
+    for (said, unused, missing) in [
+        ("Get that red thingamajig on its way", &["red"][..], "names red"),
+        ("Get c2 on its way, sorry, the other thingamajig", &["C2"], "names c2"),
+        ("Get a thingamajig on its way, though never a blue one", &["blue"], "never a blue one"),
+        ("Don't dawdle, get the thingamajig c1 going", &["don't dawdle"], "Don't dawdle"),
     ] {
-        assert!(ask(said, "c2", &[]).is_ok(), "{said}");
+        let (question, requests) = ask(said, "c1", &[]);
+        assert!(question.expect_err(said).contains(missing) && requests == 3, "{said}");
+        let (meaning, requests) = ask(said, "c1", unused);
+        assert_eq!((meaning.expect(said).unused.len(), requests), (1, 1), "{said}");
     }
-    let negated = "Get a thingamajig on its way, though never a red one";
-    assert!(ask(negated, "c2", &[]).is_ok());
-    let question = ask(negated, "c1", &[]).expect_err("c1 is red");
-    assert!(question.contains("never a red one"), "{question}");
-    let only = "Get c1 on its way. Only r1 is trusted to peek";
-    assert!(ask(only, "c1", &["r2", "r3"]).is_ok());
-    let question = ask(only, "c1", &["r2"]).expect_err("r3 may still open it");
-    assert!(question.contains("names r1"), "{question}");
+    let (question, _) = ask("Don't get the thingamajig c1 going", "c1", &["c1"]);
+    assert!(question.is_err(), "what has a goal is not unused");
 }
 
 #[test]

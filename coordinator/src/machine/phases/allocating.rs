@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use lamma_lm::internal::FAILED_ALLOCATION;
 use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_protocol::message::EventKind;
@@ -18,7 +19,7 @@ use crate::mission::bans::{Ban, preferences};
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
-use crate::plan::allocation::{Cut, NoAllocation};
+use crate::plan::allocation::{AllocationRule, Cut, NoAllocation};
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
 const RESERVE: Duration = Duration::from_secs(1);
@@ -145,9 +146,7 @@ impl Coordinator {
             match planned {
                 Ok(planned) => *planned,
                 Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
-                Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => {
-                    return self.finish(OutcomeKind::GaveUp, Some(why));
-                }
+                Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => return self.unplanned(why),
             };
         self.mission.allowance.has_traffic |= has_traffic;
         awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
@@ -223,17 +222,36 @@ impl Coordinator {
 
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.
     pub(crate) fn infeasible(&mut self, why: &str) {
+        if !self.ask_again("out of reach", why) {
+            self.finish_without_goal(OutcomeKind::Infeasible, why);
+        }
+    }
+
+    /// No plan was found. If the language model has chosen the robots, it may choose others.
+    fn unplanned(&mut self, why: String) {
+        let mut subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
+        let is_allocated =
+            self.config.rule == AllocationRule::AsAdvised && subgoals.any(|it| it.advice != it.meant_for);
+        // The model may take half of the time limit.
+        let has_time = self.now < self.mission.began.after_ms(self.config.time_limit_ms / 2);
+        let may_ask = is_allocated && has_time && !self.fleet.standing;
+        if !(may_ask && self.ask_again("no plan", &format!("{FAILED_ALLOCATION}{why}"))) {
+            self.finish(OutcomeKind::GaveUp, Some(why));
+        }
+    }
+
+    /// Sends a reading back to the model, unless the user has chosen it or work on it has begun.
+    fn ask_again(&mut self, what: &str, why: &str) -> bool {
         let untouched = self.mission.history.is_empty() && self.fleet.roster.lost().is_empty();
         let read = matches!(self.config.mission, Mission::Divide(None))
             && self.mission.details.understood.reading.is_none();
-        if read && untouched && self.mission.refined < self.config.method.refinements {
-            let Some(facts) = self.fleet.view.state() else { return };
-            self.mission.refined += 1;
-            self.event(EventKind::Note, format!("out of reach, asks the language model again: {why}"));
-            let job = self.spawn(Question::UnderstandAnew { facts, why: why.to_owned() });
-            return self.enter(Phase::Decomposing(job));
-        }
-        self.finish_without_goal(OutcomeKind::Infeasible, why);
+        let is_open = read && untouched && self.mission.refined < self.config.method.refinements;
+        let Some(facts) = self.fleet.view.state().filter(|_| is_open) else { return false };
+        self.mission.refined += 1;
+        self.event(EventKind::Note, format!("{what}, asks the language model again: {why}"));
+        let job = self.spawn(Question::UnderstandAnew { facts, why: why.to_owned() });
+        self.enter(Phase::Decomposing(job));
+        true
     }
 
     fn finish_without_goal(&mut self, kind: OutcomeKind, why: &str) {
@@ -258,6 +276,13 @@ impl Coordinator {
             if !texts.is_empty() {
                 reason += &format!(" ({what}: {})", Vec::from_iter(texts).join(", "));
             }
+        }
+        // A standing team plans for several missions at once, and judges each by itself.
+        let choice = self.mission.understanding.as_ref().filter(|_| !self.fleet.standing);
+        if let Some(why) =
+            choice.filter(|_| kind == OutcomeKind::Infeasible).and_then(|it| it.unproved(&reason))
+        {
+            return self.finish(OutcomeKind::GaveUp, Some(why));
         }
         if kind != OutcomeKind::Infeasible || !self.reconsider(&reason) {
             self.finish(kind, Some(reason));

@@ -92,7 +92,8 @@ impl Coordinator {
         }
         let mut facts = self.fleet.view.state().unwrap_or_default();
         facts.extend(self.markers());
-        let job = self.spawn(Question::Understand { facts, choice: self.options.choice.clone() });
+        let (choice, confirm) = (self.options.choice.clone(), self.options.confirm);
+        let job = self.spawn(Question::Understand { facts, choice, confirm });
         self.enter(Phase::Decomposing(job));
     }
 

@@ -1,5 +1,7 @@
 //! What a chat model decides besides the reading, questions of one's own, and results side by side.
 
+mod right_answers;
+
 use serde_json::{Value, json};
 
 use crate::endpoint::{endpoint, last_said, model, response};
@@ -96,7 +98,7 @@ fn questions_can_be_replaced_and_their_version_is_recorded() {
     let file = folder.0.join("questions/parts.txt");
     let text = std::fs::read_to_string(&file)
         .unwrap()
-        .replace("version 4", "version mine")
+        .replace("version 5", "version mine")
         .replace("Divide it", "Cut it up");
     std::fs::write(&file, text).unwrap();
     let url = model(|asked, body| match asked {
@@ -106,7 +108,7 @@ fn questions_can_be_replaced_and_their_version_is_recorded() {
     });
     let recorded = bench(&folder, TWO, &url, &["--lm-prompts", &at, "--lm", "record:c.jsonl"]);
     assert_eq!(recorded["table"]["all"]["sr"], 1.0, "{recorded:#}");
-    assert!(std::fs::read_to_string(folder.0.join("c.jsonl")).unwrap().contains(r#""prompts":"4, mine""#));
+    assert!(std::fs::read_to_string(folder.0.join("c.jsonl")).unwrap().contains(r#""prompts":"5, mine""#));
     bench(&folder, TWO, &url, &["--lm-prompts", &at, "--lm", "record:c.jsonl.gz"]);
     let size = |name: &str| std::fs::metadata(folder.0.join(name)).unwrap().len();
     assert!(size("c.jsonl.gz") * 2 < size("c.jsonl"));
@@ -178,24 +180,52 @@ fn results_stand_side_by_side() {
     assert!(String::from_utf8_lossy(&wrong.stderr).contains("lamma bench --out"), "{wrong:?}");
 }
 
-/// The answers are a real model's, and the tables those of the run that recorded them.
+fn cassette(name: &str) -> String {
+    format!("replay:{}/tests/cassettes/{name}.jsonl.gz", env!("CARGO_MANIFEST_DIR"))
+}
+
+/// The answers are those of SmolLM2-1.7B-Instruct, and the counts those of the runs that recorded them.
 #[test]
-fn cassettes_replay_both_tables_to_the_byte() {
-    let folder = Folder::new("tables");
-    let chat = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/chat");
-    let mut script = std::process::Command::new(chat.join("tables.sh"));
-    script.arg("replay").arg(chat.join("smollm2")).args(["out", "--bus", "inproc"]);
-    let done = script.env("LAMMA", env!("CARGO_BIN_EXE_lamma")).current_dir(&folder.0).output().unwrap();
-    assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
-    for table in ["methods", "ablation"] {
-        for form in ["md", "tex"] {
-            let files = [
-                folder.0.join(format!("out/{table}/table.{form}")),
-                chat.join(format!("smollm2/{table}.{form}")),
-            ];
-            let [replayed, recorded] = files.map(|file| std::fs::read_to_string(file).unwrap());
-            assert_eq!(replayed, recorded, "{table}.{form}");
-        }
+fn cassettes_of_version_3_are_replayed() {
+    let folder = Folder::new("version-3");
+    let tasks = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/mat-thor.jsonl");
+    for (name, options, wanted) in [
+        ("lamma-p", &["--scene", "FloorPlan15,FloorPlan414"][..], (20, 8)),
+        ("ablation", &["--scene", "FloorPlan414", "--without", "P"], (5, 2)),
+        ("smart-llm", &["--scene", "FloorPlan414", "--method", "smart-llm"], (2, 0)),
+        ("cot", &["--scene", "FloorPlan414", "--method", "cot"], (2, 0)),
+    ] {
+        let replay = cassette(&format!("v3/{name}"));
+        let args = ["bench", "--tasks", tasks, "--lm", &replay, "--lm-max-tokens", "700", "--bus", "inproc"];
+        let (code, all) =
+            json(&output(&folder, &[&args[..], &["--no-improve", "--format", "json"], options].concat()));
+        let result = all["ablation"].get(1).unwrap_or(&all);
+        let successes = result["tasks"].as_array().unwrap().iter().filter(|it| it["outcome"] == "success");
+        assert_eq!(
+            (code, &result["model"]["answered"], successes.count()),
+            (0, &json!(wanted.0), wanted.1),
+            "{name}"
+        );
+    }
+}
+
+/// Recorded by e10efd25 from a scripted endpoint. Its answers have no `unused`.
+#[test]
+fn a_cassette_of_version_4_ends_as_it_did() {
+    let (folder, replay) = (Folder::new("version-4"), cassette("v4"));
+    let warehouse = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/cases/worlds/warehouse");
+    for (said, options, wanted) in [
+        (
+            "I'm at the sink, so put the tomato in the fridge and switch off the light",
+            &["--scene", "FloorPlan6", "--team", "robot24,robot1", "--allocator", "lm"][..],
+            0,
+        ),
+        ("Rather than the tomato, slice the potato", &["--scene", "FloorPlan6", "--team", "robot1"], 12),
+        ("Whisk tote 1 or tote 2 off to bay 3", &["--world", warehouse], 0),
+    ] {
+        let args = ["solve", said, "--lm", &replay, "--bus", "inproc", "--no-improve", "--format", "json"];
+        let (code, result) = json(&output(&folder, &[&args[..], options].concat()));
+        assert_eq!(code, wanted, "{said}: {result}");
     }
 }
 
@@ -272,7 +302,7 @@ fn correct_answers_solve_all_70_tasks_and_need_no_schema() {
             let said = last_said(body);
             let task = tasks.iter().find(|task| said.contains(task["id"].as_str().unwrap())).expect(said);
             let answer = if said.contains("1. ") {
-                json!({"1": facts_of(&task["goal"])})
+                json!({"1": facts_of(&task["goal"]), "unused": []})
             } else {
                 json!({"parts": [{"text": task["id"], "then": false, "after": []}]})
             };

@@ -107,7 +107,8 @@ pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
     let mut domain = world.task.domain.clone();
     domain.actions.retain(|action| Some(&action.name) != world.on_lost.as_ref());
     let robots = Vec::from_iter(world.task.agents.iter().map(|agent| agent.name.clone()));
-    let vocabulary = Vocabulary::new(&domain, &world.task.objects, &robots);
+    let vocabulary = Vocabulary::new(&domain, &world.task.objects, &robots)
+        .with_timed_literals(world.timing.literals.clone());
     let vocabulary = world.sources.iter().fold(vocabulary, |words, source| words.with_comments(&source.text));
     let named = vocabulary.with_names(&world.settings.names);
     named.and_then(|words| words.with_phrases(&world.settings.phrases)).map_err(Failure::bad_input)

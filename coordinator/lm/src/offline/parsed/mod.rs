@@ -33,6 +33,8 @@ const JOINTS: [&str; 6] = [",", "and", "but", "so", "though", "while"];
 pub struct Constraints {
     /// What robots must not do.
     pub prohibitions: Vec<Prohibition>,
+    /// The states that some of them stand for, each a predicate and an object.
+    pub avoided: Vec<(&'static str, String)>,
     /// In steps, for the whole instruction.
     pub deadline: Option<f64>,
     /// A deadline that cannot be kept as one, and why.
@@ -82,6 +84,7 @@ impl Constraints {
         let team = found.team.clone();
         let steps = Steps { text, room: &room, team: &team, all: &meaning.steps, arbitrary: &arbitrary };
         found.prohibitions = prohibitions::prohibitions(&meaning.forbidden, &room);
+        found.avoided = prohibitions::avoided_states(&meaning.forbidden);
         found.complete = is_complete.then(|| steps.reading()).flatten();
         let is_object = |name: &String| room.kind_of(name) != name;
         let mut wishes = found.complete.iter().flat_map(|it| &it.wishes);

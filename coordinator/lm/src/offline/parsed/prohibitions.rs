@@ -56,7 +56,7 @@ impl Prohibition {
 
 pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition> {
     let mut found = Vec::new();
-    for Forbidden { action, args } in forbidden {
+    for Forbidden { action, args, .. } in forbidden {
         let robots = Vec::from_iter(args[0].iter().map(ToString::to_string));
         let mut args = Vec::from_iter(args[1..].iter().map(|arg| arg.as_ref().map(ToString::to_string)));
         let mut add = |skill, args| found.push(Prohibition { robots: robots.clone(), skill, args });
@@ -86,6 +86,21 @@ pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition
     found.sort();
     found.dedup();
     found
+}
+
+/// The predicates and objects of what must not be cooked, heated or chilled, where nothing else forbids taking it. For a
+/// goal that moves such an object, its prohibition is too strict.
+pub fn avoided_states(forbidden: &[Forbidden]) -> Vec<(&'static str, String)> {
+    const STATES: [(&str, &str); 3] = [("cook", "cooked"), ("heat", "hot"), ("chill", "cold")];
+    let avoided = |ban: &Forbidden| {
+        let (_, predicate) = STATES.iter().find(|(action, _)| ban.action == *action)?;
+        let [None, Some(object), ..] = &ban.args[..] else { return None };
+        let keeps_it_in_place = |other: &Forbidden| {
+            (other.action == "pick-up" || other.action == "go") && other.args.contains(&Some(object.clone()))
+        };
+        (!forbidden.iter().any(keeps_it_in_place)).then(|| (*predicate, object.to_string()))
+    };
+    forbidden.iter().filter_map(avoided).collect()
 }
 
 /// A burner is switched by its knob, and a robot that must not take the knife must not take the butter knife.

@@ -7,9 +7,10 @@ use lamma_pddl::internal::{State, all, not};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
 use serde::Deserialize;
 
-use super::coverage::{Used, names_in, omissions};
+use super::coverage::{complete, names_in};
 use super::prompt::Prompt;
-use crate::answer::{LEFT_OUT, incomplete, json_part};
+use crate::answer::{LEFT_OUT, OPEN_CHOICE, incomplete, json_part};
+use crate::completeness::{Account, Checked};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
@@ -28,6 +29,8 @@ struct Answer {
     always: Vec<Fact>,
     #[serde(default)]
     unclear: Vec<String>,
+    #[serde(default)]
+    unused: Vec<String>,
 }
 
 #[derive(Default, Deserialize)]
@@ -91,6 +94,25 @@ impl Fact {
         }
     }
 
+    fn names(&self) -> Vec<Name> {
+        names_in(&self.pddl()).chain(self.of.iter().flat_map(Fact::names)).collect()
+    }
+
+    /// Enters a goal.
+    fn add_to(&self, account: &mut Account) {
+        self.of.iter().for_each(|part| part.add_to(account));
+        let pddl = self.pddl();
+        account.has_bound |= pddl.contains("(<") || pddl.contains("(>");
+        if pddl.contains("(imply") {
+            account.restrict(names_in(&pddl));
+        } else if pddl.contains("(not") {
+            account.negated.extend(names_in(&pddl));
+            // "No tote may stay in the hall" names none.
+            account.restrictions += usize::from(pddl.contains('?'));
+        }
+        account.used.extend(names_in(&pddl));
+    }
+
     fn pddl(&self) -> String {
         if let Some(text) = &self.pddl {
             return text.clone();
@@ -115,52 +137,31 @@ fn is_variable(arg: &str) -> bool {
     arg.starts_with("all ") || arg.starts_with("any ")
 }
 
-/// A valid answer.
-pub enum Checked {
-    Complete(Ranked),
-    /// It passes over a part of the instruction.
-    Incomplete {
-        omissions: Vec<String>,
-        /// What it comes to if the model does not mend it.
-        meanwhile: Ranked,
-    },
-}
-
-impl Used {
-    fn of(answer: &Answer) -> Self {
-        let mut used = Used { unclear: answer.unclear.clone(), ..Used::default() };
-        for step in &answer.steps {
-            step.goal.iter().for_each(|fact| used.add(fact, false));
-            step.never.iter().for_each(|fact| used.add(fact, true));
-            if !step.never.is_empty() {
-                used.negated.extend(step.robots.iter().map(Name::new));
+impl Answer {
+    /// What it does with the objects, also in conditions and descriptions, which the meaning no longer shows.
+    fn account(&self) -> Account {
+        let mut account = Account::default();
+        for step in &self.steps {
+            step.goal.iter().for_each(|fact| fact.add_to(&mut account));
+            for fact in &step.never {
+                account.restrict(fact.names().into_iter().chain(step.robots.iter().map(Name::new)));
+            }
+            account.has_bound |= step.within.is_some();
+        }
+        self.always.iter().for_each(|fact| account.restrict(fact.names()));
+        for Never { robots, facts, actions, .. } in &self.never {
+            let patterns = actions.iter().map(|pattern| Vec::from_iter(pattern.args.iter().map(Name::new)));
+            for names in facts.iter().map(Fact::names).chain(patterns) {
+                account.restrict(names.into_iter().chain(robots.iter().map(Name::new)));
             }
         }
-        answer.always.iter().for_each(|fact| used.add(fact, true));
-        for never in answer.never.iter().filter(|never| !never.facts.is_empty() || !never.actions.is_empty())
-        {
-            used.negates = true;
-            never.facts.iter().for_each(|fact| used.add(fact, true));
-            let args = never.actions.iter().flat_map(|pattern| &pattern.args);
-            used.negated.extend(args.chain(&never.robots).map(Name::new));
-        }
-        used
-    }
-
-    fn add(&mut self, fact: &Fact, is_forbidden: bool) {
-        fact.of.iter().for_each(|part| self.add(part, is_forbidden));
-        let pddl = fact.pddl();
-        if is_forbidden || pddl.contains("(not") || pddl.contains("(imply") {
-            self.negates = true;
-            self.negated.extend(names_in(&pddl));
-        }
-        self.written.extend(names_in(&pddl));
+        account
     }
 }
 
 impl Prompt<'_> {
     /// The meaning of an answer, or what is wrong with it.
-    pub fn read(&self, text: &str) -> Result<Checked, Vec<String>> {
+    pub fn read(&self, text: &str) -> Result<Checked<Ranked>, Vec<String>> {
         let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
         let answer: Answer =
             serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
@@ -190,29 +191,36 @@ impl Prompt<'_> {
         draft.gaps.extend(
             answer.unclear.iter().map(|clause| format!("\"{clause}\" (unclear to the language model)")),
         );
-        if errors.is_empty() { Ok(self.conclude(draft, &Used::of(&answer))) } else { Err(errors) }
+        if errors.is_empty() { Ok(self.conclude(draft, &answer)) } else { Err(errors) }
     }
 
-    fn conclude(&self, draft: Draft, used: &Used) -> Checked {
+    fn conclude(&self, draft: Draft, answer: &Answer) -> Checked<Ranked> {
         let mut partial = draft.meaning.clone();
         partial.assumptions.extend(draft.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
-        let mut meaning = match draft.finish(self.request, String::new).into() {
-            Ranked::Understood(meaning) => meaning,
+        match draft.finish(self.request, String::new).into() {
+            Ranked::Understood(mut meaning) => {
+                let omissions =
+                    complete(self.request, &mut meaning, answer.account(), &answer.unused, &answer.unclear);
+                Checked { answer: Ranked::Understood(meaning), omissions }
+            }
             Ranked::Clarify(question, _) => {
                 let is_usable = (1..=MOST_GOALS).contains(&partial.steps.len());
-                return Checked::Complete(Ranked::offering(question, is_usable.then_some(partial)));
+                Checked {
+                    answer: Ranked::offering(question, is_usable.then_some(partial)),
+                    omissions: Vec::new(),
+                }
             }
-        };
-        let omissions = omissions(self.request, &meaning, used);
-        if omissions.is_empty() {
-            return Checked::Complete(Ranked::Understood(meaning));
         }
+    }
+
+    /// An answer that passes something over is only offered.
+    pub fn offered(&self, Checked { answer, omissions }: Checked<Ranked>) -> Ranked {
+        let Ranked::Understood(mut meaning) = answer else { return answer };
         meaning.assumptions.extend(omissions.iter().map(|omission| format!("{LEFT_OUT}{omission}")));
-        if self.request.assume {
-            return Checked::Incomplete { omissions, meanwhile: Ranked::Understood(meaning) };
+        if omissions.is_empty() || self.request.assume {
+            return Ranked::Understood(meaning);
         }
-        let question = incomplete(omissions.clone());
-        Checked::Incomplete { omissions, meanwhile: Ranked::Clarify(question, vec![meaning]) }
+        Ranked::Clarify(incomplete(omissions), vec![meaning])
     }
 
     fn state(&self) -> State<'_> {
@@ -244,6 +252,9 @@ impl Prompt<'_> {
         }
         let goals: Vec<Condition> =
             step.goal.iter().map(|fact| self.condition(fact)).collect::<Result<_, _>>()?;
+        for (_, chosen) in step.goal.iter().zip(&goals).filter(|(fact, _)| fact.count.is_some()) {
+            draft.meaning.assumptions.push(format!("{OPEN_CHOICE}{chosen} taken"));
+        }
         let is_repeated = |(at, goal): &(usize, &Condition)| {
             matches!(goal, Condition::Exists(..)) && goals[..*at].contains(goal)
         };
@@ -298,8 +309,7 @@ impl Prompt<'_> {
             let schema = vocabulary.domain.actions.iter().find(|known| known.name == action.as_str());
             let schema = schema
                 .ok_or_else(|| format!("`{action}` is no action; \"*\" needs \"robots\" and no \"args\""))?;
-            let mut pattern =
-                Forbidden { action: schema.name.clone(), args: vec![None; schema.params.len()] };
+            let mut pattern = Forbidden::new(schema.name.clone(), vec![None; schema.params.len()]);
             for (at, arg) in (1..).zip(args).filter(|(_, arg)| *arg != "*") {
                 let fits = schema
                     .params

@@ -4,6 +4,9 @@
 pub mod answer;
 mod coverage;
 pub mod glossary;
+mod map;
+mod objects;
 pub mod prompt;
 mod relevance;
 pub mod schema;
+mod state;

@@ -3,34 +3,34 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Signature, Term, TypedName};
+use lamma_pddl::ast::{Action, Atom, Signature, Term, TypedName};
 use serde_json::{Value, json};
 
-use super::relevance::{self, Entry};
+use super::map::movement;
+use super::objects::{Distinction, joined, type_of};
+use super::state::{ShownState, StateView};
 use crate::world::effects::{is_static, literals};
 use crate::world::grammar::{self, Named};
 use crate::world::meaning::{Interpretation, WorldRequest};
 use crate::world::vocabulary::Vocabulary;
 
-/// The prompt lists this many objects of each type, besides those that the instruction names.
+/// A schema, and the prompt for a glossary, list this many objects of each type.
 pub const OBJECTS_PER_TYPE: usize = 40;
 const MOST_NAMED: usize = 60;
-/// A state of up to so many facts and numbers is shown whole.
-const MOST_FACTS: usize = 400;
 const MOST_ACTIONS: usize = 40;
 
 const TASK: &str = r#"Translate the instruction into a mission for a robot team. Say what shall be true, not which actions to take. Answer with JSON, one step for each clause that asks for something:
-{"steps": [{"text": CLAUSE, "goal": [FACT], "after": [], "robots": [], "within": null}], "never": [{"text": CLAUSE, "robots": [], "facts": [FACT], "actions": [{"action": NAME, "args": [OBJECT]}]}], "always": [FACT], "unclear": []}
+{"steps": [{"text": CLAUSE, "goal": [FACT], "after": [], "robots": [], "within": null}], "never": [{"text": CLAUSE, "robots": [], "facts": [FACT], "actions": [{"action": NAME, "args": [OBJECT]}]}], "always": [FACT], "unclear": [], "unused": []}
 FACT is {"predicate": NAME, "args": {"1": OBJECT, "2": OBJECT}, "value": true}, where an argument may be "all TYPE" or "any TYPE"; or {"count": N, "of": [FACT]} for N of those facts; or {"pddl": CONDITION}, as for numbers: (>= (f x) 90).
 In (imply A B), A is evaluated now: write a condition as (imply A B), and a description as (forall (?x - TYPE) (imply A B)).
 "after": the numbers, from 1, of the earlier steps that are reached first. "robots": only those that the instruction names or describes for the step. "within": its deadline in units of time.
 "never": facts that must not be brought about and actions that must not occur, for the "robots" named there or else for all. The "args" of an action follow its actor; "*" is any object or any action.
-"always": what holds now and must hold at all times. "unclear": clauses that are questions or statements, are ambiguous, or ask for something that this world lacks."#;
+"always": what holds now and must hold at all times. "unclear": clauses that are questions or statements, are ambiguous, or ask for something that this world lacks.
+"unused": each named object that rightly leads to nothing, as it is taken back, excepted or compared, or only tells where or why; and the words of each negation that forbids nothing. Everything else that is named or negated must be in the answer."#;
 /// The world's own examples are plain commands, so these show the rest.
 const EXAMPLES: &str = r#"Examples from another world:
-"Open hatch2, then have k1 fill vat1, and keep out of pit3" is {"steps": [{"text": "Open hatch2", "goal": [{"predicate": "open", "args": {"1": "hatch2"}, "value": true}], "after": [], "robots": [], "within": null}, {"text": "have k1 fill vat1", "goal": [{"predicate": "full", "args": {"1": "vat1"}, "value": true}], "after": [1], "robots": ["k1"], "within": null}], "never": [{"text": "keep out of pit3", "robots": [], "facts": [{"predicate": "in", "args": {"1": "any robot", "2": "pit3"}, "value": true}], "actions": []}], "always": [], "unclear": []}
-"Is vat1 full?" is {"steps": [], "never": [], "always": [], "unclear": ["Is vat1 full?"]}
-Account for every object that the instruction names, and for every negation."#;
+"Open hatch2, then have k1 fill vat1, and keep out of pit3" is {"steps": [{"text": "Open hatch2", "goal": [{"predicate": "open", "args": {"1": "hatch2"}, "value": true}], "after": [], "robots": [], "within": null}, {"text": "have k1 fill vat1", "goal": [{"predicate": "full", "args": {"1": "vat1"}, "value": true}], "after": [1], "robots": ["k1"], "within": null}], "never": [{"text": "keep out of pit3", "robots": [], "facts": [{"predicate": "in", "args": {"1": "any robot", "2": "pit3"}, "value": true}], "actions": []}], "always": [], "unclear": [], "unused": []}
+"Is vat1 full?" is {"steps": [], "never": [], "always": [], "unclear": ["Is vat1 full?"], "unused": []}"#;
 const ALLOCATE: &str = r#"Also give each step "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
 
 /// The prompt for one instruction.
@@ -41,14 +41,6 @@ pub struct Prompt<'a> {
     pub allocates: bool,
 }
 
-fn joined<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(" ")
-}
-
-pub fn type_of(name: &TypedName) -> &str {
-    name.types.first().map_or("object", Name::as_str)
-}
-
 fn parameters(params: &[TypedName]) -> String {
     joined(params.iter().map(|param| format!("?{} - {}", param.name, type_of(param))))
 }
@@ -57,8 +49,37 @@ fn called(vocabulary: &Vocabulary, name: &Name) -> String {
     vocabulary.spellings(name).collect::<Vec<_>>().join("/")
 }
 
-/// The world without its state.
+fn with_body(action: &Action) -> String {
+    let duration = action.duration.as_ref().map(|time| format!(" takes {time}")).unwrap_or_default();
+    format!("{duration} if {} then {}", action.precondition, action.effect)
+}
+
+/// The body of a move is about the map, which is not shown, apart from what it asks of the robot itself.
+fn without_map(action: &Action, vocabulary: &Vocabulary) -> String {
+    let (Some(actor), Some((from, to))) = (action.params.first(), movement(action)) else {
+        return with_body(action);
+    };
+    let is_ability = |(atom, _): &(&Atom, bool)| {
+        atom.args.contains(&Term::Variable(actor.name.clone()))
+            && is_static(&vocabulary.domain, &atom.predicate)
+    };
+    let abilities = literals(&action.precondition).into_iter().filter(is_ability);
+    let abilities =
+        abilities.map(|(atom, set)| if set { format!(" if {atom}") } else { format!(" unless {atom}") });
+    format!(" moves from {from} to {to}{}", String::from_iter(abilities))
+}
+
+/// The world without its state, for a glossary.
 pub fn describe(vocabulary: &Vocabulary) -> Vec<String> {
+    described(vocabulary, &|objects| objects.iter().copied().take(OBJECTS_PER_TYPE).collect(), &with_body)
+}
+
+/// `listed` chooses among the objects of a type, and `body` tells an action.
+fn described<'v>(
+    vocabulary: &'v Vocabulary,
+    listed: &dyn Fn(&[&'v Name]) -> Vec<&'v Name>,
+    body: &dyn Fn(&Action) -> String,
+) -> Vec<String> {
     let domain = &vocabulary.domain;
     let comment =
         |name: &Name| vocabulary.comments.get(name).map(|text| format!(" ; {text}")).unwrap_or_default();
@@ -70,8 +91,9 @@ pub fn describe(vocabulary: &Vocabulary) -> Vec<String> {
     for (kind, objects) in by_type {
         let above = vocabulary.objects.types[objects[0]].iter().filter(|t| **t != kind && **t != "object");
         let above: String = above.map(|t| format!(" - {t}")).collect();
-        let listed = joined(objects.iter().take(OBJECTS_PER_TYPE).map(|name| called(vocabulary, name)));
-        let more = (objects.len() > OBJECTS_PER_TYPE).then(|| format!(" … ({} in all)", objects.len()));
+        let listed = listed(&objects);
+        let more = (objects.len() > listed.len()).then(|| format!(" … ({} in all)", objects.len()));
+        let listed = joined(listed.into_iter().map(|name| called(vocabulary, name)));
         lines.push(format!(
             "{}{above}: {listed}{}{}",
             called(vocabulary, &kind),
@@ -95,9 +117,7 @@ pub fn describe(vocabulary: &Vocabulary) -> Vec<String> {
     }
     lines.push("Actions, with the actor first:".to_owned());
     for (at, action) in domain.actions.iter().enumerate() {
-        let duration = action.duration.as_ref().map(|time| format!(" takes {time}")).unwrap_or_default();
-        let body = (at < MOST_ACTIONS)
-            .then(|| format!("{duration} if {} then {}", action.precondition, action.effect));
+        let body = (at < MOST_ACTIONS).then(|| body(action));
         let text = format!("({} {}){}", action.name, parameters(&action.params), body.unwrap_or_default());
         lines.push(format!("{}{}", joined(text.split_whitespace()), comment(&action.name)));
     }
@@ -115,12 +135,16 @@ impl<'a> Prompt<'a> {
         let vocabulary = self.request.vocabulary;
         let mut lines = vec![TASK.to_owned(), if self.allocates { ALLOCATE } else { EXAMPLES }.to_owned()];
         lines.push(String::new());
-        lines.extend(describe(vocabulary));
+        let distinction = Distinction::of(self.request);
+        lines.extend(described(vocabulary, &|objects| distinction.listed(objects), &|it| {
+            without_map(it, vocabulary)
+        }));
         lines.extend(self.abilities());
-        let (constant, state) = self.shown_state();
+        let ShownState { constant, present } =
+            StateView { request: self.request, named: &self.named.objects }.shown(&distinction);
         lines.extend(constant);
         let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
-        for text in vocabulary.examples(self.request.facts).iter().take(3).filter(|_| !self.allocates) {
+        for text in vocabulary.examples(self.request.facts).iter().take(2).filter(|_| !self.allocates) {
             let request = WorldRequest { instruction: text, ..*self.request };
             let Interpretation::Understood(meaning) = grammar::interpret(&request) else { continue };
             let fact = |(atom, value): (&Atom, bool)| {
@@ -134,12 +158,12 @@ impl<'a> Prompt<'a> {
             };
             let goal = Vec::from_iter(meaning.steps.iter().map(goal));
             let step = json!({"text": text, "goal": goal, "after": [], "robots": [], "within": null});
-            let answer = json!({"steps": [step], "never": [], "always": [], "unclear": []});
+            let answer = json!({"steps": [step], "never": [], "always": [], "unclear": [], "unused": []});
             messages.push(json!({"role": "user", "content": format!("Instruction: {text}")}));
             messages.push(json!({"role": "assistant", "content": crate::order::text(&answer)}));
         }
         let named = joined(self.named.objects.iter().take(MOST_NAMED).map(|name| called(vocabulary, name)));
-        let mut said = format!("{state}\nNamed: {named}\nInstruction: {}", self.request.instruction);
+        let mut said = format!("{present}\nNamed: {named}\nInstruction: {}", self.request.instruction);
         said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
         messages.push(json!({"role": "user", "content": said}));
         messages
@@ -159,28 +183,4 @@ impl<'a> Prompt<'a> {
         let lines = robots.into_iter().map(|(actions, robots)| format!("{}: {actions}", joined(robots)));
         std::iter::once("Robots and their actions:".to_owned()).chain(lines).collect()
     }
-
-    /// The facts that no action changes, if the whole state fits, and the other facts or the most relevant ones.
-    fn shown_state(&self) -> (Option<String>, String) {
-        let WorldRequest { vocabulary, facts, .. } = self.request;
-        let numbers = vocabulary.values.iter().map(|(term, value)| (term, Some(value)));
-        let mut all = Vec::from_iter(facts.iter().map(|fact| (fact, None)).chain(numbers));
-        if all.len() > MOST_FACTS {
-            relevance::sort(&mut all, self.request, &self.named.objects);
-            all.truncate(MOST_FACTS);
-            all.sort_by_key(|(atom, _)| *atom);
-            return (None, format!("True now (incomplete): {}", listed(&all)));
-        }
-        let (constant, fluent): (Vec<Entry<'_>>, _) =
-            all.into_iter().partition(|(atom, _)| is_static(&vocabulary.domain, &atom.predicate));
-        let constant = (!constant.is_empty()).then(|| format!("Always true: {}", listed(&constant)));
-        (constant, format!("True now: {}", listed(&fluent)))
-    }
-}
-
-fn listed(entries: &[Entry<'_>]) -> String {
-    joined(entries.iter().map(|(atom, value)| match value {
-        Some(value) => format!("(= {atom} {value})"),
-        None => atom.to_string(),
-    }))
 }

@@ -72,7 +72,7 @@ impl Prompt<'_> {
         let action = object(json!({"action": one_of(actions.collect(), usize::MAX), "args": list(&text)}));
         let never = object(json!({"text": text, "robots": robots, "facts": facts, "actions": list(&action)}));
         let mut schema = object(
-            json!({"steps": list(&object(step)), "never": list(&never), "always": facts, "unclear": list(&text)}),
+            json!({"steps": list(&object(step)), "never": list(&never), "always": facts, "unclear": list(&text), "unused": list(&text)}),
         );
         schema["$defs"] = definitions.into();
         schema

@@ -92,5 +92,5 @@ impl Meaning {
 
 /// A pattern of forbidden actions.
 pub fn forbidden(action: Name, args: Vec<Option<Name>>) -> Forbidden {
-    Forbidden { action, args }
+    Forbidden::new(action, args)
 }

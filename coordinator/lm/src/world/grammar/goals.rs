@@ -14,6 +14,7 @@ use super::outdated::OUTDATED;
 use super::scope::{Effects, Goal, Scope};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
+use crate::answer::OPEN_CHOICE;
 use crate::world::effects::{is_feasible, is_position, literals};
 use crate::world::meaning::MOST_GOALS;
 use crate::world::words::Word;
@@ -579,7 +580,10 @@ impl World<'_> {
                 found.doubts.push(format!("say which of {}", listed(&candidates)));
                 candidates = vec![candidates.swap_remove(scope.pick.min(candidates.len() - 1))];
             }
-            Count::First => candidates.truncate(1),
+            Count::First if candidates.len() > 1 => {
+                candidates.truncate(1);
+                found.notes.push(format!("{OPEN_CHOICE}{} taken", listed(&candidates)));
+            }
             Count::Some(count) => {
                 if candidates.len() < count {
                     return Err(format!("only {} can be taken", candidates.len()).into());
@@ -597,7 +601,7 @@ impl World<'_> {
                     if !is_known && self.vocabulary.is_household() && self.is_whole_kind(group) {
                         found.arbitrary.extend(candidates.iter().cloned());
                     }
-                    found.notes.push(format!("the choice was left open: {} taken", listed(&candidates)));
+                    found.notes.push(format!("{OPEN_CHOICE}{} taken", listed(&candidates)));
                 }
             }
             _ => {}

@@ -26,7 +26,7 @@ pub fn contrary(condition: Condition) -> Condition {
 }
 
 fn any_of(action: &Action) -> Forbidden {
-    Forbidden { action: action.name.clone(), args: vec![None; action.params.len()] }
+    Forbidden::new(action.name.clone(), vec![None; action.params.len()])
 }
 
 /// Every object that a phrase can mean under a negation.
@@ -395,7 +395,7 @@ impl World<'_> {
         };
         let action =
             self.vocabulary.domain.actions.iter().find(fits).ok_or("that is no action of this world")?;
-        Ok(Forbidden { action: action.name.clone(), args })
+        Ok(Forbidden::new(action.name.clone(), args))
     }
 }
 

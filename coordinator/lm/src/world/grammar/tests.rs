@@ -137,7 +137,7 @@ fn random_mission(world: &World<'_>, random: &mut Seed) -> Meaning {
         let args = Vec::from_iter(terms.into_iter().map(arg));
         mission
             .forbidden
-            .extend((args.len() == action.params.len()).then_some(Forbidden { action: action.name, args }));
+            .extend((args.len() == action.params.len()).then_some(Forbidden::new(action.name, args)));
     }
     mission.invariants.extend((random.below(4) == 0).then(|| random_condition(world, random)));
     mission

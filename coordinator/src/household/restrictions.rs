@@ -1,0 +1,72 @@
+//! The deadlines and prohibitions of a household instruction that its decomposition does not hold.
+
+use std::collections::BTreeSet;
+
+use lamma_bidding::schema::{atoms, named_objects};
+use lamma_domains::world::WorldSetup;
+use lamma_lm::internal::{Prohibition, Supplement};
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
+
+use crate::mission::bans::Ban;
+use crate::mission::constraints::MissionConstraint;
+use crate::mission::understand::{Subgoal, Understanding};
+
+pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals: &[Subgoal]) -> Vec<Ban> {
+    let has_crews = world.objects.iter().any(|object| object.types.iter().any(|kind| kind == "crew"));
+    let mut bans = Vec::new();
+    for Prohibition { robots, skill, args } in &supplement.prohibitions {
+        let actions = world.domain.actions.iter().map(|action| action.name.as_str());
+        for actor in robots.iter().cloned().map(Some).chain(robots.is_empty().then_some(None)) {
+            let ban = |action: &str, crew: &[Option<String>]| {
+                Ban::matching(action, &[std::slice::from_ref(&actor), crew, args].concat())
+            };
+            let own = actions.clone().filter(|action| skill.is_none_or(|skill| skill == *action));
+            bans.extend(own.map(|action| ban(action, &[])));
+            // What a robot may not carry alone, it may not carry in a crew either.
+            match skill.filter(|_| has_crews) {
+                Some("PickupObject") => {
+                    bans.extend([ban("PickupTogether", &[None]), ban("SupportObject", &[])])
+                }
+                Some("PutObject") => bans.push(ban("PutTogether", &[None])),
+                _ => {}
+            }
+        }
+    }
+    for subgoal in subgoals {
+        let due = supplement.deadlines.get(&subgoal.id).copied().into_iter().chain(supplement.deadline);
+        let within = |time| Ban::carrying(&MissionConstraint::Within { time, goal: subgoal.goal.clone() });
+        bans.extend(due.reduce(f64::min).map(within));
+    }
+    bans
+}
+
+/// "Don't cook the egg" is read as a ban on taking it, which is cheap to plan with. For an object that has a goal, that
+/// forbids too much, and the state itself is forbidden instead.
+pub(super) fn keep_states(
+    mission: &mut Understanding,
+    avoided: &[(&str, String)],
+    facts: &BTreeSet<GroundAtom>,
+) {
+    for (predicate, object) in avoided {
+        let name = Name::new(object);
+        let goals = || mission.subgoals.iter().map(|subgoal| &subgoal.goal);
+        let state = Atom { predicate: Name::new(predicate), args: vec![Term::Constant(name.clone())] };
+        let has_goal = goals().any(|goal| named_objects(goal).contains(&name));
+        // If the state itself is asked for, the instruction contradicts itself, or a chat model has read it otherwise.
+        if !has_goal || goals().flat_map(atoms).any(|atom| *atom == state) {
+            continue;
+        }
+        let takes_it = |ban: &Ban| {
+            let pattern = ban.pattern();
+            ban.skill.starts_with("Pickup")
+                && pattern.first() == Some(&None)
+                && pattern.contains(&Some(object.as_str()))
+        };
+        mission.bans.retain(|ban| !takes_it(ban));
+        if !facts.contains(&GroundAtom::new(*predicate, [name])) {
+            let condition = Condition::Not(Box::new(Condition::Atom(state)));
+            mission.bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
+        }
+    }
+}

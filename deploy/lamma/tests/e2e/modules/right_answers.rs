@@ -1,0 +1,159 @@
+//! What lamma makes of a chat model's right answers. Sentences and answers are model-written and model-labelled.
+
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::{Arc, Mutex};
+
+use serde_json::{Value, json};
+
+use crate::endpoint::{last_said, model};
+use crate::tools::{Folder, HANG, finish, json, missing, output, workspace_data};
+
+/// Runs a script of `tests/chat`, which has to succeed.
+fn script(name: &str, args: &[&str]) {
+    let programs = Path::new(env!("CARGO_BIN_EXE_lamma")).parent().unwrap();
+    let path = format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default());
+    let mut python = Command::new("python3");
+    python.arg("-B").arg(format!("{}/../../tests/chat/{name}", env!("CARGO_MANIFEST_DIR"))).args(args);
+    python.env("PATH", path).env_remove("LAMMA").stdout(Stdio::piped()).stderr(Stdio::piped());
+    let Ok(child) = python.spawn() else { return missing("python3") };
+    let ended = finish(child, HANG);
+    assert!(ended.status.success(), "{}", String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()));
+}
+
+#[test]
+fn right_answers_are_carried_out() {
+    script("cases/check.py", &["-v", "chat", "x01"]);
+}
+
+#[test]
+fn prompts_have_the_facts_and_answers_can_state_constraints_in_any_language() {
+    script("cases/check.py", &["-v", "facts"]);
+}
+
+#[test]
+fn what_lamma_has_inferred_proves_nothing_infeasible() {
+    script("cases/check.py", &["-v", "inferred"]);
+}
+
+#[test]
+fn the_six_modules_pass_complex_tasks_with_answers_from_the_labels() {
+    script("ceiling.py", &["--only", "complex-0", "--no-built-in"]);
+}
+
+/// The result of `solve`, and the requests that the model has got.
+fn solve(
+    folder: &Folder,
+    args: &[&str],
+    reply: impl Fn(&str, &str) -> Value + Send + Sync + 'static,
+) -> (Value, Vec<Value>) {
+    let asked = Arc::new(Mutex::new(Vec::new()));
+    let log = asked.clone();
+    let url = model(move |question, body| {
+        log.lock().unwrap().push(body.clone());
+        reply(question, last_said(body)).to_string()
+    });
+    let common = [
+        "solve",
+        "--lm-url",
+        &url,
+        "--lm-model",
+        "tiny",
+        "--bus",
+        "inproc",
+        "--no-improve",
+        "--format",
+        "json",
+    ];
+    let result = json(&output(folder, &[&common[..], args].concat())).1;
+    (result, std::mem::take(&mut *asked.lock().unwrap()))
+}
+
+#[test]
+fn the_allocator_is_told_the_plans_skills_and_loads_and_why_its_crew_fails() {
+    let args = [
+        "Egg on the counter",
+        "--scene",
+        "FloorPlan6",
+        "--team",
+        "robot23,robot24,robot25",
+        "--allocator",
+        "lm",
+    ];
+    let (result, asked) = solve(&Folder::new("crews"), &args, |question, said| match question {
+        "parts" => json!({"parts": [{"text": said}]}),
+        "facts" => json!({"1": [{"put": "Egg", "in": "CounterTop"}]}),
+        _ if said.contains("robot25 cannot do OpenObject") => json!({"1": ["robot25", "robot23"]}),
+        _ => json!({"1": ["robot25"]}),
+    });
+    assert_eq!((&result["outcome"], asked.len()), (&json!("success"), 4), "{result}");
+    let said = last_said(&asked[2]);
+    assert!(said.contains("OpenObject") && said.contains("lifts Egg_1 0.") && said.contains(" kg"), "{said}");
+    let robots = &asked[2]["response_format"]["json_schema"]["schema"]["properties"]["1"]["items"]["enum"];
+    assert_eq!(*robots, json!(["robot23", "robot24", "robot25"]));
+}
+
+#[test]
+fn an_allocation_for_which_the_auction_finds_no_plan_goes_back() {
+    let warehouse = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/cases/worlds/warehouse");
+    let args = ["Whisk tote 4 off to bay 3", "--world", warehouse, "--allocator", "lm"];
+    let (result, asked) = solve(&Folder::new("reallocated"), &args, |_, said| {
+        // Only a strong robot loads this tote, which the check of an answer does not see.
+        let robot = if said.contains("was given to r2") { "r1" } else { "r2" };
+        json!({"steps": [{"text": "a", "goal": [{"pddl": "(tote-at tote4 bay3)"}], "allocated": [robot]}]})
+    });
+    assert_eq!((&result["plan"]["actions"][0]["robot"], asked.len()), (&json!("r1"), 2), "{result}");
+}
+
+#[test]
+fn a_household_answer_goes_back_until_it_lists_what_it_leaves_out_and_the_read_back_shows_that() {
+    let args = ["Rather than the tomato, slice the potato", "--scene", "FloorPlan6", "--team", "robot1"];
+    let (result, asked) = solve(&Folder::new("unused"), &args, |question, said| match question {
+        "parts" => json!({"parts": [{"text": "slice the potato"}]}),
+        _ => {
+            let unused = Vec::from_iter(said.contains("names \"tomato\"").then_some("Tomato"));
+            json!({"1": [{"make": "Potato", "be": "sliced"}], "unused": unused})
+        }
+    });
+    let read_back = json!("Make sure that Potato is sliced. Not used: Tomato.");
+    assert_eq!((&result["understood"]["read_back"], asked.len()), (&read_back, 3), "{result}");
+}
+
+/// All messages of the first request.
+fn prompt(folder: &Folder, world: &str, said: &str) -> String {
+    let (_, asked) =
+        solve(folder, &[said, "--world", world], |_, _| json!({"steps": [], "unclear": ["all"]}));
+    String::from_iter(
+        asked[0]["messages"].as_array().unwrap().iter().map(|it| it["content"].as_str().unwrap()),
+    )
+}
+
+#[test]
+fn a_prompt_does_not_grow_with_the_waypoints() {
+    let folder = Folder::new("waypoints");
+    let [small, large] = [12, 30].map(|side| {
+        let rows = format!("{}\n", ".".repeat(side)).repeat(side);
+        let map = folder
+            .file(&format!("{side}.map"), &format!("type octile\nheight {side}\nwidth {side}\nmap\n{rows}"));
+        let world = format!("grid{side}");
+        let made =
+            output(&folder, &["new", "--world", &world, "--map", &map, "--robots", "2", "--goals", "2"]);
+        assert!(made.status.success(), "{made:?}");
+        prompt(&folder, &world, "Whichever robot is closest fetches tote 1")
+    });
+    assert!(large.len() * 10 < small.len() * 11 && large.contains("Distance from tote1"), "{small}\n{large}");
+}
+
+#[test]
+fn the_prompt_for_the_hotel_has_every_room_and_no_travel_time() {
+    let Some(data) = workspace_data() else { return println!("skipped: ../shared/data is not there") };
+    let (folder, map) = (Folder::new("hotel"), data.join("layouts/hotel.building.yaml"));
+    assert!(output(&folder, &["new", "--world", "hotel", "--map", map.to_str().unwrap()]).status.success());
+    let prompt = prompt(&folder, "hotel", "Bring tote1 to the nearest station");
+    println!("the prompt has {} characters", prompt.len());
+    // Half of what it had with the lanes.
+    assert!(
+        prompt.len() <= 7_000 && prompt.contains("l3_room15") && !prompt.contains("(= (travel-time"),
+        "{prompt}"
+    );
+}
