@@ -8,6 +8,7 @@ mod plan;
 mod server;
 mod subject;
 mod tools;
+mod transport;
 mod world;
 
 /// For lamma's other crates; not a stable interface.

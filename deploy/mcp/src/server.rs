@@ -15,9 +15,12 @@ use tokio::sync::Semaphore;
 use crate::call::{Call, Refusal, compact};
 use crate::subject::Subject;
 use crate::tools::{Effect, Tool, tools};
+use crate::transport;
 
 /// Calls at once. Each has a thread, and a child process or a connection to the control socket.
 const MAX_CALLS: usize = 16;
+/// Further ones for `cancel`, which must get through while the others wait.
+const MAX_CANCELS: usize = 4;
 /// For calls to end their child processes when the client has gone.
 const GRACE: Duration = Duration::from_millis(500);
 
@@ -29,21 +32,26 @@ struct Server {
     subject: Subject,
     tools: Vec<Arc<Tool>>,
     calls: Arc<Semaphore>,
+    cancels: Arc<Semaphore>,
 }
 
 /// Serves on the standard streams until the input ends. With `read_only`, the tools that act do not exist.
 pub fn serve(subject: Subject, read_only: bool) -> Result<(), Failure> {
     let tools = tools(&subject).into_iter().filter(|tool| !read_only || tool.effect == Effect::None);
-    let server =
-        Server { subject, tools: tools.map(Arc::new).collect(), calls: Arc::new(Semaphore::new(MAX_CALLS)) };
+    let [calls, cancels] = [MAX_CALLS, MAX_CANCELS].map(|most| Arc::new(Semaphore::new(most)));
+    let server = Server { subject, tools: tools.map(Arc::new).collect(), calls, cancels };
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Failure::fault)?;
     let served = runtime.block_on(async {
-        match server.serve(rmcp::transport::stdio()).await {
+        let (transport, written) = transport::stdio();
+        let served = match server.serve(transport).await {
             Ok(running) => running.waiting().await.map(drop).map_err(Failure::fault),
             Err(ServerInitializeError::ConnectionClosed(_)) => Ok(()),
             Err(error) => Err(Failure::bad_input(format!("the client does not speak MCP: {error}"))),
-        }
+        };
+        // The last answers may still be on their way. A client that does not read them is not waited for.
+        let _ = tokio::time::timeout(GRACE, written).await;
+        served
     });
     runtime.shutdown_timeout(GRACE);
     served
@@ -76,11 +84,16 @@ impl ServerHandler for Server {
                 None,
             ));
         };
-        let (subject, slot) = (self.subject.clone(), self.calls.clone().try_acquire_owned());
+        let (subject, mut slot) = (self.subject.clone(), self.calls.clone().try_acquire_owned());
+        let mut arguments = request.arguments.unwrap_or_default();
+        if slot.is_err() && tool.name == "cancel" {
+            slot = self.cancels.clone().try_acquire_owned();
+            // It does not wait, or else it would keep the next one out.
+            arguments.remove("wait_ms");
+        }
         let answer = tokio::task::spawn_blocking(move || {
             let _slot = slot.map_err(|_| Refusal::Busy(MAX_CALLS))?;
             let is_cancelled = || context.ct.is_cancelled();
-            let arguments = request.arguments.unwrap_or_default();
             tool.run(&subject, Call { arguments, is_cancelled: &is_cancelled })
         });
         // A refusal is a result and no error of the protocol, so that the model reads it.
