@@ -13,8 +13,8 @@ use crate::mission::reading::Choice;
 
 #[derive(Debug)]
 pub(crate) enum Question {
-    /// What the instruction means where these facts hold.
-    Understand { facts: BTreeSet<GroundAtom>, choice: Option<Choice> },
+    /// What the instruction means where these facts hold. With `confirm`, only a choice makes it the mission.
+    Understand { facts: BTreeSet<GroundAtom>, choice: Option<Choice>, confirm: bool },
     /// The same, after a planner has proved that what was understood is out of reach.
     UnderstandAnew { facts: BTreeSet<GroundAtom>, why: String },
     /// Which of the robots' plans waits for which.
@@ -33,8 +33,10 @@ pub(crate) enum Reply {
 impl Question {
     pub fn ask(self, author: &mut dyn Author, cancel: &AtomicBool) -> Reply {
         match self {
-            Question::Understand { facts, choice } => {
-                Reply::Understood(Box::new(author.interpret(facts, None, cancel).choose(choice.as_ref())))
+            Question::Understand { facts, choice, confirm } => {
+                let read = author.interpret(facts, None, cancel);
+                let read = if confirm { read.unconfirmed() } else { read };
+                Reply::Understood(Box::new(read.choose(choice.as_ref())))
             }
             Question::UnderstandAnew { facts, why } => {
                 Reply::Understood(Box::new(author.interpret(facts, Some(&why), cancel)))

@@ -32,6 +32,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(rename = "reading", skip_serializing_if = "Option::is_none")]
     pub choice: Option<Choice>,
+    /// Whether every reading of an instruction is only offered.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub confirm: bool,
     /// What a plan is chosen by.
     pub objective: Objective,
     /// How much work goes into a plan.
@@ -81,6 +85,7 @@ impl Default for Options {
             robot_slots: None,
             choice_ms: None,
             choice: None,
+            confirm: false,
             objective: Objective::Metric,
             hide: false,
             effort: Effort::Normal,

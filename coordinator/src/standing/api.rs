@@ -1,5 +1,6 @@
 //! What clients ask a standing team, and its answers. The serde forms are those of the control socket.
 
+use lamma_pddl::parse_condition;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +12,7 @@ use crate::mission::result::{OutcomeKind, Reading};
 #[serde(tag = "type", rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Request {
-    /// Hands in a mission. A known id returns that mission instead.
+    /// Hands in a mission. The same id and text again return that mission; another text under its id is refused.
     Submit(Submission),
     /// Lists missions and robots.
     Status {
@@ -163,6 +164,9 @@ pub struct Submission {
     /// Take the best reading of an instruction instead of asking.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub assume: bool,
+    /// Only offer the reading of an instruction: nothing is done until an answer accepts it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub confirm: bool,
     /// The mission fails if it is not done this long after its submission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_limit_ms: Option<u64>,
@@ -185,11 +189,33 @@ impl Submission {
             objective,
             priority: 0,
             assume: false,
+            confirm: false,
             time_limit_ms: None,
             deadline_ms: None,
             after_ms: None,
             every_ms: None,
         }
+    }
+
+    /// The answer to it if a mission has its id already: that mission, unless it is for something else.
+    #[doc(hidden)]
+    pub fn repeating(&self, known: MissionStatus) -> Result<Answer, Rejection> {
+        let is_same = match (&self.objective, &known.submission.objective) {
+            (Objective::Goal(new), Objective::Goal(old)) => {
+                new == old
+                    || parse_condition(new).is_ok_and(|new| parse_condition(old).is_ok_and(|old| new == old))
+            }
+            (Objective::Instruction(new), Objective::Instruction(old)) => new.trim() == old.trim(),
+            _ => false,
+        };
+        if is_same {
+            return Ok(known.into());
+        }
+        Err(Rejection::BadRequest(format!(
+            "the id {:?} belongs to an earlier mission with another instruction or goal, so nothing is started: use \
+             another id",
+            self.id
+        )))
     }
 }
 

@@ -14,6 +14,7 @@ use super::jobs::StandingJob;
 use super::requests::check_text;
 use super::store::{Key, MAX_OPEN, Open};
 use super::timers::check_times;
+use crate::language::interpreted::CONFIRMATION;
 use crate::language::question::objection;
 use crate::language::rule::RuleMeaning;
 use crate::language::turn::{Directive, Previous, TurnMeaning, TurnReading, Verdict};
@@ -105,7 +106,11 @@ impl Standing {
 
     /// A mission's instruction has been read.
     pub(super) fn turn_read(&mut self, key: Key, TurnMeaning(verdict): TurnMeaning) {
+        let must_confirm = self.store.get(key).is_some_and(|mission| mission.status.submission.confirm);
         match verdict {
+            Verdict::Act(directive) if must_confirm => {
+                self.ask(key, CONFIRMATION.to_owned(), vec![*directive])
+            }
             Verdict::Act(directive) => self.adopt(key, *directive),
             Verdict::Ask(question, offered) => self.ask(key, question, offered),
             Verdict::Fail(outcome, why) => {

@@ -68,6 +68,17 @@ pub(super) fn check_text(text: &str) -> Result<(), Rejection> {
     Ok(())
 }
 
+/// Nobody is there to confirm each turn of a series.
+fn check_confirmation(submission: &Submission) -> Result<(), Rejection> {
+    let is_read = matches!(submission.objective, Objective::Instruction(_));
+    if submission.confirm && is_read && submission.every_ms.is_some() {
+        let why = "a recurring instruction is read anew at each turn, so it cannot be confirmed: submit the goal of \
+                   its reading instead";
+        return Err(Rejection::BadRequest(why.into()));
+    }
+    Ok(())
+}
+
 impl Standing {
     pub(super) fn request(&mut self, ticket: Ticket, request: Request) {
         if self.must_defer(&request) {
@@ -151,12 +162,13 @@ impl Standing {
     pub(super) fn submit(&mut self, submission: Submission) -> Result<Answer, Rejection> {
         let id = submission.id.clone();
         let text = submission.objective.text();
-        if let Ok(known) = self.mission(&id) {
-            return Ok(known);
+        if let Some(known) = self.store.find(&id) {
+            return submission.repeating(known.clone());
         }
         check_id(&id, "mission")?;
         check_text(text)?;
         check_times(&submission)?;
+        check_confirmation(&submission)?;
         if self.store.submitted().count() >= MAX_OPEN {
             return Err(Rejection::Limit(format!(
                 "{MAX_OPEN} missions are open: wait for some, or cancel them"

@@ -107,9 +107,9 @@ impl Standing {
         if self.storage_fault.is_some() || self.open_occurrence(series).is_some() {
             return;
         }
-        // A user's own mission may have the id that comes next.
+        // A user's own mission, open or finished, may have the id that comes next.
         let mut number = series.occurrences + 1;
-        while self.store.submitted().any(|mission| mission.id() == occurrence_id(series, number)) {
+        while self.store.find(&occurrence_id(series, number)).is_some() {
             number += 1;
         }
         let id = occurrence_id(series, number);

@@ -138,7 +138,10 @@ fn refusals(route: &Route) -> Vec<(Kind, &'static str)> {
         (Kind::Malformed, "The request does not fit this document."),
         (Kind::Unauthorized, "The token is missing or wrong."),
         (Kind::NotFound, "There is no such mission, robot or rule, or the cursor is too old."),
-        (Kind::Refused, "The team refuses the request, which does not fit its world, state or limits."),
+        (
+            Kind::Refused,
+            "The team refuses the request: it does not fit its world, state or limits, its id is in use for another text, or its cursor is in the future.",
+        ),
         (Kind::Limit, "Too many requests, streams or open missions. Try again later."),
         (Kind::Unavailable, "Too many connections, or the team does not answer. Repeat it with the same id."),
         (Kind::Storage, "The team's folder cannot be used."),

@@ -47,7 +47,7 @@ type Row = (&'static str, Method, &'static str, &'static str, View, &'static str
 #[rustfmt::skip]
 const TABLE: [Row; 21] = [
     ("submit", Method::POST, "/v1/missions", "submit", View::Mission,
-        "Hand in a mission. It is on disk when this returns, and a known id returns that mission instead"),
+        "Hand in a mission. It is on disk when this returns, and the same id and text again return that mission"),
     ("list_missions", Method::GET, "/v1/missions", "status", View::Missions,
         "List the open and the recently finished missions"),
     ("get_mission", Method::GET, "/v1/missions/{id}", "status", View::Mission,

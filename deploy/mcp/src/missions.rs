@@ -47,7 +47,7 @@ pub fn request(kind: &str, subject: &Subject, call: &Call<'_>) -> Result<Value, 
         let mission =
             answer.missions.pop().ok_or_else(|| Failure::fault("the team's answer names no mission"))?;
         if mission.outcome.is_some() || Instant::now() >= end || (call.is_cancelled)() {
-            return Ok(in_full(&mission, &request));
+            return Ok(in_full(&mission));
         }
         std::thread::sleep(POLL);
         answer = client.call(&Request::Status { id: Some(mission.submission.id) })?;
@@ -59,16 +59,10 @@ pub fn numbered(readings: &[Reading]) -> Value {
     (1..).zip(readings).map(one).collect()
 }
 
-fn in_full(mission: &MissionStatus, request: &Request) -> Value {
+fn in_full(mission: &MissionStatus) -> Value {
     let mut answer = json!(mission);
     answer["readings"] = numbered(&mission.readings);
-    let is_other = |request: &Request| match request {
-        Request::Submit(submission) => submission.objective != mission.submission.objective,
-        _ => false,
-    };
     answer["next"] = json!(match mission.state {
-        _ if is_other(request) =>
-            Some("This id belongs to an earlier mission, so nothing new is started: use another."),
         State::NeedsClarification => {
             Some(
                 "`reason` is a question. Call `answer` with this id, and the number of a reading or the missing words.",

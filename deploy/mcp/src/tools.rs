@@ -19,7 +19,8 @@ const STATUS: &str = "With an `id`, give that mission; `wait_ms` follows it unti
     overview of the team's missions, robots and rules.";
 const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an English `instruction`. THE ROBOTS WILL ACT. \
     The team makes its own plan. Choose an `id`, so that repeating the call starts nothing twice. This waits for \
-    `wait_ms`, by default 2000; check the `read_back` of an instruction.";
+    `wait_ms`, by default 2000; check the `read_back` of an instruction. With `confirm`, its reading is only offered, \
+    until `answer` accepts it.";
 const ANSWER: &str =
     "Answer the question about a mission in the state `needs_clarification`. THE ROBOTS WILL ACT on it.";
 const CANCEL: &str = "Withdraw a mission. This is not an emergency stop: running steps end, a load that is being \

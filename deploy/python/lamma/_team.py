@@ -177,6 +177,7 @@ class Team:
         id: str | None = None,
         priority: int = 0,
         assume: bool = False,
+        confirm: bool = False,
         time_limit: float | None = None,
         deadline: float | None = None,
         after: float | None = None,
@@ -185,7 +186,8 @@ class Team:
         """Hand in an instruction or a PDDL goal. It is on disk when this returns.
 
         `deadline` is planned for, and `time_limit` aborts; both are seconds from its start, which is `after` seconds
-        from now. With `every`, it recurs with that period until it is cancelled.
+        from now. With `every`, it recurs with that period until it is cancelled. With `confirm`, the reading of an
+        instruction is only offered, until `answer` accepts it. An `id` that is in use for another text is refused.
         """
         return self._call(
             "submit",
@@ -194,6 +196,7 @@ class Team:
             goal=goal,
             priority=priority,
             assume=assume,
+            confirm=confirm or None,
             time_limit_ms=None if time_limit is None else round(time_limit * 1000),
             deadline_ms=None if deadline is None else round(deadline * 1000),
             after_ms=None if after is None else round(after * 1000),

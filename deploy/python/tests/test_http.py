@@ -170,6 +170,23 @@ class Requests(Served):
         self.assertFalse(team.is_up())
         eventually(lambda: not processes(local))
 
+    def test_a_reading_waits_for_its_confirmation_and_an_id_stands_for_one_text(self) -> None:
+        local, web = self.served()
+        for id, team in ("socket", local), ("http", Team(web.url, token=web.token)):
+            asked = team.submit("Bring tote1 to bay3", id=id, confirm=True).wait(HANG)
+            self.assertEqual((asked.state, len(asked.readings), asked.robots), ("needs_clarification", 1, []))
+            self.assertEqual(asked.answer(1).wait(HANG).state, "done")
+            with self.assertRaisesRegex(LammaError, "use another id"):
+                team.submit("Bring tote1 to bay1", id=id)
+        status, refusal = web.call("POST /v1/missions", GOAL | {"id": "http"})
+        self.assertEqual((status, refusal["code"]), (409, "bad_request"))
+        status, mission = web.call("POST /v1/missions", {"instruction": "Bring tote1 to bay3", "id": "http"})
+        self.assertEqual((status, mission["state"]), (200, "done"))
+
+    def test_headers_that_are_too_long_get_status_431_without_a_body(self) -> None:
+        _, web = self.served()
+        self.assertEqual(web.call("GET /v1/status", headers=web.bearer() | {"X-Long": "x" * 20_000}), (431, None))
+
     def test_bad_input_is_told_where_and_what(self) -> None:
         team, web = self.served()
         for url in "https://", "http://[::1", f"{web.url}x", f"{web.url}/a b", f"{web.url}?token={web.token}":

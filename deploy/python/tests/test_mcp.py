@@ -72,7 +72,7 @@ class Tools(InFolder):
                 self.assertEqual((mission["state"], team.mission("m").state), ("done", "done"))
                 self.assertIn("(tote-at tote1 bay3)", (await agent.call("search_world", query="tote1"))["matches"])
                 self.assertEqual((await agent.call("plan", goal=plan["goal"][0]))["length"], 0)
-                self.assertIn("earlier mission", (await agent.call("submit", goal="(empty r1)", id="m"))["next"])
+                self.assertIn("earlier mission", await agent.refusal("submit", goal="(empty r1)", id="m"))
 
                 asked = await agent.outcome(
                     await agent.call("submit", instruction="Bring tote2 to bay1 and mop the floor")
@@ -241,3 +241,50 @@ class Tools(InFolder):
             answers = [json.loads(server.stdout.readline()) for _ in range(2)]
             self.assertEqual((server.communicate(timeout=HANG)[0], server.returncode), ("", 0))
         self.assertEqual(answers[1]["result"]["structuredContent"]["outcome"], "success")
+
+    def test_a_reading_waits_for_its_confirmation(self) -> None:
+        command("new", "--world=w", "--robots=2")
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                asked = await agent.outcome(await agent.call("submit", instruction="Bring tote1 to bay3", confirm=True))
+                self.assertEqual((asked["state"], len(asked["readings"])), ("needs_clarification", 1))
+                answered = await agent.outcome(await agent.call("answer", id=asked["id"], answer="yes"))
+                self.assertEqual(answered["state"], "done")
+
+        asyncio.run(act(Agent(f"--run={self.up('w').run_dir}")))
+
+    def test_broken_lines_and_batches_are_answered_and_cancel_passes_waiting_calls(self) -> None:
+        command("new", "--world=w", "--robots=1")
+        team = self.up("w")
+        team.submit(goal="(tote-at tote1 bay3)", id="m", after=86400)
+
+        def request(id: int, method: str, **params: object) -> dict[str, object]:
+            return {"jsonrpc": "2.0", "id": id, "method": method, "params": params}
+
+        def tool(id: int, name: str, /, **arguments: object) -> dict[str, object]:
+            return request(id, "tools/call", name=name, arguments=arguments)
+
+        pipe = subprocess.PIPE
+        with subprocess.Popen([LAMMA, "mcp", f"--run={team.run_dir}"], stdin=pipe, stdout=pipe, text=True) as server:
+
+            def exchange(*lines: object) -> Any:
+                assert server.stdin and server.stdout
+                server.stdin.writelines(f"{it if isinstance(it, str) else json.dumps(it)}\n" for it in lines)
+                server.stdin.flush()
+                return json.loads(server.stdout.readline())
+
+            client = {"name": "test", "version": "1"}
+            exchange(request(1, "initialize", protocolVersion="2025-03-26", capabilities={}, clientInfo=client))
+            started = {"jsonrpc": "2.0", "method": "notifications/initialized"}
+            for id, line in (2, tool(2, "search_world", query="tote \ud83d")), (3, '{"id": 3, "method": "ping"'):
+                answer = exchange(started, line)
+                self.assertEqual((answer["id"], answer["error"]["code"]), (id, -32700))
+            self.assertEqual(exchange("x" * (17 << 20))["error"]["code"], -32600)
+            answers = exchange([request(4, "ping"), started, tool(5, "status")])
+            self.assertEqual(sorted(it["id"] for it in answers if "result" in it), [4, 5])
+
+            busy = exchange(*(tool(id, "status", id="m", wait_ms=50_000) for id in range(10, 27)))
+            self.assertIn("16 calls are running", busy["result"]["content"][0]["text"])
+            answers = [exchange(tool(30, "cancel", id="m")), *(exchange() for _ in range(16))]
+            self.assertEqual({it["result"]["structuredContent"]["state"] for it in answers}, {"cancelled"})

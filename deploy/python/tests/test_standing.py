@@ -67,7 +67,8 @@ class Commands(Warehouse):
         team = self.up("w")
         first = run("submit", "Bring tote1 to the loading dock", "--id=first-job", "--wait")
         self.assertEqual((first[0], first[1]["state"]), (0, "done"))
-        self.assertEqual(run("submit", "--goal=(tote-at tote1 bay2)", "--id=first-job"), first)
+        self.assertEqual(run("submit", "Bring tote1 to the loading dock", "--id=first-job"), first)
+        self.assertEqual(run("submit", "--goal=(tote-at tote1 bay2)", "--id=first-job")[0], 20)
         for task in ("--goal=(heavy tote1)", "--goal=(tote-at tote9 bay1)", "Polish the moon"):
             self.assertEqual(run("submit", task, "--wait")[0], run("run", "--world=w", task)[0], task)
         states = {mission["state"] for mission in run("status")[1]["missions"]}

@@ -74,6 +74,10 @@ pub struct RunArgs {
     )]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=3))]
     pub reading: Option<u8>,
+    /// Only offer the reading of the instruction: nothing is done until it is accepted, on the terminal or with
+    /// --reading 1.
+    #[arg(long, help_heading = "Language model")]
+    pub confirm: bool,
     /// Inject a fault, such as "kill robot2 before 3" or "loss 30%"; may be repeated.
     #[arg(long, value_name = "FAULT", help_heading = "Faults and recovery")]
     pub fault: Vec<String>,

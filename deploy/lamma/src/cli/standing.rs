@@ -102,7 +102,7 @@ pub struct SubmitArgs {
     /// A PDDL goal instead of an instruction.
     #[arg(long)]
     pub goal: Option<String>,
-    /// Mission id; resubmitting an id returns the existing mission [default: a random one].
+    /// Mission id; the same id and text again return that mission, and another text is refused [default: a random one].
     #[arg(long)]
     pub id: Option<String>,
     /// Priority: a higher value preempts lower-priority missions between steps.
@@ -114,6 +114,9 @@ pub struct SubmitArgs {
     /// Use the most likely interpretation of an ambiguous instruction instead of asking.
     #[arg(long)]
     pub assume: bool,
+    /// Only offer the reading of the instruction: nothing is done until `lamma answer ID yes` accepts it.
+    #[arg(long)]
+    pub confirm: bool,
     /// Fail the mission if it is not done this many seconds after its submission.
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub time_limit: Option<f64>,

@@ -114,17 +114,15 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     let objective =
         args.goal.map_or(Objective::Instruction(args.instruction.unwrap_or_default()), Objective::Goal);
     let id = args.id.unwrap_or_else(fresh_id);
-    let mut submission = Submission::new(&id, objective.clone());
+    let mut submission = Submission::new(&id, objective);
     (submission.priority, submission.assume) = (args.priority, args.assume);
+    submission.confirm = args.confirm;
     submission.time_limit_ms = args.time_limit.map(|seconds| (seconds * 1e3) as u64);
     submission.deadline_ms = args.deadline.map(|seconds| (seconds * 1e3) as u64);
     submission.after_ms = args.after.map(|seconds| (seconds * 1e3) as u64);
     submission.every_ms = args.every.map(|seconds| (seconds * 1e3) as u64);
     let accepted = client.call(&Request::Submit(submission)).map_err(ClientError::failure)?.missions.pop();
     let mut mission = accepted.ok_or_else(|| Failure::fault("the team's response names no mission"))?;
-    if mission.submission.objective != objective {
-        eprintln!("note: the id {id} belongs to an earlier mission, so nothing new is started");
-    }
     if args.deadline.is_some() && args.after.or(args.every).is_none() {
         mission = once_planned(client, mission).map_err(ClientError::failure)?;
         if let Some(why) = mission.reason.as_ref().filter(|_| args.wait && mission.outcome.is_none()) {

@@ -30,6 +30,7 @@ use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let started = Instant::now();
     let mut spec = spec_from(&args.common, source(args)?);
+    spec.options.confirm = args.confirm;
     if spec.source.has_preferences() {
         spec.options.choice_ms = u64::try_from(started.elapsed().as_millis()).ok();
     }

@@ -1,5 +1,7 @@
 //! Read-backs, questions with readings, answers, and follow-ups. The sentences are model-written and model-labelled.
 
+mod submissions;
+
 use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex};
 

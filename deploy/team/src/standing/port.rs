@@ -113,7 +113,7 @@ impl ControlPort {
         let why = match known {
             // Every open mission has a span.
             _ if self.mission_spans.contains_key(&submission.id) => return None,
-            Ok(Some(mission)) => return Some(Ok(mission.into())),
+            Ok(Some(mission)) => return Some(submission.repeating(mission)),
             Err(error) => error.to_string(),
             Ok(None) => self.storage_fault()?,
         };
