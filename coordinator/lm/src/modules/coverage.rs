@@ -116,11 +116,12 @@ pub fn omissions(
     if !negations.is_empty() && !built_in.agrees(&account) {
         found.extend(negations);
     }
-    // "It stays where it is" forbids without a negation. If the object is sent somewhere, the grammar has misread that.
+    // "It stays where it is" forbids without a negation. If the object is not named, or is sent somewhere, the grammar
+    // has misread that.
     if account.restrictions == 0 && account.unused.is_empty() && account.quoted.is_empty() {
         let is_sent = |name: &Name| account.goals.iter().any(|goal| goal[0] == *name && goal[1] == "in");
         let bans = asked.constraints.prohibitions.iter().filter_map(Prohibition::as_ban);
-        let kinds = BTreeSet::from_iter(bans.map(|ban| kind(&ban.object, room)));
+        let kinds = &BTreeSet::from_iter(bans.map(|ban| kind(&ban.object, room))) & &named(text);
         found.extend(
             kinds.iter().filter(|it| !is_sent(it)).map(|it| format!("nothing is forbidden about the {it}")),
         );

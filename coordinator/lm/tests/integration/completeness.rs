@@ -161,7 +161,8 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
                 let rest = || goals.iter().filter(move |goal| *goal != dropped);
                 let mut objects = dropped.trim_start_matches("(not ").split([' ', ')']).skip(1);
                 let is_kept = |name: &str| robots.contains(&name) || rest().any(|goal| goal.contains(name));
-                if objects.any(|name| !name.is_empty() && names(said, name) && !is_kept(name)) {
+                let is_object = |name: &str| name.starts_with(char::is_alphabetic);
+                if objects.any(|name| is_object(name) && names(said, name) && !is_kept(name)) {
                     tried += 1;
                     missed
                         .extend(ask(rest().collect()).is_ok().then(|| format!("{said}, without {dropped}")));
