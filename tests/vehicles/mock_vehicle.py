@@ -63,11 +63,11 @@ class Mock:
         first, *nodes = order["nodes"]
         assert first["nodeId"] == self.state["lastNodeId"] and self.state["operatingMode"] == "AUTOMATIC", order
         self.state |= {"orderId": order["orderId"], "orderUpdateId": order["orderUpdateId"], "actionStates": []}
-        for edge, node in zip(order["edges"], nodes, strict=True):
-            if node["nodeId"] != self.state["lastNodeId"]:
+        for edge, node in zip([None, *order["edges"]], [first, *nodes], strict=True):
+            if edge:
                 self.did.append(edge["edgeId"])
             self.state |= {"lastNodeId": node["nodeId"], "lastNodeSequenceId": node["sequenceId"]}
-            self.state["mobileRobotPosition"] |= node["nodePosition"]
+            self.state["mobileRobotPosition"] |= {key: node["nodePosition"][key] for key in ("x", "y", "mapId")}
             for action in node["actions"]:
                 self.act(action, "actionStates")
 
@@ -83,6 +83,6 @@ class Mock:
                 self.state["powerSupply"] = {"stateOfCharge": 100, "charging": True}
             case "stopCharging":
                 self.state["powerSupply"]["charging"] = False
-        if action["actionType"] not in ("stateRequest", "clearInstantActions"):
+        if action["actionType"] not in ("stateRequest", "factsheetRequest", "clearInstantActions"):
             self.did.append(action["actionType"])
         self.state[states].append({"actionId": action["actionId"], "actionStatus": "FINISHED"})

@@ -70,6 +70,26 @@ class Teams(Case):
         self.assertIn("c1 starts at south", printed)
         self.assertEqual(c1.did, ["south-Gate 1", "Main lane", "pick"])
 
+    def test_a_goal_is_judged_by_the_vehicle_and_not_by_the_problem(self):
+        rig = self.rig()
+        c1 = Mock(rig, "maker/c1", "south", 4, -2)
+        flags = ["--world", rig.world, "--goal", "(stands c1 siding1)", "--executor", f"c1={rig.url}/vda5050"]
+        rig.lamma("run", *flags)
+        self.assertEqual(c1.did, ["south-Gate 1", "Gate 1-siding1"])
+        c1.update(mobileRobotPosition=c1.state["mobileRobotPosition"] | {"localized": False})
+        self.assertIn("c1 does not confirm the goal: the vehicle is not localised", rig.lamma("run", *flags, code=11))
+
+    def test_a_load_that_is_taken_off_is_missed_until_the_operator_says_where_it_is(self):
+        rig = self.rig()
+        c1, _ = mocks(rig)
+        team = rig.up()
+        self.assertEqual(team.submit(goal="(has c1 crate1)").wait(120).state, "done")
+        c1.update(loads=[])
+        eventually("a missed load", lambda: "lists 0 loads" in (team.status().robots[0].reason or ""))
+        team.observe("(lies crate1 bay)")
+        self.assertEqual(team.submit(goal="(lies crate1 dock)").wait(120).state, "done")
+        self.assertEqual(c1.did[3:], ["N-bay", "pick", "bay-dock", "drop"])
+
     def test_a_loaded_vehicle_gets_the_edge_for_loaded_ones(self):
         rig = self.rig()
         settings = rig.world / "world.toml"

@@ -1,5 +1,6 @@
 //! Steps that executors carry out: running, in doubt, or failed.
 
+use lamma_pddl::ast::Condition;
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::TimedInterpreter;
@@ -123,8 +124,27 @@ impl Coordinator {
         retry
     }
 
+    /// Why the world state is no evidence for this goal: it names a robot whose vehicle does not confirm that state.
+    pub(crate) fn unconfirmed(&self, goal: &Condition) -> Option<String> {
+        let text = goal.to_string();
+        let words = Vec::from_iter(text.split(|c: char| c.is_whitespace() || c == '(' || c == ')'));
+        self.fleet.view.status().readiness.iter().find_map(|(agent, readiness)| {
+            let why = readiness.unavailable.as_ref().filter(|_| !readiness.watches.is_empty())?;
+            let name = self.name_of(*agent);
+            let is_named = words.iter().any(|word| word.eq_ignore_ascii_case(&name));
+            is_named.then(|| format!("{name} does not confirm the goal: {why}"))
+        })
+    }
+
     /// A search that left out a failing action, or a robot that is in doubt or not available, proves nothing about the task.
     pub(crate) fn qualify(&self, kind: OutcomeKind, reason: Option<String>) -> (OutcomeKind, Option<String>) {
+        if kind == OutcomeKind::Success
+            && !self.fleet.standing
+            && let Some(understanding) = &self.mission.understanding
+            && let Some(why) = self.unconfirmed(&understanding.goal.joint())
+        {
+            return (OutcomeKind::GaveUp, Some(why));
+        }
         let failing = || self.mission.forbidden.first().map(|act| format!("{act} keeps failing"));
         let unavailable = || {
             let (agent, why) = self.fleet.roster.unavailable.first_key_value()?;

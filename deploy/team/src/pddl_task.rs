@@ -10,7 +10,7 @@ use lamma_pddl::internal::{
     ConstrainedDomain, ConstrainedProblem, Hints, TaskConstraints, parse_constrained_domain,
     parse_constrained_problem,
 };
-use lamma_pddl::{Report, Source, Timing};
+use lamma_pddl::{Name, Report, Source, Timing};
 use lamma_world::internal::has_hidden_state;
 use serde_json::Value;
 
@@ -129,4 +129,11 @@ fn note(report: &Report, warnings: &mut Vec<Value>) -> Result<(), Failure> {
         warnings.extend(diagnostics(report));
     }
     Ok(())
+}
+
+/// A domain without the action that happens to a lost robot. That writes much, and would hide the zones from recognition.
+pub(crate) fn domain_of_robots(domain: &Domain, on_lost: Option<&Name>) -> Domain {
+    let mut domain = domain.clone();
+    domain.actions.retain(|action| Some(&action.name) != on_lost);
+    domain
 }

@@ -12,4 +12,4 @@ mod step;
 
 pub use mqtt::{Broker, Driver, EnvironmentError, Login, UrlError, survey};
 pub use report::{Failure, Reading, Report, Trouble};
-pub use step::{Action, Command, Drive, Node, Refill, Step, StepKind, Vehicle, Work};
+pub use step::{Action, Belief, Command, Drive, Node, Refill, Step, StepKind, Vehicle, Work};

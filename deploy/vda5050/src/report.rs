@@ -22,6 +22,8 @@ pub enum Report {
     Observed(Reading),
     /// The vehicle takes steps, unless it has this trouble.
     Available(Option<Trouble>),
+    /// The vehicle has been compared with the world for the first time, or has had its time to answer.
+    Surveyed,
 }
 
 /// What a vehicle has said of itself.
@@ -57,6 +59,23 @@ pub enum Trouble {
     Error(String),
     #[error("the vehicle's emergency stop is active")]
     EmergencyStop,
+    #[error("the vehicle's protective field is violated; clear its surroundings")]
+    FieldViolation,
+    #[error("the vehicle cannot go on: {0}")]
+    Blocked(String),
+    #[error("the vehicle is not localised; initialise its position")]
+    NotLocalised,
+    #[error(
+        "the vehicle lists {listed} loads, and the world state {believed}; undo that at the vehicle, or say where the \
+         load is with `lamma observe`"
+    )]
+    Load { listed: i64, believed: i64 },
+    #[error(
+        "the vehicle has finished the action, but its loads do not show that; look at it, and use `lamma resolve`"
+    )]
+    LoadUnchanged,
+    #[error("the vehicle has not taken the order, and still might; if it will not, use `lamma resolve`. {0}")]
+    Unanswered(String),
     #[error("the vehicle is paused")]
     Paused,
     #[error("the vehicle has the order `{0}` of another master control; cancel that")]
@@ -96,8 +115,20 @@ pub enum Failure {
     Elsewhere(String),
     #[error("the vehicle has not taken the order")]
     NotTaken,
-    #[error("the vehicle has not come to a stand, or does not stop charging")]
+    #[error("the vehicle has not come to a stand")]
     NotReady,
+    #[error("the vehicle does not stop charging")]
+    StillCharging,
+    #[error("the vehicle does not begin an action on its first node; it gets a repeated node from now on")]
+    NotBegun,
+    #[error("the vehicle has lost the order, and its loads are unchanged")]
+    Interrupted,
+    #[error("the order was cancelled, since the vehicle reports {0}")]
+    Blocked(String),
+    #[error("the order was cancelled, since another vehicle is at {0}")]
+    Occupied(String),
+    #[error("the order was cancelled, since its step is no longer wanted")]
+    Withdrawn,
     #[error("the vehicle has not charged beyond {0:.0} %")]
     NotCharged(f64),
     #[error("the lane has a `loaded_id` in world.toml, so the vehicle must list `loads` in its state")]

@@ -15,6 +15,8 @@ pub struct Vehicle {
     pub serial: String,
     /// The site's nodes.
     pub nodes: Arc<[Node]>,
+    /// The site's lanes, as indices of their nodes.
+    pub lanes: Arc<[[usize; 2]]>,
 }
 
 /// A place as vehicles know it.
@@ -28,6 +30,13 @@ pub struct Node {
     pub map: Option<String>,
     /// In metres.
     pub position: Option<[f64; 2]>,
+    /// So far from it a vehicle still stands at it, in metres.
+    pub tolerance: f64,
+}
+
+impl Node {
+    /// The tolerance, where the world states none.
+    pub const TOLERANCE: f64 = 0.5;
 }
 
 /// An action of the standard or of the manufacturer.
@@ -37,6 +46,8 @@ pub struct Action {
     pub action_type: String,
     /// Its `actionParameters`.
     pub parameters: BTreeMap<String, Value>,
+    /// Its `blockingType` on an edge, if not `HARD`.
+    pub blocking: Option<String>,
 }
 
 impl Action {
@@ -61,8 +72,10 @@ pub struct Drive {
     pub loaded_edge: Option<String>,
     /// In metres a second.
     pub max_speed: Option<f64>,
-    /// What the vehicle does before it enters the edge.
+    /// What the vehicle does on the edge.
     pub action: Option<Action>,
+    /// The move in the other direction, if the vehicle may make it.
+    pub way_back: Option<Box<Drive>>,
 }
 
 /// An action for which the vehicle stands still.
@@ -74,6 +87,8 @@ pub struct Work {
     pub action: Action,
     /// Only [`Action::CHARGE`] has use for it.
     pub refill: Refill,
+    /// How many more loads the vehicle has afterwards.
+    pub load_change: i64,
 }
 
 /// The battery's level after charging, in percent: a constant plus a factor of the level before.
@@ -105,6 +120,25 @@ pub enum StepKind {
 }
 
 impl StepKind {
+    /// Where the vehicle must be when it begins, and where it is when it ends.
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = &Node> {
+        self.origin().into_iter().chain(self.drive().map(|drive| &drive.to))
+    }
+
+    pub(crate) fn drive(&self) -> Option<&Drive> {
+        match self {
+            StepKind::Drive(drive) => Some(drive),
+            StepKind::Work(_) => None,
+        }
+    }
+
+    pub(crate) fn load_change(&self) -> i64 {
+        match self {
+            StepKind::Drive(_) => 0,
+            StepKind::Work(work) => work.load_change,
+        }
+    }
+
     /// Where the vehicle must be when it begins.
     pub(crate) fn origin(&self) -> Option<&Node> {
         match self {
@@ -125,9 +159,24 @@ pub struct Step {
     pub kind: StepKind,
 }
 
+/// What the world state says about the vehicle's robot.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Belief {
+    /// The ids of its open steps.
+    pub steps: Vec<String>,
+    /// Where it was before those, and where it has been observed since.
+    pub places: Vec<String>,
+    /// How many loads it had before those. `None` in a world without loads.
+    pub loads: Option<i64>,
+    /// Where other robots are. It is needed only while a step is asked to stop, or the vehicle is off duty.
+    pub occupied: Vec<String>,
+}
+
 /// The requests of `docs/executors.md`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
+    /// The world state has changed. It comes before the steps that it lists.
+    World(Belief),
     /// Carry this out.
     Start(Step),
     /// Say what became of this, and do not start it.

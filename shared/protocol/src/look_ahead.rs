@@ -28,10 +28,16 @@ pub struct Readiness {
     /// It reports the hidden facts that it sees, so one that it does not report is absent.
     #[serde(default)]
     pub senses: bool,
+    /// The predicates whose facts about its robot it compares with what the robot reports.
+    #[serde(default)]
+    pub watches: Vec<String>,
+    /// Those facts, as they were before the robot's running step. Only the arbiter sets them.
+    #[serde(default)]
+    pub watched: Vec<String>,
 }
 
 impl Default for Readiness {
     fn default() -> Self {
-        Readiness { ahead: 1, unavailable: None, senses: false }
+        Readiness { ahead: 1, unavailable: None, senses: false, watches: Vec::new(), watched: Vec::new() }
     }
 }

@@ -14,11 +14,14 @@ pub struct Layout {
     /// The map of the places that name none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub map: Option<String>,
+    /// So far from a node a vehicle still stands at it, in metres, where the place does not say.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tolerance: Option<f64>,
     /// By the place's name.
     pub places: BTreeMap<String, LayoutNode>,
-    /// By `FROM TO`.
+    /// By `FROM TO`, or by `FROM TO TYPE` for the robots of one type only.
     pub lanes: BTreeMap<String, LayoutEdge>,
-    /// By `ACTION`, or by `ACTION PLACE` for one place only.
+    /// By `ACTION`, by `ACTION PLACE` for one place only, or by `ACTION PLACE TYPE` for the robots of one type there.
     pub actions: BTreeMap<String, LayoutAction>,
 }
 
@@ -34,6 +37,9 @@ pub struct LayoutNode {
     /// In metres on its map, where that differs from `[positions]`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<[f64; 2]>,
+    /// So far from it a vehicle still stands at it, in metres.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tolerance: Option<f64>,
 }
 
 /// A lane as vehicles know it.
@@ -60,19 +66,34 @@ pub struct LayoutAction {
     /// Sent with it unchanged.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub parameters: BTreeMap<String, serde_json::Value>,
+    /// The `blockingType` of an action on an edge: `NONE`, `SOFT` or `HARD`, in any letter case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub blocking: Option<String>,
 }
 
 impl Layout {
     /// Checks that every name is one of the world's, and that every value can go into an order.
-    pub(crate) fn check(&self, objects: &BTreeSet<&Name>, actions: &BTreeSet<&Name>) -> Result<(), String> {
+    pub(crate) fn check(
+        &self,
+        objects: &BTreeSet<&Name>,
+        actions: &BTreeSet<&Name>,
+        types: &BTreeSet<&Name>,
+    ) -> Result<(), String> {
         let known = |table: &str, name: &str, kind: &str, all: &BTreeSet<&Name>| match all
             .contains(&Name::new(name))
         {
             true => Ok(()),
             false => Err(unknown(table, name, kind, all.iter().copied())),
         };
+        let is_unusable = |metres: f64| !metres.is_finite() || metres <= 0.0;
+        if self.tolerance.is_some_and(is_unusable) {
+            return Err("[layout] tolerance: write a positive number of metres, such as 0.5".into());
+        }
         for (name, node) in &self.places {
             known("[layout.places]", name, "object", objects)?;
+            if node.tolerance.is_some_and(is_unusable) {
+                return Err(format!("[layout.places] {name}: write a positive tolerance in metres, or none"));
+            }
             if node.id.is_empty() || !node.position.iter().flatten().all(|value| value.is_finite()) {
                 return Err(format!(
                     "[layout.places] {name}: write an id, and a position of two finite numbers or none"
@@ -80,9 +101,11 @@ impl Layout {
             }
         }
         for (key, edge) in &self.lanes {
-            let [from, to] = key.split_whitespace().collect::<Vec<_>>()[..] else {
+            let words = Vec::from_iter(key.split_whitespace());
+            let ([from, to] | [from, to, _]) = words[..] else {
                 return Err(format!("[layout.lanes] \"{key}\": write two places, as \"FROM TO\""));
             };
+            words[2..].iter().try_for_each(|kind| known("[layout.lanes]", kind, "type of robot", types))?;
             known("[layout.lanes]", from, "object", objects)?;
             known("[layout.lanes]", to, "object", objects)?;
             if edge.loaded_id.as_ref().is_some_and(String::is_empty) {
@@ -98,13 +121,27 @@ impl Layout {
         }
         for (key, action) in &self.actions {
             let words: Vec<&str> = key.split_whitespace().collect();
-            if !(1..=2).contains(&words.len()) || action.action_type.is_empty() {
+            if !(1..=3).contains(&words.len()) || action.action_type.is_empty() {
                 return Err(format!(
                     "[layout.actions] \"{key}\": write \"ACTION\" or \"ACTION PLACE\", with a type"
                 ));
             }
+            let is_blocking_type =
+                |text: &String| ["NONE", "SOFT", "HARD"].iter().any(|known| known.eq_ignore_ascii_case(text));
+            if !action.blocking.as_ref().is_none_or(is_blocking_type) {
+                return Err(format!(
+                    "[layout.actions] \"{key}\": blocking is \"NONE\", \"SOFT\" or \"HARD\""
+                ));
+            }
             known("[layout.actions]", words[0], "action", actions)?;
-            words[1..].iter().try_for_each(|place| known("[layout.actions]", place, "object", objects))?;
+            words
+                .get(1)
+                .into_iter()
+                .try_for_each(|place| known("[layout.actions]", place, "object", objects))?;
+            words
+                .get(2)
+                .into_iter()
+                .try_for_each(|kind| known("[layout.actions]", kind, "type of robot", types))?;
         }
         Ok(())
     }

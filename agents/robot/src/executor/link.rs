@@ -30,6 +30,17 @@ struct Connection {
     hello: Hello,
     readiness: Readiness,
     heard_at: Tick,
+    /// The last message about the watched facts.
+    watched: Option<ToExecutor>,
+}
+
+/// How far the first comparison of the watched facts with the robot has come.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Survey {
+    Awaited,
+    Reported,
+    /// The world state shows its results, or there is nothing to compare.
+    Complete,
 }
 
 /// What has been said about an attempt on this connection.
@@ -82,6 +93,9 @@ pub(super) struct Link {
     open: Vec<Open>,
     /// What the newest frame says that the executor takes.
     shown: Readiness,
+    /// See [`Readiness::watches`].
+    watches: Vec<String>,
+    survey: Survey,
     /// The ids of the last attempts whose end the executor reported.
     ended: VecDeque<String>,
     observations: Vec<(u64, Vec<String>)>,
@@ -103,6 +117,8 @@ impl Link {
             seen_at: Tick(0),
             open: Vec::new(),
             shown: Readiness::default(),
+            watches: Vec::new(),
+            survey: Survey::Complete,
             ended: VecDeque::new(),
             observations: Vec::new(),
             observed: 0,
@@ -110,6 +126,28 @@ impl Link {
             commands: VecDeque::new(),
             entries: Vec::new(),
         }
+    }
+
+    pub fn watch(&mut self, predicates: Vec<String>) {
+        self.watches = predicates;
+        self.survey = Survey::Awaited;
+    }
+
+    /// Whether the world state may still be wrong about the robot, which therefore must not join yet.
+    pub fn is_surveying(&self) -> bool {
+        self.survey != Survey::Complete && self.broken.is_none()
+    }
+
+    /// True at the moment at which the arbiter has all that the survey has found.
+    pub fn completes_survey(&mut self) -> bool {
+        let is_shown = self.observations.is_empty()
+            && self.new_readiness().is_none()
+            && !self.open.iter().any(Open::has_ended);
+        let completes = self.survey == Survey::Reported && is_shown;
+        if completes {
+            self.survey = Survey::Complete;
+        }
+        completes
     }
 
     /// Whether the executor would take a step behind its open ones.
@@ -181,6 +219,8 @@ impl Link {
             self.observations.retain(|(number, _)| number > last);
         }
         self.shown = status.readiness.remove(&self.agent).unwrap_or_default();
+        let watched = std::mem::take(&mut self.shown.watched);
+        self.tell_watched(frame, &status.attempts, watched);
         let mut known = std::mem::take(&mut self.open);
         // Heartbeats were not read while the last step's end was on its way.
         if let Some(connection) = &mut self.connection
@@ -196,6 +236,25 @@ impl Link {
             self.open.push(open);
         }
         self.instruct();
+    }
+
+    /// Sends the watched facts if they or the attempts are new, unless the executor's own observations are still missing.
+    fn tell_watched(&mut self, frame: &Frame<'_>, attempts: &[Attempt], facts: Vec<String>) {
+        let is_due =
+            !self.watches.is_empty() && self.shown.watches == self.watches && self.observations.is_empty();
+        let Some(connection) = self.connection.as_mut().filter(|_| is_due) else { return };
+        let mut others = Vec::new();
+        if connection.readiness.unavailable.is_some() || attempts.iter().any(|attempt| attempt.stop) {
+            let mut all = frame.status().readiness;
+            all.remove(&self.agent);
+            others.extend(all.into_values().flat_map(|readiness| readiness.watched));
+        }
+        let attempts = attempts.iter().map(|attempt| attempt.id.clone()).collect();
+        let message = ToExecutor::Watched { attempts, facts, others };
+        if connection.watched.as_ref() != Some(&message) {
+            connection.watched = Some(message.clone());
+            self.commands.push_back(message);
+        }
     }
 
     fn first_sight(&mut self, attempt: Attempt) -> Open {
@@ -238,7 +297,13 @@ impl Link {
     pub fn event(&mut self, now: Tick, event: LinkEvent) {
         match event {
             LinkEvent::Connected => {
-                self.connection = Some(Connection { heard_at: now, ..Connection::default() });
+                let readiness = Readiness { watches: self.watches.clone(), ..Readiness::default() };
+                self.connection = Some(Connection { heard_at: now, readiness, ..Connection::default() });
+                if !self.watches.is_empty() {
+                    // The newest frame may stay the newest, and the executor needs its facts.
+                    self.version = self.version.saturating_sub(1);
+                    self.want_frame(None);
+                }
                 self.open.iter_mut().for_each(|open| open.told = Told::default());
                 self.broken = None;
             }
@@ -250,6 +315,8 @@ impl Link {
                 self.doubt(why);
             }
             LinkEvent::Unavailable(why) => self.broken = Some(why),
+            LinkEvent::Surveyed if self.survey == Survey::Awaited => self.survey = Survey::Reported,
+            LinkEvent::Surveyed => {}
         }
         self.instruct();
     }

@@ -68,6 +68,17 @@ impl LinkedRobot {
         LinkedRobot { asks_with_end, ..self }
     }
 
+    /// Its executor gets the facts of these predicates that name the robot. The robot joins the team only when the
+    /// executor has corrected them, so that nothing is planned or judged on the problem's word.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn watching(mut self, predicates: Vec<String>) -> Self {
+        if let Some(link) = self.link.as_mut().filter(|_| !predicates.is_empty()) {
+            link.watch(predicates);
+        }
+        self
+    }
+
     /// The next message for the executor. One that cannot be sent on the current connection must be dropped.
     pub fn poll_command(&mut self) -> Option<ToExecutor> {
         self.link.as_mut()?.commands.pop_front()
@@ -82,9 +93,13 @@ impl LinkedRobot {
     fn relay(&mut self, now: Tick) {
         let Some(link) = &mut self.link else { return };
         self.outputs.extend(link.entries.drain(..).map(|entry| Output::Record(Box::new(entry))));
+        if link.completes_survey() {
+            self.robot.report();
+        }
         while let Some(mut output) = self.robot.poll_typed() {
             match &mut output {
                 Output::Publish(_, Payload::Request(..)) => continue,
+                Output::Publish(_, Payload::Report(..)) if link.is_surveying() => continue,
                 Output::Publish(_, Payload::Report(_, report)) if link.broken.is_some() => {
                     report.broken.clone_from(&link.broken);
                 }

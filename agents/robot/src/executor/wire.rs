@@ -38,6 +38,16 @@ pub enum ToExecutor {
         /// Its id.
         id: String,
     },
+    /// What the world state says. Only the built-in executor for vehicles gets it, before the steps of the same state.
+    #[doc(hidden)]
+    Watched {
+        /// The ids of the robot's open attempts.
+        attempts: Vec<String>,
+        /// The watched facts about the robot, as they were before the first of those.
+        facts: Vec<String>,
+        /// Those about the other robots, while an attempt is asked to stop or the robot is not available.
+        others: Vec<String>,
+    },
 }
 
 /// What an executor supports beyond `start` and `end`.
@@ -125,4 +135,7 @@ pub enum LinkEvent {
     Closed(String),
     /// No connection can be made for now, for this reason.
     Unavailable(String),
+    /// The executor has compared the watched facts with its robot for the first time, and has reported what differs.
+    #[doc(hidden)]
+    Surveyed,
 }

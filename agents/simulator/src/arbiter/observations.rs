@@ -37,6 +37,33 @@ impl Arbiter {
         }
     }
 
+    /// Brings up to date the facts that executors compare with their robots' reports.
+    pub(super) fn update_watched(&mut self) {
+        let mut all = std::mem::take(&mut self.steps.readiness);
+        for (agent, readiness) in all.iter_mut().filter(|(_, readiness)| !readiness.watches.is_empty()) {
+            readiness.watched = self.facts_about(*agent, &readiness.watches);
+        }
+        self.steps.readiness = all;
+    }
+
+    /// The facts of these predicates that name the robot, without the start effects of its running step.
+    fn facts_about(&self, agent: AgentId, predicates: &[String]) -> Vec<String> {
+        let Some(robot) = self.agents.get(agent.index()).map(|spec| &spec.name) else { return Vec::new() };
+        let running = self.steps_of(agent).next();
+        let undone = running.map(|open| open.begun.undo.in_state(&self.state).facts).unwrap_or_default();
+        let mut facts = Vec::new();
+        for predicate in predicates {
+            let first = GroundAtom { predicate: Name::new(predicate), args: Vec::new() };
+            let has_predicate = |fact: &&GroundAtom| fact.predicate == first.predicate;
+            let present = self.state.facts.range(&first..).take_while(has_predicate);
+            let untouched = present.filter(|fact| !undone.contains_key(fact));
+            let restored = undone.iter().filter(|(_, held)| **held).map(|(fact, _)| fact);
+            let all = untouched.chain(restored.filter(has_predicate));
+            facts.extend(all.filter(|fact| fact.args.contains(robot)).map(ToString::to_string));
+        }
+        facts
+    }
+
     /// An operator's observation with what follows from it.
     pub(super) fn completed(&self, mut observation: Observation) -> Result<Observation, ObservationError> {
         if self.completes_observations {

@@ -83,18 +83,18 @@ impl Connection {
     async fn control(&self, mut link: VehicleLink) {
         let (commands, mut queue) = mpsc::channel(QUEUE);
         self.tell(Notice::Connected(commands)).await;
-        let mut answer = Some(link.hello());
+        let mut answer = Some(LinkEvent::Message(link.hello()));
         loop {
-            if let Some(message) = answer {
-                self.tell(Notice::Event(LinkEvent::Message(message))).await;
+            if let Some(event) = answer {
+                self.tell(Notice::Event(event)).await;
             }
             answer = tokio::select! {
                 biased;
                 command = queue.recv() => match command {
-                    Some(command) => link.command(command),
+                    Some(command) => link.command(command).map(LinkEvent::Message),
                     None => break,
                 },
-                message = link.message() => Some(message),
+                event = link.event() => Some(event),
             };
         }
         self.tell(Notice::Event(LinkEvent::Closed("the vehicle's link has fallen behind".into()))).await;

@@ -71,6 +71,10 @@ pub fn drive_robots(
     // Only a team with vehicles has the file, and only they need it.
     let site = Site::read(folder).map(Arc::new);
     for (node, name, robot) in robots {
+        let watched = match (executors.get(&name), &site) {
+            (Some(Endpoint::Vehicle { .. }), Ok(site)) => site.watched_predicates(),
+            _ => Vec::new(),
+        };
         let session = executors.get(&name).map(|endpoint| {
             let (sender, notices) = mpsc::channel(QUEUE);
             channels.0.insert(node, Channel { notices, commands: None, congested: false });
@@ -80,7 +84,8 @@ pub fn drive_robots(
             // The standard library seeds its hashers from the operating system's randomness.
             Session(RandomState::new().hash_one(node))
         });
-        machines.push((node, LinkedRobot::new(robot, session).asking_with_end(is_standing)));
+        machines
+            .push((node, LinkedRobot::new(robot, session).asking_with_end(is_standing).watching(watched)));
     }
     let plan = move |job, cancel: &AtomicBool| LinkedDone::Planned(planner(job, cancel));
     if connections.is_empty() {

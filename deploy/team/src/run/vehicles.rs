@@ -26,13 +26,15 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
     }
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Failure::fault)?;
-    let nodes = site.nodes();
-    let mut notes = Vec::new();
+    let unused = site.unused_lanes().into_iter().take(NAMED);
+    let mut notes = Vec::from_iter(
+        unused.map(|lane| format!("[layout.lanes] \"{lane}\" is no lane of the problem; check its places")),
+    );
     let mut mistakes = Vec::new();
     for ((url, directory), robots) in fleets {
         let broker: Broker = url.parse().map_err(Failure::bad_input)?;
         let login = Login::from_environment(&broker, directory).map_err(Failure::bad_input)?;
-        let vehicles = Vec::from_iter(robots.iter().map(|robot| site.vehicle(robot, nodes.clone())));
+        let vehicles = Vec::from_iter(robots.iter().map(|robot| site.vehicle(robot)));
         for (robot, place) in robots.into_iter().zip(runtime.block_on(survey(login, &vehicles))) {
             match place {
                 Ok(Some(place)) if site.start(robot) == Some(&place) => {}

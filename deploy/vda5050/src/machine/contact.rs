@@ -7,8 +7,12 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
+use serde_json::Value;
+
 use super::directory::{Address, Directory, Topic};
-use crate::message::{Header, Limits, OrderMessage, Publication, State, Version, excerpt, instant_actions};
+use crate::message::{
+    Factsheet, Header, OrderMessage, Publication, State, Version, excerpt, instant_actions,
+};
 use crate::report::Trouble;
 use crate::step::Vehicle;
 
@@ -24,6 +28,8 @@ const IDLE_SILENCE: Duration = Duration::from_secs(35);
 const ANSWER: Duration = Duration::from_secs(10);
 /// Between two instant actions that stop the vehicle's charging or its order.
 const STOP_PAUSE: Duration = Duration::from_secs(3);
+/// Many vehicles have no factsheet, so it is asked for only a few times.
+const FACTSHEET_REQUESTS: u32 = 3;
 /// In 3.0, finished instant actions stay in the state until they are cleared.
 const MOST_INSTANT_ACTIONS: usize = 16;
 
@@ -70,7 +76,8 @@ pub(super) struct Contact {
     address: Option<Address>,
     state: Result<Arc<State>, Trouble>,
     heard_at: Duration,
-    is_current: bool,
+    /// When the request was first sent that the last state answers, if that state is current.
+    current_at: Option<Duration>,
     question: Option<Question>,
     /// Whether the vehicle has ever listed one of the instant actions.
     echoes: bool,
@@ -79,7 +86,9 @@ pub(super) struct Contact {
     order_headers: u32,
     instant_headers: u32,
     next_stop: Duration,
-    pub limits: Limits,
+    pub factsheet: Factsheet,
+    factsheet_requests_left: u32,
+    next_factsheet_request: Duration,
     pub outputs: VecDeque<Output>,
 }
 
@@ -93,14 +102,16 @@ impl Contact {
             address: None,
             state: Err(Trouble::NoBroker("it does not answer".into())),
             heard_at: Duration::ZERO,
-            is_current: false,
+            current_at: None,
             question: None,
             echoes: false,
             instant_actions: 0,
             order_headers: 0,
             instant_headers: 0,
             next_stop: Duration::ZERO,
-            limits: Limits::default(),
+            factsheet: Factsheet::default(),
+            factsheet_requests_left: FACTSHEET_REQUESTS,
+            next_factsheet_request: Duration::ZERO,
             outputs: VecDeque::new(),
         }
     }
@@ -147,7 +158,7 @@ impl Contact {
 
     /// The last state no longer counts as current, and neither do the answers to earlier requests.
     pub fn outdate(&mut self) {
-        self.is_current = false;
+        self.current_at = None;
         self.question = None;
     }
 
@@ -165,7 +176,10 @@ impl Contact {
             "state" if is_retained => {}
             "state" if is_own => self.receive_state(now, payload),
             "state" => drop(self.directory.note(&topic, payload)),
-            "factsheet" if is_own => self.limits = Limits::parse(payload),
+            "factsheet" if is_own => {
+                self.factsheet = Factsheet::parse(payload);
+                self.factsheet_requests_left = 0;
+            }
             _ => {}
         }
     }
@@ -175,7 +189,7 @@ impl Contact {
             Ok(state) => state,
             Err(error) => {
                 self.state = Err(Trouble::Unreadable(excerpt(&error.to_string())));
-                self.is_current = false;
+                self.current_at = None;
                 return;
             }
         };
@@ -189,7 +203,9 @@ impl Contact {
             true => echoed >= Some(question.first_number),
             false => now >= question.first_at + REQUEST_PAUSES.0,
         };
-        self.is_current |= self.question.take_if(is_answer).is_some();
+        if let Some(question) = self.question.take_if(is_answer) {
+            self.current_at = Some(question.first_at);
+        }
         self.state = Ok(Arc::new(state));
         self.heard_at = now;
         if let Some(address) = &self.address {
@@ -208,6 +224,11 @@ impl Contact {
             // No instant action may be sent in the other modes.
             self.question = None;
             return;
+        }
+        if self.factsheet_requests_left > 0 && now >= self.next_factsheet_request {
+            self.factsheet_requests_left -= 1;
+            self.next_factsheet_request = now + ANSWER;
+            self.send_instant(now, &["factsheetRequest"]);
         }
         let patience = if self.echoes { ANSWER } else { IDLE_SILENCE };
         let silent_since = self.question.map(|question| question.first_at.max(self.heard_at));
@@ -234,12 +255,21 @@ impl Contact {
         }
     }
 
-    /// Whether the last state is current. If not, one is asked for.
-    pub fn require_current(&mut self, now: Duration) -> bool {
-        if !self.is_current {
+    /// Whether the last state is current, and was asked for at `since` or later. If not, one is asked for in due time.
+    ///
+    /// Outside the automatic modes a vehicle takes neither requests nor orders, so any state that late will do.
+    pub fn require_current(&mut self, now: Duration, since: Duration) -> bool {
+        if self.state.as_ref().is_ok_and(|state| !state.is_automatic()) {
+            return self.heard_at >= since;
+        }
+        if self.current_at.is_some_and(|at| at >= since) {
+            return true;
+        }
+        if now >= since {
+            self.question.take_if(|question| question.first_at < since);
             self.ask(now);
         }
-        self.is_current
+        false
     }
 
     fn ask(&mut self, now: Duration) {
@@ -273,6 +303,7 @@ impl Contact {
         if now >= self.next_stop {
             self.next_stop = now + STOP_PAUSE;
             self.send_instant(now, &[action_type]);
+            self.outdate();
         }
     }
 
@@ -293,23 +324,18 @@ impl Contact {
         self.instant_headers = self.instant_headers.wrapping_add(1);
     }
 
-    /// Gives the message, which may be sent again.
-    pub fn send_order(
-        &mut self,
-        now: Duration,
-        order: &OrderMessage<'_>,
-        state: &State,
-    ) -> Option<Publication> {
-        let (header, prefix) = self.header(now, self.order_headers)?;
-        let publication =
-            Publication { topic: format!("{prefix}/order"), payload: order.encode(&header, state) };
-        self.order_headers = self.order_headers.wrapping_add(1);
-        self.send(publication.clone());
-        Some(publication)
+    /// Gives the message's body, which may be sent again.
+    pub fn send_order(&mut self, now: Duration, order: &OrderMessage<'_>, state: &State) -> Option<Value> {
+        let body = order.body(self.address.as_ref()?.version, state, &self.factsheet);
+        self.send(now, body.clone());
+        Some(body)
     }
 
-    pub fn send(&mut self, order: Publication) {
-        self.outputs.push_back(Output::Publish(order));
+    pub fn send(&mut self, now: Duration, order: Value) {
+        let Some((header, prefix)) = self.header(now, self.order_headers) else { return };
+        let publication = Publication { topic: format!("{prefix}/order"), payload: header.with(order) };
+        self.outputs.push_back(Output::Publish(publication));
+        self.order_headers = self.order_headers.wrapping_add(1);
         self.outdate();
     }
 

@@ -1,12 +1,19 @@
 //! The master control of one vehicle. It does no I/O, and time is an argument.
 //!
+//! The vehicle's state is the truth. [`Master::compare`] holds each one against the world state, and all else follows from
+//! that comparison: what is observed, how steps end, and whether an order is sent.
+//!
 //! The moves of a trip are one order, whose base grows with each step. Any other step is an order of its own, which is
 //! sent when the vehicle stands there. So the vehicle cannot drive on after a failed pick, and no update erases the state
 //! of an open action. That is why recovery needs no ledger: the vehicle's state is the record.
 
+mod charging;
+mod comparison;
 mod contact;
 mod directory;
-mod edge_actions;
+mod floor;
+mod halts;
+mod ids;
 mod orders;
 mod outcomes;
 #[cfg(test)]
@@ -14,22 +21,20 @@ mod tests;
 
 use std::collections::VecDeque;
 use std::mem::{Discriminant, discriminant};
-use std::sync::Arc;
 use std::time::Duration;
 
-use crate::message::{State, excerpt};
+use crate::message::{State, VehicleError};
 use crate::report::{Failure, Reading, Report, Trouble};
-use crate::step::{Command, Node, Step, StepKind, Vehicle};
+use crate::step::{Belief, Command, Step, StepKind, Vehicle};
+use charging::Charge;
 use contact::Contact;
 pub(crate) use contact::{Input, Output, Setup};
-use orders::{Order, is_own_order};
+use floor::Floor;
+use halts::{Cancellation, Halt};
+use orders::{ACCEPTANCE, Order, WorkForm};
 
 /// How long a vehicle has to answer at the start, before that is reported.
 pub(crate) const STARTUP: Duration = Duration::from_secs(5);
-/// A vehicle is observed after so long without a step. Before that, a step or a `recover` is likely to be on its way.
-const QUIET: Duration = Duration::from_millis(300);
-/// Each observation is journalled, so an idle vehicle's battery is observed only in steps of so many percent.
-const BATTERY_STEP: f64 = 5.0;
 
 /// How far a step has come.
 #[derive(Clone, Debug, PartialEq)]
@@ -49,38 +54,63 @@ struct Open {
     step: Step,
     stage: Stage,
     is_stopped: bool,
-    /// When it began to wait for the vehicle to be ready, to charge, or to drive on.
+    /// When it began to wait for the vehicle to be ready, to charge, or to show its action or load.
     waits_since: Option<Duration>,
-    /// The vehicle's loads and battery when it was sent.
-    loads_before: Option<usize>,
-    battery_before: Option<f64>,
-    has_charged: bool,
+    charge: Option<Charge>,
+    /// This process has sent it.
+    was_sent: bool,
+    /// When it was sent, the vehicle's last node was the first of an order.
+    was_at_first_node: bool,
+    /// The vehicle has listed its action.
+    was_listed: bool,
     /// What the vehicle has said of the failed action on its edge.
     action_failure: Option<String>,
+    /// The likely reason why the vehicle has neither taken nor rejected it.
+    unanswered: Option<Failure>,
 }
 
-/// What has been reported last.
+/// What has become of the first open step.
+enum Outcome {
+    Open,
+    Done,
+    Failed(Failure),
+    /// Only a person, or a later state, can tell.
+    Unknown(Trouble),
+}
+
+/// What has been reported.
 #[derive(Debug, Default)]
 struct Told {
     trouble: Option<Trouble>,
     /// The step that is in doubt, and why. One that is to be recovered is so already.
     doubt: Option<String>,
     cause: Option<Discriminant<Trouble>>,
-    reading: Reading,
+    battery: Option<f64>,
+    /// The steps that have ended, until the world state shows that.
+    ended: Vec<String>,
+    is_surveyed: bool,
 }
 
 #[derive(Debug)]
 pub(crate) struct Master {
     contact: Contact,
-    nodes: Arc<[Node]>,
-    /// The targets of moves that the site did not have at the start.
-    added_nodes: Vec<Node>,
+    floor: Floor,
+    /// The last word of the world state, with what has been reported since.
+    belief: Option<Belief>,
     steps: VecDeque<Open>,
+    last_failed: Option<String>,
     order: Option<Order>,
     next_order_at: Duration,
-    last_failed: Option<String>,
-    /// When the last step ended.
-    quiet_since: Duration,
+    /// By then the vehicle has decided on every order that is not tracked. Zero if it has taken a later one.
+    decided_at: Duration,
+    work_form: WorkForm,
+    /// The errors that the vehicle has shown ever since before its order.
+    old_errors: Vec<VehicleError>,
+    halt: Option<Halt>,
+    cancellation: Option<Cancellation>,
+    field_violated_at: Option<Duration>,
+    /// The level beyond which the battery did not rise when it was last charged to the end.
+    plateau: Option<f64>,
     has_answered: bool,
     told: Told,
     reports: VecDeque<Report>,
@@ -90,13 +120,19 @@ impl Master {
     pub fn new(vehicle: &Vehicle, setup: Setup) -> Master {
         Master {
             contact: Contact::new(vehicle, setup),
-            nodes: vehicle.nodes.clone(),
-            added_nodes: Vec::new(),
+            floor: Floor::of(vehicle),
+            belief: None,
             steps: VecDeque::new(),
-            order: None,
-            next_order_at: orders::FIRST_ORDER,
             last_failed: None,
-            quiet_since: Duration::ZERO,
+            order: None,
+            next_order_at: Duration::ZERO,
+            decided_at: Duration::ZERO,
+            work_form: WorkForm::OneNode,
+            old_errors: Vec::new(),
+            halt: None,
+            cancellation: None,
+            field_violated_at: None,
+            plateau: None,
             has_answered: false,
             told: Told::default(),
             reports: VecDeque::new(),
@@ -113,17 +149,14 @@ impl Master {
 
     /// How soon [`Master::tick`] should be called.
     pub fn pause(&self, now: Duration) -> Duration {
-        let is_at_rest = self.steps.is_empty() && now > (self.quiet_since + QUIET).max(STARTUP);
+        let is_at_rest = self.steps.is_empty() && self.halt.is_none() && now > STARTUP;
         Duration::from_millis(if is_at_rest { 1_000 } else { 100 })
     }
 
-    /// The node at which the vehicle stands ready; `None` while it still has an order of this team.
-    pub fn standing(&self) -> Result<Option<&Node>, Trouble> {
-        let state = self.contact.state()?;
-        match self.trouble(&state) {
-            Some(trouble) => Err(trouble),
-            None => Ok(self.stands_at(&state)),
-        }
+    /// The place at which the vehicle stands ready; `None` while it still has an order of this team.
+    pub fn standing(&self, now: Duration) -> Result<Option<String>, Trouble> {
+        let seen = self.compare(now, &*self.contact.state()?)?;
+        seen.trouble.map_or(Ok(seen.node.map(|node| node.place)), Err)
     }
 
     pub fn handle(&mut self, now: Duration, input: &Input) {
@@ -133,10 +166,13 @@ impl Master {
 
     pub fn command(&mut self, now: Duration, command: Command) {
         match command {
+            Command::World(belief) => self.believe(belief),
             Command::Start(step) => self.push(step, Stage::Waiting),
             Command::Recover(step) => {
                 self.push(step, Stage::Untracked);
                 self.told.doubt = self.steps.front().map(|open| open.step.id.clone());
+                // The process before this one may have sent it just now.
+                self.decided_at = now + ACCEPTANCE;
                 self.contact.outdate();
             }
             Command::Stop(id) => {
@@ -149,29 +185,44 @@ impl Master {
         self.tick(now);
     }
 
+    fn believe(&mut self, belief: Belief) {
+        self.told.ended.retain(|id| belief.steps.contains(id));
+        if !self.told.ended.is_empty() {
+            // It has crossed the report of an end, and another will follow.
+            return;
+        }
+        if self.steps.iter().any(|open| !belief.steps.contains(&open.step.id)) {
+            // A person or an observation has settled a step that was in doubt.
+            self.lose_track();
+            self.steps.retain(|open| belief.steps.contains(&open.step.id));
+            self.cancellation = None;
+            self.told.battery = None;
+        }
+        self.belief = Some(belief);
+    }
+
+    /// Whether it has been told of every step that the world state has open.
+    fn knows_all_steps(&self) -> bool {
+        let is_known = |id: &String| self.steps.iter().any(|open| open.step.id == *id);
+        self.belief.as_ref().is_some_and(|belief| belief.steps.iter().all(is_known))
+    }
+
     fn push(&mut self, step: Step, stage: Stage) {
-        if step.after.is_none() && !self.steps.is_empty() {
-            // A person or an observation has settled the steps that were in doubt.
-            self.steps.clear();
-            self.order = None;
+        if step.kind.drive().is_some() {
+            step.kind.nodes().for_each(|node| self.floor.add(node));
         }
-        if let StepKind::Drive(drive) = &step.kind {
-            for node in [&drive.from, &drive.to] {
-                if !self.nodes.iter().chain(&self.added_nodes).any(|known| known.place == node.place) {
-                    self.added_nodes.push(node.clone());
-                }
-            }
-        }
-        let follows_failure = self.follows_failure(&step);
+        let follows_failure = step.after.is_some() && step.after == self.last_failed;
         let mut open = Open {
             step,
             stage,
             is_stopped: false,
             waits_since: None,
-            loads_before: None,
-            battery_before: None,
-            has_charged: false,
+            charge: None,
+            was_sent: false,
+            was_at_first_node: false,
+            was_listed: false,
             action_failure: None,
+            unanswered: None,
         };
         if follows_failure {
             open.follow_failure();
@@ -179,72 +230,75 @@ impl Master {
         self.steps.push_back(open);
     }
 
-    fn follows_failure(&self, step: &Step) -> bool {
-        step.after.is_some() && step.after == self.last_failed
-    }
-
     pub fn tick(&mut self, now: Duration) {
         self.contact.tick(now, !self.steps.is_empty());
         let state = self.contact.state();
         self.has_answered |= state.is_ok();
-        match state {
-            Ok(state) => self.follow(now, &state),
-            Err(_) if !self.has_answered && now < STARTUP => {}
-            Err(trouble) => {
-                self.tell_trouble(Some(trouble.clone()));
-                self.lose_control(&trouble);
-                while let Some(Stage::Withheld(failure)) = self.steps.front().map(|open| open.stage.clone()) {
-                    self.end(now, Some(failure), Reading::default());
-                }
-                self.tell_doubt(Some(trouble));
+        if !self.has_answered && now < STARTUP {
+            return;
+        }
+        if let Err(trouble) = state.and_then(|state| self.follow(now, &state)) {
+            self.halt = None;
+            self.tell_trouble(Some(trouble.clone()));
+            self.lose_control(&trouble);
+            while let Some(Stage::Withheld(failure)) = self.steps.front().map(|open| open.stage.clone()) {
+                self.end(Some(failure), Reading::default());
             }
+            self.tell_doubt(Some(trouble));
+        }
+        if !self.told.is_surveyed && (self.knows_all_steps() || self.belief.is_some() && now >= STARTUP) {
+            self.told.is_surveyed = true;
+            self.reports.push_back(Report::Surveyed);
         }
     }
 
-    fn follow(&mut self, now: Duration, state: &State) {
-        self.track_order(now, state);
-        let takeover = takeover(state);
-        let trouble = self.trouble(state);
-        if trouble.is_some() {
-            // Before any failure, so that no step is granted in reply to that.
-            self.tell_trouble(trouble.clone());
+    fn follow(&mut self, now: Duration, state: &State) -> Result<(), Trouble> {
+        let mut seen = self.compare(now, state)?;
+        self.field_violated_at = state.safety.field_violation.then(|| self.field_violated_at.unwrap_or(now));
+        if seen.doubt.is_none() {
+            self.track_order(now, state);
         }
         self.note_failed_edge_actions(state);
-        self.end_steps(now, state, trouble.as_ref());
-        self.cancel_halted_order(now, state, trouble.is_some());
-        // A vehicle at no node leaves open how far it has come.
-        let doubt = takeover.or(trouble.clone().filter(|it| matches!(it, Trouble::NotAtNode(_))));
-        if let Some(trouble) = &doubt {
+        self.watch_for_halt(now, state);
+        // Until all open steps are known, a difference may be their work.
+        let is_informed = self.knows_all_steps();
+        let unknown = loop {
+            if seen.trouble.is_some() && (is_informed || !matches!(seen.trouble, Some(Trouble::Load { .. })))
+            {
+                // Before any failure, so that no step is granted in reply to that.
+                self.tell_trouble(seen.trouble.clone());
+            }
+            let battery = state.battery.percent;
+            match self.outcome(now, state, &seen) {
+                Outcome::Open => break None,
+                Outcome::Unknown(trouble) => break Some(trouble),
+                Outcome::Done => self.end(None, Reading { place: None, battery }),
+                Outcome::Failed(failure) => {
+                    self.end(Some(failure), Reading { place: seen.occupied, battery })
+                }
+            }
+            seen = self.compare(now, state)?;
+        };
+        if let Some(trouble) = &seen.doubt {
             self.lose_control(trouble);
+            self.return_to_node(now, state, &seen);
         }
-        if trouble.is_none() {
-            self.send_steps(now, state);
+        if seen.trouble.is_none() {
+            self.send_steps(now, state, &seen);
         }
+        let doubt = seen.doubt.or(unknown);
         if doubt.is_some() || !state.stands() || state.battery.charging {
             self.tell_doubt(doubt);
         }
-        self.observe(now, state);
-        self.tell_trouble(trouble);
-    }
-
-    fn stands_at(&self, state: &State) -> Option<&Node> {
-        state.stands().then(|| state.locate(self.nodes.iter().chain(&self.added_nodes)))?
-    }
-
-    /// Why the vehicle takes no order.
-    fn trouble(&self, state: &State) -> Option<Trouble> {
-        let trouble = if let Some(takeover) = takeover(state) {
-            takeover
-        } else if state.is_emergency_stopped() {
-            Trouble::EmergencyStop
-        } else if state.paused {
-            Trouble::Paused
-        } else if state.stands() && self.stands_at(state).is_none() {
-            Trouble::NotAtNode(state.whereabouts())
-        } else {
-            return None;
-        };
-        Some(trouble)
+        if is_informed {
+            if seen.news != Reading::default() {
+                self.note(&seen.news);
+                self.reports.push_back(Report::Observed(seen.news));
+            }
+            // After the observation, so that no step is granted from the old place.
+            self.tell_trouble(seen.trouble);
+        }
+        Ok(())
     }
 
     /// The open steps fall into doubt. A person may then settle them unnoticed, so none of them is sent any more.
@@ -254,43 +308,37 @@ impl Master {
     }
 
     /// Ends the first step.
-    fn end(&mut self, now: Duration, failure: Option<Failure>, reading: Reading) {
-        let Some(Open { step, stage, .. }) = self.steps.pop_front() else { return };
+    fn end(&mut self, failure: Option<Failure>, reading: Reading) {
+        let Some(Open { step, .. }) = self.steps.pop_front() else { return };
         if failure.is_some() {
             self.steps.iter_mut().for_each(Open::follow_failure);
             self.last_failed = Some(step.id.clone());
         }
-        match (&step.kind, &failure) {
-            // If it was settled otherwise meanwhile, the end is ignored.
-            _ if self.told.doubt.is_some() || stage == Stage::Untracked => {
-                self.told.reading = Reading::default()
+        if let Some(belief) = &mut self.belief {
+            belief.steps.retain(|id| *id != step.id);
+            match &step.kind {
+                _ if failure.is_some() => {}
+                StepKind::Drive(drive) => belief.places = vec![drive.to.place.clone()],
+                StepKind::Work(work) => belief.loads = belief.loads.map(|loads| loads + work.load_change),
             }
-            (StepKind::Drive(drive), None) => self.told.reading.place = Some(drive.to.place.clone()),
-            _ if reading.place.is_some() => self.told.reading.place.clone_from(&reading.place),
-            _ => {}
         }
-        self.told.reading.battery = reading.battery;
+        self.note(&reading);
         self.told.doubt = None;
-        self.quiet_since = now;
+        self.told.ended.push(step.id.clone());
         if !self.steps.iter().any(|open| matches!(open.stage, Stage::Sent(_))) {
             self.order = None;
+        }
+        if self.steps.is_empty() {
+            self.cancellation = None;
         }
         self.reports.push_back(Report::Ended { id: step.id, failure, reading });
     }
 
-    fn observe(&mut self, now: Duration, state: &State) {
-        if !self.steps.is_empty() || now < self.quiet_since + QUIET {
-            return;
-        }
-        let place = self.stands_at(state).map(|node| node.place.clone());
-        let told = &mut self.told.reading;
-        let is_news = |level: &f64| told.battery.is_none_or(|old| (level - old).abs() >= BATTERY_STEP);
-        let place = place.filter(|place| told.place.as_ref() != Some(place));
-        let news = Reading { place, battery: state.battery.percent.filter(is_news) };
-        if news != Reading::default() {
-            told.place = news.place.clone().or(told.place.take());
-            told.battery = news.battery.or(told.battery);
-            self.reports.push_back(Report::Observed(news));
+    /// The world state will have this reading.
+    fn note(&mut self, reading: &Reading) {
+        self.told.battery = reading.battery.or(self.told.battery);
+        if let (Some(belief), Some(place)) = (&mut self.belief, &reading.place) {
+            belief.places = vec![place.clone()];
         }
     }
 
@@ -325,19 +373,16 @@ impl Master {
     }
 }
 
-/// Why an order that the vehicle has may never end, or end otherwise than it says.
-fn takeover(state: &State) -> Option<Trouble> {
-    if !state.is_automatic() {
-        return Some(Trouble::Mode(excerpt(&state.operating_mode)));
-    }
-    if let Some(error) = state.blocking_error() {
-        return Some(Trouble::Error(error.to_string()));
-    }
-    let is_foreign = !state.is_idle() && !state.order_id.is_empty() && !is_own_order(&state.order_id);
-    is_foreign.then(|| Trouble::ForeignOrder(excerpt(&state.order_id)))
-}
-
 impl Open {
+    fn may_be_sent(&self) -> bool {
+        matches!(self.stage, Stage::Sent(_) | Stage::Untracked)
+    }
+
+    /// Whether it is in the tracked order, and ends at this sequence id or later.
+    fn is_sent_from(&self, sequence: u64) -> bool {
+        matches!(self.stage, Stage::Sent(end) if end >= sequence)
+    }
+
     /// Keeps it from being sent, if it is not too late for that.
     fn withhold(&mut self, failure: Failure) {
         if self.stage == Stage::Waiting {
@@ -347,8 +392,7 @@ impl Open {
 
     /// A move fails only when the vehicle stands, so no later one can happen. Work that may have been sent needs proof.
     fn follow_failure(&mut self) {
-        let is_untracked_move =
-            self.stage == Stage::Untracked && matches!(self.step.kind, StepKind::Drive(_));
+        let is_untracked_move = self.stage == Stage::Untracked && self.step.kind.drive().is_some();
         if is_untracked_move || self.stage == Stage::Waiting {
             self.stage = Stage::Withheld(Failure::Predecessor);
         }

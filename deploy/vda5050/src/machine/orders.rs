@@ -3,48 +3,33 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
 
+use serde_json::Value;
+
+use super::charging::Charge;
+use super::comparison::Comparison;
+use super::ids::order_id;
 use super::{Master, Open, Stage};
-use crate::message::{Limits, OrderMessage, Publication, State, VehicleError};
+use crate::message::{OrderMessage, State, VehicleError};
 use crate::report::Failure;
 use crate::step::{Node, Step, StepKind};
 
-/// No order is sent before this time. By then each vehicle's place is observed, and steps into it are stopped.
-pub(super) const FIRST_ORDER: Duration = Duration::from_secs(1);
+/// A vehicle may answer a request before it has decided on an earlier order. It is given so long for that.
+pub(super) const ACCEPTANCE: Duration = Duration::from_secs(5);
 /// The vehicle is asked after so long without showing a message, and after twice as long with each repetition.
 const CONFIRMATION: Duration = Duration::from_millis(250);
 const LONGEST_CONFIRMATION: Duration = Duration::from_secs(4);
 /// A message is given up after so long.
 const DELIVERY: Duration = Duration::from_secs(30);
-/// A message that is still not taken after so long is rejected, if the vehicle keeps showing an earlier rejection.
-const SAME_REJECTION: Duration = Duration::from_secs(2);
-const ORDER_PREFIX: &str = "lamma-";
-const LEVEL_MARK: &str = ":from-";
-/// The errors with which a vehicle rejects an order before 3.0. They need not name it.
-const REJECTIONS: [&str; 4] = ["validationError", "orderError", "orderUpdateError", "noRouteError"];
 
-/// The id of the order that begins with this step.
-///
-/// Where the step's target depends on the battery's level, the id has that level too. So the vehicle's state still shows
-/// it after a restart of the master control.
-fn order_id(step: &Step, battery: Option<f64>) -> String {
-    let is_relative = matches!(&step.kind, StepKind::Work(work) if work.refill.factor != 0.0);
-    let level = battery.filter(|_| is_relative).map(|level| format!("{LEVEL_MARK}{level:.1}"));
-    format!("{ORDER_PREFIX}{}{}", step.id, level.unwrap_or_default())
-}
-
-/// Whether the vehicle shows the order that begins with this step.
-pub(super) fn shows_order_of(state: &State, step: &Step) -> bool {
-    let id = state.order_id.rsplit_once(LEVEL_MARK).map_or(state.order_id.as_str(), |(id, _)| id);
-    id.strip_prefix(ORDER_PREFIX) == Some(&step.id)
-}
-
-/// The battery's level when the vehicle's order was sent, if its id has it.
-pub(super) fn level_in_order(state: &State) -> Option<f64> {
-    state.order_id.rsplit_once(LEVEL_MARK)?.1.parse().ok()
-}
-
-pub(super) fn is_own_order(id: &str) -> bool {
-    id.starts_with(ORDER_PREFIX)
+/// Where an order has the action of work.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum WorkForm {
+    /// On its only node, as the standard has it.
+    OneNode,
+    /// On a repetition of the node. Some vehicles begin no action on a node that they have traversed already.
+    RepeatedNode,
+    /// The vehicle has rejected an order with a repeated node.
+    OneNodeAgain,
 }
 
 /// The order that the vehicle has or is being sent.
@@ -58,7 +43,7 @@ pub(super) struct Order {
 
 #[derive(Debug)]
 struct Unconfirmed {
-    publication: Publication,
+    body: Value,
     /// The least sequence id at which one of its steps ends.
     first_end: u64,
     /// The vehicle's order and errors when it was sent.
@@ -67,34 +52,26 @@ struct Unconfirmed {
     first_sent_at: Duration,
     sent_at: Duration,
     patience: Duration,
+    /// The vehicle's rejection, and when it will have decided on the later copies too.
+    rejected: Option<(String, Duration)>,
 }
 
-impl Unconfirmed {
-    /// A vehicle shows a rejection until it takes an order. A second one in the same words may change nothing in its state.
-    fn rejection<'a>(
-        &self,
-        now: Duration,
-        id: &str,
-        update: u64,
-        state: &'a State,
-    ) -> Option<&'a VehicleError> {
-        let mut rejections = state.errors.iter().filter(|error| {
-            let is_of_update = error.reference("orderUpdateId").is_none_or(|it| it == update.to_string());
-            match error.reference("orderId") {
-                Some(order) => order == id && is_of_update,
-                None => REJECTIONS.contains(&error.error_type.as_str()),
-            }
-        });
-        let new = rejections.clone().find(|error| !self.errors_before.contains(error));
-        new.or_else(|| rejections.next_back().filter(|_| now >= self.first_sent_at + SAME_REJECTION))
-    }
+/// Whether this error says that the vehicle has not taken a message.
+fn rejects(error: &VehicleError, id: &str, update: u64) -> bool {
+    let is_of_update = match error.reference("orderUpdateId") {
+        Some(named) => named == update.to_string(),
+        // Any error of a running order may name that order.
+        None => update == 0 || error.is_rejection(),
+    };
+    error.reference("orderId").map_or(error.is_rejection(), |named| named == id && is_of_update)
 }
 
 impl Master {
     /// From now on the steps that were sent are judged by what the vehicle shows when it has come to rest.
     pub(super) fn lose_track(&mut self) {
-        if self.order.take().is_none() {
-            return;
+        let Some(order) = self.order.take() else { return };
+        if let Some(message) = order.unconfirmed {
+            self.decided_at = message.sent_at + ACCEPTANCE;
         }
         for open in self.steps.iter_mut().filter(|open| matches!(open.stage, Stage::Sent(_))) {
             open.stage = Stage::Untracked;
@@ -107,6 +84,8 @@ impl Master {
         let is_shown = state.order_id == order.id;
         if is_shown && state.order_update_id >= order.update {
             order.unconfirmed = None;
+            // A vehicle decides on its orders in turn.
+            self.decided_at = Duration::ZERO;
         }
         match &order.unconfirmed {
             Some(message) if is_shown || state.order_id == message.order_before => self.insist(now, state),
@@ -116,109 +95,152 @@ impl Master {
         }
     }
 
-    /// Only a current state proves that the last copy is lost. So no two copies can both be carried out.
+    /// Only a current state suggests that the last copy is lost. A vehicle that was only slow ignores the repetition.
     fn insist(&mut self, now: Duration, state: &State) {
         let may_repeat = self.may_repeat(state);
-        let Some(order) = &mut self.order else { return };
-        let Some(message) = &mut order.unconfirmed else { return };
-        let rejection = message.rejection(now, &order.id, order.update, state);
-        let is_due = rejection.is_some() || now >= message.sent_at + message.patience;
-        if !is_due || !self.contact.require_current(now) {
-            return;
+        let Some(Order { id, update, unconfirmed: Some(message) }) = &mut self.order else { return };
+        let mut rejections = state.errors.iter().filter(|error| rejects(error, id, *update));
+        if let Some(error) = rejections.clone().find(|error| !message.errors_before.contains(error)) {
+            // A slow vehicle decides on the copies as far apart as they were sent, and may take a later one.
+            let copies = message.sent_at - message.first_sent_at;
+            // An error that names no order may also be the answer to an earlier one that is no longer tracked.
+            let is_certain = copies.is_zero() && self.decided_at.is_zero();
+            let decided_at =
+                if is_certain { now } else { (now + 2 * copies).max(message.sent_at + ACCEPTANCE) };
+            message.rejected.get_or_insert_with(|| (error.to_string(), decided_at));
         }
-        if let Some(error) = rejection {
+        if let Some((words, decided_at)) = message.rejected.clone() {
             let first_end = message.first_end;
-            order.unconfirmed = None;
-            for open in &mut self.steps {
-                if matches!(open.stage, Stage::Sent(end) if end >= first_end) {
-                    open.stage = Stage::Withheld(Failure::Rejected(error.to_string()));
-                }
+            if self.contact.require_current(now, decided_at) {
+                self.fail_rejected(first_end, &words);
             }
         } else if now >= message.first_sent_at + DELIVERY {
+            // A vehicle shows a rejection until it takes an order, so a second one in the same words changes nothing.
+            let failure =
+                rejections.next_back().map_or(Failure::NotTaken, |it| Failure::Rejected(it.to_string()));
+            let first_end = message.first_end;
+            for open in self.steps.iter_mut().filter(|open| open.is_sent_from(first_end)) {
+                open.unanswered = Some(failure.clone());
+            }
             self.lose_track();
-        } else if may_repeat && now >= self.next_order_at {
+        } else if now >= message.sent_at + message.patience
+            && self.contact.require_current(now, Duration::ZERO)
+            && may_repeat
+            && now >= self.next_order_at
+        {
             message.sent_at = now;
             message.patience = LONGEST_CONFIRMATION.min(2 * message.patience);
-            self.next_order_at = now + self.contact.limits.order_interval;
-            self.contact.send(message.publication.clone());
+            self.next_order_at = now + self.contact.factsheet.order_interval;
+            self.contact.send(now, message.body.clone());
+        }
+    }
+
+    fn fail_rejected(&mut self, first_end: u64, words: &str) {
+        if let Some(order) = &mut self.order {
+            order.unconfirmed = None;
+        }
+        for open in self.steps.iter_mut().filter(|open| open.is_sent_from(first_end)) {
+            open.stage = Stage::Withheld(Failure::Rejected(words.to_owned()));
+            let may_be_for_edge =
+                open.step.kind.drive().is_none() && self.work_form == WorkForm::RepeatedNode;
+            if may_be_for_edge {
+                self.work_form = WorkForm::OneNodeAgain;
+            }
         }
     }
 
     fn may_repeat(&self, state: &State) -> bool {
         let (Some(order), Some(first)) = (&self.order, self.steps.front()) else { return false };
+        if self.cancellation.is_some() {
+            return false;
+        }
         if order.update > 0 {
-            return state.is_automatic();
+            return true;
         }
         // A vehicle that shows no order at all may have done the work, and been restarted since.
         let is_safe = matches!(first.step.kind, StepKind::Drive(_)) || !state.order_id.is_empty();
         let is_at_origin = |node: &Node| first.step.kind.origin().is_none_or(|it| it.place == node.place);
-        is_safe && state.is_automatic() && self.stands_at(state).is_some_and(is_at_origin)
+        let is_load_unchanged = self.gained_loads(state).is_none_or(|gained| gained == 0);
+        is_safe && is_load_unchanged && state.stands() && self.floor.locate(state).is_some_and(is_at_origin)
     }
 
     /// Sends what waits and can be sent.
-    pub(super) fn send_steps(&mut self, now: Duration, state: &State) {
+    pub(super) fn send_steps(&mut self, now: Duration, state: &State, seen: &Comparison) {
         let is_confirmed = self.order.as_ref().is_none_or(|order| order.unconfirmed.is_none());
         let sent = self.steps.iter().take_while(|open| matches!(open.stage, Stage::Sent(_))).count();
-        let is_waiting = self.steps.get(sent).is_some_and(|open| open.stage == Stage::Waiting);
-        if !is_confirmed || !is_waiting || now < self.next_order_at {
+        let Some(next) = self.steps.get(sent).filter(|open| open.stage == Stage::Waiting) else { return };
+        if !is_confirmed || self.cancellation.is_some() || now < self.next_order_at {
             return;
         }
-        // Vehicles reject orders in either case.
+        // Vehicles reject orders while they charge, and while their field is violated.
         if state.battery.charging {
-            self.contact.stop_charging(now);
-        } else if !state.safety.field_violation {
-            self.send_from(now, sent, state);
+            return self.contact.stop_charging(now);
+        }
+        // The state in which a load came or went may have been lost.
+        let rests_on_loads = next.step.kind.load_change() != 0 && seen.gained_loads.is_some();
+        if rests_on_loads && !next.waits_since.is_some_and(|since| self.contact.require_current(now, since)) {
+            return;
+        }
+        if !state.safety.field_violation {
+            self.send_from(now, sent, state, seen);
         }
     }
 
     /// The node at which the next message begins, with its sequence id: the end of the base, or where the vehicle stands.
-    fn start_of_message(&self, sent: usize, state: &State) -> Option<(Node, u64)> {
+    fn start_of_message(&self, sent: usize, seen: &Comparison) -> Option<(Node, u64)> {
         let Some(last) = sent.checked_sub(1).map(|last| &self.steps[last]) else {
-            return Some((self.stands_at(state)?.clone(), 0));
+            return Some((seen.node.clone()?, 0));
         };
         let (StepKind::Drive(drive), Stage::Sent(end)) = (&last.step.kind, &last.stage) else { return None };
         Some((drive.to.clone(), *end))
     }
 
-    fn send_from(&mut self, now: Duration, sent: usize, state: &State) {
-        let Some((first, sequence)) = self.start_of_message(sent, state) else { return };
+    fn send_from(&mut self, now: Duration, sent: usize, state: &State, seen: &Comparison) {
+        let Some((first, sequence)) = self.start_of_message(sent, seen) else { return };
         let next = &self.steps[sent].step;
         let (id, update) = match &self.order {
             Some(order) => (order.id.clone(), order.update + 1),
             None => (order_id(next, state.battery.percent), 0),
         };
-        let legs = match &next.kind {
+        let steps = match &next.kind {
             StepKind::Work(_) if sent == 0 => vec![next],
-            _ => route(&self.steps, sent, &first, self.contact.limits, state),
+            _ => route(&self.steps, sent, &first, self.contact.factsheet.edges, state),
         };
-        if legs.is_empty() {
+        if steps.is_empty() {
             return;
         }
-        let ends = (sequence + 2..).step_by(2).take(legs.len());
-        let message = OrderMessage { id: &id, update, first: &first, sequence, legs };
-        let Some(publication) = self.contact.send_order(now, &message, state) else { return };
+        let ends = (sequence + 2..).step_by(2).take(steps.len());
+        let repeats_node = self.work_form == WorkForm::RepeatedNode;
+        let message = OrderMessage { id: &id, update, first: &first, sequence, steps, repeats_node };
+        let Some(body) = self.contact.send_order(now, &message, state) else { return };
         for (open, end) in self.steps.range_mut(sent..).zip(ends) {
             open.stage = Stage::Sent(end);
             open.waits_since = None;
-            open.loads_before = state.load_count();
-            open.battery_before = state.battery.percent;
+            open.charge = Some(Charge::new(now, state, None));
+            open.was_sent = true;
+            open.was_at_first_node = state.last_node_sequence_id == 0;
+        }
+        if update == 0 {
+            self.old_errors.clone_from(&state.errors);
         }
         let unconfirmed = Unconfirmed {
-            publication,
+            body,
             first_end: sequence + 2,
             order_before: state.order_id.clone(),
             errors_before: state.errors.clone(),
             first_sent_at: now,
             sent_at: now,
             patience: CONFIRMATION,
+            rejected: None,
         };
         self.order = Some(Order { id, update, unconfirmed: Some(unconfirmed) });
-        self.next_order_at = now + self.contact.limits.order_interval;
+        self.next_order_at = now + self.contact.factsheet.order_interval;
     }
 
-    /// Whether the vehicle has taken all of its order, and dropped what was left of it.
+    /// Whether the vehicle has dropped what was left of its order, and no more of that will be sent.
     pub(super) fn is_cancelled(&self, state: &State) -> bool {
-        state.is_idle() && self.order.as_ref().is_some_and(|order| order.unconfirmed.is_none())
+        let is_complete = |order: &Order| order.unconfirmed.is_none() || self.cancellation.is_some();
+        state.is_idle() && self.order.as_ref().is_some_and(is_complete)
     }
 }
 
@@ -229,12 +251,12 @@ fn route<'a>(
     steps: &'a VecDeque<Open>,
     sent: usize,
     first: &'a Node,
-    limits: Limits,
+    most_edges: Option<usize>,
     state: &State,
 ) -> Vec<&'a Step> {
     let origins = steps.range(..sent).filter_map(|open| open.step.kind.origin());
     let mut left = BTreeSet::from_iter(origins.map(|node| &node.place));
-    let base = steps.iter().take(limits.edges.unwrap_or(usize::MAX));
+    let base = steps.iter().take(most_edges.unwrap_or(usize::MAX));
     let mut route = Vec::new();
     let mut end = first;
     for open in base.skip(sent).take_while(|open| open.stage == Stage::Waiting) {

@@ -2,69 +2,45 @@
 
 use std::time::Duration;
 
-use super::orders::{is_own_order, level_in_order, shows_order_of};
-use super::{Master, Open, Stage, takeover};
+use super::comparison::Comparison;
+use super::halts::HALT;
+use super::ids::{is_own_order, shows_order_of};
+use super::orders::WorkForm;
+use super::{Master, Open, Outcome, Stage};
 use crate::message::{ActionStatus, State};
-use crate::report::{Failure, Reading, Report, Trouble};
+use crate::report::{Failure, Trouble};
 use crate::step::{Action, Drive, Node, StepKind, Work};
 
 /// How long a step waits for a vehicle that has no trouble and still cannot be sent an order.
 const READINESS: Duration = Duration::from_secs(30);
-/// How long after `startCharging` the vehicle must say that it charges.
-const CHARGER: Duration = Duration::from_secs(10);
-/// Levels are rounded, in percent.
-const LEVEL_ROUNDING: f64 = 0.5;
-/// A vehicle that stops charging by itself within so many percent of the target is charged.
-const LEVEL_MARGIN: f64 = 5.0;
-
-enum Outcome {
-    Open,
-    Done,
-    Failed(Failure),
-    /// Only a person can tell.
-    Unknown,
-}
+/// How long after a pick or drop has finished the vehicle's loads must show it.
+const LOAD_SENSOR: Duration = Duration::from_secs(5);
 
 impl Master {
-    pub(super) fn end_steps(&mut self, now: Duration, state: &State, trouble: Option<&Trouble>) {
-        while let Some(first) = self.steps.front() {
-            let outcome = match (first.stage.clone(), first.step.kind.clone()) {
-                (Stage::Withheld(failure), _) => Outcome::Failed(failure),
-                (Stage::Waiting, kind) => self.waiting(now, &kind, state, trouble),
-                (Stage::Sent(_), StepKind::Drive(_)) => self.tracked_move(state),
-                (Stage::Untracked, StepKind::Drive(drive)) => self.untracked_move(now, &drive, state),
-                (Stage::Sent(_) | Stage::Untracked, StepKind::Work(work)) => self.work(now, &work, state),
-            };
-            let battery = state.battery.percent;
-            match outcome {
-                Outcome::Open => return,
-                Outcome::Done => self.end(now, None, Reading { place: None, battery }),
-                Outcome::Failed(failure) => {
-                    let place = self.stands_at(state).map(|node| node.place.clone());
-                    self.end(now, Some(failure), Reading { place, battery });
-                }
-                Outcome::Unknown => {
-                    let forgotten =
-                        self.steps.drain(..).map(|it| Report::Unknown(it.step.id, Trouble::Forgotten));
-                    self.reports.extend(forgotten);
-                    self.order = None;
-                    self.told.doubt = None;
-                }
-            }
+    pub(super) fn outcome(&mut self, now: Duration, state: &State, seen: &Comparison) -> Outcome {
+        let Some(first) = self.steps.front() else { return Outcome::Open };
+        match (first.stage.clone(), first.step.kind.clone()) {
+            (Stage::Withheld(failure), _) => Outcome::Failed(failure),
+            (Stage::Waiting, kind) => self.waiting(now, &kind, state, seen),
+            (Stage::Sent(_), StepKind::Drive(_)) => self.tracked_move(state, seen),
+            (Stage::Untracked, StepKind::Drive(drive)) => self.untracked_move(now, &drive, state, seen),
+            (Stage::Sent(_) | Stage::Untracked, StepKind::Work(work)) => self.work(now, &work, state, seen),
         }
     }
 
-    fn waiting(
-        &mut self,
-        now: Duration,
-        kind: &StepKind,
-        state: &State,
-        trouble: Option<&Trouble>,
-    ) -> Outcome {
-        if let Some(trouble) = trouble {
+    /// Whether the first step has been asked this for so long.
+    fn has_waited(&mut self, now: Duration, time: Duration) -> bool {
+        now >= *self.steps[0].waits_since.get_or_insert(now) + time
+    }
+
+    fn waiting(&mut self, now: Duration, kind: &StepKind, state: &State, seen: &Comparison) -> Outcome {
+        if let Some(trouble) = &seen.trouble {
             return Outcome::Failed(Failure::Unavailable(trouble.clone()));
         }
-        if let (Some(node), Some(origin)) = (self.stands_at(state), kind.origin())
+        if let Some(cancellation) = &self.cancellation {
+            return Outcome::Failed(cancellation.reason.clone());
+        }
+        if let (Some(node), Some(origin)) = (&seen.node, kind.origin())
             && node.place != origin.place
         {
             return Outcome::Failed(Failure::Elsewhere(node.place.clone()));
@@ -72,20 +48,26 @@ impl Master {
         if matches!(kind, StepKind::Drive(drive) if state.edge_for(drive).is_none()) {
             return Outcome::Failed(Failure::UnknownLoad);
         }
-        match now >= *self.steps[0].waits_since.get_or_insert(now) + READINESS {
+        match self.has_waited(now, READINESS) {
+            true if state.battery.charging => Outcome::Failed(Failure::StillCharging),
             true => Outcome::Failed(Failure::NotReady),
             false => Outcome::Open,
         }
     }
 
-    fn tracked_move(&mut self, state: &State) -> Outcome {
+    fn tracked_move(&mut self, state: &State, seen: &Comparison) -> Outcome {
         let is_passed = |open: &Open| match (&open.step.kind, &open.stage) {
-            (StepKind::Drive(drive), Stage::Sent(end)) => state.has_just_passed(&drive.to, *end),
+            (StepKind::Drive(drive), Stage::Sent(end)) => {
+                // At the end of its order, the vehicle must also be where it says that it has come.
+                let is_there = seen.node.as_ref().is_some_and(|node| node.place == drive.to.place);
+                let has_driven_on = !state.stands() || self.cancellation.is_some();
+                state.has_just_passed(&drive.to, *end) && (is_there || has_driven_on)
+            }
             _ => false,
         };
         let is_shown = self.order.as_ref().is_some_and(|order| order.id == state.order_id);
         let has_failed = self.steps[0].action_failure.is_some();
-        if is_shown && !has_failed && self.steps.iter().any(is_passed) {
+        if is_shown && !has_failed && state.is_automatic() && self.steps.iter().any(is_passed) {
             return Outcome::Done;
         }
         if has_failed || self.is_cancelled(state) {
@@ -95,86 +77,112 @@ impl Master {
     }
 
     /// The vehicle finishes whatever base it has. Where it then stands shows which moves it has made.
-    fn untracked_move(&mut self, now: Duration, drive: &Drive, state: &State) -> Outcome {
+    fn untracked_move(&mut self, now: Duration, drive: &Drive, state: &State, seen: &Comparison) -> Outcome {
         let is_begun_work =
-            |open: &Open| matches!(open.step.kind, StepKind::Work(_)) && shows_order_of(state, &open.step);
+            |open: &Open| open.step.kind.drive().is_none() && shows_order_of(state, &open.step);
         if self.steps.iter().any(is_begun_work) {
             return Outcome::Done;
         }
-        if !state.stands() || takeover(state).is_some() || !self.contact.require_current(now) {
-            return Outcome::Open;
-        }
-        let Some(Node { place, .. }) = self.stands_at(state) else { return Outcome::Open };
-        if let Some(words) = &self.steps[0].action_failure {
-            return Outcome::Failed(Failure::Action(words.clone()));
-        }
+        let Some(Node { place, .. }) = &seen.node else { return Outcome::Open };
         let ends_here = |open: &Open| {
-            open.stage == Stage::Untracked
-                && matches!(&open.step.kind, StepKind::Drive(it) if it.to.place == *place)
+            open.stage == Stage::Untracked && open.step.kind.drive().is_some_and(|it| it.to.place == *place)
         };
-        match *place != drive.from.place && self.steps.iter().any(ends_here) {
-            true => Outcome::Done,
-            false => Outcome::Failed(Failure::Elsewhere(place.clone())),
-        }
-    }
-
-    fn work(&mut self, now: Duration, work: &Work, state: &State) -> Outcome {
-        let first = &self.steps[0];
-        let is_shown = shows_order_of(state, &first.step);
-        let action = state.actions().find(|action| action.action_id == first.step.id);
-        match action.map(|action| (action, action.action_status)) {
-            Some((action, ActionStatus::Failed)) => Outcome::Failed(Failure::Action(state.explain(action))),
-            Some((_, status)) if work.action.action_type == Action::CHARGE => {
-                self.charge(now, work, status, state)
-            }
-            Some((_, ActionStatus::Finished)) => Outcome::Done,
-            Some((_, ActionStatus::Open)) => Outcome::Open,
-            None if !is_shown && first.stage != Stage::Untracked => Outcome::Open,
-            None if !state.stands() || takeover(state).is_some() => Outcome::Open,
-            None if !self.contact.require_current(now) => Outcome::Open,
-            // No order follows open work, so this one is older.
-            None if !is_shown && is_own_order(&state.order_id) => Outcome::Failed(Failure::NotTaken),
-            None => self.forgotten_work(work, state),
-        }
-    }
-
-    /// The vehicle was restarted. A pick that it may have made is never failed, since it would be repeated.
-    fn forgotten_work(&self, work: &Work, state: &State) -> Outcome {
-        let is_there = self.stands_at(state).zip(work.at.as_ref()).is_some_and(|(a, b)| a.place == b.place);
-        let loads = self.steps[0].loads_before.zip(state.load_count()).filter(|_| is_there);
-        match (work.action.action_type.as_str(), loads) {
-            (Action::PICK, Some((before, now))) if now > before => Outcome::Done,
-            (Action::DROP, Some((before, now))) if now < before => Outcome::Done,
-            (Action::CHARGE, _) => Outcome::Failed(Failure::NotCharged(state.battery.percent.unwrap_or(0.0))),
-            _ => Outcome::Unknown,
-        }
-    }
-
-    /// `startCharging` finishes when charging begins. The step lasts until the level is reached and charging has stopped.
-    fn charge(&mut self, now: Duration, work: &Work, status: ActionStatus, state: &State) -> Outcome {
-        let first = &mut self.steps[0];
-        let level = state.battery.percent.unwrap_or(0.0);
-        let before = *first.battery_before.get_or_insert_with(|| level_in_order(state).unwrap_or(level));
-        let missing = work.refill.target(before) - level;
-        let is_reached = missing <= LEVEL_ROUNDING;
-        if state.battery.charging {
-            first.has_charged = true;
-            if (is_reached || first.is_stopped) && state.is_automatic() {
-                self.contact.stop_charging(now);
-            }
+        let action_failure = self.steps[0].action_failure.clone().map(Failure::Action);
+        let is_made =
+            action_failure.is_none() && *place != drive.from.place && self.steps.iter().any(ends_here);
+        // A failure frees the places, so no order may be left that the vehicle could still take.
+        // Nor may an order to return, which begins at the move's target.
+        let since = if is_made && self.cancellation.is_none() { Duration::ZERO } else { self.decided_at };
+        if !self.contact.require_current(now, since) {
             return Outcome::Open;
         }
-        if status == ActionStatus::Open {
-            return Outcome::Open;
-        }
-        // It may have charged while nobody watched.
-        let may_have_charged = first.has_charged || first.stage == Stage::Untracked;
-        if is_reached || may_have_charged && missing <= LEVEL_MARGIN {
+        if is_made {
             return Outcome::Done;
         }
-        match first.has_charged || now >= *first.waits_since.get_or_insert(now) + CHARGER {
-            true => Outcome::Failed(Failure::NotCharged(level)),
-            false => Outcome::Open,
+        let cancelled = self.cancellation.as_ref().map(|cancellation| cancellation.reason.clone());
+        let failure = cancelled.or(action_failure).or(self.steps[0].unanswered.clone());
+        Outcome::Failed(failure.unwrap_or_else(|| Failure::Elsewhere(place.clone())))
+    }
+
+    fn work(&mut self, now: Duration, work: &Work, state: &State, seen: &Comparison) -> Outcome {
+        let Some(status) = state.action(&self.steps[0].step.id).map(|action| action.action_status) else {
+            return self.unlisted_work(now, work, state, seen);
+        };
+        self.steps[0].was_listed = true;
+        if work.action.action_type == Action::CHARGE {
+            return self.charge(now, work, status, state);
+        }
+        let is_load_changed = is_load_changed(work, seen);
+        match status {
+            ActionStatus::Waiting | ActionStatus::Running => Outcome::Open,
+            ActionStatus::Finished if is_load_changed != Some(false) => Outcome::Done,
+            ActionStatus::Finished if self.has_waited(now, LOAD_SENSOR) => {
+                Outcome::Unknown(Trouble::LoadUnchanged)
+            }
+            ActionStatus::Finished => Outcome::Open,
+            // A change of mode fails the action, and staff may then complete a pick. A load that is gone may be anywhere.
+            ActionStatus::Failed => {
+                match is_load_changed.filter(|_| work.load_change > 0 && is_at(work, seen)) {
+                    Some(true) => Outcome::Done,
+                    Some(false) if !state.is_automatic() => Outcome::Open,
+                    Some(false) | None => self.failed_action(state),
+                }
+            }
         }
     }
+
+    pub(super) fn failed_action(&self, state: &State) -> Outcome {
+        let cancelled = self.cancellation.as_ref().map(|cancellation| cancellation.reason.clone());
+        let words = || state.action(&self.steps[0].step.id).map(|action| state.explain(action));
+        Outcome::Failed(cancelled.unwrap_or_else(|| Failure::Action(words().unwrap_or_default())))
+    }
+
+    /// The vehicle does not list the action: it has not taken the order yet, has skipped the action, or was restarted.
+    fn unlisted_work(&mut self, now: Duration, work: &Work, state: &State, seen: &Comparison) -> Outcome {
+        let first = &self.steps[0];
+        let is_shown = shows_order_of(state, &first.step);
+        let is_tracked = first.stage != Stage::Untracked;
+        let may_be_skipped = is_tracked && !first.was_listed && self.work_form != WorkForm::RepeatedNode;
+        // Loads that changed before the order was sent say nothing about it.
+        let was_sent = first.was_sent;
+        let unanswered = first.unanswered.clone();
+        let is_open = is_tracked && (!is_shown || !self.has_waited(now, HALT)) || !state.stands();
+        if is_open || !state.is_automatic() || !self.contact.require_current(now, self.decided_at) {
+            return Outcome::Open;
+        }
+        let is_load_changed = is_load_changed(work, seen);
+        // No order follows open work, so this one is older.
+        let is_not_taken = !is_shown && is_own_order(&state.order_id);
+        match unanswered {
+            _ if was_sent && is_load_changed == Some(true) && is_at(work, seen) && !is_not_taken => {
+                Outcome::Done
+            }
+            // A pick that may still be made is never failed, since it would be repeated.
+            Some(failure) if work.load_change != 0 => {
+                Outcome::Unknown(Trouble::Unanswered(failure.to_string()))
+            }
+            Some(failure) if is_not_taken => Outcome::Failed(failure),
+            _ if is_not_taken => Outcome::Failed(Failure::NotTaken),
+            _ if may_be_skipped && is_load_changed != Some(true) => {
+                self.work_form = WorkForm::RepeatedNode;
+                Outcome::Failed(Failure::NotBegun)
+            }
+            _ if work.action.action_type == Action::CHARGE => {
+                Outcome::Failed(Failure::NotCharged(state.battery.percent.unwrap_or(0.0)))
+            }
+            _ if is_load_changed.is_some() && seen.gained_loads == Some(0) => {
+                Outcome::Failed(Failure::Interrupted)
+            }
+            _ => Outcome::Unknown(Trouble::Forgotten),
+        }
+    }
+}
+
+/// Whether the vehicle's loads are as the work leaves them. `None` if they say nothing about it.
+fn is_load_changed(work: &Work, seen: &Comparison) -> Option<bool> {
+    seen.gained_loads.filter(|_| work.load_change != 0).map(|gained| gained == work.load_change)
+}
+
+fn is_at(work: &Work, seen: &Comparison) -> bool {
+    work.at.as_ref().is_some_and(|node| seen.occupied.as_ref() == Some(&node.place))
 }

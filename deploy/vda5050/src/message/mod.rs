@@ -5,7 +5,7 @@ mod outgoing;
 mod state;
 mod version;
 
-pub(crate) use factsheet::Limits;
+pub(crate) use factsheet::Factsheet;
 pub(crate) use outgoing::{Header, OrderMessage, instant_actions};
 pub(crate) use state::{ActionStatus, State, VehicleError};
 pub(crate) use version::Version;

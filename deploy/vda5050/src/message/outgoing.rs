@@ -2,12 +2,13 @@
 
 use serde_json::{Map, Value, json};
 
-use super::state::TOLERANCE;
-use super::{State, Version};
+use super::{Factsheet, State, Version};
 use crate::step::{Action, Node, Step, StepKind};
 
 /// A vehicle that stands nearer to the first node than this, in metres, needs no allowed deviation.
 const EXACT: f64 = 0.05;
+/// The allowed deviation exceeds the vehicle's distance by at least so many metres.
+const MARGIN: f64 = 0.1;
 /// The map of a node, if neither the layout nor the vehicle names one.
 const DEFAULT_MAP: &str = "map";
 
@@ -29,18 +30,14 @@ pub(crate) struct OrderMessage<'a> {
     pub first: &'a Node,
     /// The sequence id of the first node.
     pub sequence: u64,
-    /// Each adds an edge and a node.
-    pub legs: Vec<&'a Step>,
-}
-
-struct Leg<'a> {
-    edge: Value,
-    end: Value,
-    to: &'a Node,
+    /// Moves, or one step of work.
+    pub steps: Vec<&'a Step>,
+    /// Work is on a repetition of the first node, behind an edge that no layout has.
+    pub repeats_node: bool,
 }
 
 impl Header<'_> {
-    fn with(&self, body: Value) -> Vec<u8> {
+    pub fn with(&self, body: Value) -> Vec<u8> {
         let mut message = body;
         message["headerId"] = json!(self.id);
         message["timestamp"] = json!(self.timestamp);
@@ -52,29 +49,57 @@ impl Header<'_> {
 }
 
 impl OrderMessage<'_> {
-    pub fn encode(&self, header: &Header<'_>, state: &State) -> Vec<u8> {
-        let version = header.version;
-        let mut first = node(self.first, self.sequence, state);
-        if self.update == 0 && state.distance_to(self.first).is_some_and(|far| far > EXACT) {
-            first["nodePosition"]["allowedDeviationXY"] = match version {
-                Version::V2_0 | Version::V2_1 => json!(TOLERANCE),
-                Version::V3_0 => json!({"a": TOLERANCE, "b": TOLERANCE, "theta": 0}),
-            };
-            if version == Version::V2_0 {
-                // The schema of 2.0 has this name, and its text the other.
-                first["nodePosition"]["allowedDeviationXy"] = json!(TOLERANCE);
+    /// The message without its header.
+    pub fn body(&self, version: Version, state: &State, factsheet: &Factsheet) -> Value {
+        let mut nodes = vec![self.first_node(version, state, factsheet)];
+        let mut edges = Vec::new();
+        for (sequence, step) in (self.sequence + 1..).step_by(2).zip(&self.steps) {
+            match &step.kind {
+                StepKind::Drive(drive) => {
+                    let id = state.edge_for(drive).unwrap_or(&drive.edge);
+                    let mut json = edge(id, [&drive.from, &drive.to], sequence, version);
+                    let field = if version == Version::V3_0 { "maximumSpeed" } else { "maxSpeed" };
+                    // A limit that matters is never dropped: the vehicle's rejection then shows the problem.
+                    let is_sent = |speed: &f64| factsheet.supports(field) || !factsheet.is_within(*speed);
+                    if let Some(speed) = drive.max_speed.filter(is_sent) {
+                        json[field] = json!(speed);
+                    }
+                    if let Some(it) = &drive.action {
+                        json["actions"] = json!([action(&step.id, it, it.blocking.as_deref(), version)]);
+                    }
+                    edges.push(json);
+                    nodes.push(node(&drive.to, sequence + 1, state));
+                }
+                StepKind::Work(work) => {
+                    if self.repeats_node {
+                        let id = format!("{0}-{0}", self.first.id);
+                        edges.push(edge(&id, [self.first, self.first], sequence, version));
+                        nodes.push(node(self.first, sequence + 1, state));
+                    }
+                    let last = nodes.len() - 1;
+                    nodes[last]["actions"] = json!([action(&step.id, &work.action, None, version)]);
+                }
             }
         }
-        let mut nodes = vec![first];
-        let mut edges = Vec::new();
-        let mut from = self.first;
-        for (sequence, step) in (self.sequence + 1..).step_by(2).zip(&self.legs) {
-            let Leg { edge, end, to } = leg(step, from, sequence, version, state);
-            edges.push(edge);
-            nodes.push(end);
-            from = to;
+        json!({"orderId": self.id, "orderUpdateId": self.update, "nodes": nodes, "edges": edges})
+    }
+
+    /// A new order allows its first node the deviation that covers the vehicle.
+    fn first_node(&self, version: Version, state: &State, factsheet: &Factsheet) -> Value {
+        let mut first = node(self.first, self.sequence, state);
+        let is_needed =
+            |far: &f64| self.update == 0 && *far > EXACT && factsheet.supports("allowedDeviationXY");
+        let Some(distance) = state.distance_to(self.first).filter(is_needed) else { return first };
+        let deviation = self.first.tolerance.max(distance + MARGIN);
+        first["nodePosition"]["allowedDeviationXY"] = match version {
+            Version::V2_0 | Version::V2_1 => json!(deviation),
+            Version::V3_0 => json!({"a": deviation, "b": deviation, "theta": 0}),
+        };
+        if version == Version::V2_0 {
+            // The schema of 2.0 has this name, and its text the other.
+            first["nodePosition"]["allowedDeviationXy"] = json!(deviation);
         }
-        header.with(json!({"orderId": self.id, "orderUpdateId": self.update, "nodes": nodes, "edges": edges}))
+        first
     }
 }
 
@@ -87,46 +112,29 @@ fn node(node: &Node, sequence: u64, state: &State) -> Value {
     json
 }
 
-/// The edge that a step takes from a node, and the node at its end.
-///
-/// Work is on a repetition of the node: vda5050-sdk never begins an action on a node that it has traversed already.
-fn leg<'a>(step: &'a Step, from: &'a Node, sequence: u64, version: Version, state: &State) -> Leg<'a> {
-    let (to, id) = match &step.kind {
-        StepKind::Drive(drive) => (&drive.to, state.edge_for(drive).unwrap_or(&drive.edge).to_owned()),
-        StepKind::Work(_) => (from, format!("{0}-{0}", from.id)),
-    };
+fn edge(id: &str, [from, to]: [&Node; 2], sequence: u64, version: Version) -> Value {
     let mut edge = json!({"edgeId": id, "sequenceId": sequence, "released": true, "actions": []});
-    let mut end = node(to, sequence + 1, state);
     if version != Version::V3_0 {
         edge["startNodeId"] = json!(from.id);
         edge["endNodeId"] = json!(to.id);
     }
-    match &step.kind {
-        StepKind::Drive(drive) => {
-            if let Some(speed) = drive.max_speed {
-                edge[if version == Version::V3_0 { "maximumSpeed" } else { "maxSpeed" }] = json!(speed);
-            }
-            edge["actions"] = drive.action.iter().map(|it| action(&step.id, it, version)).collect();
-        }
-        StepKind::Work(work) => end["actions"] = json!([action(&step.id, &work.action, version)]),
-    }
-    Leg { edge, end, to }
+    edge
 }
 
-fn action(id: &str, action: &Action, version: Version) -> Value {
+fn action(id: &str, action: &Action, blocking: Option<&str>, version: Version) -> Value {
     let mut parameters = Map::from_iter(action.parameters.clone());
     let handles_load = matches!(action.action_type.as_str(), Action::PICK | Action::DROP);
-    if handles_load && parameters.is_empty() && version != Version::V3_0 {
+    if handles_load && version != Version::V3_0 {
         // Both are required before 3.0. The values are the standard's first examples.
-        parameters.insert("stationType".into(), json!("floor"));
-        parameters.insert("loadType".into(), json!("EPAL"));
+        parameters.entry("stationType").or_insert(json!("floor"));
+        parameters.entry("loadType").or_insert(json!("EPAL"));
     }
     let parameters =
         Vec::from_iter(parameters.iter().map(|(key, value)| json!({"key": key, "value": value})));
     json!({
         "actionId": id,
         "actionType": action.action_type,
-        "blockingType": "HARD",
+        "blockingType": blocking.unwrap_or("HARD"),
         "actionParameters": parameters,
     })
 }

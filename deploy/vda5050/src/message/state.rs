@@ -9,8 +9,28 @@ use serde::{Deserialize, Deserializer};
 use super::excerpt;
 use crate::step::{Drive, Node};
 
-/// So far from a node a vehicle still stands at it, in metres.
-pub(super) const TOLERANCE: f64 = 0.5;
+/// The errors with which a vehicle rejects an order: before 3.0, and since. They need not name it.
+const REJECTIONS: [&str; 16] = [
+    "validationError",
+    "orderError",
+    "orderUpdateError",
+    "noRouteError",
+    "VALIDATION_FAILURE",
+    "UNSUPPORTED_PARAMETER",
+    "INVALID_ORDER",
+    "INVALID_ORDER_ACTION",
+    "INSUFFICIENT_MEMORY",
+    "OUTDATED_ORDER_UPDATE",
+    "ORDER_UPDATE_FOLLOWING_CANCEL",
+    "OTHER_ORDER_ACTIVE",
+    "START_NODE_OUT_OF_RANGE",
+    "NO_ROUTE_TO_TARGET",
+    "MOBILE_ROBOT_NOT_AVAILABLE",
+    "UNKNOWN_MAP_ID",
+];
+/// The errors that answer a repeated order, or an instant action that the vehicle had no use for.
+const REMARKS: [&str; 4] =
+    ["noOrderToCancel", "NO_ORDER_TO_CANCEL", "SAME_ORDER_UPDATE_ID", "INVALID_INSTANT_ACTION"];
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -21,11 +41,11 @@ pub(crate) struct State {
     #[serde(default, deserialize_with = "or_default")]
     pub order_update_id: u64,
     #[serde(default, deserialize_with = "or_default")]
-    last_node_id: String,
+    pub last_node_id: String,
     #[serde(default, deserialize_with = "or_default")]
-    last_node_sequence_id: u64,
+    pub last_node_sequence_id: u64,
     #[serde(default)]
-    distance_since_last_node: Option<f64>,
+    pub distance_since_last_node: Option<f64>,
     node_states: Vec<Element>,
     edge_states: Vec<Element>,
     action_states: Vec<ActionState>,
@@ -69,8 +89,15 @@ pub(crate) struct ActionState {
 pub(crate) enum ActionStatus {
     Finished,
     Failed,
+    Waiting,
     #[serde(other)]
-    Open,
+    Running,
+}
+
+impl ActionStatus {
+    pub fn has_ended(self) -> bool {
+        matches!(self, ActionStatus::Finished | ActionStatus::Failed)
+    }
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -136,7 +163,12 @@ impl State {
     pub fn is_idle(&self) -> bool {
         self.node_states.is_empty()
             && self.edge_states.is_empty()
-            && self.action_states.iter().all(|action| action.action_status != ActionStatus::Open)
+            && self.action_states.iter().all(|action| action.action_status.has_ended())
+    }
+
+    /// Whether its order has one node, which it has traversed.
+    pub fn is_at_only_node(&self) -> bool {
+        self.last_node_sequence_id == 0 && self.node_states.is_empty()
     }
 
     /// Whether it stays where it is until it gets an order.
@@ -144,15 +176,17 @@ impl State {
         self.is_idle() && !self.driving
     }
 
-    /// An error that keeps it from going on. After a critical one it still takes new orders.
-    pub fn blocking_error(&self) -> Option<&VehicleError> {
-        let blocks = |level: &str| level == "FATAL" || level == "CRITICAL" && !self.is_idle();
-        self.errors.iter().find(|error| blocks(&error.error_level))
+    pub fn fatal_error(&self) -> Option<&VehicleError> {
+        self.errors.iter().find(|error| error.error_level == "FATAL")
     }
 
     /// The actions of its order, and the instant ones.
     pub fn actions(&self) -> impl Iterator<Item = &ActionState> {
         self.action_states.iter().chain(&self.instant_action_states)
+    }
+
+    pub fn action(&self, id: &str) -> Option<&ActionState> {
+        self.actions().find(|action| action.action_id == id)
     }
 
     /// Forgets the actions with these ids. Before 3.0, instant actions are listed among those of the order.
@@ -169,8 +203,8 @@ impl State {
         error.or_else(result).unwrap_or("FAILED".into())
     }
 
-    pub fn load_count(&self) -> Option<usize> {
-        self.loads.as_ref().map(Vec::len)
+    pub fn load_count(&self) -> Option<i64> {
+        self.loads.as_ref().map(|loads| loads.len() as i64)
     }
 
     /// The id of the edge that fits its load. `None` if that matters, and it does not list its loads.
@@ -194,28 +228,20 @@ impl State {
         self.pose.as_ref().map(|pose| pose.map_id.as_str()).filter(|map| !map.is_empty())
     }
 
-    /// `None` for a vehicle that knows only nodes, or is not localised.
-    fn position(&self) -> Option<[f64; 2]> {
-        let pose = self.pose.as_ref().filter(|pose| pose.position_initialized != Some(false))?;
+    /// A vehicle that knows only nodes is always localised.
+    pub fn is_localised(&self) -> bool {
+        self.pose.as_ref().is_none_or(|pose| pose.position_initialized != Some(false))
+    }
+
+    /// `None` for a vehicle that knows only nodes.
+    pub fn position(&self) -> Option<[f64; 2]> {
+        let pose = self.pose.as_ref()?;
         Some([pose.x?, pose.y?])
     }
 
     pub fn distance_to(&self, node: &Node) -> Option<f64> {
         let ([x, y], [node_x, node_y]) = (self.position()?, node.position?);
         Some((x - node_x).hypot(y - node_y))
-    }
-
-    /// The node at which it is: its last one, unless its position says otherwise.
-    pub fn locate<'a>(&self, nodes: impl Iterator<Item = &'a Node> + Clone) -> Option<&'a Node> {
-        let on_map = nodes.filter(|node| node.map.as_deref().zip(self.map()).is_none_or(|(a, b)| a == b));
-        let is_last = |node: &&Node| {
-            let distance = || self.distance_to(node).or(self.distance_since_last_node);
-            node.id == self.last_node_id && distance().is_none_or(|far| far <= TOLERANCE)
-        };
-        on_map.clone().find(is_last).or_else(|| {
-            let near = on_map.filter_map(|node| Some((node, self.distance_to(node)?)));
-            Some(near.filter(|(_, far)| *far <= TOLERANCE).min_by(|a, b| a.1.total_cmp(&b.1))?.0)
-        })
     }
 
     /// Where it says that it is, for people.
@@ -229,6 +255,20 @@ impl State {
 }
 
 impl VehicleError {
+    /// The vehicle cannot go on with its order, but takes a new one.
+    pub fn is_critical(&self) -> bool {
+        self.error_level == "CRITICAL"
+    }
+
+    /// Whether it is about a message, and so says nothing about the vehicle's way.
+    pub fn is_about_message(&self) -> bool {
+        self.is_rejection() || REMARKS.contains(&self.error_type.as_str())
+    }
+
+    pub fn is_rejection(&self) -> bool {
+        REJECTIONS.contains(&self.error_type.as_str())
+    }
+
     pub fn reference(&self, key: &str) -> Option<String> {
         let value = &self.error_references.iter().find(|it| it.reference_key == key)?.reference_value;
         Some(value.as_str().map_or_else(|| value.to_string(), String::from))
@@ -238,8 +278,8 @@ impl VehicleError {
 impl fmt::Display for VehicleError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&excerpt(&self.error_type))?;
-        let details =
-            [self.error_description.clone(), self.reference("actionType"), self.reference("actionParameter")];
-        details.iter().flatten().try_for_each(|detail| write!(f, ", {}", excerpt(detail)))
+        let references = ["actionType", "actionParameter", "parameter"].map(|key| self.reference(key));
+        let mut details = self.error_description.iter().chain(references.iter().flatten());
+        details.try_for_each(|detail| write!(f, ", {}", excerpt(detail)))
     }
 }

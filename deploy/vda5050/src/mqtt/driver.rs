@@ -59,11 +59,14 @@ pub async fn survey(login: Login, vehicles: &[Vehicle]) -> Vec<Result<Option<Str
     let setup = setup(&login);
     let mut masters = Vec::from_iter(vehicles.iter().map(|vehicle| Master::new(vehicle, setup.clone())));
     let mut session = Session::open(login, format!("lamma-{:08x}", setup.session), vehicles.len());
+    let start = Instant::now();
     let is_awaited = |master: &Master| {
         use Trouble::{NoBroker, NotFound, Offline, Silent};
-        matches!(master.standing(), Ok(None) | Err(NoBroker(_) | NotFound { .. } | Offline | Silent))
+        matches!(
+            master.standing(start.elapsed()),
+            Ok(None) | Err(NoBroker(_) | NotFound { .. } | Offline | Silent)
+        )
     };
-    let start = Instant::now();
     while start.elapsed() < STARTUP && masters.iter().any(is_awaited) {
         let input = timeout(Duration::from_millis(50), session.receive()).await;
         let mut outputs = Vec::new();
@@ -84,7 +87,7 @@ pub async fn survey(login: Login, vehicles: &[Vehicle]) -> Vec<Result<Option<Str
             break;
         }
     }
-    masters.iter().map(|master| Ok(master.standing()?.map(|node| node.place.clone()))).collect()
+    masters.iter().map(|master| master.standing(start.elapsed())).collect()
 }
 
 fn setup(login: &Login) -> Setup {

@@ -53,6 +53,7 @@ impl Draft {
             id: node.id.clone(),
             map: node.map.clone().filter(|_| only_map.is_none()),
             position: Some(node.position).filter(|position| position != drawn),
+            tolerance: None,
         });
         text += &table("# What vehicles call the actions.\n[layout.actions]", self.actions())?;
         text += &table("[layout.places]", names.places.iter().zip(places))?;
@@ -86,7 +87,7 @@ impl Draft {
             }
             let name = action_for(service);
             let action =
-                |parameters| LayoutAction { action_type: service.action_type().to_owned(), parameters };
+                |parameters| LayoutAction { action_type: service.action_type().to_owned(), parameters, blocking: None };
             actions.push((name.to_owned(), action(Parameters::new())));
             for (place, node) in self.names.places.iter().zip(&self.site.nodes) {
                 if let Some(parameters) =

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, ToExecutor};
+use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_vda5050::{Broker, Command, Driver, Login, Report, Step};
 
 use super::site::Site;
@@ -22,7 +22,7 @@ impl VehicleLink {
     pub fn open(robot: &str, site: Arc<Site>, url: &str, directory: &Path) -> Result<VehicleLink, String> {
         let broker = url.parse::<Broker>().map_err(|error| error.to_string())?;
         let login = Login::from_environment(&broker, directory).map_err(|error| error.to_string())?;
-        let driver = Driver::new(login, &site.vehicle(robot, site.nodes()));
+        let driver = Driver::new(login, &site.vehicle(robot));
         Ok(VehicleLink { robot: robot.into(), site, driver, ahead: broker.ahead() })
     }
 
@@ -48,6 +48,9 @@ impl VehicleLink {
                 Ok(step) => Command::Recover(step),
                 Err(id) => return Some(FromExecutor::Unknown { id, reason: reason() }),
             },
+            ToExecutor::Watched { attempts, facts, others } => {
+                Command::World(self.site.belief(&self.robot, attempts, &facts, &others))
+            }
             ToExecutor::Stop { id } => Command::Stop(id),
             _ => return None,
         };
@@ -64,8 +67,9 @@ impl VehicleLink {
     }
 
     /// It may be cancelled without loss.
-    pub async fn message(&mut self) -> FromExecutor {
-        match self.driver.report().await {
+    pub async fn event(&mut self) -> LinkEvent {
+        let message = match self.driver.report().await {
+            Report::Surveyed => return LinkEvent::Surveyed,
             Report::Ended { id, failure, reading } => FromExecutor::End {
                 id,
                 ok: failure.is_none(),
@@ -85,6 +89,7 @@ impl VehicleLink {
             Report::Available(trouble) => {
                 FromExecutor::Available { ok: trouble.is_none(), reason: trouble.map(|it| it.to_string()) }
             }
-        }
+        };
+        LinkEvent::Message(message)
     }
 }

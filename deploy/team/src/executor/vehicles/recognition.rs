@@ -14,6 +14,7 @@ use lamma_world::internal::{layout, positions, vehicles};
 use thiserror::Error;
 
 use super::site::{Argument, Gauge, Place, Robot, Site, Skill};
+use crate::pddl_task::domain_of_robots;
 
 /// Why vehicles cannot carry out the steps of a world.
 #[derive(Debug, Error)]
@@ -28,6 +29,8 @@ pub(crate) enum Unfit {
     VagueMove(String),
     #[error("`{0}` moves another robot too, whose vehicle would get no order")]
     JointMove(String),
+    #[error("the places `{0}` and `{1}` are both the node `{2}`; give each its own id under [layout.places]")]
+    SharedNode(String, String, String),
 }
 
 /// What is known of the domain as a whole.
@@ -41,14 +44,15 @@ impl Site {
     /// `is_vehicle` says which robots' actions must be fit for a vehicle.
     pub fn of(world: &lamma_world::World, is_vehicle: impl Fn(&str) -> bool) -> Result<Site, Unfit> {
         let task = &world.task;
-        let interpreter = Interpreter::new(&task.domain, &task.objects).map_err(|_| Unfit::Invalid)?;
+        let domain = domain_of_robots(&task.domain, world.on_lost.as_ref());
+        let interpreter = Interpreter::new(&domain, &task.objects).map_err(|_| Unfit::Invalid)?;
         let state = interpreter.initial(&task.init).map_err(|_| Unfit::Invalid)?;
         let robots = task.agents.iter().map(|agent| lamma_structure::Robot {
             name: agent.name.clone(),
             skills: agent.actions.iter().cloned().collect(),
         });
-        let read = |analysed: &World<'_>| Recogniser::new(analysed)?.site(&world.settings, &is_vehicle);
-        World::at_start(&task.domain, &world.timing, &task.objects, &state, robots.collect(), read)
+        let read = |analysed: &World<'_>| Recogniser::new(analysed)?.site(world, &is_vehicle);
+        World::at_start(&domain, &world.timing, &task.objects, &state, robots.collect(), read)
             .unwrap_or(Err(Unfit::Invalid))
     }
 }
@@ -68,15 +72,18 @@ impl<'a> Recogniser<'a> {
         Ok(Recogniser { world, roles, carrying: DomainStructure::of(world.domain).carrying })
     }
 
-    fn site(&self, settings: &Settings, is_vehicle: &dyn Fn(&str) -> bool) -> Result<Site, Unfit> {
+    fn site(&self, world: &lamma_world::World, is_vehicle: &dyn Fn(&str) -> bool) -> Result<Site, Unfit> {
+        let (settings, objects) = (&world.settings, &world.task.objects);
         let places = self.places(settings)?;
+        check_node_ids(&places)?;
         let names = by_key(vehicles(settings));
         let map = Structure::at_start(self.world).unwrap_or_default().map;
         let mut robots = BTreeMap::new();
         for (index, robot) in
             self.world.robots.iter().enumerate().filter(|(_, it)| is_vehicle(it.name.as_str()))
         {
-            let battery = map.graph_of.get(index).and_then(|graph| map.graphs.get(*graph)?.battery.as_ref());
+            let graph = map.graph_of.get(index).copied();
+            let battery = graph.and_then(|graph| map.graphs.get(graph)?.battery.as_ref());
             let mut skills = BTreeMap::new();
             for action in robot.skills.iter().filter_map(|name| self.world.action(name)) {
                 let name = own_name(action.name.as_str(), robot.name.as_str());
@@ -85,12 +92,26 @@ impl<'a> Recogniser<'a> {
             let start = self.world.state.facts.iter().find(|fact| self.roles.locates(fact, &robot.name));
             let start = start.and_then(|fact| fact.args.iter().find(|arg| **arg != robot.name)).map(key);
             let vehicle = names.get(&key(&robot.name)).cloned();
-            robots
-                .insert(key(&robot.name), Robot { vehicle, start, battery: battery.and_then(gauge), skills });
+            let battery = battery.and_then(gauge);
+            let kind =
+                objects.iter().find(|it| it.name == robot.name).and_then(|it| it.types.first()).map(key);
+            robots.insert(key(&robot.name), Robot { vehicle, start, kind, graph, battery, skills });
         }
         let layout = layout(settings);
+        let place = |at| map.objects(at).next().map(key);
+        let graphs = map.graphs.iter().map(|graph| {
+            graph
+                .edges
+                .iter()
+                .filter_map(|edge| Some(format!("{} {}", place(edge.from)?, place(edge.to)?)))
+                .collect()
+        });
         Ok(Site {
             places,
+            tolerance: layout.tolerance.unwrap_or(Node::TOLERANCE),
+            graphs: graphs.collect(),
+            carrying: self.carrying.iter().map(key).collect(),
+            floor: Default::default(),
             map: layout.map.clone(),
             lanes: by_key(&layout.lanes),
             actions: by_key(&layout.actions),
@@ -115,6 +136,10 @@ impl<'a> Recogniser<'a> {
                     id: listed.map_or_else(|| name.to_string(), |node| node.id.clone()),
                     map: listed.and_then(|node| node.map.clone()).or(layout.map.clone()),
                     position: listed.and_then(|node| node.position).or(positions.get(&key(&name)).copied()),
+                    tolerance: listed
+                        .and_then(|node| node.tolerance)
+                        .or(layout.tolerance)
+                        .unwrap_or(Node::TOLERANCE),
                 };
                 let place =
                     Place { node, predicate: predicate.name.to_string(), is_robot_first: robot_at == 0 };
@@ -170,16 +195,33 @@ impl<'a> Recogniser<'a> {
             let way = argument(&(&places(&deleted) - &targets)).zip(argument(&targets));
             return way.map(|(from, to)| Skill::Move { from, to }).ok_or(Unfit::VagueMove(name));
         }
-        let has_load = |atoms: &[&Atom]| atoms.iter().any(|atom| self.carrying.contains(&atom.predicate));
-        let action_type = match (has_load(&added), has_load(&deleted)) {
+        let loads =
+            |atoms: &[&Atom]| atoms.iter().filter(|atom| self.carrying.contains(&atom.predicate)).count();
+        let load_change = loads(&added) as i64 - loads(&deleted) as i64;
+        let action_type = match (loads(&added) > 0, loads(&deleted) > 0) {
             _ if self.roles.refills.contains(&action.name) => VehicleAction::CHARGE.into(),
             (true, false) => VehicleAction::PICK.into(),
             (false, true) => VehicleAction::DROP.into(),
             _ => name,
         };
         let refill = battery.and_then(|battery| refill(battery, &action.name)).unwrap_or(Refill::FULL);
-        Ok(Skill::Work { at: argument(&places(&required)), action_type, refill })
+        Ok(Skill::Work { at: argument(&places(&required)), action_type, refill, load_change })
     }
+}
+
+/// Two vehicles would be let into one node that is two places.
+fn check_node_ids(places: &BTreeMap<String, Place>) -> Result<(), Unfit> {
+    let mut seen: BTreeMap<&str, Vec<&Node>> = BTreeMap::new();
+    for Place { node, .. } in places.values() {
+        let namesakes = seen.entry(&node.id).or_default();
+        let may_share_map =
+            |other: &&&Node| other.map.is_none() || node.map.is_none() || other.map == node.map;
+        if let Some(other) = namesakes.iter().find(may_share_map) {
+            return Err(Unfit::SharedNode(other.place.clone(), node.place.clone(), node.id.clone()));
+        }
+        namesakes.push(node);
+    }
+    Ok(())
 }
 
 /// A name, or several, as a key of a [`Site`].
@@ -250,8 +292,16 @@ mod tests {
         actions."up south" = { type = "lift", parameters = { height = 2 } }"#;
 
     fn site(domain: &str) -> Result<Site, Unfit> {
+        site_with(domain, SETTINGS)
+    }
+
+    fn site_with(domain: &str, settings: &str) -> Result<Site, Unfit> {
+        load(domain, PROBLEM, settings)
+    }
+
+    fn load(domain: &str, problem: &str, settings: &str) -> Result<Site, Unfit> {
         let folder = tempfile::tempdir().unwrap();
-        for (name, text) in [("domain.pddl", domain), ("problem.pddl", PROBLEM), ("world.toml", SETTINGS)] {
+        for (name, text) in [("domain.pddl", domain), ("problem.pddl", problem), ("world.toml", settings)] {
             std::fs::write(folder.path().join(name), text).unwrap();
         }
         Site::of(&lamma_world::World::load(folder.path()).unwrap(), |_| true)
@@ -278,9 +328,30 @@ mod tests {
         assert_eq!(told("c1", "rest"), "startCharging at dock");
         let reading = Reading { place: Some("south".into()), battery: Some(75.2) };
         assert_eq!(site.observations("c1", &reading), ["(holds south c1)", "(= (used c1) 50)"]);
-        let vehicle = site.vehicle("c2", site.nodes());
+        let vehicle = site.vehicle("c2");
         assert_eq!((vehicle.manufacturer.as_deref(), vehicle.serial.as_str()), (Some("maker"), "0042"));
         assert_eq!(site.start("c1"), Some("north"));
+        assert_eq!(site.watched_predicates(), ["holds", "on"]);
+        let own = ["(holds North c1)".to_owned(), "(on b1 c1)".to_owned()];
+        let belief = site.belief("c1", Vec::new(), &own, &["(holds dock c2)".to_owned()]);
+        assert_eq!((belief.places, belief.loads), (vec!["north".to_owned()], Some(1)));
+        assert_eq!(belief.occupied, ["dock"]);
+        assert!(site.unused_lanes().is_empty() && !vehicle.lanes.is_empty());
+    }
+
+    #[test]
+    fn two_places_cannot_be_one_node() {
+        let error = site_with(DOMAIN, &SETTINGS.replace("Point 7", "North")).unwrap_err().to_string();
+        assert!(error.starts_with("the places `north` and `south` are both the node `North`"), "{error}");
+    }
+
+    #[test]
+    fn a_lane_that_no_robot_has_is_noticed() {
+        let domain = DOMAIN
+            .replace("(and (holds ?a ?c) (<=", "(and (holds ?a ?c) (way ?a ?b) (<=")
+            .replace("(seen ?s - spot)", "(seen ?s - spot) (way ?a ?b - spot)");
+        let problem = PROBLEM.replace("(lies b1 south)", "(lies b1 south) (way north dock) (way dock south)");
+        assert_eq!(load(&domain, &problem, SETTINGS).unwrap().unused_lanes(), ["north south"]);
     }
 
     #[test]

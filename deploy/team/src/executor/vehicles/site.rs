@@ -1,10 +1,10 @@
 //! A world as vehicles know it. The launcher writes it into the run's folder, so that a robot needs no world's files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use lamma_vda5050::{Action, Drive, Node, Reading, Refill, StepKind, Vehicle, Work};
+use lamma_vda5050::{Action, Belief, Drive, Node, Reading, Refill, StepKind, Vehicle, Work};
 use lamma_world::internal::{LayoutAction, LayoutEdge};
 use serde::{Deserialize, Serialize};
 
@@ -14,11 +14,20 @@ pub(crate) struct Site {
     pub(super) places: BTreeMap<String, Place>,
     /// The map of the places that name none.
     pub(super) map: Option<String>,
-    /// By `FROM TO`.
+    /// That of the places that state none.
+    pub(super) tolerance: f64,
+    /// For each kind of robot: its moves, as `FROM TO`.
+    pub(super) graphs: Vec<BTreeSet<String>>,
+    /// The predicates that say that a robot carries something.
+    pub(super) carrying: BTreeSet<String>,
+    /// By `FROM TO` or `FROM TO TYPE`.
     pub(super) lanes: BTreeMap<String, LayoutEdge>,
-    /// By `ACTION` or `ACTION PLACE`.
+    /// By `ACTION`, `ACTION PLACE` or `ACTION PLACE TYPE`.
     pub(super) actions: BTreeMap<String, LayoutAction>,
     pub(super) robots: BTreeMap<String, Robot>,
+    /// The nodes and lanes, which all vehicles of a process share.
+    #[serde(skip)]
+    pub(super) floor: OnceLock<(Arc<[Node]>, Arc<[[usize; 2]]>)>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -35,6 +44,10 @@ pub(super) struct Robot {
     pub vehicle: Option<String>,
     /// Where the problem says that it is.
     pub start: Option<String>,
+    /// Its type.
+    pub kind: Option<String>,
+    /// The index of its moves in [`Site::graphs`].
+    pub graph: Option<usize>,
     pub battery: Option<Gauge>,
     pub skills: BTreeMap<String, Skill>,
 }
@@ -53,7 +66,7 @@ pub(super) struct Gauge {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) enum Skill {
     Move { from: Argument, to: Argument },
-    Work { at: Option<Argument>, action_type: String, refill: Refill },
+    Work { at: Option<Argument>, action_type: String, refill: Refill, load_change: i64 },
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -75,18 +88,21 @@ impl Site {
         serde_json::from_slice(&bytes).map_err(|error| unusable(&error))
     }
 
-    pub fn nodes(&self) -> Arc<[Node]> {
-        self.places.values().map(|place| place.node.clone()).collect()
-    }
-
-    pub fn vehicle(&self, robot: &str, nodes: Arc<[Node]>) -> Vehicle {
+    pub fn vehicle(&self, robot: &str) -> Vehicle {
         let name = self.robot(robot).and_then(|robot| robot.vehicle.as_deref()).unwrap_or(robot);
-        match name.split_once('/') {
-            Some((maker, serial)) => {
-                Vehicle { manufacturer: Some(maker.into()), serial: serial.into(), nodes }
-            }
-            None => Vehicle { manufacturer: None, serial: name.into(), nodes },
-        }
+        let (manufacturer, serial) =
+            name.split_once('/').map_or((None, name), |(maker, it)| (Some(maker), it));
+        let (nodes, lanes) = self.floor.get_or_init(|| {
+            let indices = BTreeMap::from_iter(self.places.keys().map(String::as_str).zip(0..));
+            let ends = |lane: &String| {
+                let (from, to) = lane.split_once(' ')?;
+                Some([*indices.get(from)?, *indices.get(to)?])
+            };
+            let nodes = self.places.values().map(|place| place.node.clone());
+            (nodes.collect(), self.graphs.iter().flatten().filter_map(ends).collect())
+        });
+        let manufacturer = manufacturer.map(String::from);
+        Vehicle { manufacturer, serial: serial.into(), nodes: nodes.clone(), lanes: lanes.clone() }
     }
 
     pub fn start(&self, robot: &str) -> Option<&str> {
@@ -115,14 +131,22 @@ impl Site {
     fn node(&self, place: &str) -> Node {
         let key = place.to_lowercase();
         let known = self.places.get(&key).map(|place| place.node.clone());
-        known.unwrap_or_else(|| Node { id: place.into(), place: key, map: self.map.clone(), position: None })
+        let (map, tolerance) = (self.map.clone(), self.tolerance);
+        known.unwrap_or_else(|| Node { id: place.into(), place: key, map, position: None, tolerance })
+    }
+
+    /// A table's entry for the robot's type, or else that for all robots.
+    fn entry<'a, T>(&self, table: &'a BTreeMap<String, T>, robot: &str, key: &str) -> Option<&'a T> {
+        let kind = self.own(robot, |robot| robot.kind.as_ref());
+        kind.and_then(|kind| table.get(&format!("{key} {kind}"))).or(table.get(key))
     }
 
     /// The entry of `[layout.actions]` for an action at a place.
-    fn listed_action(&self, action: &str, place: Option<&Node>) -> Option<Action> {
-        let here = place.and_then(|node| self.actions.get(&format!("{action} {}", node.place)));
-        let LayoutAction { action_type, parameters } = here.or(self.actions.get(action))?.clone();
-        Some(Action { action_type, parameters })
+    fn listed_action(&self, robot: &str, action: &str, place: Option<&Node>) -> Option<Action> {
+        let here =
+            place.and_then(|node| self.entry(&self.actions, robot, &format!("{action} {}", node.place)));
+        let LayoutAction { action_type, parameters, blocking } = here.or(self.actions.get(action))?.clone();
+        Some(Action { action_type, parameters, blocking: blocking.map(|it| it.to_uppercase()) })
     }
 
     /// `None` if it cannot be told what the action means for this robot.
@@ -135,23 +159,95 @@ impl Site {
         Some(match self.own(robot, |robot| robot.skills.get(&action))? {
             Skill::Move { from, to } => {
                 let (from, to) = (node(from)?, node(to)?);
-                let lane = self.lanes.get(&format!("{} {}", from.place, to.place));
+                let moves = self.own(robot, |robot| robot.graph.as_ref()).and_then(|at| self.graphs.get(*at));
+                let is_two_way =
+                    moves.is_some_and(|moves| moves.contains(&format!("{} {}", to.place, from.place)));
+                let may_return = is_two_way && from.map == to.map;
                 StepKind::Drive(Drive {
-                    edge: lane.map_or_else(|| format!("{}-{}", from.id, to.id), |lane| lane.id.clone()),
-                    loaded_edge: lane.and_then(|lane| lane.loaded_id.clone()),
-                    max_speed: lane.and_then(|lane| lane.max_speed),
-                    action: self.listed_action(&action, Some(&from)),
-                    from,
-                    to,
+                    action: self.listed_action(robot, &action, Some(&from)),
+                    way_back: may_return.then(|| Box::new(self.drive(robot, to.clone(), from.clone()))),
+                    ..self.drive(robot, from, to)
                 })
             }
-            Skill::Work { at, action_type, refill } => {
+            Skill::Work { at, action_type, refill, load_change } => {
                 let at = at.as_ref().and_then(node);
-                let unlisted = || Action { action_type: action_type.clone(), parameters: BTreeMap::new() };
-                let action = self.listed_action(&action, at.as_ref()).unwrap_or_else(unlisted);
-                StepKind::Work(Work { at, action, refill: *refill })
+                let unlisted = || Action {
+                    action_type: action_type.clone(),
+                    parameters: BTreeMap::new(),
+                    blocking: None,
+                };
+                let action = self.listed_action(robot, &action, at.as_ref()).unwrap_or_else(unlisted);
+                StepKind::Work(Work { at, action, refill: *refill, load_change: *load_change })
             }
         })
+    }
+
+    fn drive(&self, robot: &str, from: Node, to: Node) -> Drive {
+        let lane = self.entry(&self.lanes, robot, &format!("{} {}", from.place, to.place));
+        Drive {
+            edge: lane.map_or_else(|| format!("{}-{}", from.id, to.id), |lane| lane.id.clone()),
+            loaded_edge: lane.and_then(|lane| lane.loaded_id.clone()),
+            max_speed: lane.and_then(|lane| lane.max_speed),
+            action: None,
+            way_back: None,
+            from,
+            to,
+        }
+    }
+
+    /// The predicates of the facts from which [`Site::belief`] is made.
+    pub fn watched_predicates(&self) -> Vec<String> {
+        let positions = self.places.values().map(|place| &place.predicate);
+        BTreeSet::from_iter(positions.chain(&self.carrying)).into_iter().cloned().collect()
+    }
+
+    /// What facts about a robot, and about the others, say to its vehicle.
+    pub(super) fn belief(
+        &self,
+        robot: &str,
+        steps: Vec<String>,
+        own: &[String],
+        others: &[String],
+    ) -> Belief {
+        let mut belief = Belief { steps, ..Belief::default() };
+        let mut loads = 0;
+        for (facts, is_own) in [(own, true), (others, false)] {
+            for fact in facts {
+                let fact = fact.to_lowercase();
+                let words = Vec::from_iter(fact.trim_matches(['(', ')']).split_whitespace());
+                let Some((predicate, args)) = words.split_first() else { continue };
+                if self.carrying.contains(*predicate) {
+                    loads += i64::from(is_own);
+                } else if let Some(place) = self.place_in(predicate, args) {
+                    if is_own { &mut belief.places } else { &mut belief.occupied }.push(place.to_owned());
+                }
+            }
+        }
+        let skills = self
+            .robots
+            .iter()
+            .filter(|(name, _)| self.robot(robot).is_none() || name.eq_ignore_ascii_case(robot));
+        let handles_loads = skills
+            .flat_map(|(_, robot)| robot.skills.values())
+            .any(|skill| matches!(skill, Skill::Work { load_change, .. } if *load_change != 0));
+        belief.loads = handles_loads.then_some(loads);
+        belief
+    }
+
+    /// The place among the arguments of a fact that says where a robot is.
+    fn place_in<'a>(&self, predicate: &str, args: &[&'a str]) -> Option<&'a str> {
+        let like = self.places.values().find(|place| place.predicate.eq_ignore_ascii_case(predicate))?;
+        args.get(usize::from(like.is_robot_first)).copied()
+    }
+
+    /// The entries of `[layout.lanes]` that no robot's move has.
+    pub fn unused_lanes(&self) -> Vec<&str> {
+        let is_known = self.graphs.iter().any(|moves| !moves.is_empty());
+        let is_unused = |key: &&String| {
+            let lane = Vec::from_iter(key.split(' ').take(2)).join(" ");
+            is_known && !self.graphs.iter().any(|moves| moves.contains(&lane))
+        };
+        self.lanes.keys().filter(is_unused).map(String::as_str).collect()
     }
 
     /// A reading in PDDL.

@@ -2,27 +2,23 @@
 
 use serde_json::json;
 
-use super::{Bench, drive, step, work};
+use super::{Bench, action, drive, work};
 use crate::machine::Input;
 use crate::message::Publication;
 use crate::report::Report;
-use crate::step::{Action, Command, Drive, Refill, StepKind, Work};
+use crate::step::{Drive, Refill, StepKind, Work};
 
-/// The vehicle is found and observed.
 fn ready(version: &'static str) -> Bench {
-    let mut bench = Bench::new(version, 0);
-    bench.run(2.0);
-    assert_eq!(bench.said(), ["at p0"]);
-    bench
+    Bench::ready(version, |_| {})
 }
 
 #[test]
 fn the_base_grows_with_each_step_and_work_is_an_order_of_its_own() {
     for version in ["2.0.0", "2.1.0", "3.0.0"] {
         let mut bench = ready(version);
-        bench.start("a", None, drive(0, 1));
-        bench.start("b", Some("a"), drive(1, 2));
-        bench.start("c", Some("b"), work("pick", 2));
+        bench.start("a", drive(0, 1));
+        bench.start("b", drive(1, 2));
+        bench.start("c", work("pick", 2));
         bench.run(3.0);
         assert_eq!(bench.said(), ["a done", "b done", "c done"]);
         let shown = bench.orders.iter().map(|order| {
@@ -33,10 +29,10 @@ fn the_base_grows_with_each_step_and_work_is_an_order_of_its_own() {
         let expected = [
             json!(["lamma-a", 0, [["n0", 0], ["n1", 2]]]),
             json!(["lamma-a", 1, [["n1", 2], ["n2", 4]]]),
-            json!(["lamma-c", 0, [["n2", 0], ["n2", 2]]]),
+            json!(["lamma-c", 0, [["n2", 0]]]),
         ];
         assert_eq!(Vec::from_iter(shown), expected);
-        assert_eq!(bench.orders[0]["nodes"][1]["nodePosition"], json!({"x": 2.0, "y": 0.0, "mapId": "hall"}));
+        assert_eq!(bench.orders[0]["nodes"][1]["nodePosition"], json!({"x": 4.0, "y": 0.0, "mapId": "hall"}));
         assert_eq!(bench.orders[0]["serialNumber"], "R1");
     }
 }
@@ -44,11 +40,9 @@ fn the_base_grows_with_each_step_and_work_is_an_order_of_its_own() {
 #[test]
 fn a_vehicle_of_2_0_beside_its_node_is_allowed_the_deviation_in_both_spellings() {
     let mut bench = ready("2.0.0");
-    let mut state = bench.model.state();
-    state["agvPosition"]["x"] = json!(0.2);
-    bench.publish(bench.model.topic("state"), &state);
+    bench.change(|model| model.position[0] = 0.2);
     bench.tick();
-    bench.start("a", None, drive(0, 1));
+    bench.start("a", drive(0, 1));
     bench.tick();
     let position = &bench.orders[0]["nodes"][0]["nodePosition"];
     assert_eq!(position["allowedDeviationXY"], json!(0.5));
@@ -58,38 +52,40 @@ fn a_vehicle_of_2_0_beside_its_node_is_allowed_the_deviation_in_both_spellings()
 #[test]
 fn the_way_back_is_sent_only_when_the_way_there_is_done() {
     let mut bench = ready("2.0.0");
-    bench.start("a", None, drive(0, 1));
-    bench.start("b", Some("a"), drive(1, 0));
-    while bench.reports.is_empty() {
+    bench.start("a", drive(0, 1));
+    bench.start("b", drive(1, 0));
+    while bench.world.open.len() == 2 {
         assert!(bench.orders.len() <= 1);
         bench.tick();
     }
     bench.run(1.0);
     assert_eq!(bench.said(), ["a done", "b done"]);
-    assert_eq!(bench.model.entered, ["e01", "e10"]);
+    assert_eq!(bench.model.entered, ["e0-1", "e1-0"]);
 }
 
 #[test]
-fn a_lost_order_is_repeated_unchanged() {
+fn a_lost_order_is_repeated_with_a_new_header() {
     for lists_requests in [true, false] {
         let mut bench = Bench::new("2.1.0", 0);
         bench.model.lists_requests = lists_requests;
         bench.run(2.0);
         bench.loss = 100;
-        bench.start("a", None, drive(0, 1));
+        bench.start("a", drive(0, 1));
         bench.run(1.0);
         bench.loss = 0;
         bench.run(4.0);
-        assert_eq!(bench.said(), ["at p0", "a done"]);
-        assert!(bench.orders.len() == 2 && bench.orders[0] == bench.orders[1]);
+        assert_eq!(bench.said(), ["a done"]);
+        let [first, second] = &bench.orders[..] else { panic!("{:?}", bench.orders) };
+        assert!(["orderId", "orderUpdateId", "nodes", "edges"].iter().all(|key| first[key] == second[key]));
+        assert_eq!([&first["headerId"], &second["headerId"]], [0, 1]);
     }
 }
 
 #[test]
 fn a_vehicle_that_is_elsewhere_gets_no_order() {
     let mut bench = ready("2.0.0");
-    bench.start("a", None, drive(3, 4));
-    bench.start("b", Some("a"), drive(0, 1));
+    bench.start("a", drive(3, 4));
+    bench.start("b", drive(0, 1));
     bench.run(1.0);
     assert_eq!(
         bench.said(),
@@ -101,28 +97,26 @@ fn a_vehicle_that_is_elsewhere_gets_no_order() {
 #[test]
 fn a_rejected_update_fails_when_the_base_has_run_out() {
     let mut bench = ready("2.0.0");
-    bench.start("a", None, drive(0, 1));
+    bench.start("a", drive(0, 1));
     bench.run(0.2);
     bench.model.rejects = Some("noRouteError");
-    bench.start("b", Some("a"), drive(1, 2));
+    bench.start("b", drive(1, 2));
     bench.run(2.0);
     assert_eq!(bench.said(), ["a done", "b failed: the vehicle has rejected the order: noRouteError"]);
 }
 
 #[test]
-fn a_second_rejection_in_the_same_words_is_one_too() {
-    for kind in [drive(0, 1), work("pick", 0)] {
+fn a_second_rejection_in_the_same_words_fails_a_move_in_the_end_and_leaves_a_pick_to_a_person() {
+    let rejected = "failed: the vehicle has rejected the order: noRouteError";
+    for (kind, second) in [(drive(0, 1), rejected), (work("pick", 0), "unknown")] {
         let mut bench = ready("2.0.0");
         bench.model.rejects = Some("noRouteError");
         bench.model.is_terse = true;
-        for id in ["a", "b"] {
-            bench.start(id, None, kind.clone());
-            bench.run(3.0);
-            assert_eq!(
-                bench.said(),
-                [format!("{id} failed: the vehicle has rejected the order: noRouteError")]
-            );
-        }
+        bench.start("a", kind.clone());
+        bench.expect(3.0, &[&format!("a {rejected}")]);
+        bench.start("b", kind);
+        bench.expect(29.0, &[]);
+        bench.expect(7.0, &[&format!("b {second}")]);
     }
 }
 
@@ -132,7 +126,7 @@ fn an_order_that_is_lost_after_a_rejection_is_repeated() {
     bench.model.errors = vec![json!({"errorType": "noRouteError", "errorLevel": "WARNING"})];
     bench.publish_state();
     bench.tick();
-    bench.start("a", None, drive(0, 1));
+    bench.start("a", drive(0, 1));
     bench.loss = 100;
     bench.tick();
     bench.loss = 0;
@@ -150,41 +144,36 @@ fn drive_with(from: usize, to: usize, change: impl FnOnce(&mut Drive)) -> StepKi
 fn of_two_parallel_edges_the_vehicle_gets_the_one_for_its_load() {
     let twins = |from, to| drive_with(from, to, |it| it.loaded_edge = Some(format!("loaded{from}{to}")));
     let mut bench = ready("2.0.0");
-    bench.start("a", None, drive(0, 1));
-    bench.start("b", Some("a"), twins(1, 2));
+    bench.start("a", drive(0, 1));
+    bench.start("b", twins(1, 2));
     bench.run(2.0);
     let said = bench.said();
     assert!(said[0] == "a done" && said[1].contains("must list `loads`"), "{said:?}");
     bench.model.reports_loads = true;
     bench.publish_state();
     bench.tick();
-    bench.start("c", None, twins(1, 2));
-    bench.start("d", Some("c"), work("pick", 2));
+    bench.start("c", twins(1, 2));
+    bench.start("d", work("pick", 2));
     bench.run(3.0);
-    bench.start("e", None, twins(2, 3));
+    bench.start("e", twins(2, 3));
     bench.run(2.0);
-    assert_eq!(bench.model.entered, ["e01", "e12", "loaded23"]);
+    assert_eq!(bench.model.entered, ["e0-1", "e1-2", "loaded23"]);
 }
 
 #[test]
 fn a_failed_action_on_an_edge_fails_its_move_once_the_vehicle_stands() {
-    let honk = Action { action_type: "honk".into(), parameters: Default::default() };
-    let steps = [
-        step("a", None, drive(0, 1)),
-        step("b", Some("a"), drive_with(1, 2, |it| it.action = Some(honk))),
-        step("c", Some("b"), drive(2, 3)),
-    ];
     for (halts, restarts) in [(true, false), (true, true), (false, false)] {
         let mut bench = ready("2.1.0");
         bench.model.fails_actions = true;
         bench.model.halts = halts;
-        steps.iter().for_each(|step| bench.master.command(bench.now, Command::Start(step.clone())));
+        bench.start("a", drive(0, 1));
+        bench.start("b", drive_with(1, 2, |it| it.action = Some(action("honk"))));
+        bench.start("c", drive(2, 3));
         bench.run(0.3);
         if restarts {
             bench.restart_master();
-            steps.iter().for_each(|step| bench.master.command(bench.now, Command::Recover(step.clone())));
         }
-        bench.run(6.0);
+        bench.run(8.0);
         let place = bench.reports.iter().find_map(|report| match report {
             Report::Ended { failure: Some(_), reading, .. } => Some(reading.place.as_deref()),
             _ => None,
@@ -198,7 +187,7 @@ fn a_failed_action_on_an_edge_fails_its_move_once_the_vehicle_stands() {
             "c failed: the step before it has not ended as ordered",
         ];
         assert_eq!(said, expected);
-        assert!(bench.model.is_idle() && bench.model.cancellations == usize::from(halts));
+        assert!(bench.model.is_idle() && bench.model.count("cancelOrder") == usize::from(halts));
     }
 }
 
@@ -209,12 +198,11 @@ fn a_relative_refill_keeps_its_target_through_a_restart() {
     // It has charged by a part, or by all and has stopped.
     for seconds in [1.5, 4.0] {
         let mut bench = ready("2.0.0");
-        bench.start("a", None, kind.clone());
-        bench.run(seconds);
+        bench.start("a", kind.clone());
+        bench.run_unheard(seconds);
         assert_eq!(bench.orders[0]["orderId"], "lamma-a:from-50.0");
         bench.restart_master();
         bench.reports.clear();
-        bench.master.command(bench.now, Command::Recover(step("a", None, kind.clone())));
         bench.run(15.0);
         let said = bench.said();
         assert!(said.contains(&"a done".to_owned()), "{said:?}");
@@ -226,12 +214,12 @@ fn a_relative_refill_keeps_its_target_through_a_restart() {
 fn a_failed_action_fails_its_step_and_a_stopped_one_is_not_sent() {
     let mut bench = ready("3.0.0");
     bench.model.fails_actions = true;
-    bench.start("a", None, work("pick", 0));
+    bench.start("a", work("pick", 0));
     bench.run(2.0);
     assert_eq!(bench.said(), ["a failed: the vehicle says: FAILED"]);
-    bench.start("b", None, drive(0, 1));
-    bench.start("c", Some("b"), work("pick", 1));
-    ["b", "c"].into_iter().for_each(|id| bench.master.command(bench.now, Command::Stop(id.into())));
+    bench.start("b", drive(0, 1));
+    bench.start("c", work("pick", 1));
+    ["b", "c"].into_iter().for_each(|id| bench.stop(id));
     bench.run(2.0);
     assert_eq!(bench.said(), ["b done", "c failed: the step was stopped before it was sent"]);
 }
@@ -239,12 +227,11 @@ fn a_failed_action_fails_its_step_and_a_stopped_one_is_not_sent() {
 #[test]
 fn a_vehicle_that_has_stopped_charging_just_short_during_a_restart_is_charged() {
     let mut bench = ready("2.0.0");
-    bench.start("a", None, work("startCharging", 0));
+    bench.start("a", work("startCharging", 0));
     bench.run(3.0);
     bench.model.is_charging = false;
     bench.model.battery = 97.0;
     bench.restart_master();
-    bench.master.command(bench.now, Command::Recover(step("a", None, work("startCharging", 0))));
     bench.run(15.0);
     let said = bench.said();
     assert!(said.contains(&"a done".to_owned()), "{said:?}");
@@ -253,7 +240,7 @@ fn a_vehicle_that_has_stopped_charging_just_short_during_a_restart_is_charged() 
 #[test]
 fn charging_is_one_step_until_the_level_is_reached() {
     let mut bench = ready("2.0.0");
-    bench.start("a", None, work("startCharging", 0));
+    bench.start("a", work("startCharging", 0));
     bench.run(3.0);
     assert!(bench.said().is_empty() && bench.model.is_charging);
     bench.run(4.0);
@@ -264,7 +251,7 @@ fn charging_is_one_step_until_the_level_is_reached() {
 #[test]
 fn manual_mode_keeps_steps_in_doubt_until_the_vehicle_is_back_at_a_node() {
     let mut bench = ready("3.0.0");
-    bench.start("a", None, drive(0, 1));
+    bench.start("a", drive(0, 1));
     bench.run(0.3);
     bench.model.clear_order();
     bench.model.mode = "MANUAL";
@@ -273,15 +260,16 @@ fn manual_mode_keeps_steps_in_doubt_until_the_vehicle_is_back_at_a_node() {
     assert_eq!(bench.said(), ["the vehicle is in the operating mode MANUAL", "a unknown"]);
     bench.model.mode = "AUTOMATIC";
     bench.model.at = "n77".into();
+    bench.model.position = [90.0, 0.0];
     bench.publish_state();
     bench.run(2.0);
     let said = bench.said();
     assert!(said[0].starts_with("the vehicle stands at no node of this world (last node `n77`"));
     assert_eq!(said[1..], ["a unknown"]);
-    bench.model.at = "n4".into();
+    bench.model.put_at(4);
     bench.publish_state();
     bench.run(2.0);
-    assert_eq!(bench.said(), ["a failed: the vehicle stands at p4", "available", "at p4"]);
+    assert_eq!(bench.said(), ["at p4", "available", "a failed: the vehicle stands at p4"]);
 }
 
 #[test]
@@ -315,7 +303,7 @@ fn only_errors_that_stop_the_vehicle_take_it_off_duty() {
 fn a_last_will_or_silence_is_doubt_and_never_failure() {
     for has_will in [true, false] {
         let mut bench = ready("2.1.0");
-        bench.start("a", None, drive(0, 1));
+        bench.start("a", drive(0, 1));
         bench.run(0.2);
         bench.loss = 100;
         if has_will {
@@ -325,7 +313,7 @@ fn a_last_will_or_silence_is_doubt_and_never_failure() {
         assert_eq!(bench.said()[1..], ["a unknown"]);
         bench.loss = 0;
         bench.run(11.0);
-        assert_eq!(bench.said(), ["a done", "available", "at p1"]);
+        assert_eq!(bench.said(), ["a done", "available"]);
     }
 }
 
@@ -333,20 +321,16 @@ fn a_last_will_or_silence_is_doubt_and_never_failure() {
 fn a_new_master_control_settles_steps_by_the_state_and_sends_no_order() {
     for (ticks, expected) in [(0, "b failed: the step before it has not ended as ordered"), (30, "b done")] {
         let mut bench = ready("2.0.0");
-        bench.start("z", None, work("beep", 0));
+        bench.start("z", work("beep", 0));
         bench.run(2.0);
-        let steps = [
-            step("a", None, drive(0, 1)),
-            step("b", Some("a"), drive(1, 2)),
-            step("c", Some("b"), work("pick", 2)),
-        ];
-        steps.iter().for_each(|step| bench.master.command(bench.now, Command::Start(step.clone())));
-        (0..ticks).for_each(|_| bench.tick());
+        bench.start("a", drive(0, 1));
+        bench.start("b", drive(1, 2));
+        bench.start("c", work("pick", 2));
+        bench.run_unheard(f64::from(ticks) / 10.0);
         bench.restart_master();
         bench.orders.clear();
         bench.reports.clear();
-        steps.into_iter().for_each(|step| bench.master.command(bench.now, Command::Recover(step)));
-        bench.run(3.0);
+        bench.run(6.0);
         let last = if ticks == 0 { "c failed: the vehicle has not taken the order" } else { "c done" };
         assert_eq!(bench.said()[1..3], [expected, last]);
         assert!(bench.orders.is_empty());
@@ -359,15 +343,17 @@ fn after_a_restart_of_the_vehicle_only_its_load_shows_a_pick() {
         let mut bench = Bench::new("2.1.0", 0);
         bench.model.reports_loads = reports_loads;
         bench.run(2.0);
-        bench.start("a", None, work("pick", 0));
-        bench.tick();
+        bench.start("a", work("pick", 0));
+        while bench.model.begun.is_empty() {
+            bench.tick();
+        }
         bench.to_master.clear();
         while bench.model.loads == 0 {
             bench.model.tick();
         }
         bench.model.restart();
         bench.run(40.0);
-        assert_eq!(bench.said()[1], expected);
+        assert_eq!(bench.said()[0], expected);
         assert_eq!(bench.model.begun, ["a"]);
     }
 }
@@ -392,9 +378,10 @@ fn a_missing_unknown_or_ambiguous_vehicle_is_named() {
 #[test]
 fn a_vehicle_is_asked_though_its_last_will_is_retained() {
     let mut bench = Bench::new("2.0.0", 0);
+    bench.model.put_at(1);
     bench.announce("CONNECTIONBROKEN");
     bench.run(1.0);
-    assert_eq!(bench.said(), ["at p0"]);
+    assert_eq!(bench.said(), ["at p1"]);
 }
 
 #[test]
@@ -415,9 +402,9 @@ fn the_factsheet_limits_the_base_and_the_rate_of_orders() {
         json!({"maxArrayLens": {"order.nodes": 2, "order.edges": 0}, "timing": {"minOrderInterval": 2}});
     bench.publish(bench.model.topic("factsheet"), &json!({"protocolLimits": limits}));
     bench.tick();
-    bench.start("a", None, drive(0, 1));
-    bench.start("b", Some("a"), drive(1, 2));
-    bench.start("c", Some("b"), drive(2, 3));
+    bench.start("a", drive(0, 1));
+    bench.start("b", drive(1, 2));
+    bench.start("c", drive(2, 3));
     bench.run(1.9);
     assert_eq!(bench.orders.len(), 1);
     bench.run(4.0);

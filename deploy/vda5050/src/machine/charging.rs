@@ -1,0 +1,106 @@
+//! `startCharging` finishes when charging begins. Its step lasts until charging has stopped.
+
+use std::time::Duration;
+
+use super::ids::level_in_order;
+use super::{Master, Outcome, Stage};
+use crate::message::{ActionStatus, State};
+use crate::report::Failure;
+use crate::step::Work;
+
+/// How long after `startCharging` the vehicle must say that it charges.
+const CHARGER: Duration = Duration::from_secs(10);
+/// Levels are rounded, in percent.
+const LEVEL_ROUNDING: f64 = 0.5;
+/// A vehicle that stops charging by itself within so many percent of the target is charged.
+const LEVEL_MARGIN: f64 = 5.0;
+/// The level has reached a plateau if it stays for as long as so many percent have taken so far, within these bounds.
+const PLATEAU_PERCENT: f64 = 5.0;
+const PLATEAU_TIMES: (Duration, Duration) = (Duration::from_secs(30), Duration::from_secs(600));
+
+/// The course of the battery's level during a step.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Charge {
+    /// When the order was sent.
+    level_before: f64,
+    /// The first and the highest level that this process has seen, each with its time.
+    first: (f64, Duration),
+    highest: (f64, Duration),
+    has_charged: bool,
+    is_on_plateau: bool,
+}
+
+impl Charge {
+    pub fn new(now: Duration, state: &State, level_before: Option<f64>) -> Charge {
+        let level = state.battery.percent.unwrap_or(0.0);
+        Charge {
+            level_before: level_before.unwrap_or(level),
+            first: (level, now),
+            highest: (level, now),
+            has_charged: false,
+            is_on_plateau: false,
+        }
+    }
+
+    /// How long the level may stay as it is. `plateau` is where it has stayed before.
+    fn patience(&self, plateau: Option<f64>) -> Duration {
+        let (shortest, longest) = PLATEAU_TIMES;
+        if plateau.is_some_and(|level| (self.highest.0 - level).abs() <= LEVEL_ROUNDING) {
+            return shortest;
+        }
+        // The first percent may have been a matter of rounding.
+        let risen = self.highest.0 - self.first.0 - 2.0 * LEVEL_ROUNDING;
+        let seconds = (self.highest.1 - self.first.1).as_secs_f64() * PLATEAU_PERCENT / risen;
+        let paced = Duration::try_from_secs_f64(seconds).ok().filter(|_| risen > 0.0);
+        paced.map_or(longest, |paced| paced.clamp(shortest, longest))
+    }
+}
+
+impl Master {
+    pub(super) fn charge(
+        &mut self,
+        now: Duration,
+        work: &Work,
+        status: ActionStatus,
+        state: &State,
+    ) -> Outcome {
+        let first = &mut self.steps[0];
+        let is_recovered = first.stage == Stage::Untracked;
+        let charge = first.charge.get_or_insert_with(|| Charge::new(now, state, level_in_order(state)));
+        let level = state.battery.percent.unwrap_or(0.0);
+        if level > charge.highest.0 {
+            charge.highest = (level, now);
+        }
+        let missing = work.refill.target(charge.level_before) - level;
+        let is_reached = missing <= LEVEL_ROUNDING;
+        if state.battery.charging {
+            charge.has_charged = true;
+            if now >= charge.highest.1 + charge.patience(self.plateau) {
+                charge.is_on_plateau = true;
+                self.plateau = Some(charge.highest.0);
+            }
+            first.is_stopped |= is_reached || charge.is_on_plateau;
+            if first.is_stopped && state.is_automatic() {
+                self.contact.stop_charging(now);
+            }
+            return Outcome::Open;
+        }
+        if !status.has_ended() {
+            return Outcome::Open;
+        }
+        // It may have charged while nobody watched. On a plateau, the level that is observed with the end corrects the world.
+        let is_close = (charge.has_charged || is_recovered) && missing <= LEVEL_MARGIN;
+        let is_full = charge.is_on_plateau && level > charge.level_before + LEVEL_ROUNDING;
+        if is_reached && (charge.has_charged || status == ActionStatus::Finished) || is_close || is_full {
+            return Outcome::Done;
+        }
+        if status == ActionStatus::Failed {
+            return self.failed_action(state);
+        }
+        match charge.has_charged || first.is_stopped || now >= *first.waits_since.get_or_insert(now) + CHARGER
+        {
+            true => Outcome::Failed(Failure::NotCharged(level)),
+            false => Outcome::Open,
+        }
+    }
+}

@@ -1,0 +1,201 @@
+//! Cancels an order that the vehicle cannot or must not finish. Until then its steps could not end, and it would take no
+//! other order.
+
+use std::mem::discriminant;
+use std::time::Duration;
+
+use super::comparison::{Comparison, takeover};
+use super::ids::{is_own_order, return_order_id};
+use super::orders::{ACCEPTANCE, WorkForm};
+use super::{Master, Open, Stage};
+use crate::message::{ActionStatus, OrderMessage, State};
+use crate::report::{Failure, Trouble};
+use crate::step::{Action, Drive, Step, StepKind};
+
+/// A vehicle that has not gone on after so long has given up.
+pub(super) const HALT: Duration = Duration::from_secs(2);
+/// The state may list the rest of an order for a moment after its last step is done.
+const LEFTOVER: Duration = Duration::from_millis(500);
+/// How long an obstacle is waited for: at a node, and on a lane, from which the vehicle must first return.
+const OBSTACLE_AT_NODE: Duration = Duration::from_secs(3);
+const OBSTACLE_ON_LANE: Duration = Duration::from_secs(10);
+/// A warning that is older than the order is seldom the reason for a halt.
+const OLD_WARNING: Duration = Duration::from_secs(60);
+/// How long an action may wait if nothing else suggests that the vehicle has skipped it.
+const SLOW_ACTION: Duration = Duration::from_secs(60);
+/// How often the order to return is sent.
+const RETURN_ORDERS: u32 = 3;
+
+/// A reason to cancel the order, which has held since some time.
+#[derive(Debug)]
+pub(super) struct Halt {
+    reason: Failure,
+    since: Duration,
+    /// The vehicle's last node then. Some never say that they drive.
+    sequence: u64,
+}
+
+impl Halt {
+    /// The vehicle's own words for it.
+    pub fn trouble(&self, now: Duration) -> Option<Trouble> {
+        let Failure::Blocked(words) = &self.reason else { return None };
+        (now >= self.since + HALT).then(|| Trouble::Blocked(words.clone()))
+    }
+}
+
+/// An order that was cancelled, while its steps are open.
+#[derive(Debug)]
+pub(super) struct Cancellation {
+    pub reason: Failure,
+    return_orders_left: u32,
+}
+
+impl Master {
+    /// An update of the order may erase the states of ended actions, so failures are noted at once.
+    pub(super) fn note_failed_edge_actions(&mut self, state: &State) {
+        for open in &mut self.steps {
+            if open.may_be_sent() && open.step.kind.drive().is_some() && open.action_failure.is_none() {
+                let failed =
+                    state.action(&open.step.id).filter(|it| it.action_status == ActionStatus::Failed);
+                open.action_failure = failed.map(|action| state.explain(action));
+            }
+        }
+    }
+
+    pub(super) fn watch_for_halt(&mut self, now: Duration, state: &State) {
+        self.old_errors.retain(|error| state.errors.contains(error));
+        if takeover(state).is_some()
+            && let Some(cancellation) = &mut self.cancellation
+        {
+            // Whoever has taken it may have left it anywhere.
+            cancellation.return_orders_left = 0;
+        }
+        let Some((reason, patience)) = self.reason_to_cancel(state) else {
+            self.halt = None;
+            return;
+        };
+        let sequence = state.last_node_sequence_id;
+        let is_same =
+            |halt: &Halt| discriminant(&halt.reason) == discriminant(&reason) && halt.sequence == sequence;
+        let since = self.halt.take().filter(is_same).map_or(now, |halt| halt.since);
+        self.halt = Some(Halt { reason: reason.clone(), since, sequence });
+        // A survey has no belief, and only looks.
+        if self.belief.is_none() || patience.is_none_or(|patience| now < since + patience) {
+            return;
+        }
+        self.contact.cancel_order(now);
+        if reason == Failure::NotBegun {
+            self.work_form = WorkForm::RepeatedNode;
+        }
+        if self.steps.iter().any(Open::may_be_sent) {
+            self.cancellation.get_or_insert(Cancellation { reason, return_orders_left: RETURN_ORDERS });
+        }
+    }
+
+    /// With how long it must hold, if cancelling helps at all.
+    fn reason_to_cancel(&self, state: &State) -> Option<(Failure, Option<Duration>)> {
+        if state.is_idle() || !is_own_order(&state.order_id) || takeover(state).is_some() {
+            return None;
+        }
+        if self.knows_all_steps() && !self.steps.iter().any(Open::may_be_sent) {
+            return Some((Failure::Withdrawn, Some(LEFTOVER)));
+        }
+        if let Some(place) = self.occupied_target(state) {
+            return Some((Failure::Occupied(place.to_owned()), Some(Duration::ZERO)));
+        }
+        if state.driving || state.paused || state.is_emergency_stopped() || state.safety.field_violation {
+            return None;
+        }
+        if let Some(words) = self.steps.iter().find_map(|open| open.action_failure.clone()) {
+            return Some((Failure::Action(words), Some(HALT)));
+        }
+        if let Some(error) =
+            state.errors.iter().find(|error| error.is_critical() && !error.is_about_message())
+        {
+            return Some((Failure::Blocked(error.to_string()), Some(HALT)));
+        }
+        let Some(first) = self.steps.front() else {
+            return state.errors.first().map(|error| (Failure::Blocked(error.to_string()), None));
+        };
+        let status = state.action(&first.step.id).map(|action| action.action_status);
+        match &first.step.kind {
+            StepKind::Drive(drive) => self.reason_to_cancel_move(first, drive, status, state),
+            StepKind::Work(work) if work.action.action_type == Action::CHARGE && first.is_stopped => {
+                (!state.battery.charging).then_some((Failure::Withdrawn, Some(HALT)))
+            }
+            StepKind::Work(_) => {
+                // vda5050-sdk takes the first node for traversed if it has the sequence id of its last one.
+                let is_skipped = status == Some(ActionStatus::Waiting) && state.is_at_only_node();
+                let is_likely = first.was_at_first_node && self.work_form != WorkForm::OneNodeAgain;
+                is_skipped.then_some((Failure::NotBegun, Some(if is_likely { HALT } else { SLOW_ACTION })))
+            }
+        }
+    }
+
+    /// The place of another robot to which a stopped move would take the vehicle.
+    fn occupied_target(&self, state: &State) -> Option<&str> {
+        let is_returning =
+            self.steps.front().is_some_and(|open| state.order_id == return_order_id(&open.step));
+        let stopped = self.steps.iter().filter(|open| open.is_stopped && open.may_be_sent() && !is_returning);
+        let occupied = &self.belief.as_ref()?.occupied;
+        let mut targets = stopped.filter_map(|open| Some(&open.step.kind.drive()?.to.place));
+        targets.find(|place| occupied.contains(place)).map(String::as_str)
+    }
+
+    fn reason_to_cancel_move(
+        &self,
+        first: &Open,
+        drive: &Drive,
+        status: Option<ActionStatus>,
+        state: &State,
+    ) -> Option<(Failure, Option<Duration>)> {
+        // It stands for a reason of its own: in a lift, or for the action on its edge.
+        let blocks = |action: &Action| action.blocking.as_deref() != Some("NONE");
+        let is_acting = status == Some(ActionStatus::Running) && drive.action.as_ref().is_some_and(blocks);
+        if is_acting || drive.from.map != drive.to.map {
+            return None;
+        }
+        let is_at_node = self.floor.locate(state).is_some();
+        let patience = if is_at_node { OBSTACLE_AT_NODE } else { OBSTACLE_ON_LANE };
+        let warnings = state.errors.iter().filter(|error| !error.is_about_message());
+        let Some(warning) = warnings.min_by_key(|error| self.old_errors.contains(error)) else {
+            return first.is_stopped.then_some((Failure::Withdrawn, Some(patience)));
+        };
+        let patience = if first.is_stopped {
+            Some(patience)
+        } else if !is_at_node && drive.way_back.is_none() {
+            // Without its order it would need a person, while the obstacle may go by itself.
+            None
+        } else if self.old_errors.contains(warning) {
+            Some(OLD_WARNING)
+        } else {
+            Some(patience)
+        };
+        Some((Failure::Blocked(warning.to_string()), patience))
+    }
+
+    /// Takes a vehicle whose order was cancelled on a lane back to the lane's origin. Its move still holds both ends.
+    ///
+    /// The order begins at the far end, with a deviation that covers the vehicle. So it has only ids of the layout.
+    pub(super) fn return_to_node(&mut self, now: Duration, state: &State, seen: &Comparison) {
+        let (Some(first), Some(cancellation)) = (self.steps.front(), &mut self.cancellation) else { return };
+        let Some(back) = first.step.kind.drive().and_then(|drive| drive.way_back.as_deref()) else { return };
+        let id = return_order_id(&first.step);
+        let is_on_lane = matches!(seen.doubt, Some(Trouble::NotAtNode(_)))
+            && state.last_node_id == back.to.id
+            && state.position().is_some()
+            && [&back.from, &back.to].iter().any(|end| seen.occupied.as_ref() == Some(&end.place));
+        let is_due =
+            first.stage == Stage::Untracked && cancellation.return_orders_left > 0 && state.order_id != id;
+        if !is_on_lane || !is_due || !self.contact.require_current(now, self.decided_at) {
+            return;
+        }
+        cancellation.return_orders_left -= 1;
+        let step = Step { id: id.clone(), after: None, kind: StepKind::Drive(back.clone()) };
+        let steps = vec![&step];
+        let order =
+            OrderMessage { id: &id, update: 0, first: &back.from, sequence: 0, steps, repeats_node: false };
+        self.contact.send_order(now, &order, state);
+        self.decided_at = now + ACCEPTANCE;
+    }
+}
