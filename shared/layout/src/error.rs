@@ -29,6 +29,16 @@ pub(crate) enum LayoutError {
     NoSuchFleet { name: String, known: String },
     #[error("--fleet: this format has no fleets; leave the option out")]
     NoFleets,
+    #[error("--fleet: a world has at most {most} fleets; name those that you need")]
+    TooManyFleets { most: usize },
+    #[error("the file is empty: export the layout again")]
+    Empty,
+    #[error("this is {format}, which is not read: {remedy}")]
+    OtherFormat { format: &'static str, remedy: &'static str },
+    #[error(
+        "the file has more than {most} values, too many for a map within the limits of size: export a part of the site"
+    )]
+    TooManyValues { most: usize },
     #[error("--robot-size: the cells of a grid have no size, and hold one robot each; leave the option out")]
     GridWithSize,
     #[error("the lifts make more than {most} rides between their lobbies: import a part of the building")]

@@ -121,7 +121,8 @@ fn add_blocks(site: &Site, zones: &mut UnionFind, crossings: &mut UnionFind) {
     }
     for (mut nodes, members) in blocks.into_values() {
         let lanes = Vec::from_iter(members.iter().map(|&lane| &site.lanes[lane]));
-        nodes.extend(inner_nodes(&lanes));
+        let is_held = |node: &usize| !site.has_separate_blocks || site.nodes[*node].blocks.is_empty();
+        nodes.extend(inner_nodes(&lanes).into_iter().filter(is_held));
         let Some(&first) = nodes.first() else {
             members.iter().for_each(|&lane| crossings.join(members[0], lane));
             continue;

@@ -31,7 +31,7 @@ pub struct Options {
     pub seed: u64,
     /// A positive diameter in metres.
     pub robot_size: Option<f64>,
-    /// The fleets or vehicle types whose lanes are read; the largest if it is empty.
+    /// The fleets or vehicle types that become kinds of robot, or `all`; the largest if it is empty.
     pub fleets: Vec<String>,
     /// What to do if some place cannot be reached from another.
     pub disconnected: Disconnected,
@@ -70,11 +70,12 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
         }
         Content::Site(site) => {
             let draft = draft(*site, options).map_err(invalid)?;
-            let (settings, domain, problem) =
-                (draft.settings().map_err(invalid)?, draft.domain(), draft.problem());
+            let mut files = vec![("world.toml".to_owned(), draft.settings().map_err(invalid)?)];
+            files.extend(draft.domains());
+            files.push(("problem.pddl".to_owned(), draft.problem()));
             write_new(
                 folder,
-                &[("world.toml", &settings), ("domain.pddl", &domain), ("problem.pddl", &problem)],
+                &Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))),
             )?;
             let lanes = draft.site.lanes.iter().filter(|lane| lane.lift.is_none()).count();
             Ok(Imported { places: draft.site.nodes.len(), lanes, summary: summary(&draft) })
@@ -94,7 +95,8 @@ fn read(text: &str, options: &Options) -> Result<Content> {
         }
     };
     let has_fleets = matches!(&content, Content::Site(site) if !site.fleets.is_empty());
-    if has_fleets || options.fleets.is_empty() { Ok(content) } else { Err(LayoutError::NoFleets) }
+    let names_none = options.fleets.iter().all(|name| name.eq_ignore_ascii_case("all"));
+    if has_fleets || names_none { Ok(content) } else { Err(LayoutError::NoFleets) }
 }
 
 fn draft(mut site: Site, options: &Options) -> Result<Draft> {
@@ -109,23 +111,54 @@ fn draft(mut site: Site, options: &Options) -> Result<Draft> {
     Ok(Draft::new(site, robot_size, exclusion, stations, placement))
 }
 
-/// Removes the nodes without lanes, and checks that the others can be reached from each other.
+/// Checks that each fleet gets from each of its nodes to the others, and removes the nodes that no fleet has.
 fn keep_connected(site: &mut Site, disconnected: Disconnected) -> Result<()> {
-    let mut has_lane = vec![false; site.nodes.len()];
-    for lane in &site.lanes {
-        has_lane[lane.from] = true;
-        has_lane[lane.to] = true;
+    keep_nodes_on_lanes(site, "nodes without a usable lane");
+    for fleet in 0..site.fleet_count() {
+        let is_connected =
+            connected_nodes(site, fleet, disconnected).map_err(|reason| match site.fleet_count() {
+                1 => unusable_map(site, reason),
+                _ => unusable_map(site, format!("for the fleet `{}`, {reason}", site.fleets[fleet])),
+            })?;
+        for lane in site.lanes.iter_mut().filter(|lane| !is_connected[lane.from] || !is_connected[lane.to]) {
+            lane.terms.remove(&fleet);
+        }
+        for (node, is_connected) in site.nodes.iter_mut().zip(is_connected) {
+            node.services.retain(|(_, served), _| is_connected || *served != fleet);
+        }
     }
-    keep(site, &has_lane, "nodes without a usable lane");
-    let places = site.nodes.iter().map(|node| Place {
+    site.lanes.retain(|lane| !lane.terms.is_empty());
+    keep_nodes_on_lanes(site, "nodes outside the largest connected part");
+    // Together the fleets must keep to the limits of size too.
+    let all = Vec::from_iter(0..site.nodes.len());
+    let lanes = site.lanes.iter().map(|lane| (lane.from, lane.to)).collect();
+    map(site, &all, lanes).connected_places(Disconnected::KeepLargestPart).map_err(LayoutError::Map)?;
+    Ok(())
+}
+
+/// For each node of the site: whether it is in the largest connected part of the fleet's lanes.
+fn connected_nodes(
+    site: &Site,
+    fleet: usize,
+    disconnected: Disconnected,
+) -> std::result::Result<Vec<bool>, String> {
+    let mut is_connected = site.nodes_of(fleet);
+    let own = Vec::from_iter((0..site.nodes.len()).filter(|&node| is_connected[node]));
+    let index = |node: usize| own.partition_point(|&other| other < node);
+    let lanes = site.lanes_of(fleet).map(|(lane, _)| (index(lane.from), index(lane.to))).collect();
+    for (&node, is_inside) in own.iter().zip(map(site, &own, lanes).connected_places(disconnected)?) {
+        is_connected[node] = is_inside;
+    }
+    Ok(is_connected)
+}
+
+fn map(site: &Site, nodes: &[usize], lanes: Vec<(usize, usize)>) -> Map {
+    let places = nodes.iter().map(|&node| &site.nodes[node]).map(|node| Place {
         name: format!("`{}`", node.id),
         position: node.position,
         origin: format!("at {}, {}", node.position[0], node.position[1]),
     });
-    let map = Map::in_metres(places.collect(), site.lanes.iter().map(|lane| (lane.from, lane.to)).collect());
-    let is_connected = map.connected_places(disconnected).map_err(|reason| unusable_map(site, reason))?;
-    keep(site, &is_connected, "nodes outside the largest connected part");
-    Ok(())
+    Map::in_metres(places.collect(), lanes)
 }
 
 /// Adds what the file has and the map lacks, since a lane that seems to be missing may be among it.
@@ -136,9 +169,14 @@ fn unusable_map(site: &Site, mut reason: String) -> LayoutError {
     LayoutError::Map(reason)
 }
 
-fn keep(site: &mut Site, is_kept: &[bool], others: &'static str) {
-    for node in (0..site.nodes.len()).filter(|&node| !is_kept[node]) {
+fn keep_nodes_on_lanes(site: &mut Site, others: &'static str) {
+    let mut has_lane = vec![false; site.nodes.len()];
+    for lane in &site.lanes {
+        has_lane[lane.from] = true;
+        has_lane[lane.to] = true;
+    }
+    for node in (0..site.nodes.len()).filter(|&node| !has_lane[node]) {
         site.leave_out(others, site.nodes[node].id.clone());
     }
-    site.keep_nodes(is_kept);
+    site.keep_nodes(&has_lane);
 }

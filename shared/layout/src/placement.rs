@@ -37,6 +37,7 @@ pub(crate) struct Placement {
 pub(crate) struct Robot {
     pub name: String,
     pub node: usize,
+    pub fleet: usize,
     /// See [`Vehicle::address`].
     pub address: Option<String>,
     /// Whether it starts elsewhere than in the file, since that place or zone is taken.
@@ -51,10 +52,12 @@ impl Placement {
         request: Request,
     ) -> Result<Placement> {
         let mut random = Generator::new(request.seed);
-        let circuit = Circuit::of(site, stations);
-        let areas = BTreeSet::from_iter(circuit.starts.iter().map(|&node| exclusion.area(node))).len();
+        let fleets = site.fleet_count();
+        let circuits = Vec::from_iter((0..fleets).map(|fleet| Circuit::of(site, stations, fleet)));
+        let starts = circuits.iter().flat_map(|circuit| &circuit.starts);
+        let areas = BTreeSet::from_iter(starts.map(|&node| exclusion.area(node))).len();
         let count = request.robots.unwrap_or(match site.vehicles.len() {
-            0 => (areas / PLACES_PER_ROBOT).clamp(1, DEFAULT_ROBOTS),
+            0 => (areas / PLACES_PER_ROBOT).clamp(1, DEFAULT_ROBOTS).max(fleets),
             count => count,
         });
         let jobs = request.jobs.unwrap_or(count);
@@ -74,35 +77,82 @@ impl Placement {
         let numbered = Vec::from_iter((1..=count).map(numbered));
         let is_of_file = request.robots.is_none() && !site.vehicles.is_empty();
         let vehicles = if is_of_file { &site.vehicles } else { &numbered };
-        let robots = place_robots(site, exclusion, vehicles, &circuit.starts, &mut random);
-        Ok(Placement { robots, totes: circuit.draw_totes(site, jobs, &mut random)? })
+        let robots = place_robots(site, exclusion, vehicles, &circuits, &mut random);
+        if robots.len() < count {
+            return Err(LayoutError::NoRoom { robots: count, room: robots.len() });
+        }
+        let manned =
+            circuits.iter().filter(|circuit| robots.iter().any(|robot| robot.fleet == circuit.fleet));
+        let mut routes = Vec::from_iter(manned.map(|circuit| circuit.routes(site, &mut random)));
+        routes.retain(|routes| !routes.origins.is_empty());
+        if routes.is_empty() && jobs > 0 {
+            return Err(LayoutError::NoDelivery);
+        }
+        let totes = routes.iter().cycle().take(jobs).map(|routes| routes.draw(&mut random)).collect();
+        Ok(Placement { robots, totes })
     }
 }
 
 /// One robot to an area: first where the file has them, then at parking places and chargers, and last in zones.
+///
+/// A vehicle is of a fleet that has a lane at its node. Where that leaves a choice, it is of the fleet of another
+/// vehicle of its model, or else of the one with the fewest robots.
 fn place_robots(
     site: &Site,
     exclusion: &Exclusion,
     vehicles: &[Vehicle],
-    starts: &[usize],
+    circuits: &[Circuit],
     random: &mut Generator,
 ) -> Vec<Robot> {
     let mut taken = BTreeSet::new();
     let mut take = |node: &usize| taken.insert(exclusion.area(*node));
     let given = Vec::from_iter(vehicles.iter().map(|vehicle| vehicle.node.filter(&mut take)));
-    let mut candidates = shuffled(starts.to_vec(), random);
-    candidates.sort_by_key(|&index| {
-        let node = &site.nodes[index];
-        let is_for_waiting = node.is_parking || node.services.contains_key(&Service::Charge);
-        (exclusion.zones.of[index].is_some(), !is_for_waiting)
-    });
-    let mut free = candidates.into_iter().filter(take);
-    let robot = |(vehicle, given): (&Vehicle, Option<usize>)| {
-        let node = given.or_else(|| free.next())?;
-        let is_moved = vehicle.node != given;
-        Some(Robot { name: vehicle.name.clone(), node, address: vehicle.address.clone(), is_moved })
+    let mut candidates = Vec::new();
+    for circuit in circuits {
+        let mut starts = shuffled(circuit.starts.clone(), random);
+        starts.sort_by_key(|&index| {
+            let node = &site.nodes[index];
+            (exclusion.zones.of[index].is_some(), !node.is_parking && !node.offers(Service::Charge))
+        });
+        candidates.push(starts.into_iter());
+    }
+    let nodes = Vec::from_iter((0..circuits.len()).map(|fleet| site.nodes_of(fleet)));
+    let possible = |vehicle: &Vehicle| {
+        Vec::from_iter(
+            (0..circuits.len()).filter(|&fleet| vehicle.node.is_none_or(|node| nodes[fleet][node])),
+        )
     };
-    vehicles.iter().zip(given).filter_map(robot).collect()
+    let mut sizes = vec![0; circuits.len()];
+    let mut models = BTreeSet::new();
+    for vehicle in vehicles {
+        if let [fleet] = possible(vehicle)[..] {
+            sizes[fleet] += 1;
+            models.insert((model(vehicle), fleet));
+        }
+    }
+    let mut robots = Vec::new();
+    for (vehicle, given) in vehicles.iter().zip(given) {
+        let mut fleets = possible(vehicle);
+        let has_choice = fleets.len() > 1;
+        fleets.sort_by_key(|&fleet| (!models.contains(&(model(vehicle), fleet)), sizes[fleet]));
+        let start = |fleet: usize| Some((fleet, given.or_else(|| candidates[fleet].find(&mut take))?));
+        let Some((fleet, node)) = fleets.into_iter().find_map(start) else { continue };
+        sizes[fleet] += usize::from(has_choice);
+        let is_moved = vehicle.node != given;
+        robots.push(Robot {
+            name: vehicle.name.clone(),
+            node,
+            fleet,
+            address: vehicle.address.clone(),
+            is_moved,
+        });
+    }
+    robots
+}
+
+/// Without a model in the file, its name without the number.
+fn model(vehicle: &Vehicle) -> &str {
+    vehicle.model.as_deref().unwrap_or(vehicle.name.trim_end_matches(|c: char| !c.is_alphabetic()))
 }
 
 fn shuffled(mut nodes: Vec<usize>, random: &mut Generator) -> Vec<usize> {
@@ -115,27 +165,31 @@ fn shuffled(mut nodes: Vec<usize>, random: &mut Generator) -> Vec<usize> {
 /// Places between which robots can work for ever: an empty robot gets from each start and destination to a hub, and from
 /// there to each origin. Where no lane depends on the load, any node is such a hub.
 struct Circuit {
+    fleet: usize,
     starts: Vec<usize>,
     origins: Vec<usize>,
     destinations: Vec<usize>,
 }
 
 impl Circuit {
-    fn of(site: &Site, stations: &Stations) -> Circuit {
-        let [origins, destinations] = stations.or_landmarks(site);
+    fn of(site: &Site, stations: &Stations, fleet: usize) -> Circuit {
+        let [origins, destinations] = stations.or_landmarks(site, fleet);
         let count = site.nodes.len();
-        let lanes = lanes_without(site, Load::LoadedOnly);
+        let lanes = lanes_without(site, fleet, Load::LoadedOnly);
         let through = |hub: usize| {
             let after = reachable(count, lanes.iter().copied(), hub);
             let before = reachable(count, lanes.iter().map(|&(from, to)| (to, from)), hub);
             Circuit {
+                fleet,
                 starts: (0..count).filter(|&node| before[node]).collect(),
                 origins: origins.iter().copied().filter(|&node| after[node]).collect(),
                 destinations: destinations.iter().copied().filter(|&node| before[node]).collect(),
             }
         };
-        let mut best = through(largest_component(count, &lanes).iter().position(|&is| is).unwrap_or(0));
-        if site.has_lanes_for(Load::LoadedOnly) {
+        let (is_central, is_own) = (largest_component(count, &lanes), site.nodes_of(fleet));
+        let hub = (0..count).filter(|&node| is_own[node]).min_by_key(|&node| !is_central[node]);
+        let mut best = through(hub.unwrap_or(0));
+        if site.has_lanes_for(fleet, Load::LoadedOnly) {
             for other in destinations.iter().take(MOST_HUBS).map(|&hub| through(hub)) {
                 if other.pairs() > best.pairs() {
                     best = other;
@@ -149,39 +203,49 @@ impl Circuit {
         self.origins.len() * self.destinations.len()
     }
 
-    fn draw_totes(&self, site: &Site, jobs: usize, random: &mut Generator) -> Result<Vec<(usize, usize)>> {
-        let mut reached = Vec::new();
-        if site.has_lanes_for(Load::EmptyOnly) {
-            let lanes = lanes_without(site, Load::EmptyOnly);
+    fn routes(&self, site: &Site, random: &mut Generator) -> Routes {
+        let mut routes = Routes { origins: Vec::new(), destinations: Vec::new() };
+        if site.has_lanes_for(self.fleet, Load::EmptyOnly) {
+            let lanes = lanes_without(site, self.fleet, Load::EmptyOnly);
             for origin in shuffled(self.origins.clone(), random).into_iter().take(MOST_ORIGINS) {
                 let after = reachable(site.nodes.len(), lanes.iter().copied(), origin);
-                reached.push((
-                    origin,
-                    Vec::from_iter(self.destinations.iter().copied().filter(|&node| after[node])),
-                ));
+                routes.origins.push((origin, routes.destinations.len()));
+                routes
+                    .destinations
+                    .push(self.destinations.iter().copied().filter(|&node| after[node]).collect());
             }
+        } else {
+            routes.origins.extend(self.origins.iter().map(|&origin| (origin, 0)));
+            routes.destinations.push(self.destinations.clone());
         }
-        let mut routes = match reached.is_empty() {
-            true => Vec::from_iter(self.origins.iter().map(|&origin| (origin, &self.destinations))),
-            false => Vec::from_iter(reached.iter().map(|(origin, destinations)| (*origin, destinations))),
-        };
-        routes.retain(|(origin, destinations)| destinations.iter().any(|destination| destination != origin));
-        if routes.is_empty() && jobs > 0 {
-            return Err(LayoutError::NoDelivery);
-        }
-        let tote = |_| {
-            let (origin, destinations) = routes[random.draw(routes.len()) - 1];
-            loop {
-                let destination = destinations[random.draw(destinations.len()) - 1];
-                if destination != origin {
-                    return (origin, destination);
-                }
-            }
-        };
-        Ok((0..jobs).map(tote).collect())
+        routes.origins.retain(|&(origin, list)| routes.destinations[list].iter().any(|&node| node != origin));
+        routes
     }
 }
 
-fn lanes_without(site: &Site, load: Load) -> Vec<(usize, usize)> {
-    site.lanes.iter().filter(|lane| lane.load != load).map(|lane| (lane.from, lane.to)).collect()
+/// The deliveries that a fleet can make.
+struct Routes {
+    /// Each with the index of its list of destinations.
+    origins: Vec<(usize, usize)>,
+    destinations: Vec<Vec<usize>>,
+}
+
+impl Routes {
+    fn draw(&self, random: &mut Generator) -> (usize, usize) {
+        let (origin, list) = self.origins[random.draw(self.origins.len()) - 1];
+        let destinations = &self.destinations[list];
+        loop {
+            let destination = destinations[random.draw(destinations.len()) - 1];
+            if destination != origin {
+                return (origin, destination);
+            }
+        }
+    }
+}
+
+fn lanes_without(site: &Site, fleet: usize, load: Load) -> Vec<(usize, usize)> {
+    site.lanes_of(fleet)
+        .filter(|(_, terms)| terms.load != load)
+        .map(|(lane, _)| (lane.from, lane.to))
+        .collect()
 }

@@ -16,7 +16,7 @@ const LIFT_SPEED: f64 = 1.0;
 pub(crate) struct Site {
     /// With its article, for the summary.
     pub format: &'static str,
-    /// The fleets that were chosen, where the format has fleets.
+    /// The fleets that were chosen, where the format has fleets. Otherwise all vehicles are of the fleet 0.
     pub fleets: Vec<String>,
     pub levels: Vec<Level>,
     pub nodes: Vec<Node>,
@@ -30,8 +30,12 @@ pub(crate) struct Site {
     pub vehicle_speed: Option<f64>,
     /// In percent: below the first an idle vehicle recharges, up to the second.
     pub charge_levels: Option<[f64; 2]>,
+    /// A node that is in a block of its own is not in those of its lanes, as with Open-RMF's mutex groups.
+    pub has_separate_blocks: bool,
     /// What the world lacks of the file: for each description, the ids.
     pub left_out: BTreeMap<&'static str, BTreeSet<String>>,
+    /// The keys that no reader has used, each with the ids of what has it.
+    pub unread: BTreeMap<String, BTreeSet<String>>,
     /// The descriptions in `left_out` of what might have joined two nodes.
     pub left_out_links: BTreeSet<&'static str>,
     /// What else the user should know about how the file was read.
@@ -55,8 +59,8 @@ pub(crate) struct Node {
     /// What people call it or its stations.
     pub labels: Vec<String>,
     pub is_parking: bool,
-    /// Each with the parameters of its action.
-    pub services: BTreeMap<Service, Parameters>,
+    /// For each fleet, with the parameters of its action.
+    pub services: BTreeMap<(Service, usize), Parameters>,
     /// The sets of nodes and lanes for one vehicle at a time that it belongs to.
     pub blocks: Vec<usize>,
 }
@@ -87,20 +91,27 @@ impl Service {
 /// A directed lane, or a ride in a lift from one lobby to another.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lane {
-    pub id: Option<String>,
-    /// That of the parallel edge for loaded vehicles, if the other is only for empty ones.
-    pub loaded_id: Option<String>,
+    /// For each fleet that may use it.
+    pub terms: BTreeMap<usize, Terms>,
     pub from: usize,
     pub to: usize,
     pub length: f64,
-    pub max_speed: Option<f64>,
     /// Everywhere that a robot on it may be.
     pub shape: Vec<Segment>,
-    pub load: Load,
     pub doors: BTreeSet<usize>,
     /// See [`Node::blocks`].
     pub blocks: Vec<usize>,
     pub lift: Option<usize>,
+}
+
+/// How the vehicles of one fleet use a lane.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Terms {
+    pub id: Option<String>,
+    /// That of the parallel edge for loaded vehicles, if the other is only for empty ones.
+    pub loaded_id: Option<String>,
+    pub max_speed: Option<f64>,
+    pub load: Load,
 }
 
 /// Which vehicles may use a lane.
@@ -123,11 +134,24 @@ pub(crate) struct Lift {
 pub(crate) struct Vehicle {
     pub name: String,
     pub node: Option<usize>,
+    /// What sort of vehicle it is, if the file says.
+    pub model: Option<String>,
     /// `manufacturer/serial` in VDA 5050.
     pub address: Option<String>,
 }
 
+impl Node {
+    /// To any fleet.
+    pub fn offers(&self, service: Service) -> bool {
+        self.services.keys().any(|(offered, _)| *offered == service)
+    }
+}
+
 impl Site {
+    pub fn fleet_count(&self) -> usize {
+        self.fleets.len().max(1)
+    }
+
     pub fn leave_out(&mut self, what: &'static str, id: impl Into<String>) {
         self.left_out.entry(what).or_default().insert(id.into());
     }
@@ -157,14 +181,16 @@ impl Site {
         for level in BTreeSet::from([start.level, end.level]) {
             shape.extend(pieces.iter().map(|&(from, to)| Segment { level, from, to }));
         }
-        Lane { from, to, length: length(&line), shape, ..Lane::default() }
+        let terms = [(0, Terms::default())].into();
+        Lane { terms, from, to, length: length(&line), shape, ..Lane::default() }
     }
 
     /// Leaves one lane from one node to another, since a step names only its ends.
     pub fn merge_parallel_lanes(&mut self) {
         let mut lanes = std::mem::take(&mut self.lanes);
         lanes.retain(|lane| lane.from != lane.to);
-        lanes.sort_by_key(|lane| (lane.from, lane.to, lane.lift, lane.load));
+        lanes
+            .sort_by_key(|lane| (lane.from, lane.to, lane.lift, lane.terms.values().map(|it| it.load).min()));
         for lane in lanes {
             let is_parallel =
                 |kept: &&mut Lane| (kept.from, kept.to, kept.lift) == (lane.from, lane.to, lane.lift);
@@ -172,7 +198,7 @@ impl Site {
                 self.lanes.push(lane);
                 continue;
             };
-            if let Some(id) = kept.absorb(lane) {
+            for id in kept.absorb(lane) {
                 self.leave_out(
                     "the ids of parallel edges, which became one lane with the lowest speed limit",
                     id,
@@ -200,15 +226,35 @@ impl Site {
 
     /// The nodes with a service.
     pub fn offering(&self, service: Service) -> Vec<usize> {
-        (0..self.nodes.len()).filter(|&node| self.nodes[node].services.contains_key(&service)).collect()
+        (0..self.nodes.len()).filter(|&node| self.nodes[node].offers(service)).collect()
+    }
+
+    pub fn offering_to(&self, fleet: usize, service: Service) -> Vec<usize> {
+        (0..self.nodes.len())
+            .filter(|&node| self.nodes[node].services.contains_key(&(service, fleet)))
+            .collect()
+    }
+
+    pub fn lanes_of(&self, fleet: usize) -> impl Iterator<Item = (&Lane, &Terms)> {
+        self.lanes.iter().filter_map(move |lane| Some((lane, lane.terms.get(&fleet)?)))
+    }
+
+    /// For each node: whether a lane of the fleet ends there.
+    pub fn nodes_of(&self, fleet: usize) -> Vec<bool> {
+        let mut has_lane = vec![false; self.nodes.len()];
+        for (lane, _) in self.lanes_of(fleet) {
+            has_lane[lane.from] = true;
+            has_lane[lane.to] = true;
+        }
+        has_lane
     }
 
     pub fn has_chargers(&self) -> bool {
-        self.nodes.iter().any(|node| node.services.contains_key(&Service::Charge))
+        self.nodes.iter().any(|node| node.offers(Service::Charge))
     }
 
-    pub fn has_lanes_for(&self, load: Load) -> bool {
-        self.lanes.iter().any(|lane| lane.load == load)
+    pub fn has_lanes_for(&self, fleet: usize, load: Load) -> bool {
+        self.lanes_of(fleet).any(|(_, terms)| terms.load == load)
     }
 
     pub fn doors_on_lanes(&self) -> BTreeSet<usize> {
@@ -226,8 +272,8 @@ impl Site {
         lobbies
     }
 
-    pub fn travel_time(&self, lane: &Lane) -> f64 {
-        let speed = self.vehicle_speed.unwrap_or(DEFAULT_SPEED).min(lane.max_speed.unwrap_or(f64::INFINITY));
+    pub fn travel_time(&self, lane: &Lane, terms: &Terms) -> f64 {
+        let speed = self.vehicle_speed.unwrap_or(DEFAULT_SPEED).min(terms.max_speed.unwrap_or(f64::INFINITY));
         let riding =
             lane.lift.map(|_| self.lift_time(self.nodes[lane.from].level, self.nodes[lane.to].level));
         lane.length / speed + riding.unwrap_or(0.0)
@@ -240,10 +286,27 @@ impl Site {
 }
 
 impl Lane {
-    /// Makes it stand for a parallel lane too. Gives the id that is lost, if one is.
-    ///
+    /// Makes it stand for a parallel lane too. Gives the ids that are lost.
+    fn absorb(&mut self, other: Lane) -> Vec<String> {
+        if self.shape != other.shape {
+            self.shape.extend(other.shape);
+        }
+        self.doors.extend(other.doors);
+        self.blocks.extend(other.blocks);
+        let mut lost = Vec::new();
+        for (fleet, terms) in other.terms {
+            match self.terms.get_mut(&fleet) {
+                Some(own) => lost.extend(own.absorb(terms)),
+                None => drop(self.terms.insert(fleet, terms)),
+            }
+        }
+        lost
+    }
+}
+
+impl Terms {
     /// Lanes come in the order of [`Load`], so the id that is kept is for all loads wherever one is.
-    fn absorb(&mut self, mut other: Lane) -> Option<String> {
+    fn absorb(&mut self, mut other: Terms) -> Option<String> {
         other.id.take_if(|id| self.id.as_ref() == Some(id));
         if (self.load, other.load) == (Load::EmptyOnly, Load::LoadedOnly) {
             self.loaded_id = other.id.take();
@@ -251,12 +314,7 @@ impl Lane {
         if self.load != other.load {
             self.load = Load::Any;
         }
-        if self.shape != other.shape {
-            self.shape.extend(other.shape);
-        }
         self.max_speed = self.max_speed.into_iter().chain(other.max_speed).reduce(f64::min);
-        self.doors.extend(other.doors);
-        self.blocks.extend(other.blocks);
         other.id
     }
 }

@@ -19,19 +19,32 @@ impl Stations {
         Stations { picks, drops }
     }
 
-    /// Where the example's totes start, and where they go.
-    pub fn or_landmarks(&self, site: &Site) -> [Vec<usize>; 2] {
-        [&self.picks, &self.drops].map(|stations| stations.clone().unwrap_or_else(|| landmarks(site)))
+    /// Whether the domain asks for a station.
+    pub fn restricts(&self, service: Service) -> bool {
+        match service {
+            Service::Pick => self.picks.is_some(),
+            Service::Drop => self.drops.is_some(),
+            Service::Charge => true,
+        }
+    }
+
+    /// Where the example's totes for a fleet start, and where they go.
+    pub fn or_landmarks(&self, site: &Site, fleet: usize) -> [Vec<usize>; 2] {
+        [Service::Pick, Service::Drop].map(|service| match self.restricts(service) {
+            true => site.offering_to(fleet, service),
+            false => landmarks(site, fleet),
+        })
     }
 }
 
 /// The named places other than chargers, or all if there are too few.
-fn landmarks(site: &Site) -> Vec<usize> {
+fn landmarks(site: &Site, fleet: usize) -> Vec<usize> {
     let is_landmark = |&node: &usize| {
         let node = &site.nodes[node];
-        !node.labels.is_empty() && !node.services.contains_key(&Service::Charge)
+        !node.labels.is_empty() && !node.offers(Service::Charge)
     };
-    let all = 0..site.nodes.len();
+    let is_own = site.nodes_of(fleet);
+    let all = (0..site.nodes.len()).filter(|&node| is_own[node]);
     let named = Vec::from_iter(all.clone().filter(is_landmark));
     if named.len() > 1 { named } else { all.collect() }
 }

@@ -14,6 +14,9 @@ pub(crate) fn summary(draft: &Draft) -> Vec<String> {
     let mut rows = equipment(draft);
     rows.extend(missing(draft).into_iter().map(|text| ("missing", text)));
     rows.extend(site.left_out.iter().map(|(what, ids)| ("left out", format!("{what}: {}", list(ids)))));
+    let unread =
+        site.unread.iter().map(|(key, ids)| format!("{key}, which lamma does not use: {}", list(ids)));
+    rows.extend(unread.map(|text| ("left out", text)));
     rows.extend(site.remarks.iter().map(|remark| ("note", remark.clone())));
     let moved = draft.placement.robots.iter().filter(|robot| robot.is_moved);
     let moved = list(moved.map(|robot| &robot.name));
@@ -40,11 +43,17 @@ fn equipment(draft: &Draft) -> Vec<(&'static str, String)> {
     let largest = zones.iter().map(Vec::len).max().unwrap_or(0);
     let speed = site.vehicle_speed.unwrap_or(DEFAULT_SPEED);
     let robots = list(&draft.names.robots);
+    let parking = draft.parking_places().len();
+    let parks = match draft.parks_idle_robots() {
+        true => "idle robots go there",
+        false => "too few for all robots, so they go there only when they are told to park",
+    };
     let rows = [
         (true, "places", format!("{} on {}", site.nodes.len(), counted(levels, "level"))),
         (true, "lanes", lanes(site)),
         (picks + drops > 0, "stations", format!("{picks} to pick at, {drops} to drop at")),
         (chargers > 0, "chargers", format!("{chargers}; problem.pddl has assumed rates for the batteries")),
+        (parking > 0, "parking", format!("{}; {parks}", counted(parking, "place"))),
         (doors > 0, "doors", format!("{doors}, open until `lamma observe` reports one closed")),
         (lifts > 0, "lifts", format!("{lifts}, each for one robot at a time")),
         (true, "robots", format!("{robots}; {} m across, at {speed} m/s", draft.robot_size)),
@@ -55,7 +64,17 @@ fn equipment(draft: &Draft) -> Vec<(&'static str, String)> {
         ),
         (crossings > 0, "crossings", format!("{crossings} for one robot at a time")),
     ];
-    rows.into_iter().filter(|row| row.0).map(|(_, topic, text)| (topic, text)).collect()
+    let rows = rows.into_iter().filter(|row| row.0).map(|(_, topic, text)| (topic, text));
+    rows.chain((0..draft.names.kinds.len()).map(|fleet| ("kind", kind(draft, fleet)))).collect()
+}
+
+fn kind(draft: &Draft, fleet: usize) -> String {
+    let Draft { site, names, placement, .. } = draft;
+    let robots = names.robots.iter().zip(&placement.robots).filter(|(_, robot)| robot.fleet == fleet);
+    let robots = Some(list(robots.map(|(name, _)| name))).filter(|names| !names.is_empty());
+    let places = site.nodes_of(fleet).into_iter().filter(|is_own| *is_own).count();
+    let robots = robots.unwrap_or("no robot yet".to_owned());
+    format!("{}, of the fleet {}: {robots}; on {places} places", names.kinds[fleet], site.fleets[fleet])
 }
 
 fn lanes(site: &Site) -> String {
@@ -64,7 +83,7 @@ fn lanes(site: &Site) -> String {
     let one_way = ways.iter().filter(|&&(from, to)| !ways.contains(&(to, from))).count();
     let mut text = format!("{} directed, {one_way} of them one-way", ways.len());
     for (load, vehicles) in [(Load::EmptyOnly, "empty"), (Load::LoadedOnly, "loaded")] {
-        let count = lanes().filter(|lane| lane.load == load).count();
+        let count = lanes().filter(|lane| lane.terms.values().any(|terms| terms.load == load)).count();
         if count > 0 {
             text += &format!(", {count} for {vehicles} vehicles only");
         }

@@ -170,8 +170,8 @@ pub struct NewArgs {
     /// layout's vehicles, or 1; none for a Nav2 route graph].
     #[arg(long, value_name = "METRES", requires = "map", value_parser = robot_size)]
     pub robot_size: Option<f64>,
-    /// Fleet whose lanes are read: a LIF vehicle type, or an Open-RMF graph index. Repeat it to join several
-    /// [default: the one with the most lanes].
+    /// Fleet that becomes a kind of robot on its own lanes: a LIF vehicle type, an Open-RMF graph index, or all.
+    /// Repeat it for several [default: the one with the most lanes].
     #[arg(long, value_name = "NAME", requires = "map")]
     pub fleet: Vec<String>,
     /// Write no world: have a chat model draft the [names] and [phrases] of the existing one, and print them.

@@ -207,3 +207,43 @@ fn the_published_layouts_are_imported_and_carried_out() {
         assert_eq!(count(&steps, "ride") > 0, file.starts_with("hotel"), "{file}");
     }
 }
+
+#[test]
+fn each_fleet_keeps_to_its_own_lanes_and_avoids_the_other() {
+    let folder = Folder::new("layouts-fleets");
+    import(&folder, format!("{OWN}/two-fleets.building.yaml"), "--fleet all --goals 0");
+    let goal = "(and (robot-at hauler yard) (robot-at mouse west))";
+    let (code, result) =
+        json(&output(&folder, &["run", "--world", "site", "--goal", goal, "--format", "json"]));
+    assert_eq!(code, 0, "{result}");
+    let steps = result["plan"]["actions"].as_array().unwrap();
+    let way = |robot: &str| {
+        let own = steps.iter().filter(|step| step["robot"] == robot);
+        Vec::from_iter(own.map(|step| step["args"][1].as_str().unwrap()))
+    };
+    assert_eq!(way("hauler"), ["west", "south-west", "south-east", "east", "yard"]);
+    assert_eq!(way("mouse"), ["narrows", "west"]);
+    assert!(least_distance(&folder, steps) >= 1.0);
+    let foreign = output(&folder, &["solve", "--world", "site", "--goal", "(robot-at mouse yard)"]);
+    assert_eq!(foreign.status.code(), Some(10));
+}
+
+#[test]
+fn robots_park_when_they_are_told_to_and_when_they_are_idle() {
+    let folder = Folder::new("layouts-parking");
+    import(&folder, format!("{OWN}/ward.yaml"), "--robots 2 --goals 0");
+    succeed(&folder, &["up", "--world", "site", "--run-dir", "team"]);
+    let _team = Standing(&folder);
+    let submit = |words: &[&str]| succeed(&folder, &[&["submit", "--run", "team", "--wait"], words].concat());
+    submit(&["--goal", "(robot-at r1 nurses)"]);
+    eventually(Duration::from_secs(60), "r1 leaves the station", || {
+        let record = fs::read_to_string(folder.0.join("team/record.jsonl")).unwrap();
+        let entries = record.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
+        let moves = entries.filter(|entry| entry["kind"] == "applied" && entry["robot"] == "r1");
+        let mut targets = moves.map(|step| step["args"][1].as_str().unwrap().to_owned());
+        (targets.any(|place| place == "nurses") && targets.any(|place| place.starts_with("nook")))
+            .then_some(())
+    });
+    assert!(submit(&["park r1"]).contains("done"));
+    assert!(submit(&["Park all robots"]).contains("r2"));
+}

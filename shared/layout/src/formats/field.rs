@@ -3,28 +3,48 @@
 //! It is lenient where files in use differ from their specifications: keys may have any letter case, numbers and truth
 //! values may be text, and ids may be numbers.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use lamma_world::internal::MAX_COORDINATE;
 use serde_json::Value;
 
 use crate::error::{LayoutError, Result};
 
+const MOST_ITEMS: usize = 500_000;
+
 #[derive(Clone)]
 pub(super) struct Field<'a> {
     pub value: &'a Value,
     pub path: String,
+    /// The names of the members that were asked for, here or through a clone.
+    read: Rc<RefCell<Vec<String>>>,
 }
 
 impl<'a> Field<'a> {
     pub fn root(value: &'a Value) -> Field<'a> {
-        Field { value, path: String::new() }
+        Field::new(value, String::new())
+    }
+
+    pub fn new(value: &'a Value, path: String) -> Field<'a> {
+        Field { value, path, read: Rc::default() }
     }
 
     /// The member of an object. One that is missing is null.
     pub fn get(&self, key: &str) -> Field<'a> {
-        let similar = || self.value.as_object()?.iter().find(|member| member.0.eq_ignore_ascii_case(key));
-        let value = self.value.get(key).or_else(|| Some(similar()?.1)).unwrap_or(&Value::Null);
+        let member = self.value.as_object().and_then(|members| {
+            members.get_key_value(key).or_else(|| members.iter().find(|it| it.0.eq_ignore_ascii_case(key)))
+        });
+        self.read.borrow_mut().extend(member.map(|(name, _)| name.clone()));
+        let value = member.map_or(&Value::Null, |(_, value)| value);
         let dot = if self.path.is_empty() { "" } else { "." };
-        Field { value, path: format!("{}{dot}{key}", self.path) }
+        Field::new(value, format!("{}{dot}{key}", self.path))
+    }
+
+    /// The members that nobody has asked for.
+    pub fn unread(&self) -> Vec<(&'a String, &'a Value)> {
+        let read = self.read.borrow();
+        self.value.as_object().into_iter().flatten().filter(|(name, _)| !read.contains(name)).collect()
     }
 
     /// The first of these members that is present, or else the first.
@@ -33,7 +53,7 @@ impl<'a> Field<'a> {
     }
 
     pub fn at(&self, index: usize) -> Field<'a> {
-        Field { value: &self.value[index], path: format!("{}[{index}]", self.path) }
+        Field::new(&self.value[index], format!("{}[{index}]", self.path))
     }
 
     pub fn is_present(&self) -> bool {
@@ -43,6 +63,7 @@ impl<'a> Field<'a> {
     /// The items of a list, and none if it is missing.
     pub fn items(&self) -> Result<Vec<Field<'a>>> {
         match self.value {
+            Value::Array(items) if items.len() > MOST_ITEMS => Err(self.needs("at most 500,000 items")),
             Value::Array(items) => Ok((0..items.len()).map(|index| self.at(index)).collect()),
             Value::Null => Ok(Vec::new()),
             Value::Object(members) if members.is_empty() => Ok(Vec::new()),

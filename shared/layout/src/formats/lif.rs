@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::field::{Field, LEAST_SPEED};
-use super::fleets;
+use super::{fleets, unread};
 use crate::error::{LayoutError, Result};
 use crate::geometry::{Nurbs, Point, distance};
-use crate::site::{Level, Load, Node, Parameters, Service, Site};
+use crate::site::{Level, Load, Node, Parameters, Service, Site, Terms};
 
 const NODE_PROPERTIES: [&str; 2] = ["vehicleTypeNodeProperties", "mobileRobotTypeNodeProperties"];
 const EDGE_PROPERTIES: [&str; 2] = ["vehicleTypeEdgeProperties", "mobileRobotTypeEdgeProperties"];
@@ -25,8 +25,10 @@ struct Allowed {
 #[derive(Default)]
 struct Reader {
     site: Site,
-    /// By id: the site's node and who may use it, or `None` if it is for other vehicle types.
-    nodes: BTreeMap<String, Option<(usize, Allowed)>>,
+    /// By id; `None` if it is for other vehicle types.
+    nodes: BTreeMap<String, Option<usize>>,
+    /// By node and fleet, if the fleet may use the node.
+    allowed: BTreeMap<(usize, usize), Allowed>,
     /// By origin and name.
     levels: BTreeMap<(usize, String), usize>,
 }
@@ -104,15 +106,21 @@ fn vehicle_types(properties: &Field<'_>) -> Result<Vec<String>> {
 }
 
 impl Reader {
-    /// The properties for a chosen vehicle type. In a file without types, everything is for all vehicles.
-    fn chosen<'a>(&self, list: Field<'a>) -> Result<Option<Field<'a>>> {
+    /// The properties for each chosen vehicle type. In a file without types, everything is for all vehicles.
+    fn chosen<'a>(&self, list: &Field<'a>) -> Result<BTreeMap<usize, Field<'a>>> {
+        let mut chosen = BTreeMap::new();
         for properties in list.items()? {
             let types = vehicle_types(&properties)?;
-            if self.site.fleets.is_empty() || types.iter().any(|kind| self.site.fleets.contains(kind)) {
-                return Ok(Some(properties));
+            let is_named =
+                |fleet: &usize| self.site.fleets.get(*fleet).is_none_or(|name| types.contains(name));
+            for fleet in (0..self.site.fleet_count()).filter(is_named) {
+                chosen.entry(fleet).or_insert_with(|| properties.clone());
             }
         }
-        Ok(self.site.fleets.is_empty().then_some(list))
+        if self.site.fleets.is_empty() {
+            chosen.entry(0).or_insert_with(|| list.clone());
+        }
+        Ok(chosen)
     }
 
     fn node(&mut self, node: &Field<'_>, level: (usize, String)) -> Result<()> {
@@ -121,20 +129,28 @@ impl Reader {
             return Err(LayoutError::Duplicate { at: node.path.clone(), kind: "node", id });
         }
         let position = point(&node.get("nodePosition"))?;
-        let Some(properties) = self.chosen(node.any(&NODE_PROPERTIES))? else {
+        let chosen = self.chosen(&node.any(&NODE_PROPERTIES))?;
+        if chosen.is_empty() {
             self.nodes.insert(id, None);
             return Ok(());
-        };
+        }
         let map = node.get("mapId").text()?;
         let level = *self.levels.entry(level).or_insert_with_key(|(_, name)| {
             self.site.levels.push(Level { name: name.clone(), elevation: 0.0 });
             self.site.levels.len() - 1
         });
         let labels = Vec::from_iter(node.get("nodeName").text()?);
-        let services = self.services(&properties, &id)?;
-        let allowed = self.restrictions(&properties, &id)?;
-        let node = Node { id: id.clone(), map, level, position, labels, services, ..Node::default() };
-        self.nodes.insert(id, Some((self.site.add_node(node), allowed)));
+        let index =
+            self.site.add_node(Node { id: id.clone(), map, level, position, labels, ..Node::default() });
+        for (fleet, properties) in chosen {
+            let services = self.services(&properties, &id)?.into_iter();
+            self.site.nodes[index].services.extend(services.map(|(service, it)| ((service, fleet), it)));
+            let allowed = self.restrictions(&properties, &id)?;
+            self.allowed.insert((index, fleet), allowed);
+            unread::note_members(&mut self.site, &properties, &id);
+        }
+        unread::note_members(&mut self.site, node, &id);
+        self.nodes.insert(id, Some(index));
         Ok(())
     }
 
@@ -174,7 +190,7 @@ impl Reader {
         Ok(Allowed { empty: allows("unloaded")?, loaded: allows("loaded")? })
     }
 
-    fn find(&self, reference: &Field<'_>) -> Result<Option<(usize, Allowed)>> {
+    fn find(&self, reference: &Field<'_>) -> Result<Option<usize>> {
         let id = reference.id()?;
         self.nodes.get(&id).copied().ok_or_else(|| LayoutError::Unknown {
             at: reference.path.clone(),
@@ -187,18 +203,32 @@ impl Reader {
         let id = edge.get("edgeId").id()?;
         let ends = self.find(&edge.get("startNodeId"))?.zip(self.find(&edge.get("endNodeId"))?);
         let list = edge.any(&EDGE_PROPERTIES);
-        let is_for_nobody = list.items()?.is_empty();
-        let Some(properties) = self.chosen(list)? else {
-            if is_for_nobody {
-                self.site.leave_out_link("edges for no vehicle type", id);
-            }
-            return Ok(());
-        };
+        let chosen = self.chosen(&list)?;
+        if chosen.is_empty() && list.items()?.is_empty() {
+            self.site.leave_out_link("edges for no vehicle type", id.clone());
+        }
+        for (fleet, properties) in chosen {
+            self.lane(id.clone(), ends, fleet, &properties)?;
+            unread::note_members(&mut self.site, edge, &id);
+        }
+        Ok(())
+    }
+
+    /// An edge as one fleet has it.
+    fn lane(
+        &mut self,
+        id: String,
+        ends: Option<(usize, usize)>,
+        fleet: usize,
+        properties: &Field<'_>,
+    ) -> Result<()> {
+        let with_allowed = |node: usize| Some((node, *self.allowed.get(&(node, fleet))?));
+        let ends = ends.and_then(|(from, to)| with_allowed(from).zip(with_allowed(to)));
         let Some(((from, at_start), (to, at_end))) = ends else {
             self.site.leave_out_link("edges to nodes that lack their vehicle type", id);
             return Ok(());
         };
-        let allowed = [self.restrictions(&properties, &id)?, at_start, at_end];
+        let allowed = [self.restrictions(properties, &id)?, at_start, at_end];
         let load = match (allowed.iter().all(|it| it.empty), allowed.iter().all(|it| it.loaded)) {
             (true, true) => Load::Any,
             (true, false) => Load::EmptyOnly,
@@ -208,7 +238,7 @@ impl Reader {
                 return Ok(());
             }
         };
-        for (action, is_required) in actions(&properties)? {
+        for (action, is_required) in actions(properties)? {
             self.leave_out_action(&action.get("actionType").id()?, &id, is_required);
         }
         let ends = [from, to].map(|node| self.site.nodes[node].position);
@@ -216,14 +246,20 @@ impl Reader {
             self.site.leave_out("trajectories that are no curve between their edge's nodes", id.clone());
             Vec::new()
         });
+        if !curve.is_empty() {
+            self.site.leave_out(
+                "trajectories, which orders lack, so a vehicle must plan its own curve",
+                id.clone(),
+            );
+        }
         let mut lane = self.site.lane(from, to, &curve);
         let limit = properties.any(&["maxSpeed", "maximumSpeed"]).optional_number()?;
-        lane.max_speed = limit.filter(|speed| *speed >= LEAST_SPEED);
-        if lane.max_speed != limit {
+        let max_speed = limit.filter(|speed| *speed >= LEAST_SPEED);
+        if max_speed != limit {
             self.site.leave_out("speed limits of 0", id.clone());
         }
-        lane.id = Some(id);
-        lane.load = load;
+        unread::note_members(&mut self.site, properties, &id);
+        lane.terms = [(fleet, Terms { id: Some(id), loaded_id: None, max_speed, load })].into();
         self.site.lanes.push(lane);
         Ok(())
     }
@@ -233,14 +269,16 @@ impl Reader {
         let name = station.get("stationName").text()?;
         let mut nodes = Vec::new();
         for reference in station.get("interactionNodeIds").items()? {
-            nodes.extend(self.find(&reference)?.map(|(node, _)| node));
+            nodes.extend(self.find(&reference)?);
         }
         for &node in &nodes {
             self.site.nodes[node].labels.extend([&id].into_iter().chain(&name).cloned());
         }
+        let height = station.get("stationHeight");
+        unread::note_members(&mut self.site, station, &id);
         if nodes.iter().all(|&node| self.site.nodes[node].services.is_empty()) {
             self.site.leave_out("stations where this fleet cannot pick, drop or charge", id);
-        } else if station.get("stationHeight").number().is_ok_and(|height| height != 0.0) {
+        } else if height.number().is_ok_and(|height| height != 0.0) {
             self.site.leave_out("the heights of stations", id);
         }
         Ok(())

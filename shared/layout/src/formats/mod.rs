@@ -4,8 +4,10 @@ mod field;
 mod fleets;
 mod lif;
 mod opentcs;
+mod refusals;
 mod rmf;
 mod spacing;
+mod unread;
 mod xml;
 
 use lamma_world::internal::Map;
@@ -17,6 +19,7 @@ use field::Field;
 
 /// Reads a layout by its content. `None` if it is in none of the formats.
 pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
+    refusals::check_text(text)?;
     let text = &*spacing::with_plain_spacing(text);
     let start = text.trim_start();
     if start.starts_with('<') {
@@ -31,12 +34,16 @@ pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
     // The reader of route graphs reports broken JSON.
     let Ok(json) = serde_json::from_str::<Value>(text) else { return Ok(None) };
     let root = Field::root(&json);
+    refusals::check_json(&root)?;
     if root.get("features").is_present() {
         Ok(None)
     } else if root.any(&["layouts", "origins", "metaInformation"]).is_present() {
         lif::read(&root, fleets).map(Some)
     } else {
-        root.get("levels").is_present().then(|| rmf::read(text, fleets)).transpose()
+        let has_levels = root.get("levels").is_present();
+        // The other reader parses the text again.
+        drop(json);
+        has_levels.then(|| rmf::read(text, fleets)).transpose()
     }
 }
 

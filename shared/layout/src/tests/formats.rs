@@ -12,7 +12,7 @@ fn an_opentcs_model_keeps_its_directions_lengths_equipment_and_ids() {
         .has(&["(lane c e)", "(= (travel-time bay-1 g) 19.19)", "(lane-through-door e h gate-1)"])
         .lacks(&["(lane e c)", "(lane b a)", "(lane b c)", "lift", "loaded-only"])
         .has(&["(can-load d) (can-load f) (can-load h)\n", "(can-unload d) (can-unload f)\n"])
-        .has(&["(charger bay-1)", "(open gate-1)", "(< (charge ?r) 20)", "h = [\"Goods in\"]"])
+        .has(&["(charger bay-1)", "(open gate-1)", "(>= (charge ?r) 20)", "h = [\"Goods in\"]"])
         .has(&["(lane-over-crossing b f crossing1)", "(lane-over-crossing c e crossing1)"])
         .has(&[
             "(in-zone d zone1) (in-zone g zone1) (in-zone bay-1 zone1)",

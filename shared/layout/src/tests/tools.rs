@@ -1,5 +1,7 @@
 //! Importing a text, and reading the world back.
 
+use std::collections::BTreeSet;
+
 use lamma_world::World;
 use lamma_world::internal::Disconnected;
 
@@ -23,7 +25,7 @@ pub fn options() -> Options {
 
 pub struct Written {
     pub world: World,
-    /// The summary and the three files.
+    /// The summary and the files.
     pub text: String,
 }
 
@@ -51,6 +53,11 @@ pub fn try_import(text: impl AsRef<[u8]>, options: &Options) -> Result<Written, 
     let mut text = imported?.summary.join("\n");
     for name in ["world.toml", "domain.pddl", "problem.pddl"] {
         text += &std::fs::read_to_string(folder.join(name)).unwrap();
+    }
+    for file in BTreeSet::from_iter(
+        std::fs::read_dir(folder.join("robots")).into_iter().flatten().map(|it| it.unwrap().path()),
+    ) {
+        text += &std::fs::read_to_string(file).unwrap();
     }
     let world = World::load(&folder).unwrap_or_else(|error| panic!("{error}\n{text}"));
     Ok(Written { world, text })

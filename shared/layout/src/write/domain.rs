@@ -1,13 +1,18 @@
-//! `domain.pddl`, with only the equipment that the site has.
+//! `domain.pddl`, and with several fleets a domain for each in `robots/`. They have only the equipment that the site has.
 
 use std::collections::BTreeSet;
 
 use super::draft::Draft;
+use super::kinds::station_predicate;
 use super::moves::Move;
 use crate::site::{Load, Service};
 
 /// Assumed for picking and for dropping, in seconds.
 const HANDLING_TIME: u32 = 5;
+const HEAD: &str =
+    "; Robots deliver totes on a site. A place holds one robot, and a robot holds both places while it moves.
+; Times are seconds.
+";
 
 /// The action that does it.
 pub(super) fn action_for(service: Service) -> &'static str {
@@ -18,12 +23,15 @@ pub(super) fn action_for(service: Service) -> &'static str {
     }
 }
 
-/// Which parts the domain has.
-struct Domain {
+/// Which parts the domain of a fleet has.
+struct Domain<'a> {
+    draft: &'a Draft,
+    fleet: usize,
     moves: BTreeSet<Move>,
     pick_stations: bool,
     drop_stations: bool,
     batteries: bool,
+    parking: bool,
     doors: bool,
     lifts: bool,
     zones: bool,
@@ -34,23 +42,43 @@ struct Domain {
 }
 
 impl Draft {
-    pub fn domain(&self) -> String {
-        let moves = Move::all(self);
-        let domain = Domain {
-            pick_stations: self.stations.picks.is_some(),
-            drop_stations: self.stations.drops.is_some(),
-            batteries: self.site.has_chargers(),
-            doors: !self.names.doors.is_empty(),
-            lifts: !self.names.lifts.is_empty(),
-            zones: !self.names.zones.is_empty(),
-            crossings: !self.names.crossings.is_empty(),
-            guards: moves.iter().any(|kind| kind.is_guarded()),
-            empty_only: self.site.has_lanes_for(Load::EmptyOnly),
-            loaded_only: self.site.has_lanes_for(Load::LoadedOnly),
-            moves,
-        };
-        domain.text()
+    /// Each file's name and text.
+    pub fn domains(&self) -> Vec<(String, String)> {
+        let domains = Vec::from_iter((0..self.site.fleet_count()).map(|fleet| Domain::of(self, fleet)));
+        let common = format!("{}{}", domains[0].parked(), domains[0].clear_away());
+        if let [only] = &domains[..] {
+            return vec![(
+                "domain.pddl".to_owned(),
+                text(HEAD, &domains, &format!("{}\n{common}", only.actions())),
+            )];
+        }
+        let head = format!("{HEAD}; Each kind of robot has its actions in robots/.\n");
+        let mut files = vec![("domain.pddl".to_owned(), text(&head, &domains, &common))];
+        for (domain, kind) in domains.iter().zip(&self.names.kinds) {
+            let head = format!("; The actions of the robots of the type {kind}.\n");
+            files.push((
+                format!("robots/{kind}.pddl"),
+                text(&head, std::slice::from_ref(domain), &domain.actions()),
+            ));
+        }
+        files
     }
+}
+
+/// A file that declares all that these domains use.
+fn text(head: &str, domains: &[Domain<'_>], body: &str) -> String {
+    let union = |part: &dyn Fn(&Domain<'_>) -> Vec<String>, separator: &str| {
+        let mut seen = BTreeSet::new();
+        Vec::from_iter(domains.iter().flat_map(part).filter(|line| seen.insert(line.clone()))).join(separator)
+    };
+    format!(
+        "{head}(define (domain site)\n  (:requirements {})\n  (:types {})\n  (:predicates\n    {}\n  )\n  \
+         (:functions\n    {}\n  )\n\n{body})\n",
+        union(&|domain| domain.requirements(), " "),
+        domains[0].types().join(" "),
+        union(&|domain| domain.predicates(), "\n    "),
+        union(&|domain| domain.functions(), "\n    "),
+    )
 }
 
 /// The texts whose conditions hold.
@@ -58,49 +86,89 @@ fn those<const N: usize>(texts: [(bool, &str); N]) -> Vec<String> {
     texts.into_iter().filter(|text| text.0).map(|text| text.1.to_owned()).collect()
 }
 
-impl Domain {
-    fn text(&self) -> String {
-        let requirements = those([
+impl<'a> Domain<'a> {
+    fn of(draft: &'a Draft, fleet: usize) -> Domain<'a> {
+        let Draft { site, names, stations, .. } = draft;
+        let moves = Move::all(draft, fleet);
+        Domain {
+            draft,
+            fleet,
+            pick_stations: stations.picks.is_some(),
+            drop_stations: stations.drops.is_some(),
+            batteries: !site.offering_to(fleet, Service::Charge).is_empty(),
+            parking: !draft.parking_places().is_empty(),
+            doors: !names.doors.is_empty(),
+            lifts: !names.lifts.is_empty(),
+            zones: !names.zones.is_empty(),
+            crossings: !names.crossings.is_empty(),
+            guards: moves.iter().any(|kind| kind.is_guarded()),
+            empty_only: site.has_lanes_for(fleet, Load::EmptyOnly),
+            loaded_only: site.has_lanes_for(fleet, Load::LoadedOnly),
+            moves,
+        }
+    }
+
+    fn own(&self, name: &str) -> String {
+        self.draft.own(name, self.fleet)
+    }
+
+    fn requirements(&self) -> Vec<String> {
+        those([
             (true, ":typing :durative-actions :numeric-fluents :conditional-effects"),
             (self.guards || self.loaded_only, ":negative-preconditions"),
             (self.empty_only || self.loaded_only, ":disjunctive-preconditions"),
-        ]);
-        let types = those([
+            (self.parking, ":derived-predicates :existential-preconditions"),
+        ])
+    }
+
+    fn types(&self) -> Vec<String> {
+        let kinds = &self.draft.names.kinds;
+        those([
+            (!kinds.is_empty(), &format!("{} - robot", kinds.join(" "))),
             (true, "robot tote place"),
             (self.doors, "door"),
             (self.lifts, "lift level"),
             (self.zones, "zone"),
             (self.crossings, "crossing"),
-        ]);
+        ])
+    }
+
+    fn actions(&self) -> String {
         let mut actions = Vec::from_iter(self.moves.iter().map(|&kind| self.movement(kind)));
-        actions.extend(self.lifts.then(call_lift));
-        actions.extend([self.load(), self.unload()]);
-        actions.extend(self.batteries.then(recharge));
-        let actions = Vec::from_iter(actions.iter().map(Action::text));
-        format!(
-            "; Robots deliver totes on a site. A place holds one robot, and a robot holds both places while it moves.\n\
-             ; Times are seconds.\n\
-             (define (domain site)\n  (:requirements {})\n  (:types {})\n  (:predicates\n    {}\n  )\n  \
-             (:functions\n    {}\n  )\n\n{}\n{})\n",
-            requirements.join(" "),
-            types.join(" "),
-            self.predicates().join("\n    "),
-            self.functions().join("\n    "),
-            actions.join("\n"),
-            self.clear_away(),
-        )
+        actions.extend(self.moves.iter().any(|kind| kind.is_ride).then(call_lift));
+        // A fleet whose lanes lead to no station handles no totes.
+        let has = |service: Service| {
+            !self.draft.stations.restricts(service)
+                || !self.draft.site.offering_to(self.fleet, service).is_empty()
+        };
+        actions.extend(has(Service::Pick).then(|| self.load()));
+        actions.extend(has(Service::Drop).then(|| self.unload()));
+        actions.extend(self.batteries.then(|| self.recharge()));
+        Vec::from_iter(actions.iter().map(Action::text)).join("\n")
+    }
+
+    fn parked(&self) -> &'static str {
+        match self.parking {
+            true => {
+                "  (:derived (parked ?r - robot)\n    (exists (?p - place) (and (robot-at ?r ?p) (parking ?p))))\n\n"
+            }
+            false => "",
+        }
     }
 
     fn predicates(&self) -> Vec<String> {
+        let way = self.draft.way(self.fleet);
         let mut predicates = those([
             (true, "(robot-at ?r - robot ?p - place)"),
             (true, "(tote-at ?t - tote ?p - place)"),
             (true, "(carries ?r - robot ?t - tote)"),
             (true, "(empty ?r - robot)                 ; carries nothing"),
             (true, "(free ?p - place)                  ; no robot is there"),
-            (self.pick_stations, "(can-load ?p - place)"),
-            (self.drop_stations, "(can-unload ?p - place)"),
-            (self.batteries, "(charger ?p - place)"),
+            (self.pick_stations, &format!("({} ?p - place)", self.own("can-load"))),
+            (self.drop_stations, &format!("({} ?p - place)", self.own("can-unload"))),
+            (self.batteries, &format!("({} ?p - place)", self.own("charger"))),
+            (self.parking, "(parking ?p - place)"),
+            (self.parking, "(parked ?r - robot)"),
             (self.doors, "(open ?d - door)                   ; only an observation changes it"),
             (self.lifts, "(lift-at ?l - lift ?v - level)"),
             (self.lifts, "(lobby ?p - place ?l - lift)"),
@@ -109,8 +177,9 @@ impl Domain {
             (self.zones, "(clear ?z - zone)                  ; no robot is in it"),
             (self.crossings, "(unused ?x - crossing)             ; no robot is on its lanes"),
             (true, "(lane ?from ?to - place)           ; a robot can drive this way"),
-            (self.empty_only, "(empty-only ?from ?to - place)"),
-            (self.loaded_only, "(loaded-only ?from ?to - place)"),
+            (way.is_some(), &format!("({} ?from ?to - place)", way.as_deref().unwrap_or_default())),
+            (self.empty_only, &format!("({} ?from ?to - place)", self.own("empty-only"))),
+            (self.loaded_only, &format!("({} ?from ?to - place)", self.own("loaded-only"))),
             (
                 self.guards,
                 "(guarded ?from ?to - place)        ; the lane needs what one of the `lane-` facts names",
@@ -123,8 +192,8 @@ impl Domain {
 
     fn functions(&self) -> Vec<String> {
         those([
-            (true, "(travel-time ?from ?to - place)"),
-            (self.lifts, "(ride-time ?from ?to - place ?l - lift)"),
+            (true, &format!("({} ?from ?to - place)", self.own("travel-time"))),
+            (self.lifts, &format!("({} ?from ?to - place ?l - lift)", self.own("ride-time"))),
             (self.lifts, "(call-time ?from ?to - level)"),
             (self.batteries, "(charge ?r - robot)                ; in percent"),
             (self.batteries, "(drain)                            ; percent for a second of travel"),
@@ -133,11 +202,17 @@ impl Domain {
     }
 
     fn movement(&self, kind: Move) -> Action {
-        let time = if kind.is_ride { "(ride-time ?from ?to ?l)" } else { "(travel-time ?from ?to)" };
-        let mut action = Action::new(&kind.action(), &typed_way(kind), time);
+        let time = match kind.is_ride {
+            true => format!("({} ?from ?to ?l)", self.own("ride-time")),
+            false => format!("({} ?from ?to)", self.own("travel-time")),
+        };
+        let mut action = Action::new(&kind.action(), &typed_way(kind), &time);
         action.needs("(robot-at ?r ?from)");
         if !kind.is_ride {
             action.needs("(lane ?from ?to)");
+        }
+        if let Some(way) = self.draft.way(self.fleet) {
+            action.needs(&format!("({way} ?from ?to)"));
         }
         if kind != Move::default() {
             let equipment = Vec::from_iter(kind.equipment().into_iter().map(|(variable, _)| variable));
@@ -170,10 +245,10 @@ impl Domain {
             action.at_end("(clear ?old)");
         }
         if self.empty_only {
-            action.needs("(imply (empty-only ?from ?to) (empty ?r))");
+            action.needs(&format!("(imply ({} ?from ?to) (empty ?r))", self.own("empty-only")));
         }
         if self.loaded_only {
-            action.needs("(imply (loaded-only ?from ?to) (not (empty ?r)))");
+            action.needs(&format!("(imply ({} ?from ?to) (not (empty ?r)))", self.own("loaded-only")));
         }
         if self.batteries {
             action.needs(&format!("(>= (charge ?r) (* {time} (drain)))"));
@@ -185,7 +260,7 @@ impl Domain {
     fn load(&self) -> Action {
         let mut action = Action::handling(Service::Pick);
         if self.pick_stations {
-            action.needs("(can-load ?p)");
+            action.needs(&self.station(Service::Pick));
         }
         action.takes("(tote-at ?t ?p)");
         action.takes("(empty ?r)");
@@ -196,7 +271,7 @@ impl Domain {
     fn unload(&self) -> Action {
         let mut action = Action::handling(Service::Drop);
         if self.drop_stations {
-            action.needs("(can-unload ?p)");
+            action.needs(&self.station(Service::Drop));
         }
         action.takes("(carries ?r ?t)");
         action.at_end("(tote-at ?t ?p)");
@@ -204,8 +279,23 @@ impl Domain {
         action
     }
 
+    fn recharge(&self) -> Action {
+        let duration = "(+ 1 (* (- 100 (charge ?r)) (charging-time)))";
+        let mut action = Action::at_place(action_for(Service::Charge), "?p - place", duration);
+        action.needs(&self.station(Service::Charge));
+        action.at_end("(assign (charge ?r) 100)");
+        action
+    }
+
+    fn station(&self, service: Service) -> String {
+        format!("({} ?p)", self.own(station_predicate(service)))
+    }
+
     fn clear_away(&self) -> String {
-        let station = if self.pick_stations { " (can-load ?p)" } else { "" };
+        let fleets = (0..self.draft.site.fleet_count()).filter(|_| self.pick_stations);
+        let station =
+            BTreeSet::from_iter(fleets.map(|fleet| format!(" ({} ?p)", self.draft.own("can-load", fleet))));
+        let station = String::from_iter(station);
         let zone = match self.zones {
             true => {
                 "
@@ -239,14 +329,6 @@ fn call_lift() -> Action {
     action.needs("(on-level ?p ?to)");
     action.takes("(lift-at ?l ?from)");
     action.at_end("(lift-at ?l ?to)");
-    action
-}
-
-fn recharge() -> Action {
-    let duration = "(+ 1 (* (- 100 (charge ?r)) (charging-time)))";
-    let mut action = Action::at_place(action_for(Service::Charge), "?p - place", duration);
-    action.needs("(charger ?p)");
-    action.at_end("(assign (charge ?r) 100)");
     action
 }
 

@@ -15,11 +15,15 @@ pub(crate) struct Draft {
     pub stations: Stations,
     pub placement: Placement,
     pub names: Names,
+    /// The predicates and functions of which each kind of robot has its own.
+    pub(super) split: BTreeSet<&'static str>,
 }
 
 /// The objects of the problem, by their indices in the site, the exclusion and the placement.
 pub(crate) struct Names {
     pub robots: Vec<String>,
+    /// The type of each fleet's robots; none if there is only one fleet.
+    pub kinds: Vec<String>,
     pub totes: Vec<String>,
     pub places: Vec<String>,
     /// Those on lanes.
@@ -40,7 +44,21 @@ impl Draft {
         placement: Placement,
     ) -> Draft {
         let names = Names::new(&site, &exclusion, &placement);
-        Draft { site, robot_size, exclusion, stations, placement, names }
+        let split = super::kinds::split(&site);
+        Draft { site, robot_size, exclusion, stations, placement, names, split }
+    }
+
+    /// What a fleet's domain calls a predicate or function.
+    pub(super) fn own(&self, name: &str, fleet: usize) -> String {
+        match self.names.kinds.get(fleet).filter(|_| self.split.contains(name)) {
+            Some(kind) => format!("{name}-for-{kind}"),
+            None => name.to_owned(),
+        }
+    }
+
+    /// The predicate that lists a fleet's lanes and rides, if there are several fleets.
+    pub(super) fn way(&self, fleet: usize) -> Option<String> {
+        self.names.kinds.get(fleet).map(|kind| format!("way-for-{kind}"))
     }
 }
 
@@ -66,6 +84,10 @@ impl Names {
             levels: levels.into_iter().map(|at| (at, namer.name(&site.levels[at].name, "level-"))).collect(),
             zones: numbered(namer, "zone", exclusion.zones.members.len()),
             crossings: numbered(namer, "crossing", exclusion.crossings.members.len()),
+            kinds: match site.fleet_count() {
+                1 => Vec::new(),
+                _ => site.fleets.iter().map(|fleet| namer.name(fleet, "fleet-")).collect(),
+            },
         }
     }
 }

@@ -2,7 +2,9 @@
 
 mod domain;
 mod draft;
+mod kinds;
 mod moves;
+mod parking;
 mod problem;
 mod settings;
 

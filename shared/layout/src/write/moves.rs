@@ -36,9 +36,11 @@ impl Move {
         (kind, objects.into_iter().map(String::as_str).collect())
     }
 
-    /// Those that the site has.
-    pub fn all(draft: &Draft) -> BTreeSet<Move> {
-        (0..draft.site.lanes.len()).map(|lane| Move::along(draft, lane).0).collect()
+    /// Those that a fleet has.
+    pub fn all(draft: &Draft, fleet: usize) -> BTreeSet<Move> {
+        let own =
+            (0..draft.site.lanes.len()).filter(|&lane| draft.site.lanes[lane].terms.contains_key(&fleet));
+        own.map(|lane| Move::along(draft, lane).0).collect()
     }
 
     /// Whether it is a drive that needs more than `lane` and `free`.

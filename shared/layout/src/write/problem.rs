@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use lamma_world::internal::{Generator, LEAST_TRAVEL_TIME};
 
 use super::draft::Draft;
+use super::kinds::station_predicate;
 use super::moves::Move;
 use crate::site::{Load, Service};
 
@@ -19,7 +20,12 @@ impl Draft {
     pub fn problem(&self) -> String {
         let names = &self.names;
         let mut problem = Generator::new(0);
-        problem.declare_named(&names.robots, "robot");
+        for fleet in 0..self.site.fleet_count() {
+            let robots =
+                names.robots.iter().zip(&self.placement.robots).filter(|(_, robot)| robot.fleet == fleet);
+            let kind = names.kinds.get(fleet).map_or("robot", String::as_str);
+            problem.declare_named(&Vec::from_iter(robots.map(|(name, _)| name.as_str())), kind);
+        }
         problem.declare_named(&names.totes, "tote");
         problem.declare_named(&names.places, "place");
         for (names, kind) in [(&names.doors, "door"), (&names.lifts, "lift"), (&names.levels, "level")] {
@@ -55,9 +61,21 @@ impl Draft {
 
     fn station_facts(&self) -> Vec<String> {
         let place = |&node: &usize| &self.names.places[node];
-        let mut lines = facts("can-load", self.stations.picks.iter().flatten().map(place));
-        lines.extend(facts("can-unload", self.stations.drops.iter().flatten().map(place)));
-        lines.extend(facts("charger", self.site.offering(Service::Charge).iter().map(place)));
+        let mut lines = Vec::new();
+        for service in Service::ALL.into_iter().filter(|service| self.stations.restricts(*service)) {
+            let predicate = station_predicate(service);
+            if !self.split.contains(predicate) {
+                lines.extend(facts(predicate, self.site.offering(service).iter().map(place)));
+                continue;
+            }
+            for fleet in 0..self.site.fleet_count() {
+                lines.extend(facts(
+                    &self.own(predicate, fleet),
+                    self.site.offering_to(fleet, service).iter().map(place),
+                ));
+            }
+        }
+        lines.extend(facts("parking", self.parking_places().iter().map(place)));
         lines
     }
 
@@ -114,17 +132,30 @@ impl Draft {
     fn lane_facts(&self, index: usize) -> String {
         let lane = &self.site.lanes[index];
         let way = format!("{} {}", self.names.places[lane.from], self.names.places[lane.to]);
-        let time = self.site.travel_time(lane).max(LEAST_TRAVEL_TIME);
         let (kind, equipment) = Move::along(self, index);
-        let mut line = match lane.lift {
-            Some(lift) => format!("(= (ride-time {way} {}) {time:.2})", self.names.lifts[&lift]),
-            None => format!("(lane {way}) (= (travel-time {way}) {time:.2})"),
-        };
-        match lane.load {
-            Load::Any => {}
-            Load::EmptyOnly => line += &format!(" (empty-only {way})"),
-            Load::LoadedOnly => line += &format!(" (loaded-only {way})"),
+        let mut parts = Vec::from_iter(lane.lift.is_none().then(|| format!("(lane {way})")));
+        for (&fleet, terms) in &lane.terms {
+            let time = self.site.travel_time(lane, terms).max(LEAST_TRAVEL_TIME);
+            let term = match lane.lift {
+                Some(lift) => format!("{} {way} {}", self.own("ride-time", fleet), self.names.lifts[&lift]),
+                None => format!("{} {way}", self.own("travel-time", fleet)),
+            };
+            let restriction = match terms.load {
+                Load::Any => None,
+                Load::EmptyOnly => Some(self.own("empty-only", fleet)),
+                Load::LoadedOnly => Some(self.own("loaded-only", fleet)),
+            };
+            let own = restriction
+                .into_iter()
+                .chain(self.way(fleet))
+                .map(|predicate| format!("({predicate} {way})"));
+            for part in [format!("(= ({term}) {time:.2})")].into_iter().chain(own) {
+                if !parts.contains(&part) {
+                    parts.push(part);
+                }
+            }
         }
+        let mut line = parts.join(" ");
         if kind.is_guarded() {
             line += &format!(" (guarded {way})");
         }

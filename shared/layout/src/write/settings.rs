@@ -22,6 +22,7 @@ on_lost = "clear-away"
 [phrases]
 tote-at = ["bring {0} to {1}"]
 "#;
+const PARKING_PHRASES: &str = "parked = [\"park {0}\"]\n";
 /// See [`Site::charge_levels`].
 const DEFAULT_CHARGE_LEVELS: [f64; 2] = [30.0, 90.0];
 /// Between two levels in pictures, in metres.
@@ -31,11 +32,10 @@ impl Draft {
     pub fn settings(&self) -> Result<String> {
         let (site, names) = (&self.site, &self.names);
         let mut text = HEAD.to_owned();
-        if site.has_chargers() {
-            let [low, high] = site.charge_levels.unwrap_or(DEFAULT_CHARGE_LEVELS);
-            text +=
-                &format!("\n[idle]\nwhen = \"(< (charge ?r) {low})\"\ngoal = \"(>= (charge ?r) {high})\"\n");
+        if !self.parking_places().is_empty() {
+            text += PARKING_PHRASES;
         }
+        text += &self.idle_rule();
         text += &table("[names]", self.labels())?;
         let addresses = names.robots.iter().zip(&self.placement.robots);
         text += &table(
@@ -61,6 +61,18 @@ impl Draft {
         Ok(text)
     }
 
+    fn idle_rule(&self) -> String {
+        let [low, high] = self.site.charge_levels.unwrap_or(DEFAULT_CHARGE_LEVELS);
+        let table = match (self.site.has_chargers(), self.parks_idle_robots()) {
+            (false, false) => return String::new(),
+            (false, true) => "goal = \"(parked ?r)\"".to_owned(),
+            (true, false) => format!("when = \"(< (charge ?r) {low})\"\ngoal = \"(>= (charge ?r) {high})\""),
+            // With the higher level, a robot would recharge each time that it is parked. `recharge` fills the battery anyway.
+            (true, true) => format!("goal = \"(and (parked ?r) (>= (charge ?r) {low}))\""),
+        };
+        format!("\n[idle]\n{table}\n")
+    }
+
     /// The labels that say more than the place's name.
     fn labels(&self) -> impl Iterator<Item = (&String, BTreeSet<&String>)> {
         let labels = self.names.places.iter().zip(&self.site.nodes).map(|(name, node)| {
@@ -69,35 +81,52 @@ impl Draft {
         labels.filter(|(_, labels)| !labels.is_empty())
     }
 
-    fn edges(&self) -> impl Iterator<Item = (String, LayoutEdge)> {
-        let lanes = self.site.lanes.iter().filter(|lane| lane.lift.is_none());
-        lanes.filter(|lane| lane.id.is_some() || lane.max_speed.is_some()).map(|lane| {
+    fn edges(&self) -> Vec<(String, LayoutEdge)> {
+        let mut edges = Vec::new();
+        for lane in self.site.lanes.iter().filter(|lane| lane.lift.is_none()) {
             let [from, to] = [lane.from, lane.to].map(|node| &self.names.places[node]);
-            let id = lane.id.clone().unwrap_or_else(|| format!("{from}-{to}"));
-            let edge = LayoutEdge { id, max_speed: lane.max_speed, loaded_id: lane.loaded_id.clone() };
-            (format!("\"{from} {to}\""), edge)
-        })
+            let own = lane.terms.iter().map(|(&fleet, terms)| {
+                let id = terms.id.clone().unwrap_or_else(|| format!("{from}-{to}"));
+                let edge = LayoutEdge { id, max_speed: terms.max_speed, loaded_id: terms.loaded_id.clone() };
+                (fleet, (terms.id.is_some() || terms.max_speed.is_some()).then_some(edge))
+            });
+            edges.extend(self.rows(&format!("{from} {to}"), own.collect()));
+        }
+        edges
     }
 
     fn actions(&self) -> Vec<(String, LayoutAction)> {
         let mut actions = Vec::new();
         for service in Service::ALL {
-            if service == Service::Charge && !self.site.has_chargers() {
+            if self.stations.restricts(service) && self.site.offering(service).is_empty() {
                 continue;
             }
             let name = action_for(service);
-            let action =
-                |parameters| LayoutAction { action_type: service.action_type().to_owned(), parameters, blocking: None };
+            let action = |parameters| LayoutAction {
+                action_type: service.action_type().to_owned(),
+                parameters,
+                blocking: None,
+            };
             actions.push((name.to_owned(), action(Parameters::new())));
             for (place, node) in self.names.places.iter().zip(&self.site.nodes) {
-                if let Some(parameters) =
-                    node.services.get(&service).filter(|parameters| !parameters.is_empty())
-                {
-                    actions.push((format!("\"{name} {place}\""), action(parameters.clone())));
-                }
+                let offered = node.services.iter().filter(|((offered, _), _)| *offered == service);
+                let own =
+                    offered.map(|(&(_, fleet), it)| (fleet, (!it.is_empty()).then(|| action(it.clone()))));
+                actions.extend(self.rows(&format!("{name} {place}"), own.collect()));
             }
         }
         actions
+    }
+
+    /// One row if the fleets agree. Otherwise each has its own, whose key ends in its kind of robot.
+    fn rows<T: PartialEq>(&self, key: &str, mut values: Vec<(usize, Option<T>)>) -> Vec<(String, T)> {
+        if values.windows(2).all(|pair| pair[0].1 == pair[1].1) {
+            return Vec::from_iter(values.pop().and_then(|(_, value)| Some((format!("\"{key}\""), value?))));
+        }
+        let row = |(fleet, value): (usize, Option<T>)| {
+            Some((format!("\"{key} {}\"", self.names.kinds[fleet]), value?))
+        };
+        values.into_iter().filter_map(row).collect()
     }
 }
 

@@ -7,12 +7,20 @@ use super::locations::{Operations, allowed_operations, parameters};
 use super::properties::{properties, property};
 use crate::error::{LayoutError, Result};
 use crate::formats::field::LEAST_SPEED;
+use crate::formats::unread;
 use crate::formats::xml::Element;
-use crate::site::{Lane, Level, Node, Site, Vehicle};
+use crate::site::{Lane, Level, Node, Site, Terms, Vehicle};
 use crate::text::list;
 
 /// Points whose heights differ by so many millimetres, with none between, are on different levels.
 const STOREY: i64 = 2000;
+/// The attributes, children and properties of points and paths that are used, or listed in other words.
+const READ: &str = "name id type positionX positionY positionZ xPosition yPosition zPosition vehicleOrientationAngle \
+                    sourcePoint destinationPoint length maxVelocity maxReverseVelocity locked routingCost property \
+                    outgoingPath pointLayout pathLayout peripheralOperation vehicleEnvelope vda5050:mapId";
+/// The same for the properties of vehicles. Their messages have the interface's name and the version.
+const READ_OF_VEHICLES: &str = "vda5050:manufacturer vda5050:serialNumber vda5050:mapId vda5050:rechargeOperation \
+                                vda5050:interfaceName vda5050:version tcs:preferredAdapterClass";
 
 #[derive(Default)]
 struct Reader {
@@ -38,8 +46,8 @@ pub(in crate::formats) fn read(text: &str) -> Result<Site> {
     let model = Element(document.root_element());
     let mut reader = Reader::default();
     reader.site.format = "an openTCS model";
-    reader.vehicles(model)?;
     reader.points(model)?;
+    reader.vehicles(model)?;
     let drawing = Drawing::of(model)?;
     model.children("path").try_for_each(|path| reader.path(path, &drawing))?;
     for path in paths_with_old_curves(model) {
@@ -81,6 +89,10 @@ fn address([manufacturer, serial]: [Option<&str>; 2]) -> Option<String> {
     parts.iter().all(is_level).then(|| parts.join("/"))
 }
 
+fn is_among(keys: &str, key: &str) -> bool {
+    keys.split_whitespace().any(|known| known.eq_ignore_ascii_case(key))
+}
+
 impl Reader {
     fn vehicles(&mut self, model: Element<'_>) -> Result<()> {
         let site = &mut self.site;
@@ -95,7 +107,15 @@ impl Reader {
                     name.clone(),
                 );
             }
-            site.vehicles.push(Vehicle { name, node: None, address });
+            let start = property(vehicle, "loopback:initialPosition");
+            let node = start.and_then(|point| self.points.get(point)).copied();
+            if start.is_some() && node.is_none() {
+                site.leave_out("initial positions that are no point", name.clone());
+            }
+            for (key, value) in properties(vehicle).filter(|(key, _)| !is_among(READ_OF_VEHICLES, key)) {
+                unread::note(site, key, value, &name);
+            }
+            site.vehicles.push(Vehicle { name, node, model: None, address });
             // Before version 6, a vehicle had only a length.
             let outline = vehicle.children("boundingBox").next().unwrap_or(vehicle);
             if let Some(length) = outline.optional_number("length")?.filter(|length| *length > 0.0) {
@@ -165,8 +185,15 @@ impl Reader {
         if element.children("vehicleEnvelope").next().is_some() {
             self.site.leave_out("envelopes, for which --robot-size stands", id);
         }
-        if properties(element).any(|(name, _)| name.starts_with("vda5050:action.")) {
-            self.site.leave_out("actions on points and paths, which are not sent", id);
+        let attributes = element.0.attributes().map(|attribute| (attribute.name(), attribute.value()));
+        let children =
+            element.0.children().filter(|child| child.is_element()).map(|it| (it.tag_name().name(), "…"));
+        for (key, value) in attributes.chain(children).chain(properties(element)) {
+            if key.starts_with("vda5050:action.") {
+                self.site.leave_out("actions on points and paths, which are not sent", id);
+            } else if !is_among(READ, key) {
+                unread::note(&mut self.site, key, value, id);
+            }
         }
     }
 
@@ -204,7 +231,8 @@ impl Reader {
         for ((from, to), max_speed) in [(from, to), (to, from)].into_iter().zip(speeds) {
             if max_speed.is_some() {
                 self.paths.entry(id.clone()).or_default().push(self.site.lanes.len());
-                self.site.lanes.push(Lane { id: Some(id.clone()), from, to, max_speed, ..lane.clone() });
+                let terms = [(0, Terms { id: Some(id.clone()), max_speed, ..Terms::default() })].into();
+                self.site.lanes.push(Lane { terms, from, to, ..lane.clone() });
             }
         }
         Ok(())
@@ -265,6 +293,12 @@ impl Reader {
             }
             return Ok(());
         }
+        for (key, value) in [kind, location].into_iter().flat_map(properties) {
+            let is_parameter = key.starts_with("vda5050:destinationAction.") && key.contains(".parameter.");
+            if key.starts_with("vda5050:") && !is_parameter {
+                unread::note(&mut self.site, key, value, &name);
+            }
+        }
         let of_type = allowed_operations(kind)?.unwrap_or_default();
         for (link, node) in links.into_iter().zip(nodes) {
             self.site.nodes[node].labels.push(name.clone());
@@ -274,7 +308,7 @@ impl Reader {
                     continue;
                 };
                 let services = &mut self.site.nodes[node].services;
-                services.entry(service).or_insert_with(|| parameters(operation, [kind, location]));
+                services.entry((service, 0)).or_insert_with(|| parameters(operation, [kind, location]));
                 if operation != service.action_type() {
                     self.renamed.insert(format!("`{operation}` as `{}`", service.action_type()));
                 }

@@ -20,7 +20,6 @@ pub(super) struct File {
     levels: Levels,
     coordinate_system: Value,
     reference_level_name: Value,
-    parameters: Value,
     lifts: Value,
 }
 
@@ -75,28 +74,23 @@ impl File {
     /// Each with its name.
     pub fn levels(&self) -> Vec<(&str, Field<'_>)> {
         let levels = self.levels.0.iter();
-        levels.map(|(name, value)| (name.as_str(), Field { value, path: format!("levels.{name}") })).collect()
+        levels.map(|(name, value)| (name.as_str(), Field::new(value, format!("levels.{name}")))).collect()
     }
 
     /// Each with its name.
     pub fn lifts(&self) -> Vec<(&str, Field<'_>)> {
         let lifts = self.lifts.as_object().into_iter().flatten();
-        lifts.map(|(name, value)| (name.as_str(), Field { value, path: format!("lifts.{name}") })).collect()
+        lifts.map(|(name, value)| (name.as_str(), Field::new(value, format!("lifts.{name}")))).collect()
     }
 
     pub fn coordinate_system(&self) -> Field<'_> {
-        Field { value: &self.coordinate_system, path: "coordinate_system".to_owned() }
+        Field::new(&self.coordinate_system, "coordinate_system".to_owned())
     }
 
     /// The index of the level that is named as the reference, or else of the first.
     pub fn reference_level(&self) -> Result<usize> {
-        let name =
-            Field { value: &self.reference_level_name, path: "reference_level_name".to_owned() }.text()?;
+        let name = Field::new(&self.reference_level_name, "reference_level_name".to_owned()).text()?;
         Ok(self.levels.0.iter().position(|level| Some(&level.0) == name.as_ref()).unwrap_or(0))
-    }
-
-    pub fn parameters(&self) -> Field<'_> {
-        Field { value: &self.parameters, path: "parameters".to_owned() }
     }
 
     /// A building's vertex is `[x, y, z, name, …]`, and a nav graph's `[x, y, {…}]`.

@@ -46,11 +46,8 @@ pub(super) fn frames(file: &File, site: &mut Site) -> Result<Vec<Option<Frame>>>
     }
     match file.coordinate_system().text()?.map(|name| name.trim().to_lowercase()).as_deref() {
         None | Some("reference_image") => from_pixels(file, site),
-        Some("cartesian_meters") => {
-            let offset = |key| parameter(&file.parameters(), &[key]).optional_number();
-            let origin = [offset("offset_x")?.unwrap_or(0.0), offset("offset_y")?.unwrap_or(0.0)];
-            everywhere(Frame::scaled(origin, 1.0, 1.0))
-        }
+        // Its offset moves only the simulated world, and not the waypoints of the nav graph.
+        Some("cartesian_meters") => everywhere(Frame::scaled([0.0, 0.0], 1.0, 1.0)),
         Some("wgs84") => {
             let first = levels.iter().map(|(_, level)| level.get("vertices").at(0)).find(Field::is_present);
             let [longitude, latitude] = first.as_ref().map_or(Ok([0.0, 0.0]), coordinates)?;

@@ -7,10 +7,10 @@ use super::frames::{Frame, frames};
 use super::lifts::Lifts;
 use crate::error::{LayoutError, Result};
 use crate::formats::field::{Field, LEAST_SPEED};
-use crate::formats::fleets;
+use crate::formats::{fleets, unread};
 use crate::geometry::Segment;
 use crate::proximity::Grid;
-use crate::site::{Lane, Level, Node, Parameters, Service, Site, Vehicle};
+use crate::site::{Lane, Level, Node, Parameters, Service, Site, Terms, Vehicle};
 
 /// Assumed between levels without an elevation, in metres.
 const STOREY: f64 = 4.0;
@@ -40,13 +40,13 @@ pub(in crate::formats) fn read(text: &str, fleets: &[String]) -> Result<Site> {
     let file = File::parse(text)?;
     let is_building = file.is_building();
     let format = if is_building { "an Open-RMF building" } else { "an Open-RMF nav graph" };
-    let mut site = Site { format, ..Site::default() };
+    let mut site = Site { format, has_separate_blocks: true, ..Site::default() };
     let mut graphs = Vec::new();
     for (index, (name, level)) in file.levels().into_iter().enumerate() {
         let elevation = level.get("elevation").optional_number()?.unwrap_or(STOREY * index as f64);
         site.levels.push(Level { name: name.to_owned(), elevation });
         for lane in level.get("lanes").items()? {
-            graphs.push(graph(&lane)?);
+            graphs.push(graph(&lane.at(2))?);
         }
     }
     if graphs.is_empty() {
@@ -70,8 +70,8 @@ pub(in crate::formats) fn read(text: &str, fleets: &[String]) -> Result<Site> {
 }
 
 /// The fleet of a building's lane.
-fn graph(lane: &Field<'_>) -> Result<String> {
-    let index = parameter(&lane.at(2), &["graph_idx"]);
+fn graph(parameters: &Field<'_>) -> Result<String> {
+    let index = parameter(parameters, &["graph_idx"]);
     Ok(if index.is_present() { index.index()? } else { 0 }.to_string())
 }
 
@@ -80,12 +80,15 @@ impl Reader {
         let vertices = level.get("vertices").items()?;
         let mut lanes = Vec::new();
         for lane in level.get("lanes").items()? {
-            if !self.is_building || self.site.fleets.contains(&graph(&lane)?) {
-                lanes.push((ends(&lane, &vertices)?, lane.at(2)));
+            let parameters = lane.at(2);
+            let graph = graph(&parameters)?;
+            let chosen = self.site.fleets.iter().position(|fleet| *fleet == graph);
+            if let Some(fleet) = if self.is_building { chosen } else { Some(0) } {
+                lanes.push((ends(&lane, &vertices)?, fleet, parameters));
             }
         }
         // Most of a building's vertices belong to walls and floors.
-        let waypoints = BTreeSet::from_iter(lanes.iter().flat_map(|(ends, _)| *ends));
+        let waypoints = BTreeSet::from_iter(lanes.iter().flat_map(|(ends, ..)| *ends));
         let mut nodes = BTreeMap::new();
         for (number, vertex) in vertices.iter().enumerate() {
             let parameters = vertex.at(if self.is_building { 4 } else { 2 });
@@ -93,9 +96,11 @@ impl Reader {
             if waypoints.contains(&number) {
                 let node = self.waypoint(index, number, vertex, &parameters, frame)?;
                 nodes.insert(number, node);
+                let model = parameter(&parameters, &["spawn_robot_type"]).text()?;
                 self.site.vehicles.extend(robot.map(|name| Vehicle {
                     name,
                     node: Some(node),
+                    model,
                     address: None,
                 }));
             } else if let Some(name) = robot {
@@ -103,8 +108,8 @@ impl Reader {
             }
         }
         let first_lane = self.site.lanes.len();
-        for ([from, to], parameters) in lanes {
-            self.lane(nodes[&from], nodes[&to], &parameters)?;
+        for ([from, to], fleet, parameters) in lanes {
+            self.lane(nodes[&from], nodes[&to], fleet, &parameters)?;
         }
         if self.is_building {
             let mut doors = Vec::new();
@@ -139,13 +144,15 @@ impl Reader {
             blocks: self.mutex(parameters)?,
             ..Node::default()
         };
+        let mut offered = Vec::from_iter(get("is_charger").is_true()?.then_some(Service::Charge));
         for (key, services) in STATIONS {
-            if get(key).text()?.is_some() {
-                node.services.extend(services.iter().map(|&service| (service, Parameters::new())));
+            if let Some(station) = get(key).text()? {
+                node.labels.push(station);
+                offered.extend(services);
             }
         }
-        if get("is_charger").is_true()? {
-            node.services.insert(Service::Charge, Parameters::new());
+        for fleet in 0..self.site.fleet_count() {
+            node.services.extend(offered.iter().map(|&service| ((service, fleet), Parameters::new())));
         }
         if get("is_passthrough_point").is_true()? {
             self.site.leave_out("bans on waiting at waypoints", name.clone().unwrap_or(node.id.clone()));
@@ -153,16 +160,20 @@ impl Reader {
         if let Some(dock) = get("dock_name").text()? {
             self.site.leave_out("docking manoeuvres", dock);
         }
+        let label = name.clone().unwrap_or(node.id.clone());
         self.names.push(name);
         let node = self.site.add_node(node);
         self.lifts.locate(node, parameter(parameters, &["lift_cabin", "lift"]).text()?, &mut self.site);
+        unread::note_members(&mut self.site, parameters, &label);
         Ok(node)
     }
 
-    fn lane(&mut self, from: usize, to: usize, parameters: &Field<'_>) -> Result<()> {
+    fn lane(&mut self, from: usize, to: usize, fleet: usize, parameters: &Field<'_>) -> Result<()> {
         let mut lane = self.site.lane(from, to, &[]);
         let limit = parameter(parameters, &["speed_limit"]).optional_number()?;
-        lane.max_speed = limit.filter(|speed| *speed >= LEAST_SPEED);
+        let max_speed = limit.filter(|speed| *speed >= LEAST_SPEED);
+        lane.terms = [(fleet, Terms { max_speed, ..Terms::default() })].into();
+        let label = format!("{} to {}", self.site.nodes[from].id, self.site.nodes[to].id);
         lane.blocks = self.mutex(parameters)?;
         if let Some(name) = parameter(parameters, &["door_name"]).text()? {
             lane.doors.insert(*self.named_doors.entry(name).or_insert_with_key(|name| {
@@ -174,15 +185,13 @@ impl Reader {
             self.site.leave_out("docking manoeuvres", dock);
         }
         if parameter(parameters, &["orientation", "orientation_constraint"]).text()?.is_some() {
-            self.site.leave_out(
-                "orientations",
-                format!("{} to {}", self.site.nodes[from].id, self.site.nodes[to].id),
-            );
+            self.site.leave_out("orientations", label.clone());
         }
         if parameter(parameters, &["bidirectional", "is_bidirectional"]).is_true()? {
             self.site.lanes.push(Lane { from: to, to: from, ..lane.clone() });
         }
         self.site.lanes.push(lane);
+        unread::note_members(&mut self.site, parameters, &label);
         Ok(())
     }
 

@@ -8,7 +8,7 @@ use super::file::File;
 use super::frames::Frame;
 use crate::error::{LayoutError, Result};
 use crate::geometry::Point;
-use crate::site::{Lane, Lift, Site};
+use crate::site::{Lane, Lift, Site, Terms};
 
 /// The floor of a cabin.
 struct Outline {
@@ -111,7 +111,7 @@ impl Lifts {
             for entrance in entrances {
                 let elsewhere =
                     exits.iter().filter(|exit| site.nodes[exit.to].level != site.nodes[entrance.from].level);
-                rides.extend(elsewhere.map(|exit| ride(lift, entrance, exit)));
+                rides.extend(elsewhere.filter_map(|exit| ride(lift, entrance, exit)));
             }
             unused.extend((rides.len() == before).then(|| site.lifts[lift].name.clone()));
         }
@@ -129,16 +129,23 @@ impl Lifts {
     }
 }
 
-fn ride(lift: usize, entrance: &Lane, exit: &Lane) -> Lane {
-    Lane {
+/// `None` if no fleet has both lanes.
+fn ride(lift: usize, entrance: &Lane, exit: &Lane) -> Option<Lane> {
+    let mut terms = BTreeMap::new();
+    for (fleet, first) in &entrance.terms {
+        if let Some(second) = exit.terms.get(fleet) {
+            let max_speed = first.max_speed.into_iter().chain(second.max_speed).reduce(f64::min);
+            terms.insert(*fleet, Terms { max_speed, ..Terms::default() });
+        }
+    }
+    (!terms.is_empty()).then(|| Lane {
+        terms,
         from: entrance.from,
         to: exit.to,
         length: entrance.length + exit.length,
-        max_speed: entrance.max_speed.into_iter().chain(exit.max_speed).reduce(f64::min),
         shape: [&entrance.shape[..], &exit.shape].concat(),
         doors: &entrance.doors | &exit.doors,
         blocks: [&entrance.blocks[..], &exit.blocks].concat(),
         lift: Some(lift),
-        ..Lane::default()
-    }
+    })
 }

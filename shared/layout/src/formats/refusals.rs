@@ -1,0 +1,79 @@
+//! Files that are refused before a reader begins: empty ones, those with too many values, and known formats that are not read.
+
+use super::field::Field;
+use crate::error::{LayoutError, Result};
+
+/// Bounds the memory of a parsed file to about 1 GiB. A LIF grid of the largest size has about a million.
+const MOST_VALUES: usize = 5_000_000;
+
+const DRAW_LANES: &str =
+    "it has no lanes; draw them on it in Open-RMF's traffic editor or openTCS, and import that file";
+const EXPORT_LANES: &str = "export its lanes as LIF, an openTCS model or a Nav2 route graph";
+const SITE_EDITOR: LayoutError = LayoutError::OtherFormat {
+    format: "a file of Open-RMF's site editor",
+    remedy: "export its nav graphs, and import one of them",
+};
+
+pub(super) fn check_text(text: &str) -> Result<()> {
+    let start = text.trim_start();
+    if start.is_empty() {
+        return Err(LayoutError::Empty);
+    }
+    let head = String::from_iter(start.chars().take(2_000));
+    let has_key = |key: &str| head.lines().any(|line| line.trim_start().starts_with(key));
+    let has_tag = |tag: &str| head.starts_with('<') && head.contains(tag);
+    let (format, remedy) = if head.starts_with('(') && has_key("format_version:") {
+        return Err(SITE_EDITOR);
+    } else if has_key("image:") && has_key("resolution:") {
+        ("an occupancy map of ROS", DRAW_LANES)
+    } else if head.contains("PNG\r\n") || ["P2\n", "P5\n", "%PDF"].iter().any(|magic| head.starts_with(magic))
+    {
+        ("a picture", DRAW_LANES)
+    } else if head.split_whitespace().take(2).eq(["0", "SECTION"]) || head.starts_with("AC10") {
+        ("a CAD drawing", DRAW_LANES)
+    } else if has_tag("<sdf") {
+        ("a world of Gazebo", "import the Open-RMF building or nav graph that belongs to it")
+    } else if has_tag("<osm") {
+        ("an OpenStreetMap or Lanelet2 map", EXPORT_LANES)
+    } else if head.starts_with("PK\u{3}\u{4}") {
+        ("a ZIP archive", "unpack it, and import the layout in it")
+    } else {
+        return check_size(text);
+    };
+    Err(LayoutError::OtherFormat { format, remedy })
+}
+
+/// Counts what begins a value in JSON, YAML or XML. An object needs the memory of several.
+fn check_size(text: &str) -> Result<()> {
+    let is_json = text.trim_start().starts_with('{');
+    let mut values = 0;
+    let mut before = b' ';
+    for byte in text.bytes() {
+        values += match (before, byte) {
+            (_, b'{') => 2,
+            (_, b',' | b'[' | b'<' | b'=') => 1,
+            (b'-' | b':', b' ' | b'\n' | b'\r') if !is_json => 1,
+            _ => 0,
+        };
+        if values > MOST_VALUES {
+            return Err(LayoutError::TooManyValues { most: MOST_VALUES });
+        }
+        before = byte;
+    }
+    Ok(())
+}
+
+pub(super) fn check_json(root: &Field<'_>) -> Result<()> {
+    let has = |key: &str| root.get(key).is_present();
+    if has("levels") && (has("format_version") || has("navigation")) {
+        return Err(SITE_EDITOR);
+    }
+    let (format, remedy) = if has("headerId") && has("serialNumber") {
+        ("a message of VDA 5050", "ask the vehicles' integrator for the layout as a LIF file")
+    } else if has("points") && has("paths") {
+        ("a plant model from openTCS's web API", "save it as XML in the model editor")
+    } else {
+        return Ok(());
+    };
+    Err(LayoutError::OtherFormat { format, remedy })
+}
