@@ -1,8 +1,9 @@
 //! What a map shows that does not move: places with positions, lanes and floor tiles.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use lamma_team::record::internal::MapEntry;
+use serde::Serialize;
 
 use super::layout::{Point, distance, layout};
 use super::names::Names;
@@ -21,6 +22,35 @@ pub(crate) struct Site {
     pub is_grid: bool,
     /// The usual distance between neighbouring places.
     pub spacing: f64,
+    pub legend: Legend,
+}
+
+/// The parts of the same names in the `map` event, without indices that are no place.
+#[derive(Default, Serialize)]
+pub(crate) struct Legend {
+    levels: BTreeMap<String, BTreeSet<usize>>,
+    place_marks: BTreeMap<String, BTreeSet<usize>>,
+    lane_marks: BTreeMap<String, BTreeSet<(usize, usize)>>,
+    robot_types: BTreeMap<String, Vec<String>>,
+    time_unit_s: Option<f64>,
+}
+
+impl Legend {
+    fn of(map: &MapEntry) -> Legend {
+        let count = map.places.len();
+        let mut legend = Legend {
+            levels: map.levels.clone(),
+            place_marks: map.place_marks.clone(),
+            lane_marks: map.lane_marks.clone(),
+            robot_types: map.robot_types.clone(),
+            time_unit_s: map.time_unit_s.filter(|seconds| *seconds > 0.0),
+        };
+        for places in legend.levels.values_mut().chain(legend.place_marks.values_mut()) {
+            places.retain(|place| *place < count);
+        }
+        legend.lane_marks.values_mut().for_each(|lanes| lanes.retain(|(from, to)| *from.max(to) < count));
+        legend
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -32,7 +62,7 @@ pub(crate) struct Lane {
 
 impl Site {
     pub fn of_map(map: &MapEntry) -> Option<Site> {
-        let mut site = Site::default();
+        let mut site = Site { legend: Legend::of(map), ..Site::default() };
         for place in &map.places {
             site.places.insert(place);
         }

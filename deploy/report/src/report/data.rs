@@ -234,7 +234,7 @@ fn map(run: &Run, motion: &Motion) -> Value {
         "places": Value::from_iter(places), "things": Value::from_iter(things),
         "lanes": Vec::from_iter(site.lanes.iter().map(|lane| (lane.from, lane.to, lane.both_ways))),
         "tiles": Vec::from_iter(site.tiles.iter().map(|tile| tile.map(Short))), "tile": site.tile_side,
-        "grid": site.is_grid, "spacing": site.spacing, "bounds": site.bounds(),
+        "grid": site.is_grid, "spacing": site.spacing, "bounds": site.bounds(), "legend": site.legend,
     })
 }
 

@@ -10,6 +10,8 @@ use lamma_protocol::record::Entry;
 use lamma_structure::{Layout, Robot};
 use serde::{Deserialize, Serialize};
 
+use super::landmarks;
+use crate::pddl_task::domain_of_robots;
 use crate::run::world::{World, WorldSource};
 
 /// With more lanes per place, robots in effect drive straight from any place to any other.
@@ -39,19 +41,49 @@ pub struct MapEntry {
     pub batteries: Vec<String>,
     /// The predicates and functions that steps take and give back.
     pub resources: Vec<String>,
+    /// The places of each level, if there are several.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub levels: BTreeMap<String, BTreeSet<usize>>,
+    /// The places of each sort, such as `station` and `charger`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub place_marks: BTreeMap<String, BTreeSet<usize>>,
+    /// The ends of the lanes with a `door`, and of the rides in a `lift`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub lane_marks: BTreeMap<String, BTreeSet<(usize, usize)>>,
+    /// The robots of each type, if there are several.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub robot_types: BTreeMap<String, Vec<String>>,
+    /// The world's `time_unit`, in seconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_unit_s: Option<f64>,
 }
 
 /// The event for a PDDL world.
 pub(super) fn entry(source: &WorldSource, world: &World) -> Option<Entry> {
     let World::Team(task) = world else { return None };
     let map = match source.user_world().ok()? {
-        Some(world) => of_task(task, &world.timing, lamma_world::internal::positions(&world.settings)),
-        None => of_task(task, &source.timing().ok()?, &BTreeMap::new()),
+        Some(world) => {
+            let map = of_task(
+                task,
+                world.on_lost.as_ref(),
+                &world.timing,
+                lamma_world::internal::positions(&world.settings),
+            );
+            let time_unit_s =
+                lamma_world::internal::time_unit(&world.settings).map(|unit| unit.as_secs_f64());
+            MapEntry { levels: landmarks::levels(&world.settings, &map.places), time_unit_s, ..map }
+        }
+        None => of_task(task, None, &source.timing().ok()?, &BTreeMap::new()),
     };
     Some(Entry::extension(&map))
 }
 
-fn of_task(task: &TeamTask, timing: &Timing, positions: &BTreeMap<String, [f64; 2]>) -> MapEntry {
+fn of_task(
+    task: &TeamTask,
+    on_lost: Option<&Name>,
+    timing: &Timing,
+    positions: &BTreeMap<String, [f64; 2]>,
+) -> MapEntry {
     let mut state = WorldState::default();
     for item in &task.init {
         match item {
@@ -69,15 +101,14 @@ fn of_task(task: &TeamTask, timing: &Timing, positions: &BTreeMap<String, [f64; 
         .iter()
         .filter(|agent| !agent.name.as_str().is_empty())
         .map(|agent| Robot { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
-    let layout = lamma_structure::World::at_start(
-        &task.domain,
-        timing,
-        &task.objects,
-        &state,
-        robots.collect(),
-        Layout::of,
-    )
-    .unwrap_or_default();
+    let domain = domain_of_robots(&task.domain, on_lost);
+    let read = |world: &lamma_structure::World<'_>| {
+        let layout = Layout::of(world);
+        (landmarks::of_places(world, &layout), landmarks::of_lanes(world, &layout), layout)
+    };
+    let (place_marks, lane_marks, layout) =
+        lamma_structure::World::at_start(&domain, timing, &task.objects, &state, robots.collect(), read)
+            .unwrap_or_default();
     let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();
     let positions: BTreeMap<Name, [f64; 2]> =
         positions.iter().map(|(name, at)| (Name::new(name), *at)).collect();
@@ -97,7 +128,22 @@ fn of_task(task: &TeamTask, timing: &Timing, positions: &BTreeMap<String, [f64; 
         object_at: texts(&object_at),
         batteries: texts(&layout.batteries),
         resources: texts(&layout.resources),
+        place_marks,
+        lane_marks: if direct { BTreeMap::new() } else { lane_marks },
+        robot_types: robot_types(task),
+        ..MapEntry::default()
     }
+}
+
+fn robot_types(task: &TeamTask) -> BTreeMap<String, Vec<String>> {
+    let robots = BTreeSet::from_iter(task.agents.iter().map(|agent| &agent.name));
+    let mut types: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for robot in task.objects.iter().filter(|object| robots.contains(&object.name)) {
+        if let Some(kind) = robot.types.first() {
+            types.entry(kind.to_string()).or_default().push(robot.name.to_string());
+        }
+    }
+    if types.len() > 1 { types } else { BTreeMap::new() }
 }
 
 /// The predicates of several arguments that actions both add and delete.

@@ -4,6 +4,7 @@
 
 mod chronicle;
 mod clock;
+mod landmarks;
 mod map;
 mod model;
 mod opening;

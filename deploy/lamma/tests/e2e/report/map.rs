@@ -180,6 +180,30 @@ fn a_large_run_prints_a_bar_and_a_summary_unless_asked_for_its_steps() {
     assert!(whole.contains("timeline") && whole.matches(" drive ").count() > 40, "{whole}");
 }
 
+#[test]
+fn a_building_shows_its_levels_equipment_and_kinds_of_robot_and_its_times_are_seconds() {
+    let folder = Folder::new("map-building");
+    let Some(mut browser) = Browser::start(&folder) else { return };
+    let map = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/layout/tests/data/tower.building.yaml");
+    succeed(&folder, &["new", "--world", "w", "--map", map, "--fleet", "all", "--goals", "1"]);
+    run(&folder, &["--bus", "inproc", "--no-improve"]);
+    browser.look(1200, false);
+    browser.open(&report(&folder, "run"));
+    let mut all = |selector: &str, value: &str| {
+        browser.ask(&format!("[...document.querySelectorAll('{selector}')].map(it => {value})"))
+    };
+    assert_eq!(all(".level text", "it.textContent"), json!(["L1", "L2"]));
+    let marks = json!(["charger", "parking", "station", "station", "station"]);
+    assert_eq!(all(".floor .place-mark", "it.dataset.mark"), marks);
+    assert_eq!(
+        all(".floor .doors, .floor .rides", "it.getAttribute(`d`).split(`M`).length - 1"),
+        json!([1, 1])
+    );
+    assert_eq!(all(".robot .body", "it.tagName").to_string().matches("path").count(), 1);
+    let verdict = browser.text(".verdict");
+    assert!(verdict.contains(" min") && !verdict.contains("time unit"), "{verdict}");
+}
+
 /// Prints the figures of docs/benchmarks.md.
 #[test]
 #[ignore = "a measurement"]

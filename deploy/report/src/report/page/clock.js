@@ -37,7 +37,7 @@ class Clock {
   set(time) {
     this.time = clamp(time, this.run.from, this.length);
     this.slider.value = this.time;
-    this.label.textContent = `${this.time.toFixed(1)} of ${number(this.length)}`;
+    this.label.textContent = `${this.run.unitSeconds ? this.run.duration(this.time) : this.time.toFixed(1)} of ${this.run.duration(this.length)}`;
     this.slider.setAttribute('aria-valuetext', this.label.textContent);
     this.listeners.forEach(listener => listener(this.time));
   }

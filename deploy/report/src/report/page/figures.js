@@ -20,8 +20,9 @@ function figures(run) {
   const { outcome } = run;
   if (!outcome) return null;
   const cards = outcome.metrics.map(([key, value]) => [...(METRICS[key] || [key, '']), number(value)]);
-  cards.push(['Makespan', 'How long the team took, in time steps: each action takes one unless its domain says otherwise.', number(outcome.makespan)]);
-  cards.push(['Bound', 'Proved lower bound on the makespan for this team and initial state.', number(outcome.bound)]);
+  const unit = run.unitSeconds ? 'by the durations in its domain' : 'in time steps: each action takes one unless its domain says otherwise';
+  cards.push(['Makespan', `How long the team took, ${unit}.`, run.duration(outcome.makespan)]);
+  cards.push(['Bound', 'Proved lower bound on the makespan for this team and initial state.', run.duration(outcome.bound)]);
   const asked = run.of('model');
   const tokens = asked.reduce((sum, call) => sum + call.prompt_tokens + call.completion_tokens, 0);
   if (tokens) cards.push(['Tokens', 'Input and output tokens of the language model.', String(tokens)]);

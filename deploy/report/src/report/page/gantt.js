@@ -71,13 +71,14 @@ class Timeline {
     const overlaps = step => step.end >= this.start && step.start <= this.start + this.span;
     const steps = inView.flatMap(robot => robot.steps.filter(overlaps)).sort((a, b) => a.index - b.index);
     const detailed = steps.length <= MOST_BARS && this.clock.stride * this.unit >= 4;
-    const every = Math.max(run.timed ? 0.1 : 1, roundStep(60 / this.unit));
+    const step = run.unitSeconds ? clockStep(90 * run.unitSeconds / this.unit) / run.unitSeconds : roundStep(60 / this.unit);
+    const every = Math.max(run.timed ? 0.1 : 1, step);
     const ticks = [];
     for (let n = Math.ceil(this.start / every); n * every <= this.start + this.span; n++) ticks.push(n * every);
     const vertical = (time, kind, title) =>
       s('line', { class: kind, x1: this.x(time), x2: this.x(time), y1: 0, y2: height }, title && s('title', {}, title));
     const hadFocus = this.svg.contains(document.activeElement);
-    this.axis.replaceChildren(...ticks.map(t => s('text', { x: this.x(t), y: 15, class: 'tick-label', 'text-anchor': 'middle' }, number(t))));
+    this.axis.replaceChildren(...ticks.map(t => s('text', { x: this.x(t), y: 15, class: 'tick-label', 'text-anchor': 'middle' }, run.duration(t))));
     this.svg.setAttribute('height', height);
     this.svg.replaceChildren(...[
       ticks.map(t => vertical(t, 'tick')),
@@ -198,7 +199,7 @@ class Timeline {
     this.panel.replaceChildren(h('div', {},
       h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`), ` in time step ${run.when(step)}, ${time(step.t)} after the start.`),
       step.kind === 'aborted' && h('p', { class: 'no' }, 'The step was aborted.'),
-      cause && h('p', {}, `It waited ${number(step.waited)} until ${cause.robot} ${told(cause, true)}.`),
+      cause && h('p', {}, `It waited ${run.duration(step.waited)} until ${cause.robot} ${told(cause, true)}.`),
       goals.length > 0 && h('p', {}, 'For: ', own(goals.map(subtask => subtask.text).join('; '))),
       changed && h('p', {}, changed.length ? `It changed: ${changed.join('; ')}.` : 'It changed only the robot’s position.')));
     const top = this.rowOf.get(step.robot) * this.rowHeight;
@@ -229,6 +230,10 @@ class Timeline {
     return rows[row + across] && least(rows[row + across].steps, other => Math.abs(other.start - step.start));
   }
 }
+
+/** The next round number of seconds, minutes or hours, for the ticks of the axis. */
+const clockStep = least => least <= 10 ? roundStep(least)
+  : [15, 30, 60, 120, 300, 600, 900, 1800].find(seconds => seconds >= least) ?? 3600 * roundStep(Math.max(1, least / 3600));
 
 const timedFact = ({ fact, holds, time }) => holds ? `${fact} holds from ${number(time)}` : `deadline: ${fact} ends at ${number(time)}`;
 

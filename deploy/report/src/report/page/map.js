@@ -20,11 +20,12 @@ class MapView {
     this.roster = h('div');
     const keys = ['object', 'open goal', 'delivered', 'waiting', 'step failed', 'lost robot'];
     this.legend = h('ul', { class: 'legend', 'aria-label': 'Legend of the map' }, keys.map(legendKey));
+    this.siteLegend = h('div');
     this.beliefKey = legendKey('wrongly believed');
     this.element = section('map', 'Map', null, clock.element, this.frame,
       h('div', { class: 'filter' }, zoomButtons('map', factor => this.zoomBy(factor)),
         h('label', {}, 'Path of ', this.choice), h('label', {}, this.allPaths, ' All paths')),
-      this.legend, this.now, this.roster);
+      this.legend, this.siteLegend, this.now, this.roster);
     clock.listeners.push(() => this.camera && this.draw());
     onResize(this.frame, () => this.layOut());
   }
@@ -38,7 +39,9 @@ class MapView {
     const short = name => /\d$/.test(name) ? name.match(/\d+$/)[0].slice(-3) : name.slice(0, 2);
     const tags = run.robots.map(short);
     const distinct = new Set(tags).size === tags.length || tags.length > 99;
-    this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i] }));
+    const types = new Map(Object.values(run.map.legend.robot_types).flatMap((robots, type) => robots.map(name => [name, type])));
+    this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i], type: types.get(robot.name) ?? 0 }));
+    fill(this.siteLegend, siteLegend(run.map.legend));
     const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat()),
       ...beliefChanges(run)];
     if (run.hidden.subjects.some(subject => subject.facts[0].place !== null)) this.legend.append(this.beliefKey);
@@ -196,13 +199,37 @@ class MapView {
 
 const legendKey = key => h('li', { class: `key ${key.replace(' ', '-')}` }, key);
 
+/** The marks and the types of robot that this world has. */
+function siteLegend({ place_marks: placeMarks, lane_marks: laneMarks, robot_types: types }) {
+  const icon = (kind, ...parts) => s('svg', { class: `icon ${kind}`, viewBox: '-8 -8 16 16', 'aria-hidden': 'true' }, parts);
+  const keys = [
+    ...Object.keys(placeMarks).map(name => [icon('place-mark', s('path', { d: square([0, 0], 11) }), s('text', { y: 3.3 }, markLetter(name))), name]),
+    laneMarks.door && [icon('doors', s('path', { d: 'M0 -6V6' })), 'door'],
+    laneMarks.lift && [icon('lobbies', s('path', { d: 'M-5 -1L0 -7L5 -1zM-5 1L0 7L5 1z' })), 'lift'],
+    ...Object.keys(types).map((name, type) => [icon('type', outline(type, 6)), name]),
+  ].filter(Boolean);
+  return keys.length > 0 && h('ul', { class: 'legend', 'aria-label': 'Equipment and types of robot' }, keys.map(key => h('li', {}, key)));
+}
+
+/** Each type of robot has its own outline: its corners, and by how many half turns between two of them it is rotated. */
+const OUTLINES = [null, [4, 1], [4, 0], [8, 1], [8, 0]];
+
+function outline(type, r, attributes) {
+  const polygon = OUTLINES[type % OUTLINES.length];
+  if (!polygon) return s('circle', { ...attributes, r });
+  const [corners, turn] = polygon;
+  const reach = r * (corners === 4 ? 1.3 : 1.1);
+  const corner = i => [Math.cos, Math.sin].map(axis => reach * axis(Math.PI * (2 * i + turn) / corners));
+  return s('path', { ...attributes, d: `${polyline(Array.from({ length: corners }, (_, i) => corner(i)))}z` });
+}
+
 const between = ([x1, y1], [x2, y2], part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part];
 
-function robotDot({ robot, tag }, r) {
+function robotDot({ robot, tag, type }, r) {
   const detailed = r >= 6;
-  const gauge = robot.battery && detailed && s('circle', { r: r + 1.5, pathLength: 100, transform: 'rotate(-90)' });
+  const gauge = robot.battery && detailed && outline(type, r + 1.5, { pathLength: 100, transform: 'rotate(-90)' });
   const element = s('g', { 'data-robot': robot.name, style: `--c:${robot.colour}` }, s('title', {}, robot.name),
-    s('circle', { class: 'body', r }), gauge,
+    outline(type, r, { class: 'body' }), gauge,
     detailed && s('text', { y: pixel(r * 0.33), style: `font-size:${pixel(r * (tag.length > 2 ? 0.8 : 0.98))}px` }, tag),
     s('path', { class: 'load', d: square([r * 0.75, -r * 0.75], Math.max(3, r * 0.75)) }),
     robot.absences.length > 0 && s('path', { class: 'cross', d: `M${-r} ${-r}L${r} ${r}M${r} ${-r}L${-r} ${r}` }));

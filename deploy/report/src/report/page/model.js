@@ -38,10 +38,20 @@ function understand(data) {
   run.applied = run.steps.filter(step => step.kind === 'working' || step.kind === 'driving');
   run.fullCharge = run.team.flatMap(robot => robot.battery || []).reduce((most, [, value]) => Math.max(most, value), 1e-9);
   run.timed = run.literals.length > 0 || [...run.applied, ...run.planned].some(step => step.end - step.start !== 1);
-  run.when = step => run.timed ? `${number(step.start)} to ${number(step.end)}` : number(step.start + 1);
+  run.unitSeconds = run.map?.legend.time_unit_s;
+  /** A logical time or a span of it: in seconds and minutes, if the world has a `time_unit`. */
+  run.duration = units => run.unitSeconds ? wallTime(units * run.unitSeconds) : number(units);
+  run.when = step => run.timed ? `${run.duration(step.start)} to ${run.duration(step.end)}` : number(step.start + 1);
   run.subtask = id => run.understood.subtasks.find(subtask => subtask.id === id);
   run.colour = robot => (byName.get(robot) || { colour: 'var(--r0)' }).colour;
   return run;
+}
+
+function wallTime(seconds) {
+  if (seconds < 59.95) return `${number(Number(seconds.toPrecision(seconds < 10 ? 2 : 3)))} s`;
+  const whole = Math.round(seconds);
+  const parts = [[Math.floor(whole / 3600), 'h'], [Math.floor(whole / 60) % 60, 'min'], [whole % 60, 's']];
+  return parts.filter(([count]) => count > 0).map(part => part.join(' ')).join(' ');
 }
 
 const VERBS = {

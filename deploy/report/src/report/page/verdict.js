@@ -4,7 +4,8 @@ function verdict(run) {
   const { outcome, end } = run;
   const kind = (outcome || end || {}).outcome || (run.running ? 'running' : 'broke off');
   const reason = (outcome || {}).reason || (end || {}).reason;
-  const steps = run.applied.length ? ` in ${plural(number(run.length), run.timed && !run.household ? 'time unit' : 'time step')}` : '';
+  const length = run.unitSeconds ? run.duration(run.length) : plural(number(run.length), run.timed && !run.household ? 'time unit' : 'time step');
+  const steps = run.applied.length ? ` in ${length}` : '';
   const victims = unique([...run.of('lost').map(l => l.robot), ...run.of('died').map(l => l.name)]);
   const failed = run.count('refused') + run.count('aborted');
   const although = victims.length ? `, although ${few(victims)} ${victims.length > 1 ? 'were' : 'was'} lost on the way`
@@ -30,7 +31,7 @@ function verdict(run) {
     run.task.instruction && h('blockquote', {}, own(run.task.instruction)),
     reason && h('p', { class: 'reason' }, own(reason)),
     detail && h('p', {}, detail + '.'),
-    run.from > 0 && h('p', {}, `The map, the timeline and the shares begin at time ${number(run.from)}: earlier steps are no longer kept.`),
+    run.from > 0 && h('p', {}, `The map, the timeline and the shares begin at time ${run.duration(run.from)}: earlier steps are no longer kept.`),
     h('p', { class: 'facts' }, [run.task.scene, plural(run.robots.length, 'robot'), plural(run.count('applied'), 'step'), `seed ${run.task.seed ?? 0}`,
       run.task.bus, end && time(end.t), run.begin.clock && new Date(run.begin.clock.unix_us / 1e3).toISOString()
         .replace('T', ' ').slice(0, 16) + ' UTC'].filter(Boolean).join(' · ')));

@@ -15,7 +15,7 @@ function why(run) {
   const bars = robots.map((times, i) => ({ times, name: run.robots[i] }))
     .sort((a, b) => robots.length > ROBOTS_IN_VIEW ? a.times[3] - b.times[3] : 0).map(({ name, times }) => bar(name, times));
   const busiest = (title, what, rows) => rows.length > 0 && h('div', {}, h('h3', {}, title),
-    table(title, [what, 'Busy', 'Time waited for it'], rows.map(row => [own(row.name), share(row.busy), number(row.waited)])));
+    table(title, [what, 'Busy', 'Time waited for it'], rows.map(row => [own(row.name), share(row.busy), run.duration(row.waited)])));
   return section('why', 'Why it takes this long', null,
     h('p', { id: 'bottleneck', class: 'finding' }, own(`Bottleneck: ${bottleneck}.`)), h('p', {}, own(`${path}.`)),
     h('h3', {}, 'Each robot’s time'),
