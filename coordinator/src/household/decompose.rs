@@ -213,7 +213,7 @@ fn candidate(
         subgoal.meant_for = subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
     }
     mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
-    keep_states(&mut mission, &constraints.avoided, facts);
+    keep_states(&mut mission, constraints, facts);
     let read_back = read_back(world, decomposition, &mission);
     Ok(Candidate::new(read_back, mission, &supplement.unused))
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use lamma_bidding::schema::{atoms, named_objects};
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::{Prohibition, Supplement};
+use lamma_lm::answer::WIDENED;
+use lamma_lm::internal::{Constraints, Prohibition, Supplement};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 
@@ -45,16 +46,16 @@ pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals
 /// forbids too much, and the state itself is forbidden instead.
 pub(super) fn keep_states(
     mission: &mut Understanding,
-    avoided: &[(&str, String)],
+    constraints: &Constraints,
     facts: &BTreeSet<GroundAtom>,
 ) {
-    for (predicate, object) in avoided {
+    for (predicate, object) in &constraints.avoided {
         let name = Name::new(object);
         let goals = || mission.subgoals.iter().map(|subgoal| &subgoal.goal);
         let state = Atom { predicate: Name::new(predicate), args: vec![Term::Constant(name.clone())] };
         let has_goal = goals().any(|goal| named_objects(goal).contains(&name));
         // If the state itself is asked for, the instruction contradicts itself, or a chat model has read it otherwise.
-        if !has_goal || goals().flat_map(atoms).any(|atom| *atom == state) {
+        if goals().flat_map(atoms).any(|atom| *atom == state) {
             continue;
         }
         let takes_it = |ban: &Ban| {
@@ -63,10 +64,15 @@ pub(super) fn keep_states(
                 && pattern.first() == Some(&None)
                 && pattern.contains(&Some(object.as_str()))
         };
-        mission.bans.retain(|ban| !takes_it(ban));
-        if !facts.contains(&GroundAtom::new(*predicate, [name])) {
+        if has_goal {
+            mission.bans.retain(|ban| !takes_it(ban));
+        }
+        if !mission.bans.iter().any(takes_it) && !facts.contains(&GroundAtom::new(*predicate, [name])) {
             let condition = Condition::Not(Box::new(Condition::Atom(state)));
             mission.bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
         }
+    }
+    if constraints.is_widened && mission.bans.iter().any(|ban| ban.skill.starts_with("Pickup")) {
+        mission.assumptions.push(format!("{WIDENED}taking what must not be cooked, heated or chilled"));
     }
 }

@@ -82,7 +82,6 @@ pub fn omissions(
         account.restrict(names);
     }
     account.has_bound = supplement.has_deadline();
-    account.quoted.extend(facts.remarks.iter().filter(|remark| named(remark).is_empty()).cloned());
     let object = |entry: &str| {
         let things = request.objects.iter().flat_map(|object| [&object.kind, &object.name]);
         let mut all = things.chain(request.robots.iter().map(|robot| &robot.name));

@@ -55,8 +55,6 @@ pub struct Facts {
     pub deadline: Option<u32>,
     /// The types and objects that it names as instruments.
     pub instruments: Vec<String>,
-    /// The parts that have only a note.
-    pub remarks: Vec<String>,
     pub unused: Vec<String>,
 }
 
@@ -159,7 +157,6 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
                 let failures =
                     said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room, v3).err());
                 errors.extend(failures.map(|why| format!("\"{number}\": {why}")));
-                all.remarks.extend(said.iter().all(|fact| fact.note.is_some()).then(|| part.text.clone()));
             }
         }
         let Facts { mut reading, prohibitions, deadline, instruments, .. } = own;

@@ -70,7 +70,11 @@ fn supplement(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> Su
             facts.prohibitions.iter().any(|it| it.robots.contains(robot))
                 || read.skill.is_none() && has_work(robot)
         };
-        !read.robots.is_empty() && !read.robots.iter().any(is_answered)
+        // An answer has no word for "anything".
+        if read.robots.is_empty() {
+            return read.args.iter().all(Option::is_none);
+        }
+        !read.robots.iter().any(is_answered)
     };
     own.prohibitions.extend(grammar.prohibitions.into_iter().filter(is_open));
     if !own.has_deadline() {

@@ -1,13 +1,15 @@
 //! Acts on a reading, or asks: which of both depends on how likely the reading is.
 
+use std::collections::BTreeSet;
+
 use lamma_domains::kinds::Kinds;
 
-use super::reading::{Reading, THRESHOLD, Wish};
+use super::reading::{Count, Reading, THRESHOLD, Wish};
 use super::room::{Room, spaced};
 use super::subtasks::{in_short, subtasks};
 use super::text::shortened;
-use crate::answer::LEFT_OUT;
-use crate::{Answer, Clarification, Decomposition, Request};
+use crate::answer::{LEFT_OUT, OPEN_CHOICE};
+use crate::{Answer, Clarification, Decomposition, Request, Subtask};
 
 /// Begins the assumption about objects that are named and in no goal.
 pub const UNUSED: &str = "nothing is done with the ";
@@ -84,6 +86,7 @@ fn decomposed(
         }
         subtask.robots.retain(there);
     }
+    assumptions.extend(open_choice(&reading, &subtasks, room));
     if reading.hint && !subtasks.is_empty() {
         assumptions.push(format!("the instruction is a hint: took it as {}", in_short(&subtasks)));
     }
@@ -92,6 +95,22 @@ fn decomposed(
     }
     let confidence = if subtasks.is_empty() { 0.0 } else { reading.confidence() };
     Decomposition { subtasks, assumptions, confidence, bans: reading.bans }
+}
+
+/// The note on the objects that sub-tasks name, where the instruction would accept others of their type.
+fn open_choice(reading: &Reading, subtasks: &[Subtask], room: &Room<'_>) -> Option<String> {
+    let is_open =
+        |wish: &&Wish| matches!(wish.count, Count::Some(count) if count < room.all(&wish.kind).len());
+    let is_chosen = |name: &&str| {
+        reading
+            .wishes
+            .iter()
+            .filter(is_open)
+            .any(|wish| *name != wish.kind && room.kind_of(name) == wish.kind)
+    };
+    let objects = subtasks.iter().flat_map(|subtask| &subtask.goal).map(|entry| entry.object.as_str());
+    let chosen = Vec::from_iter(BTreeSet::from_iter(objects.filter(is_chosen)));
+    (!chosen.is_empty()).then(|| format!("{OPEN_CHOICE}{} taken", chosen.join(", ")))
 }
 
 /// Whether a text has the name of a type in it.

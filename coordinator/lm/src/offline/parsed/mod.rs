@@ -35,6 +35,8 @@ pub struct Constraints {
     pub prohibitions: Vec<Prohibition>,
     /// The states that some of them stand for, each a predicate and an object.
     pub avoided: Vec<(&'static str, String)>,
+    /// Some of them forbid taking an object, where only cooking, heating or chilling it was forbidden.
+    pub is_widened: bool,
     /// In steps, for the whole instruction.
     pub deadline: Option<f64>,
     /// A deadline that cannot be kept as one, and why.
@@ -85,6 +87,7 @@ impl Constraints {
         let steps = Steps { text, room: &room, team: &team, all: &meaning.steps, arbitrary: &arbitrary };
         found.prohibitions = prohibitions::prohibitions(&meaning.forbidden, &room);
         found.avoided = prohibitions::avoided_states(&meaning.forbidden);
+        found.is_widened = prohibitions::is_widened(&meaning.forbidden);
         found.complete = is_complete.then(|| steps.reading()).flatten();
         let is_object = |name: &String| room.kind_of(name) != name;
         let mut wishes = found.complete.iter().flat_map(|it| &it.wishes);

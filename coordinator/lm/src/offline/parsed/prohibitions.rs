@@ -3,6 +3,7 @@
 use lamma_domains::goal::PropertyValue;
 
 use super::Constraints;
+use crate::answer::OPEN_CHOICE;
 use crate::offline::nouns::nouns;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, last_word, spaced};
@@ -88,10 +89,17 @@ pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition
     found
 }
 
+/// The actions that no skill does alone, each with the predicate that it makes true.
+const STATES: [(&str, &str); 3] = [("cook", "cooked"), ("heat", "hot"), ("chill", "cold")];
+
+/// Whether some prohibition of such an action becomes one of taking the object.
+pub fn is_widened(forbidden: &[Forbidden]) -> bool {
+    forbidden.iter().any(|ban| STATES.iter().any(|(action, _)| ban.action == *action))
+}
+
 /// The predicates and objects of what must not be cooked, heated or chilled, where nothing else forbids taking it. For a
 /// goal that moves such an object, its prohibition is too strict.
 pub fn avoided_states(forbidden: &[Forbidden]) -> Vec<(&'static str, String)> {
-    const STATES: [(&str, &str); 3] = [("cook", "cooked"), ("heat", "hot"), ("chill", "cold")];
     let avoided = |ban: &Forbidden| {
         let (_, predicate) = STATES.iter().find(|(action, _)| ban.action == *action)?;
         let [None, Some(object), ..] = &ban.args[..] else { return None };
@@ -186,7 +194,11 @@ impl Constraints {
                 if let (Count::Some(count), 2..) = (wish.count, objects.len()) {
                     each.retain(|(_, own)| *own == wish);
                     each.sort_by_key(|(object, _)| holds(object, &wish.states));
-                    each.truncate(count);
+                    if each.len() > count {
+                        each.truncate(count);
+                        let chosen = Vec::from_iter(each.iter().map(|(object, _)| object.name.as_str()));
+                        reading.notes.push(format!("{OPEN_CHOICE}{} taken", chosen.join(", ")));
+                    }
                     let gap = format!("\"{}\" (too few are left that may be used)", spaced(&wish.kind));
                     reading.gaps.extend((each.len() < count).then_some(gap));
                 }
