@@ -157,6 +157,7 @@ impl Arbiter {
     /// The world or its counters have changed: a new version, and a frame that shows it.
     pub(super) fn changed(&mut self, _: &Recording) {
         self.look();
+        self.update_watched();
         self.tell_new_words();
         self.version.0 += 1;
         self.events.changed(self.now);

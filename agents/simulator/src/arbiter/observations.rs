@@ -1,5 +1,6 @@
 //! Observations: what they settle, what follows from them, and which open steps they contradict.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
@@ -46,16 +47,24 @@ impl Arbiter {
         self.steps.readiness = all;
     }
 
-    /// The facts of these predicates that name the robot, without the start effects of its running step.
+    /// The facts of these predicates that name the robot: without the start effects of its running step, and with all effects
+    /// of the steps that its executor has ended but that still wait for the clock.
     fn facts_about(&self, agent: AgentId, predicates: &[String]) -> Vec<String> {
         let Some(robot) = self.agents.get(agent.index()).map(|spec| &spec.name) else { return Vec::new() };
-        let running = self.steps_of(agent).next();
-        let undone = running.map(|open| open.begun.undo.in_state(&self.state).facts).unwrap_or_default();
+        let mut state = Cow::Borrowed(&self.state);
+        for open in self.steps_of(agent).take_while(|open| open.begun.attempt.is_none()) {
+            for &moment in open.moments_left() {
+                // A step that cannot be applied changes nothing when it ends either.
+                let _ = self.timed.force(state.to_mut(), &open.action, moment, open.duration());
+            }
+        }
+        let running = self.steps_of(agent).find(|open| open.begun.attempt.is_some());
+        let undone = running.map(|open| open.begun.undo.in_state(&state).facts).unwrap_or_default();
         let mut facts = Vec::new();
         for predicate in predicates {
             let first = GroundAtom { predicate: Name::new(predicate), args: Vec::new() };
             let has_predicate = |fact: &&GroundAtom| fact.predicate == first.predicate;
-            let present = self.state.facts.range(&first..).take_while(has_predicate);
+            let present = state.facts.range(&first..).take_while(has_predicate);
             let untouched = present.filter(|fact| !undone.contains_key(fact));
             let restored = undone.iter().filter(|(_, held)| **held).map(|(fact, _)| fact);
             let all = untouched.chain(restored.filter(has_predicate));

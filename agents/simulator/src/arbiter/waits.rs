@@ -125,6 +125,5 @@ impl Arbiter {
         if self.steps.planned.take_if(|planned| *planned == done).is_some() {
             self.run_until(Some(self.time()));
         }
-        self.update_watched();
     }
 }
