@@ -149,13 +149,15 @@ fn inner_nodes(lanes: &[&Lane]) -> Vec<usize> {
 /// Merges a zone with a place or zone if two robots there could each go only where the other is, as on a one-way street
 /// that leaves a zone and enters it again. Says whether it has merged any.
 fn merge_deadlocks(site: &Site, zones: &mut UnionFind) -> bool {
-    let mut exits = vec![BTreeSet::new(); site.nodes.len()];
-    for lane in &site.lanes {
-        exits[lane.from].insert(zones.find(lane.to));
-    }
     let mut forced = BTreeSet::new();
-    for (node, exits) in exits.iter().enumerate().filter(|(_, exits)| exits.len() == 1) {
-        forced.extend(exits.first().map(|&exit| (zones.find(node), exit)));
+    for fleet in 0..site.fleet_count() {
+        let mut exits = vec![BTreeSet::new(); site.nodes.len()];
+        for (lane, _) in site.lanes_of(fleet) {
+            exits[lane.from].insert(zones.find(lane.to));
+        }
+        for (node, exits) in exits.iter().enumerate().filter(|(_, exits)| exits.len() == 1) {
+            forced.extend(exits.first().map(|&exit| (zones.find(node), exit)));
+        }
     }
     let is_deadlock = |&&(a, b): &&(usize, usize)| a != b && zones.sizes[a] > 1 && forced.contains(&(b, a));
     let deadlocks = Vec::from_iter(forced.iter().filter(is_deadlock));

@@ -112,6 +112,8 @@ pub(crate) struct Terms {
     pub loaded_id: Option<String>,
     pub max_speed: Option<f64>,
     pub load: Load,
+    /// Where the fleet may have a trajectory of its own.
+    pub length: Option<f64>,
 }
 
 /// Which vehicles may use a lane.
@@ -276,7 +278,7 @@ impl Site {
         let speed = self.vehicle_speed.unwrap_or(DEFAULT_SPEED).min(terms.max_speed.unwrap_or(f64::INFINITY));
         let riding =
             lane.lift.map(|_| self.lift_time(self.nodes[lane.from].level, self.nodes[lane.to].level));
-        lane.length / speed + riding.unwrap_or(0.0)
+        terms.length.unwrap_or(lane.length) / speed + riding.unwrap_or(0.0)
     }
 
     /// From one level to another.

@@ -102,7 +102,13 @@ fn missing(draft: &Draft) -> Vec<String> {
         (Some(_), Some(_)) => None,
     });
     missing.extend((!draft.site.has_chargers()).then_some("chargers, so robots have no batteries"));
-    missing.into_iter().map(String::from).collect()
+    let mut missing = Vec::from_iter(missing.into_iter().map(String::from));
+    for (fleet, kind) in draft.names.kinds.iter().enumerate() {
+        if draft.site.has_chargers() && draft.site.offering_to(fleet, Service::Charge).is_empty() {
+            missing.push(format!("a charger for {kind}, so its robots have no batteries"));
+        }
+    }
+    missing
 }
 
 fn counted(count: usize, noun: &str) -> String {

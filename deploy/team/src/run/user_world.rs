@@ -9,7 +9,7 @@ use lamma_world::{World, WorldError};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{Failure, diagnostics};
-use crate::pddl_task::warn_of_repairs;
+use crate::pddl_task::{domain_of_robots, warn_of_repairs};
 
 /// The longest name of a robot, in bytes: with a suffix it must fit a file name.
 const LONGEST_NAME: usize = 200;
@@ -104,8 +104,7 @@ pub(super) fn check_robot_names(task: &TeamTask, problem: &Path) -> Result<(), F
 
 /// The words in which instructions for a world are read.
 pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
-    let mut domain = world.task.domain.clone();
-    domain.actions.retain(|action| Some(&action.name) != world.on_lost.as_ref());
+    let domain = domain_of_robots(&world.task.domain, world.on_lost.as_ref());
     let robots = Vec::from_iter(world.task.agents.iter().map(|agent| agent.name.clone()));
     let vocabulary = Vocabulary::new(&domain, &world.task.objects, &robots)
         .with_timed_literals(world.timing.literals.clone());

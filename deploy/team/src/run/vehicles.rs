@@ -27,9 +27,9 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Failure::fault)?;
     let unused = site.unused_lanes().into_iter().take(NAMED);
-    let mut notes = Vec::from_iter(
-        unused.map(|lane| format!("[layout.lanes] \"{lane}\" is no lane of the problem; check its places")),
-    );
+    let mut notes = Vec::from_iter(unused.map(|lane| {
+        format!("[layout.lanes] \"{lane}\" is a lane of no robot; if it should be, check its places")
+    }));
     let mut mistakes = Vec::new();
     for ((url, directory), robots) in fleets {
         let broker: Broker = url.parse().map_err(Failure::bad_input)?;

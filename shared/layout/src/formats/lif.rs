@@ -259,7 +259,9 @@ impl Reader {
             self.site.leave_out("speed limits of 0", id.clone());
         }
         unread::note_members(&mut self.site, properties, &id);
-        lane.terms = [(fleet, Terms { id: Some(id), loaded_id: None, max_speed, load })].into();
+        lane.terms =
+            [(fleet, Terms { id: Some(id), loaded_id: None, max_speed, load, length: Some(lane.length) })]
+                .into();
         self.site.lanes.push(lane);
         Ok(())
     }

@@ -44,7 +44,7 @@ class Timeline {
     const idle = run.team.filter(robot => !busy(robot)).map(robot => robot.name);
     fill(this.notes, h('div', {},
       run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
-        h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(literal)))),
+        h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(this.run, literal)))),
       idle.length > 0 && h('p', {}, `${few(idle)} had nothing to do.`), stepTable(run)));
     this.draw();
     return this.element;
@@ -86,7 +86,7 @@ class Timeline {
       steps.filter(step => detailed || step.index === this.chosen?.index).map(step => this.bar(step)),
       this.critical.checked && this.criticalPath(overlaps),
       detailed && this.arrows(steps),
-      this.literals.map(literal => vertical(literal.time, literal.holds ? 'opening' : 'deadline', timedFact(literal))),
+      this.literals.map(literal => vertical(literal.time, literal.holds ? 'opening' : 'deadline', timedFact(this.run, literal))),
       run.of('replanned').slice(-50).map(line => vertical(line.at, 'anew', `Replanned: ${line.why}`)),
       s('rect', { class: 'names', width: this.left - 2, height }),
       inView.map(robot => [this.marks(robot), s('text', { x: 6, y: this.y(robot.name) + this.barHeight / 2 + 4, class: 'name' },
@@ -121,7 +121,7 @@ class Timeline {
     const chosen = step.index === this.chosen?.index;
     return s('g', { transform: `translate(${x} ${this.y(step.robot)})`, class: `done ${step.kind}${chosen ? ' chosen' : ''}`, role: 'button',
       tabindex: -1, 'data-step': step.index, style: `--c:${this.run.colour(step.robot)}`,
-      'aria-label': `${step.robot}, time step ${this.run.when(step)}: ${told(step, true)}` },
+      'aria-label': `${step.robot}, ${hasClock(this.run) ? 'from' : 'time step'} ${this.run.when(step)}: ${told(step, true)}` },
     s('title', {}, told(step)), s('rect', { width: pixel(width), height: this.barHeight, rx: Math.min(5, width / 4, this.barHeight / 4) }), texts);
   }
 
@@ -197,7 +197,7 @@ class Timeline {
     const cause = step.waited > 0 && run.steps[step.cause];
     const changed = step.subtasks && changes(run, step);
     this.panel.replaceChildren(h('div', {},
-      h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`), ` in time step ${run.when(step)}, ${time(step.t)} after the start.`),
+      h('p', {}, h('strong', {}, `${step.robot} ${told(step, true)}`), ` ${hasClock(run) ? 'from' : 'in time step'} ${run.when(step)}, ${time(step.t)} after the start.`),
       step.kind === 'aborted' && h('p', { class: 'no' }, 'The step was aborted.'),
       cause && h('p', {}, `It waited ${run.duration(step.waited)} until ${cause.robot} ${told(cause, true)}.`),
       goals.length > 0 && h('p', {}, 'For: ', own(goals.map(subtask => subtask.text).join('; '))),
@@ -235,7 +235,10 @@ class Timeline {
 const clockStep = least => least <= 10 ? roundStep(least)
   : [15, 30, 60, 120, 300, 600, 900, 1800].find(seconds => seconds >= least) ?? 3600 * roundStep(Math.max(1, least / 3600));
 
-const timedFact = ({ fact, holds, time }) => holds ? `${fact} holds from ${number(time)}` : `deadline: ${fact} ends at ${number(time)}`;
+const timedFact = (run, { fact, holds, time }) =>
+  holds ? `${fact} holds from ${run.duration(time)}` : `deadline: ${fact} ends at ${run.duration(time)}`;
+
+const hasClock = run => run.timed && run.unitSeconds;
 
 const shorten = (text, width) => text.length * 7 > width ? `${text.slice(0, Math.max(0, Math.floor(width / 7) - 1))}…` : text;
 

@@ -63,7 +63,7 @@ function awards(run) {
     const subtask = run.subtask(award.subtask);
     const text = subtask ? subtask.text : award.goal;
     const others = award.bids.filter(bid => bid.robot !== award.winner).sort((a, b) => a.cost - b.cost)
-      .map(bid => `${bid.robot} in ${plural(bid.cost, run.timed ? 'time unit' : 'step')}`);
+      .map(bid => `${bid.robot} in ${run.unitSeconds ? run.duration(bid.cost) : plural(bid.cost, run.timed ? 'time unit' : 'step')}`);
     const unable = (award.unable || []).map(one => h('li', {}, `${one.robot}: ${one.lacks ? `no ${list(one.lacks, 'or')}` : one.why}`));
     const doing = does(run, award);
     const changed = doing.length && !doing.includes(award.winner)
