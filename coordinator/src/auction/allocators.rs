@@ -198,10 +198,15 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
         }
         None => {
             // Without a plan at hand, a search that cannot keep a deadline would use up half of the time limit.
+            let had_plan = attempts.partial.is_some();
             give_up_late_lots(attempts).await?;
             attempts.exchange.enter(Stage::Planning).await;
             let left = attempts.countdown.left().unwrap_or(Duration::MAX);
-            let most = if attempts.partial.is_some() { WITH_A_PLAN } else { Duration::MAX };
+            let most = match (had_plan, &attempts.partial) {
+                (true, _) => WITH_A_PLAN,
+                (false, Some(_)) => WITH_A_PLAN.max(left / 8),
+                (false, None) => Duration::MAX,
+            };
             let time = if is_all_or_nothing { left } else { most.min(left / 2) };
             optimise::plan_jointly(&market.task, Countdown::from(time))
         }

@@ -81,7 +81,8 @@ async fn allocate_and_improve(
     }
     exchange.enter(Stage::Combining).await;
     // A plan with a bound comes from joint search, which has improved it. Improvers know nothing of delays.
-    let may_change = request.scope != Scope::KeptOnly && !request.has_own_method();
+    let may_change =
+        request.improvement.is_some() && request.scope != Scope::KeptOnly && !request.has_own_method();
     if plan.bound == 0.0 && may_change && request.delays.is_empty() {
         plan = improve(&mut market, plan, countdown).await;
     }

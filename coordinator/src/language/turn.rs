@@ -10,6 +10,7 @@ use lamma_lm::world::{Vocabulary, WorldRequest};
 use lamma_lm::{Clarification, LanguageModel};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
+use lamma_protocol::internal::shell_operand;
 use serde::{Deserialize, Serialize};
 
 use super::interpreted::{Candidate, Interpreted};
@@ -54,7 +55,9 @@ pub(crate) struct Previous {
 impl Previous {
     fn cancellation(&self) -> Verdict {
         let id = &self.id;
-        let rule = self.has_rule.then(|| format!(" Its rule holds until `lamma rule remove {id}`."));
+        let rule = self
+            .has_rule
+            .then(|| format!(" Its rule holds until `lamma rule remove {}`.", shell_operand(id)));
         let rule = rule.unwrap_or_default();
         if !self.is_open && self.asked.is_none() {
             return Verdict::asking(format!(

@@ -1,5 +1,7 @@
 //! Steps that executors carry out: running, in doubt, or failed.
 
+use lamma_bidding::schema::named_objects;
+use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
@@ -126,24 +128,30 @@ impl Coordinator {
 
     /// Why the world state is no evidence for this goal: it names a robot whose vehicle does not confirm that state.
     pub(crate) fn unconfirmed(&self, goal: &Condition) -> Option<String> {
-        let text = goal.to_string();
-        let words = Vec::from_iter(text.split(|c: char| c.is_whitespace() || c == '(' || c == ')'));
+        let is_named = |name: &Name| {
+            // Only the ground goal has the objects of quantifiers, and only the written one those of comparisons.
+            let ground = self.interpreter.ground_condition(goal);
+            named_objects(goal).contains(name)
+                || ground.is_ok_and(|it| it.literals().iter().any(|literal| literal.atom.args.contains(name)))
+        };
         self.fleet.view.status().readiness.iter().find_map(|(agent, readiness)| {
             let why = readiness.unavailable.as_ref().filter(|_| !readiness.watches.is_empty())?;
             let name = self.name_of(*agent);
-            let is_named = words.iter().any(|word| word.eq_ignore_ascii_case(&name));
-            is_named.then(|| format!("{name} does not confirm the goal: {why}"))
+            is_named(&Name::new(&name)).then(|| format!("{name} does not confirm the goal: {why}"))
         })
     }
 
     /// A search that left out a failing action, or a robot that is in doubt or not available, proves nothing about the task.
     pub(crate) fn qualify(&self, kind: OutcomeKind, reason: Option<String>) -> (OutcomeKind, Option<String>) {
-        if kind == OutcomeKind::Success
-            && !self.fleet.standing
-            && let Some(understanding) = &self.mission.understanding
-            && let Some(why) = self.unconfirmed(&understanding.goal.joint())
-        {
-            return (OutcomeKind::GaveUp, Some(why));
+        // A standing team plans for several missions at once, and judges each by itself.
+        let mission = self.mission.understanding.as_ref().filter(|_| !self.fleet.standing);
+        let objection = mission.and_then(|mission| match kind {
+            OutcomeKind::Success => self.unconfirmed(&mission.goal.joint()),
+            OutcomeKind::Infeasible => mission.unproved(reason.as_deref().unwrap_or_default()),
+            _ => None,
+        });
+        if objection.is_some() {
+            return (OutcomeKind::GaveUp, objection);
         }
         let failing = || self.mission.forbidden.first().map(|act| format!("{act} keeps failing"));
         let unavailable = || {

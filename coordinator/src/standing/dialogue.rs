@@ -106,7 +106,9 @@ impl Standing {
 
     /// A mission's instruction has been read.
     pub(super) fn turn_read(&mut self, key: Key, TurnMeaning(verdict): TurnMeaning) {
-        let must_confirm = self.store.get(key).is_some_and(|mission| mission.status.submission.confirm);
+        let settled = if let Verdict::Act(it) = &verdict { it.settles.as_deref() } else { None };
+        let must_confirm = self.store.get(key).is_some_and(|mission| mission.status.submission.confirm)
+            || settled.and_then(|id| self.store.find(id)).is_some_and(|asked| asked.submission.confirm);
         match verdict {
             Verdict::Act(directive) if must_confirm => {
                 self.ask(key, CONFIRMATION.to_owned(), vec![*directive])

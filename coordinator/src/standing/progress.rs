@@ -336,8 +336,13 @@ impl Standing {
         let state = self.core.world_state()?;
         for key in keys {
             let goal = self.store.get(key)?.understanding.as_ref()?.final_goal();
-            if self.core.holds_despite_open_steps(&state, &goal) {
-                self.complete(key);
+            if !self.core.holds_despite_open_steps(&state, &goal) {
+                continue;
+            }
+            match self.core.unconfirmed(&goal) {
+                // It is queued again when that robot is back on duty.
+                Some(why) => self.store.set(key, State::Blocked, Some(why), self.core.now()),
+                None => self.complete(key),
             }
         }
         Some(())

@@ -190,6 +190,11 @@ impl Standing {
         if let Some(agent) = self.store.get(key).and_then(Open::idle_robot) {
             return self.set_back(agent, why);
         }
+        let task = self.store.get(key).and_then(|mission| mission.understanding.as_ref());
+        let (kind, why) = match task.and_then(|task| task.unproved(&why)) {
+            Some(why) if kind == OutcomeKind::Infeasible => (OutcomeKind::GaveUp, why),
+            _ => (kind, why),
+        };
         let roster = self.core.roster();
         let out = roster.off_duty.iter().chain(&roster.resting).chain(roster.unavailable.keys());
         let out = Vec::from_iter(BTreeSet::from_iter(out).into_iter().map(|agent| self.core.name_of(*agent)));

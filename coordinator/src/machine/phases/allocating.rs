@@ -277,13 +277,6 @@ impl Coordinator {
                 reason += &format!(" ({what}: {})", Vec::from_iter(texts).join(", "));
             }
         }
-        // A standing team plans for several missions at once, and judges each by itself.
-        let choice = self.mission.understanding.as_ref().filter(|_| !self.fleet.standing);
-        if let Some(why) =
-            choice.filter(|_| kind == OutcomeKind::Infeasible).and_then(|it| it.unproved(&reason))
-        {
-            return self.finish(OutcomeKind::GaveUp, Some(why));
-        }
         if kind != OutcomeKind::Infeasible || !self.reconsider(&reason) {
             self.finish(kind, Some(reason));
         }

@@ -123,6 +123,10 @@ impl Service {
         self.core.markers()
     }
 
+    pub fn unconfirmed(&self, goal: &Condition) -> Option<String> {
+        self.core.unconfirmed(goal)
+    }
+
     /// Whether a goal holds in the present state, and also while any one robot goes on with its open steps.
     pub fn holds_despite_open_steps(&self, state: &WorldState, goal: &Condition) -> bool {
         let interpreter = self.interpreter();
