@@ -25,8 +25,15 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use cli::{Cli, Command, FaultCommand, Format};
 
+/// For the benchmarks: the stages of planning to leave out. A team's processes inherit it.
+const WITHOUT: &str = "LAMMA_WITHOUT";
+
 /// The whole command, with the arguments of the process.
 pub fn main() -> ExitCode {
+    if let Err(why) = lamma_coordinator::internal::switch_off(&std::env::var(WITHOUT).unwrap_or_default()) {
+        eprintln!("error: {WITHOUT}: {why}");
+        return ExitCode::from(exit::BAD_INPUT);
+    }
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
         Err(error) => {

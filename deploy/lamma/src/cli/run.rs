@@ -170,10 +170,10 @@ pub struct CommonArgs {
     #[arg(long, value_name = "LEVEL", help_heading = "Planning")]
     pub effort: Option<lamma_coordinator::Effort>,
     /// Time for a better plan and a lower bound, in seconds. Each second multiplies the scheduler's effort, too
-    /// [default: a fixed amount of work, about a second].
+    /// [default: a fixed amount of work, up to several seconds].
     #[arg(long, value_parser = seconds, help_heading = "Planning")]
     pub makespan_limit: Option<f64>,
-    /// Keep the robots' own plans: the coordinator looks for no shorter one and no lower bound.
+    /// Keep the first plan: nobody looks for a better one or for a lower bound.
     #[arg(long, conflicts_with = "makespan_limit", help_heading = "Planning")]
     pub no_improve: bool,
     /// What is minimised: metric (the problem's `:metric`, then the makespan) or makespan.

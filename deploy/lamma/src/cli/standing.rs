@@ -73,7 +73,7 @@ fn for_up(arg: Arg) -> Arg {
     let arg = arg.required_unless_present(Resettable::Reset);
     match arg.get_id().as_str() {
         "instruction" | "reading" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort"
-        | "plan_file" | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
+        | "plan_file" | "confirm" | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
         "time_limit" => arg.help("Time limit of each planning round, in seconds"),
         "back" => arg.help("Restart a robot this many seconds after its process has died [default: 1]"),
         "run_dir" => {

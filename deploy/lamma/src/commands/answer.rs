@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use lamma_coordinator::internal::Choice;
 use lamma_coordinator::result::{OutcomeKind, Reading};
 use lamma_lm::internal::{Response, with_answer};
+use lamma_protocol::internal::shell_operand;
 use lamma_team::error::Failure;
 use lamma_team::launch::Launched;
 use lamma_team::run::spec::RunSpec;
@@ -153,6 +154,6 @@ pub fn offer(mission: &MissionStatus) -> Vec<String> {
         1.. if is_blocked || mission.state == State::NeedsClarification => "N, or with words",
         _ => return Vec::new(),
     };
-    let hint = format!("(settle it with: lamma answer {} {how})", mission.submission.id);
+    let hint = format!("(settle it with: lamma answer {} {how})", shell_operand(&mission.submission.id));
     question::numbered(&mission.readings).chain([hint]).collect()
 }

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use lamma_layout::internal::{DEFAULT_ROBOTS, Options, import};
+use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_world::internal::Disconnected;
@@ -16,7 +17,7 @@ pub fn new(args: &NewArgs) -> Result<u8, Failure> {
         return super::phrases::draft(args, folder);
     }
     if let Some(folder) = &args.world {
-        let (what, at) = (world(args, folder)?, folder.display());
+        let (what, at) = (world(args, folder)?, shell_word(folder.display()));
         say(format_args!("{what} is in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}"));
         return Ok(exit::SUCCESS);
     }
@@ -59,7 +60,7 @@ fn prompts(folder: &Path) -> Result<u8, Failure> {
         }
         std::fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e))?;
     }
-    let at = folder.display();
+    let at = shell_word(folder.display());
     say(format_args!(
         "the prompt templates are in {at}: edit them, give each a new version, and run with --lm-prompts {at}"
     ));
@@ -79,7 +80,7 @@ fn identities(args: &NewArgs) -> Result<u8, Failure> {
     })?;
     let order = lamma_team::secure::Order { agents: args.agents, hosts: args.host.clone(), days: args.days };
     lamma_team::secure::write(folder, &order)?;
-    let at = folder.display();
+    let at = shell_word(folder.display());
     say(format_args!(
         "{} identities are in {at}: ca.pem, NAME.pem and NAME-key.pem, rules.json5",
         args.agents + 4

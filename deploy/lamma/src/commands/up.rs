@@ -4,6 +4,7 @@ use std::io::IsTerminal;
 
 use lamma_coordinator::Recovery;
 use lamma_http::internal::{AccessFile, Server};
+use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
@@ -115,6 +116,11 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
             "`lamma up` takes no mission: submit it afterwards with `lamma submit`",
         ));
     }
+    if args.confirm {
+        return Err(Failure::bad_input(
+            "--confirm is for one instruction: give it to `lamma submit` or `lamma run`",
+        ));
+    }
     if args.codmap.is_some()
         || !args.fault.is_empty()
         || args.report
@@ -152,7 +158,7 @@ fn stopped_team(asked: &RunSpec, may_ask: bool) -> Option<TeamDir> {
         let ids = if ids.is_empty() { "none".into() } else { ids.join(", ") };
         eprintln!(
             "note: a stopped team of this world exists (open missions: {ids}); `lamma up --run-dir {}` resumes it",
-            team.path().display()
+            shell_word(team.path().display())
         );
     }
     let last = stopped.last()?;
@@ -181,7 +187,8 @@ fn compare(team: &TeamDir, asked: &RunSpec) -> Result<(), Failure> {
         }
         Likeness::Other => {
             return Err(Failure::bad_input(format!(
-                "{folder} holds a team of another world: resume it with `lamma up --run-dir {folder}` alone, or choose another folder"
+                "{folder} holds a team of another world: resume it with `lamma up --run-dir {}` alone, or choose another folder",
+                shell_word(&folder)
             )));
         }
     }

@@ -179,7 +179,6 @@ fn an_advised_command_quotes_a_folder() {
 }
 
 #[test]
-#[ignore = "`offer` does not quote the id yet"]
 fn an_advised_command_quotes_a_missions_id() {
     let folder = crate::worlds::shipped("advice-id", "warehouse", 1, 1);
     let team = crate::team::Team::up(&folder, &["--world", "w"]);

@@ -14,7 +14,9 @@ pub fn slow_run(folder: &Folder, team: &str) -> std::process::Child {
     let run_dir = folder.0.join("run").display().to_string();
     let args = run_args(README, team, &["--step-ms", "400", "--run-dir", &run_dir]);
     let child = start(folder, &args);
-    eventually(SOON, "the team starts", || pid_of(folder, "robot", Some(0)));
+    let record = folder.0.join("run/record.jsonl");
+    let has_plan = || std::fs::read_to_string(&record).ok()?.contains(r#""kind":"plan""#).then_some(());
+    eventually(SOON, "the plan begins", has_plan);
     child
 }
 
@@ -23,7 +25,7 @@ pub fn slow_run(folder: &Folder, team: &str) -> std::process::Child {
 fn a_killed_robot_is_replaced_by_those_who_can() {
     let folder = Folder::new("kill-robot");
     let child = slow_run(&folder, "robot1,robot17,robot24");
-    std::thread::sleep(Duration::from_millis(1500));
+    std::thread::sleep(Duration::from_millis(500));
     signal(pid_of(&folder, "robot", Some(1)).unwrap(), "KILL");
     let (code, result) = json(&finish(child, Duration::from_secs(15)));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
@@ -38,7 +40,6 @@ fn a_killed_robot_is_replaced_by_those_who_can() {
 fn without_the_killed_robots_skill_the_run_is_infeasible() {
     let folder = Folder::new("kill-only");
     let child = slow_run(&folder, "robot17,robot24");
-    std::thread::sleep(Duration::from_millis(1000));
     signal(pid_of(&folder, "robot", Some(1)).unwrap(), "KILL");
     let (code, result) = json(&finish(child, Duration::from_secs(10)));
     assert_eq!((code, &result["outcome"]), (10, &"infeasible".into()), "{result:#}");
@@ -50,7 +51,6 @@ fn without_the_killed_robots_skill_the_run_is_infeasible() {
 fn a_stopped_robot_does_not_hold_up_the_others_for_ever() {
     let folder = Folder::new("stop-robot");
     let child = slow_run(&folder, "robot1,robot17,robot24");
-    std::thread::sleep(Duration::from_millis(1000));
     signal(pid_of(&folder, "robot", Some(1)).unwrap(), "STOP");
     let (code, result) = json(&finish(child, Duration::from_secs(25)));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");

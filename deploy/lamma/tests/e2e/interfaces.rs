@@ -16,7 +16,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 #[test]
 fn schemathesis_finds_nothing_against_the_openapi_document() {
-    python(&[], "schemathesis", &["http_fuzz", "--examples=3", "--phases=coverage,fuzzing"]);
+    python("schemathesis", &["http_fuzz", "--examples=3", "--phases=coverage,fuzzing"]);
 }
 
 /// A team with HTTP and its live page, which end with the test.

@@ -18,9 +18,9 @@ const ISOLATED: &[&str] = &[
     "sh",
 ];
 
-/// Runs `python -m ARGS` inside `wrapper`, if the package `needed` is installed.
-pub fn python(wrapper: &[&str], needed: &str, args: &[&str]) {
-    assert!(passes(wrapper, needed, args), "{args:?}");
+/// Runs `python -m ARGS`, if the package `needed` is installed.
+pub fn python(needed: &str, args: &[&str]) {
+    assert!(passes(&[], needed, args), "{args:?}");
 }
 
 fn passes(wrapper: &[&str], needed: &str, args: &[&str]) -> bool {
@@ -110,10 +110,10 @@ fn python_tests_4_of_4() {
 
 #[test]
 fn the_benchmark_loses_no_mission_to_kills() {
-    python(&[], "sqlite3", &["benchmark", "--robots=4", "--missions=60", "--kills=5", "--probes=3"]);
+    python("sqlite3", &["benchmark", "--robots=4", "--missions=60", "--kills=5", "--probes=3"]);
 }
 
 #[test]
 fn vehicles_that_brake_never_share_a_place() {
-    python(&[], "sqlite3", &["braking", "--only=safety", "--speed=200", "--robots=3", "--kills=3"]);
+    python("sqlite3", &["braking", "--only=safety", "--speed=200", "--robots=3", "--kills=3"]);
 }
