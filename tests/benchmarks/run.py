@@ -57,9 +57,13 @@ def run(name: str, args: argparse.Namespace, arguments: list[str]) -> bool:
         print("skipped: there is no third-party data; CONTRIBUTING.md says how to lay out $LAMMA_SHARED\n")
         return True
     new = measure(benchmark, program.find(args.lamma), arguments, args.without)
+    old: Result | None
     if args.against:
         print(f"\nThe same with {args.against}:\n", flush=True)
-        old: Result | None = measure(benchmark, program.find(args.against), arguments).result
+        old = measure(benchmark, program.find(args.against), arguments).result
+        if any(table.rows for table in new.result.tables) and not any(table.rows for table in old.tables):
+            print(f"{name} has no figures with {args.against}, so nothing is compared", file=sys.stderr)
+            return False
     else:
         old = stored.load(name)
     is_worse = False

@@ -67,7 +67,7 @@ fn schedules_with_hidden_state_keep_every_invariant() {
     let summary = run_all(&scenarios, 0..schedules, 2, &done, &stop);
     println!("{summary:#?}");
     // `lamma fault sim` has another scenario for the same seed.
-    if let Some((seed, _)) = summary.violations.first() {
+    if let Some((seed, _)) = summary.violations.first_key_value() {
         println!("{}", retell(&scenarios[scenario_of(&scenarios, *seed)], *seed).story.join("\n"));
     }
     assert!(summary.violations.is_empty() && summary.restarts > 0);

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import audit
 import tomllib
-from rig import ROOT, Rig, Team, eventually, fleet
+from rig import ROOT, SCHEMAS, Rig, Team, eventually, fleet
 
 DEMO = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")) / "layouts/Demo-01.xml"
 VICTIMS = ("lamma", "the broker", "a vehicle")
@@ -161,7 +161,7 @@ class Shift:
             "repeated picks": len(repeated),
             'false "done"': len(false),
             "least distance in metres": round(distance, 2),
-            "valid messages": self.rig.check_messages(),
+            "valid messages" if SCHEMAS.is_dir() else "unchecked messages": self.rig.check_messages(),
         }
         for name, figure in figures.items():
             print(f"{name}: {json.dumps(figure, ensure_ascii=False)}")

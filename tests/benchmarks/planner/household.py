@@ -3,7 +3,7 @@
 
     run.py planner-household -- [--tasks 20] [--lamma-p DIR] [--peer-every 10] [--warm 50]
 
-Tasks are generated from the seed: for `kitchen.pddl` beside this file and, with `--lamma-p`, for the domains
+Tasks are generated from the seed: for `tests/planner/kitchen.pddl` and, with `--lamma-p`, for the domains
 `allactionrobot.pddl` (numbers) and `robot1.pddl` of LaMMA-P in that folder (not shipped). Printed are the median and
 the 99th percentile of CPU and wall-clock time, what `/bin/true` and `lamma --version` take alone, and, where Fast
 Downward is found (see ipc.py), how many times longer a call of its `lama-first` takes. Every plan is checked by
