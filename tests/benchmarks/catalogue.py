@@ -104,7 +104,7 @@ BENCHMARKS = {
     ),
     "service": Benchmark(
         "a standing team on a site with two floors, beside nearest-order dispatching",
-        f"{TEAMS}/service.py table --lamma={{lamma}}",
+        f"{TEAMS}/service.py --lamma={{lamma}} table",
         keys=3,
         higher=("Delivered", "Replayed", "Clocked"),
         times=("CPU s an order",),
