@@ -77,7 +77,10 @@ impl Master {
             charge.has_charged = true;
             if now >= charge.highest.1 + charge.patience(self.plateau) {
                 charge.is_on_plateau = true;
-                self.plateau = Some(charge.highest.0);
+                // A level that has never risen may be the charger's fault, and says nothing about the battery.
+                if charge.highest.0 > charge.level_before + LEVEL_ROUNDING {
+                    self.plateau = Some(charge.highest.0);
+                }
             }
             first.is_stopped |= is_reached || charge.is_on_plateau;
             if first.is_stopped && state.is_automatic() {

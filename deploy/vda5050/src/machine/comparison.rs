@@ -18,7 +18,7 @@ const PASSING: Duration = Duration::from_secs(5);
 pub(super) struct Comparison {
     /// The node at which the vehicle stands without an order.
     pub node: Option<Node>,
-    /// The place that must be closed to others. `None` while it drives on its steps' places, or is off the lanes.
+    /// The place that must be closed to others. `None` while it drives on its steps' places or between nodes, or is off the lanes.
     pub occupied: Option<String>,
     /// How many more loads it lists than the world state has, if both say.
     pub gained_loads: Option<i64>,
@@ -43,7 +43,10 @@ impl Master {
         let at = self.floor.locate(state);
         let is_off_order = state.stands() || takeover.is_some();
         let blocked = || self.blocked_node(state);
-        let occupied = is_off_order.then(|| at.or_else(blocked)).flatten().map(|node| node.place.clone());
+        // No step holds the places of a vehicle that drives by itself, so it is followed from node to node.
+        let passed = at.filter(|node| self.has_no_sent_step() && node.id == state.last_node_id);
+        let occupied = if is_off_order { at.or_else(blocked) } else { passed };
+        let occupied = occupied.map(|node| node.place.clone());
         let off_node = (state.stands() && at.is_none()).then(|| Trouble::NotAtNode(state.whereabouts()));
         let doubt = takeover.or(off_node);
         let trouble =

@@ -8,7 +8,7 @@ use super::comparison::{Comparison, takeover};
 use super::ids::{is_own_order, return_order_id};
 use super::orders::{ACCEPTANCE, WorkForm};
 use super::{Master, Open, Stage};
-use crate::message::{ActionStatus, OrderMessage, State};
+use crate::message::{ActionStatus, Factsheet, OrderMessage, State};
 use crate::report::{Failure, Trouble};
 use crate::step::{Action, Drive, Step, StepKind};
 
@@ -23,6 +23,8 @@ const OBSTACLE_ON_LANE: Duration = Duration::from_secs(10);
 const OLD_WARNING: Duration = Duration::from_secs(60);
 /// How long an action may wait if nothing else suggests that the vehicle has skipped it.
 const SLOW_ACTION: Duration = Duration::from_secs(60);
+/// The position of a vehicle that stands may vary by so many metres.
+const JITTER: f64 = 0.2;
 /// How often the order to return is sent.
 const RETURN_ORDERS: u32 = 3;
 
@@ -31,11 +33,16 @@ const RETURN_ORDERS: u32 = 3;
 pub(super) struct Halt {
     reason: Failure,
     since: Duration,
-    /// The vehicle's last node then. Some never say that they drive.
+    /// The vehicle's last node and position then. Some never say that they drive.
     sequence: u64,
+    position: Option<[f64; 2]>,
 }
 
 impl Halt {
+    fn has_moved(&self, state: &State) -> bool {
+        self.position.zip(state.position()).is_some_and(|([a, b], [x, y])| (a - x).hypot(b - y) > JITTER)
+    }
+
     /// The vehicle's own words for it.
     pub fn trouble(&self, now: Duration) -> Option<Trouble> {
         let Failure::Blocked(words) = &self.reason else { return None };
@@ -75,10 +82,16 @@ impl Master {
             return;
         };
         let sequence = state.last_node_sequence_id;
-        let is_same =
-            |halt: &Halt| discriminant(&halt.reason) == discriminant(&reason) && halt.sequence == sequence;
-        let since = self.halt.take().filter(is_same).map_or(now, |halt| halt.since);
-        self.halt = Some(Halt { reason: reason.clone(), since, sequence });
+        // The rest of an order without steps is cancelled also while the vehicle moves.
+        let is_leftover = self.has_no_sent_step();
+        let is_same = |halt: &Halt| {
+            discriminant(&halt.reason) == discriminant(&reason)
+                && halt.sequence == sequence
+                && (is_leftover || !halt.has_moved(state))
+        };
+        let earlier = self.halt.take().filter(is_same);
+        let (since, position) = earlier.map_or((now, state.position()), |halt| (halt.since, halt.position));
+        self.halt = Some(Halt { reason: reason.clone(), since, sequence, position });
         // A survey has no belief, and only looks.
         if self.belief.is_none() || patience.is_none_or(|patience| now < since + patience) {
             return;
@@ -97,7 +110,7 @@ impl Master {
         if state.is_idle() || !is_own_order(&state.order_id) || takeover(state).is_some() {
             return None;
         }
-        if self.knows_all_steps() && !self.steps.iter().any(Open::may_be_sent) {
+        if self.has_no_sent_step() {
             return Some((Failure::Withdrawn, Some(LEFTOVER)));
         }
         if let Some(place) = self.occupied_target(state) {
@@ -163,7 +176,7 @@ impl Master {
         };
         let patience = if first.is_stopped {
             Some(patience)
-        } else if !is_at_node && drive.way_back.is_none() {
+        } else if !is_at_node && way_back(drive, state, &self.contact.factsheet).is_none() {
             // Without its order it would need a person, while the obstacle may go by itself.
             None
         } else if self.old_errors.contains(warning) {
@@ -179,11 +192,11 @@ impl Master {
     /// The order begins at the far end, with a deviation that covers the vehicle. So it has only ids of the layout.
     pub(super) fn return_to_node(&mut self, now: Duration, state: &State, seen: &Comparison) {
         let (Some(first), Some(cancellation)) = (self.steps.front(), &mut self.cancellation) else { return };
-        let Some(back) = first.step.kind.drive().and_then(|drive| drive.way_back.as_deref()) else { return };
+        let Some(drive) = first.step.kind.drive() else { return };
+        let Some(back) = way_back(drive, state, &self.contact.factsheet) else { return };
         let id = return_order_id(&first.step);
         let is_on_lane = matches!(seen.doubt, Some(Trouble::NotAtNode(_)))
             && state.last_node_id == back.to.id
-            && state.position().is_some()
             && [&back.from, &back.to].iter().any(|end| seen.occupied.as_ref() == Some(&end.place));
         let is_due =
             first.stage == Stage::Untracked && cancellation.return_orders_left > 0 && state.order_id != id;
@@ -198,4 +211,10 @@ impl Master {
         self.contact.send_order(now, &order, state);
         self.decided_at = now + ACCEPTANCE;
     }
+}
+
+/// The move back, if the vehicle can be sent on it from the middle of the lane. That needs a deviation that covers it.
+fn way_back<'a>(drive: &'a Drive, state: &State, factsheet: &Factsheet) -> Option<&'a Drive> {
+    let is_covered = state.distance_to(&drive.to).is_some() && factsheet.supports("allowedDeviationXY");
+    drive.way_back.as_deref().filter(|_| is_covered)
 }

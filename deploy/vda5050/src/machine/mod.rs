@@ -63,6 +63,8 @@ struct Open {
     was_at_first_node: bool,
     /// The vehicle has listed its action.
     was_listed: bool,
+    /// The vehicle has left the automatic modes during this work, so staff may complete it.
+    was_taken_over: bool,
     /// What the vehicle has said of the failed action on its edge.
     action_failure: Option<String>,
     /// The likely reason why the vehicle has neither taken nor rejected it.
@@ -207,6 +209,11 @@ impl Master {
         self.belief.as_ref().is_some_and(|belief| belief.steps.iter().all(is_known))
     }
 
+    /// Whether it is certain that no open step accounts for what the vehicle does.
+    fn has_no_sent_step(&self) -> bool {
+        self.knows_all_steps() && !self.steps.iter().any(Open::may_be_sent)
+    }
+
     fn push(&mut self, step: Step, stage: Stage) {
         if step.kind.drive().is_some() {
             step.kind.nodes().for_each(|node| self.floor.add(node));
@@ -221,6 +228,7 @@ impl Master {
             was_sent: false,
             was_at_first_node: false,
             was_listed: false,
+            was_taken_over: false,
             action_failure: None,
             unanswered: None,
         };

@@ -105,6 +105,7 @@ impl Master {
     }
 
     fn work(&mut self, now: Duration, work: &Work, state: &State, seen: &Comparison) -> Outcome {
+        self.steps[0].was_taken_over |= !state.is_automatic();
         let Some(status) = state.action(&self.steps[0].step.id).map(|action| action.action_status) else {
             return self.unlisted_work(now, work, state, seen);
         };
@@ -122,7 +123,9 @@ impl Master {
             ActionStatus::Finished => Outcome::Open,
             // A change of mode fails the action, and staff may then complete a pick. A load that is gone may be anywhere.
             ActionStatus::Failed => {
-                match is_load_changed.filter(|_| work.load_change > 0 && is_at(work, seen)) {
+                let may_be_completed =
+                    self.steps[0].was_taken_over && work.load_change > 0 && is_at(work, seen);
+                match is_load_changed.filter(|_| may_be_completed) {
                     Some(true) => Outcome::Done,
                     Some(false) if !state.is_automatic() => Outcome::Open,
                     Some(false) | None => self.failed_action(state),

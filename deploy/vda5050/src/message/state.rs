@@ -28,6 +28,8 @@ const REJECTIONS: [&str; 16] = [
     "MOBILE_ROBOT_NOT_AVAILABLE",
     "UNKNOWN_MAP_ID",
 ];
+/// The rejections that a vehicle may also report of an order that it has taken.
+const NO_ROUTE: [&str; 2] = ["noRouteError", "NO_ROUTE_TO_TARGET"];
 /// The errors that answer a repeated order, or an instant action that the vehicle had no use for.
 const REMARKS: [&str; 4] =
     ["noOrderToCancel", "NO_ORDER_TO_CANCEL", "SAME_ORDER_UPDATE_ID", "INVALID_INSTANT_ACTION"];
@@ -262,7 +264,8 @@ impl VehicleError {
 
     /// Whether it is about a message, and so says nothing about the vehicle's way.
     pub fn is_about_message(&self) -> bool {
-        self.is_rejection() || REMARKS.contains(&self.error_type.as_str())
+        let error_type = self.error_type.as_str();
+        self.is_rejection() && !NO_ROUTE.contains(&error_type) || REMARKS.contains(&error_type)
     }
 
     pub fn is_rejection(&self) -> bool {

@@ -4,6 +4,8 @@ use std::collections::VecDeque;
 
 use serde_json::{Value, json};
 
+use crate::step::Node;
+
 /// Ticks that an action takes.
 const ACTION_TICKS: u32 = 3;
 /// Ticks between two states without a change.
@@ -40,6 +42,8 @@ pub struct Model {
     pub mode: &'static str,
     pub is_off: bool,
     pub is_unlocalised: bool,
+    /// It gives only the distance from its last node.
+    pub lacks_position: bool,
     pub is_field_violated: bool,
     pub battery: f64,
     /// Percent in a tick, and the level beyond which the battery does not rise.
@@ -67,6 +71,8 @@ pub struct Model {
     /// It stays in front of an edge whose action has failed.
     pub halts: bool,
     pub obstacle: Option<Obstacle>,
+    /// The type of the error with which it reports that.
+    pub obstacle_error: &'static str,
     pub errors: Vec<Value>,
     /// The types of the instant actions that it got, without `stateRequest`.
     pub instant_types: Vec<String>,
@@ -74,6 +80,8 @@ pub struct Model {
     pub entered: Vec<String>,
     pub begun: Vec<String>,
     pub finished: Vec<String>,
+    /// The ids of the edges that it has driven to within the tolerance of their end.
+    pub driven: Vec<String>,
     ticks: u32,
     inbox: VecDeque<(u32, Value)>,
     order: (String, u64),
@@ -112,6 +120,7 @@ impl Model {
             top_level: 100.0,
             finds_load: true,
             lists_requests: true,
+            obstacle_error: "pathBlocked",
             ..Model::default()
         }
     }
@@ -281,7 +290,7 @@ impl Model {
         if let Some(Obstacle { level, .. }) =
             self.obstacle.as_ref().filter(|it| it.before == id && left <= it.distance)
         {
-            let error = json!({"errorType": "pathBlocked", "errorLevel": level});
+            let error = json!({"errorType": self.obstacle_error, "errorLevel": level});
             let is_new = !self.errors.contains(&error);
             self.errors.extend(is_new.then_some(error));
             return is_new || was_driving;
@@ -301,6 +310,9 @@ impl Model {
             }
             self.entered.push(self.edges[0]["edgeId"].as_str().unwrap().into());
             self.is_on_edge = true;
+        }
+        if left > Node::TOLERANCE && left - 1.0 <= Node::TOLERANCE {
+            self.driven.push(self.edges[0]["edgeId"].as_str().unwrap().into());
         }
         if left > 1.0 {
             self.position =
@@ -378,6 +390,10 @@ impl Model {
             state["batteryState"] = json!({"batteryCharge": level, "charging": self.is_charging});
             let recent = self.instant_actions.iter().rev().take(2);
             state["actionStates"] = self.actions.iter().chain(recent).cloned().collect();
+        }
+        if self.lacks_position {
+            state[if self.is_new() { "mobileRobotPosition" } else { "agvPosition" }] = Value::Null;
+            state["distanceSinceLastNode"] = json!(distance(self.position, position(&self.at)));
         }
         state
     }

@@ -39,7 +39,7 @@ struct Member {
     avoided: Option<usize>,
     /// Staff have moved it, and the world state cannot know yet.
     is_displaced: bool,
-    /// Its open steps were granted before the world state could know of a displaced vehicle.
+    /// One of its open steps was granted before the world state could know of a displaced vehicle.
     is_excused: bool,
     /// The steps during which staff have touched its load.
     handled: Vec<String>,
@@ -57,6 +57,8 @@ struct Shift {
     members: Vec<Member>,
     random: SplitMix64,
     granted: usize,
+    /// The last step that was granted while the world state could not know of a displaced vehicle.
+    last_excused: usize,
     counts: Counts,
     /// The last description, if each new one is printed.
     story: Option<String>,
@@ -124,8 +126,12 @@ impl Member {
         let is_handled = self.handled.contains(id);
         match (kind, failure) {
             (StepKind::Drive(drive), None) => {
-                let is_driven = self.bench.model.entered.contains(&drive.edge);
-                assert!(is_driven || self.is_excused, "{id} is falsely done");
+                // Each passage counts for one move.
+                let driven = &mut self.bench.model.driven;
+                match driven.iter().position(|edge| *edge == drive.edge) {
+                    Some(at) => drop(driven.drain(..=at)),
+                    None => assert!(self.is_excused, "{id} is falsely done"),
+                }
             }
             (StepKind::Work(work), None) => {
                 assert!(is_made || is_handled, "{id} is falsely done");
@@ -155,6 +161,7 @@ impl Shift {
             members: Vec::new(),
             random: SplitMix64::seed_from_u64(seed),
             granted: 0,
+            last_excused: 0,
             counts: Counts::default(),
             story: tells_story.then(String::new),
         };
@@ -241,7 +248,11 @@ impl Shift {
             if side < 2 { StepKind::Drive(one_way(from, to)) } else { drive(from, to) }
         };
         self.granted += 1;
-        self.members[index].bench.start(&format!("s{}", self.granted), kind);
+        let bench = &mut self.members[index].bench;
+        if bench.world.open.is_empty() {
+            bench.model.driven.clear();
+        }
+        bench.start(&format!("s{}", self.granted), kind);
     }
 
     /// The arbiter asks for the stop of a move to a place at which another robot was observed.
@@ -366,9 +377,13 @@ impl Shift {
         let is_alone =
             |at: usize| self.others(at).all(|it| it.bench.world.place != self.members[at].bench.world.place);
         let is_known = (0..self.members.len()).all(|at| !self.members[at].is_displaced && is_alone(at));
+        if !is_known {
+            self.last_excused = self.granted;
+        }
         let member = &mut self.members[index];
         member.is_displaced &= !member.is_heard();
-        member.is_excused &= !(is_known && member.bench.world.open.is_empty());
+        let has_old_step = member.bench.world.open.iter().any(|step| number(&step.id) <= self.last_excused);
+        member.is_excused &= !is_known || has_old_step;
     }
 
     fn describe(&self) -> String {

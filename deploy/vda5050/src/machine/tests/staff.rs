@@ -47,6 +47,18 @@ fn a_vehicle_that_is_taken_over_is_followed_to_where_it_is_parked() {
 }
 
 #[test]
+fn a_vehicle_that_drives_without_a_step_is_followed_from_node_to_node() {
+    let mut bench = Bench::ready("2.1.0", |_| {});
+    for (node, expected) in [(1, "at p1"), (2, "at p2")] {
+        bench.model.put_at(node);
+        let mut state = bench.model.state();
+        state["driving"] = json!(true);
+        bench.publish(bench.model.topic("state"), &state);
+        bench.expect(0.2, &[expected]);
+    }
+}
+
+#[test]
 fn nothing_is_concluded_from_a_vehicle_that_starts_or_is_not_localised() {
     for (mode, is_unlocalised, expected) in [
         ("STARTUP", false, "the vehicle is in the operating mode STARTUP"),
@@ -89,6 +101,17 @@ fn a_pick_that_staff_complete_is_done_and_one_that_they_leave_fails() {
         bench.switch_to("AUTOMATIC");
         bench.expect(2.0, &[expected, "available"]);
     }
+}
+
+#[test]
+fn a_pick_that_the_vehicle_fails_by_itself_is_not_done_although_it_has_a_load() {
+    let mut bench = with_loads("2.1.0");
+    bench.start("a", work("pick", 0));
+    while bench.model.begun.is_empty() {
+        bench.tick();
+    }
+    (bench.model.loads, bench.model.fails_actions) = (1, true);
+    bench.expect(2.0, &["a failed: the vehicle says: FAILED", "the vehicle lists"]);
 }
 
 #[test]
@@ -169,6 +192,75 @@ fn on_a_one_way_lane_a_vehicle_waits_for_the_obstacle_to_go() {
 }
 
 #[test]
+fn a_vehicle_that_cannot_be_sent_back_waits_for_the_obstacle_to_go() {
+    let sheet =
+        json!({"protocolFeatures": {"optionalParameters": [{"parameter": "order.nodes.nodePosition"}]}});
+    for (lacks_position, factsheet) in [(true, None), (false, Some(sheet))] {
+        let mut bench = Bench::ready("2.1.0", |model| {
+            (model.lacks_position, model.factsheet) = (lacks_position, factsheet);
+            model.obstacle = Some(Obstacle { before: "n1".into(), distance: 2.0, level: "WARNING" });
+        });
+        bench.start("a", drive(0, 1));
+        bench.expect(30.0, &[BLOCKED]);
+        bench.model.obstacle = None;
+        bench.expect(2.0, &["available", "a done"]);
+    }
+}
+
+/// The vehicle has taken the move `a`, stays at its origin, and reports this error.
+fn halted(error_type: &'static str, level: &'static str) -> Bench {
+    let mut bench = Bench::ready("3.0.0", |model| {
+        model.obstacle = Some(Obstacle { before: "n1".into(), distance: 4.0, level });
+        model.obstacle_error = error_type;
+    });
+    bench.start("a", drive(0, 1));
+    bench.run(0.5);
+    bench
+}
+
+#[test]
+fn an_order_for_which_the_vehicle_finds_no_route_after_all_is_cancelled() {
+    for (error_type, level) in [("noRouteError", "WARNING"), ("NO_ROUTE_TO_TARGET", "CRITICAL")] {
+        let failed = |id: &str| {
+            format!("{id} failed: the order was cancelled, since the vehicle reports {error_type}")
+        };
+        let mut bench = halted(error_type, level);
+        bench.run(5.0);
+        assert!(bench.said().contains(&failed("a")));
+        // The state without the error is lost, so it seems older than the second order.
+        bench.start("b", drive(0, 1));
+        bench.tick();
+        bench.to_master.clear();
+        bench.run(65.0);
+        assert!(bench.said().contains(&failed("b")));
+    }
+}
+
+#[test]
+fn a_vehicle_whose_position_advances_has_not_halted() {
+    let mut bench = halted("batteryLow", "WARNING");
+    for _ in 0..13 {
+        bench.change(|model| model.position[0] += 0.25);
+        bench.expect(1.0, &[]);
+    }
+    // Jitter is no advance.
+    bench.change(|model| model.position[0] += 0.1);
+    bench.expect(1.5, &["the vehicle cannot go on: batteryLow"]);
+    assert_eq!(bench.model.count("cancelOrder"), 0);
+}
+
+#[test]
+fn the_rest_of_an_order_is_cancelled_although_the_position_advances() {
+    let mut bench = halted("batteryLow", "WARNING");
+    bench.world.conclude(false);
+    for _ in 0..10 {
+        bench.change(|model| model.position[0] += 0.25);
+        bench.tick();
+    }
+    assert_eq!(bench.model.count("cancelOrder"), 1);
+}
+
+#[test]
 fn an_order_is_cancelled_before_a_place_that_another_vehicle_has_taken() {
     for (occupied, cancellations) in [(vec![3], 1), (vec![7], 0)] {
         let mut bench = Bench::ready("2.1.0", |_| {});
@@ -210,6 +302,17 @@ fn charging_ends_on_a_plateau_and_when_it_is_stopped_but_not_while_the_level_ris
     bench.expect(900.0, &[]);
     bench.stop("a");
     bench.expect(1.0, &["a failed: the vehicle has not charged beyond 59 %"]);
+}
+
+#[test]
+fn a_dead_charger_does_not_shorten_the_next_charge() {
+    let mut bench = Bench::ready("2.1.0", |model| model.charging_rate = 0.0);
+    bench.start("a", work("startCharging", 0));
+    bench.expect(610.0, &["a failed: the vehicle has not charged beyond 50 %"]);
+    bench.model.charging_rate = 0.001;
+    bench.start("b", work("startCharging", 0));
+    bench.expect(120.0, &[]);
+    assert!(bench.model.is_charging);
 }
 
 #[test]
