@@ -350,7 +350,10 @@ mod tests {
         let domain = DOMAIN
             .replace("(and (holds ?a ?c) (<=", "(and (holds ?a ?c) (way ?a ?b) (<=")
             .replace("(seen ?s - spot)", "(seen ?s - spot) (way ?a ?b - spot)");
-        let problem = PROBLEM.replace("(lies b1 south)", "(lies b1 south) (way north dock) (way dock south)");
+        let problem = PROBLEM.replace(
+            "(lies b1 south)",
+            "(lies b1 south) (way north dock) (way dock north) (way dock south) (way south dock)",
+        );
         assert_eq!(load(&domain, &problem, SETTINGS).unwrap().unused_lanes(), ["north south"]);
     }
 

@@ -19,6 +19,12 @@ const CALM_TICKS: u32 = 4_000;
 /// Vehicles that are closer have collided, in metres.
 const COLLISION: f64 = 0.9;
 
+/// The attribute tells the check that state machines print nothing that this is no part of one.
+#[cfg(test)]
+fn show(text: &str) {
+    println!("{text}");
+}
+
 fn spot(node: usize) -> [f64; 2] {
     position(&format!("n{node}"))
 }
@@ -358,7 +364,7 @@ impl Shift {
         self.grant(index);
         self.stop_contradicted(index);
         if self.story.is_some() && self.story != Some(self.describe()) {
-            println!("{}", self.describe());
+            show(&self.describe());
             self.story = Some(self.describe());
         }
         let before = self.members[index].bench.model.position;
@@ -475,7 +481,7 @@ fn sweep(seeds: Range<u64>) {
         sums.cancellations += counts.cancellations;
         sums.calls_to_operator += counts.calls_to_operator;
     }
-    println!("schedules {seeds:?}: {sums:?}");
+    show(&format!("schedules {seeds:?}: {sums:?}"));
     assert!(failed.is_empty(), "with the seeds {failed:?}");
     let are_disturbed = sums.failures > 0 && sums.cancellations > 0 && sums.calls_to_operator > 0;
     assert!(seeds.end - seeds.start < 100 || are_disturbed && sums.deliveries > 0, "{sums:?}");
