@@ -144,7 +144,7 @@ BENCHMARKS = {
     "impossible": Benchmark("Fast Downward on the verdicts of a campaign", f"{TEAMS}/impossible.py", needs="DIR"),
     "sentences": Benchmark("instructions with constraints", "tests/language/score.py {lamma}", needs="DIR"),
     "map-thor": Benchmark("MAP-THOR's instructions", "tests/language/map_thor.py {lamma}", needs="CHECKOUT"),
-    "chat": Benchmark("the paper's tables for a chat model", "tests/chat/tables.sh", needs="record|replay CASSETTES OUT"),
+    "chat": Benchmark("the paper's method with answers from the labels", "tests/chat/ceiling.py"),
     "ipc": Benchmark("`lamma plan` beside other planners", f"{PLANNER}/ipc.py --lamma={{lamma}}", needs="COLLECTION"),
     "planner-household": Benchmark("its time on household tasks", f"{PLANNER}/household.py --lamma={{lamma}}"),
     "limits": Benchmark("how it keeps its limits", f"{PLANNER}/limits.py --lamma={{lamma}}", needs="COLLECTION"),

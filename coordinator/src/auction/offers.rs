@@ -116,6 +116,13 @@ fn jobs_of(
             return Some(vec![errand]);
         }
     }
+    if let Some(first) = lots.first()
+        && lots.len() <= 2
+        && let Some(offers) =
+            analysis.recharge_and_stand(&Lot::all(lots.iter().copied()), &market.task.eligible(first.subgoal))
+    {
+        return Some(offers);
+    }
     // A robot's final place or charge would not outlast its other work, or making way.
     let is_of_robot = |lot| analysis.ends(lot).next().is_some() || analysis.goal(lot, &[]).is_none();
     if lots.is_empty() || lots.iter().copied().any(is_of_robot) {

@@ -43,6 +43,13 @@ pub(crate) struct Analysis<'a> {
     pub has_hidden_state: bool,
 }
 
+pub(super) fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
+    match condition {
+        GroundCondition::And(parts) => parts.iter().flat_map(conjuncts).collect(),
+        other => vec![other],
+    }
+}
+
 /// Robots, ascending.
 pub(crate) type Eligible = Arc<[RobotId]>;
 
@@ -346,12 +353,6 @@ impl<'a> Analysis<'a> {
 
     /// As [`Analysis::goal`], for these robots.
     pub fn goal_for(&self, lot: &Lot, eligible: Eligible) -> Option<Goal> {
-        fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
-            match condition {
-                GroundCondition::And(parts) => parts.iter().flat_map(conjuncts).collect(),
-                other => vec![other],
-            }
-        }
         let is_end = |part: &&GroundCondition| matches!(part, GroundCondition::Literal(literal) if literal.holds && self.traveller(&literal.atom).is_some());
         let rest = conjuncts(&lot.ground).into_iter().filter(|part| !is_end(part)).cloned().collect();
         let lot = Lot::new(self.model, lot.subgoal, GroundCondition::And(rest));

@@ -7,11 +7,11 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, GroundCondition, WorldState};
 use lamma_structure::{JobId, Place, RobotId, personal, requirements};
 
-use super::analysis::Analysis;
+use super::analysis::{Analysis, conjuncts};
 use super::catalogue::Catalogue;
 use super::chain::Work;
 use super::modes::Recipe;
-use crate::plan::lots::Lot;
+use crate::plan::lots::{Lot, definition};
 
 /// The most places between which a robot may choose for one job.
 const MOST_CHOICES: usize = 16;
@@ -173,9 +173,16 @@ impl Analysis<'_> {
     /// The job for a lot that asks only for the place or charge of one of the `eligible` members. It needs no bid.
     pub fn own_errand(&self, lot: &Lot, eligible: &[usize]) -> Option<Offer> {
         let mut robots = Vec::from_iter(lot.objects.iter().filter_map(|object| self.robot(object)));
+        let meaning = match &conjuncts(&lot.ground)[..] {
+            [GroundCondition::Literal(only)] if self.model.derived.contains(&only.atom.predicate) => {
+                definition(self.model, only)
+            }
+            _ => None,
+        };
+        let places = self.standing_places(&robots, meaning.as_ref().unwrap_or(&lot.ground));
         let recipes = match robots[..] {
-            [robot] => self.standing_places(&robots, &lot.ground).or_else(|| self.chargers(robot, lot))?,
-            _ => self.standing_places(&robots, &lot.ground)?,
+            [robot] => places.or_else(|| self.chargers(robot, lot))?,
+            _ => places?,
         };
         robots.retain(|&robot| eligible.contains(&self.members[robot]));
         let members = Some(robots.iter().map(|&robot| self.members[robot]).collect());
@@ -183,7 +190,26 @@ impl Analysis<'_> {
         (!recipes.is_empty() && !robots.is_empty()).then(|| Offer::new(recipes, members, lot))
     }
 
-    /// The places at any of which any of the robots fulfils a condition. Of several, those that are taken are left out.
+    /// The jobs for a lot that asks for both the charge and the place of a robot: a recharge if it needs one, and then the way
+    /// there. It recharges even if no place is free.
+    pub fn recharge_and_stand(&self, lot: &Lot, eligible: &[usize]) -> Option<Vec<Offer>> {
+        let parts =
+            conjuncts(&lot.ground).into_iter().map(|it| Lot::new(self.model, lot.subgoal, it.clone()));
+        let (charges, places): (Vec<Lot>, Vec<Lot>) = parts.partition(|part| self.goal(part, &[]).is_none());
+        let ([charge], [place]) = (&charges[..], &places[..]) else { return None };
+        if place.objects.iter().any(|object| self.is_thing(object)) {
+            return None;
+        }
+        let stand = self.own_errand(place, eligible);
+        if charge.holds(self.model, self.world.state) {
+            return Some(vec![stand?]);
+        }
+        let mut offers = vec![self.own_errand(charge, eligible)?];
+        offers.extend(stand.map(|stand| Offer { after: [0].into(), ..stand }));
+        Some(offers)
+    }
+
+    /// The places at any of which any of the robots fulfils a condition. Of several, those that others take are left out.
     fn standing_places(&self, robots: &[RobotId], condition: &GroundCondition) -> Option<Vec<Stage>> {
         fn options(condition: &GroundCondition) -> Vec<&GroundCondition> {
             match condition {
@@ -206,8 +232,11 @@ impl Analysis<'_> {
             return None;
         }
         if places.len() > 1 {
-            places.retain(|place| {
-                !self.map.room.contains_key(place) || !self.map.starts.contains(&Some(*place))
+            let is_own = |place: Place| robots.iter().any(|&robot| self.map.starts[robot] == Some(place));
+            places.retain(|&place| {
+                !self.map.room.contains_key(&place)
+                    || !self.map.starts.contains(&Some(place))
+                    || is_own(place)
             });
         }
         Some(places.into_iter().map(|place| stage_at(self, Errand::Stand, Some(place))).collect())

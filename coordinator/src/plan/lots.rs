@@ -113,7 +113,7 @@ fn unfolded(model: &Model, goal: GroundCondition, depth: usize) -> GroundConditi
 }
 
 /// What a derived literal means, unless its predicate is recursive.
-fn definition(model: &Model, literal: &Literal) -> Option<GroundCondition> {
+pub(crate) fn definition(model: &Model, literal: &Literal) -> Option<GroundCondition> {
     let axioms = model.team.domain.axioms.iter().filter(|axiom| axiom.head.name == literal.atom.predicate);
     let mut bodies = Vec::new();
     for Axiom { head, body } in axioms {

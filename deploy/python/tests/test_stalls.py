@@ -304,6 +304,19 @@ class Layouts(OnSite):
         self.deliver("west east", "east west", "west east", "east west")
         self.assertEqual([step for step in self.steps() if "bench" in step["args"]], [])
 
+    def test_robots_park_and_recharge_without_a_round(self):
+        self.start("ward.yaml")
+        self.team.observe("(= (charge r1) 10)")
+        self.deliver(*["pharmacy nurses"] * 4)
+
+        def are_parked():
+            places = {step["robot"]: step["args"][-1] for step in self.record("applied")}
+            return "r1" in places and all(place.startswith("nook") for place in places.values())
+
+        eventually(are_parked)
+        self.assertIn("recharge", [step["action"] for step in self.steps() if step["robot"] == "r1"])
+        self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
+
     def test_nobody_waits_for_a_robot_that_recharges(self):
         self.start("hall.yaml", self.held(lambda step: step.action == "recharge"))
         self.addCleanup(self.release.set)

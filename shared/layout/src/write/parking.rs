@@ -9,8 +9,8 @@ impl Draft {
         (0..self.site.nodes.len()).filter(|&node| self.site.nodes[node].is_parking).collect()
     }
 
-    /// Whether all robots can be parked at once. A robot that cannot be parked would miss its charging too, since a world
-    /// has one idle goal. Fleets that share a place count as rivals for all of them.
+    /// Whether all robots can be parked at once. One that cannot be parked would try again and again.
+    /// Fleets that share a place count as rivals for all of them.
     pub fn parks_idle_robots(&self) -> bool {
         let places = self.parking_places();
         let areas = Vec::from_iter((0..self.site.fleet_count()).map(|fleet| {
