@@ -101,8 +101,8 @@ impl Dispatcher {
             }
             // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
             let helps = |stop: &Stop| {
-                !robot.used_chargers.contains(&stop.place)
-                    && needed(stop.place.or(robot.place)) - battery.range < shortfall - TOLERANCE
+                let level = robot.recharged_to.get(&stop.place).unwrap_or(&battery.range);
+                needed(stop.place.or(robot.place)) - level < shortfall - TOLERANCE
             };
             if let Some(stop) = self.charger_for(robot, battery).filter(helps) {
                 let visit = Visit { job: first.job, purpose: Purpose::Recharge, stop };

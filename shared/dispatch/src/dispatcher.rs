@@ -90,7 +90,6 @@ impl Dispatcher {
         }
         for (robot, &place) in self.robots.iter_mut().zip(places) {
             robot.place = place;
-            robot.used_chargers.clear();
             robot.refusals = 0;
         }
         self.try_again();
@@ -348,11 +347,6 @@ impl Dispatcher {
         let robot = &mut self.robots[id.0];
         robot.agenda.remove(0);
         robot.goals.retain(|goal| goal != visit);
-        if visit.purpose == Purpose::Recharge {
-            robot.used_chargers.insert(visit.stop.place);
-        } else {
-            robot.used_chargers.clear();
-        }
         robot.since = robot.ready;
         robot.has_moved = false;
         robot.unable.clear();
@@ -362,8 +356,13 @@ impl Dispatcher {
             Purpose::Stop { .. } if robot.has_job(visit.job) => {
                 self.jobs.entry(visit.job).and_modify(|entry| entry.has_begun = true);
             }
-            Purpose::Stop { .. } | Purpose::SetDown => self.remove(visit.job),
-            Purpose::Recharge => {}
+            Purpose::Stop { .. } | Purpose::SetDown => {
+                robot.recharged_to.clear();
+                self.remove(visit.job);
+            }
+            Purpose::Recharge => {
+                robot.recharged_to.insert(visit.stop.place, floor.charge(id));
+            }
         }
         Ok(duration)
     }

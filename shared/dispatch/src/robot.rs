@@ -1,6 +1,6 @@
 //! A robot's place and agenda.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, Place};
 use crate::job::{Purpose, Visit};
@@ -77,8 +77,8 @@ pub(crate) struct Robot {
     pub refusals: usize,
     /// What it has left after its committed steps.
     pub charge: f64,
-    /// Those since its last other work. One may give less than a full battery, and a second visit would add nothing.
-    pub used_chargers: BTreeSet<Option<Place>>,
+    /// The level that each charger has given it since its last job ended. That may be less than a full battery.
+    pub recharged_to: BTreeMap<Option<Place>, f64>,
 }
 
 impl Robot {
