@@ -92,9 +92,14 @@ pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition
 /// The actions that no skill does alone, each with the predicate that it makes true.
 const STATES: [(&str, &str); 3] = [("cook", "cooked"), ("heat", "hot"), ("chill", "cold")];
 
-/// Whether some prohibition of such an action becomes one of taking the object.
+/// Whether some prohibition of such an action is all that keeps a robot from taking the object.
 pub fn is_widened(forbidden: &[Forbidden]) -> bool {
-    forbidden.iter().any(|ban| STATES.iter().any(|(action, _)| ban.action == *action))
+    let is_of_state = |ban: &&Forbidden| STATES.iter().any(|(action, _)| ban.action == *action);
+    let covers = |other: &Forbidden, ban: &Forbidden| {
+        let mut args = other.args.iter().zip(&ban.args).take(2);
+        other.action == "pick-up" && args.all(|(own, arg)| own.is_none() || own == arg)
+    };
+    forbidden.iter().filter(is_of_state).any(|ban| !forbidden.iter().any(|other| covers(other, ban)))
 }
 
 /// The predicates and objects of what must not be cooked, heated or chilled, where nothing else forbids taking it. For a
