@@ -246,6 +246,7 @@ impl Standing {
             self.progress.append(step);
             if let Some(key) = step.mission.filter(|_| step.kind != Kind::MakingWay) {
                 self.set_running(key);
+                self.store.edit_in_memory(key, |mission| mission.obstruction = None);
             }
         }
         let subtask = |step: &Committed| Some(self.store.get(step.mission?)?.subtask_id());

@@ -314,7 +314,6 @@ impl Standing {
         self.note_origins(key, &plan.state().facts);
         self.store.edit_in_memory(key, |mission| {
             mission.is_dispatched = true;
-            mission.obstruction = None;
             mission.prepared.clear();
         });
         let is_placed = plan.add(key, jobs, &bans, urgency);

@@ -70,8 +70,9 @@ impl Standing {
             match (outlook, &stuck) {
                 (Outlook::Impossible, _) | (Outlook::Closed, None) => self.bid_again(key),
                 _ if stalled.contains_key(&key) => {
-                    self.store
-                        .edit_in_memory(key, |mission| mission.obstruction = stalled.remove(&key).flatten());
+                    if let Some(obstruction) = stalled.remove(&key).flatten() {
+                        self.store.edit_in_memory(key, |mission| mission.obstruction = Some(obstruction));
+                    }
                     self.bid_again(key);
                 }
                 (Outlook::Assigned { time, behind }, _) => {
