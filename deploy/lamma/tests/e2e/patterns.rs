@@ -62,10 +62,20 @@ fn each_pattern_is_shown_and_scheduled() {
 }
 
 #[test]
-fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
+fn a_door_that_closes_again_is_scheduled() {
     let closing = (
         "(over all (open ?d)))\n    :effect (and",
         "(at start (open ?d)))\n    :effect (and (at end (not (open ?d)))",
+    );
+    let (plan, warnings) = solve(&world("closing", "door", &[closing]), &[]);
+    assert_eq!((&plan["allocator"], warnings), (&"scheduler".into(), Vec::new()));
+}
+
+#[test]
+fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
+    let marking = (
+        "(over all (open ?d)))\n    :effect (and",
+        "(over all (open ?d)))\n    :effect (and (at end (seen ?r))",
     );
     let forgetting = (
         "(at end (tote-at ?t ?p))",
@@ -73,12 +83,12 @@ fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
     );
     let soiling = ("(at end (carries ?r ?t))", "(at end (carries ?r ?t)) (at end (seen ?r))");
     let cleaning = (
-        "(at end (robot-at ?r ?to))))\n",
-        "(at end (robot-at ?r ?to))))\n(:action wipe :parameters (?r - robot) :effect (not (seen ?r)))",
+        "(:durative-action drive",
+        "(:action wipe :parameters (?r - robot) :precondition (seen ?r) :effect (not (seen ?r)))\n(:durative-action drive",
     );
     let declared = ("(:predicates", "(:predicates (seen ?o)");
     let cases = [
-        ("door", "pass", vec![closing]),
+        ("door", "pass", vec![declared, marking, cleaning]),
         ("map", "put-down", vec![declared, forgetting]),
         ("map", "pick-up", vec![declared, soiling, cleaning]),
     ];
