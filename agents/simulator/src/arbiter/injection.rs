@@ -2,28 +2,12 @@
 
 use lamma_protocol::AgentId;
 use lamma_protocol::message::{Act, Request};
-use lamma_protocol::timing::Time;
-use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
+use super::inputs::Injection;
 use super::journal::Recording;
 use crate::events::Happening;
 use crate::open_step::ground_act;
-
-/// What an experiment does to the arbiter, as it is journalled.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Injection {
-    /// An action that is nobody's, before a step of this robot.
-    Act(AgentId, Act),
-    /// The robot's next step fails.
-    Failure(AgentId),
-    /// The robot's steps take so many times as long from now on.
-    Slowdown(AgentId, f64),
-    /// No step begins from this logical time on, until the coordinator has decided.
-    Pause(Time),
-    KeepClock,
-}
 
 impl Arbiter {
     /// The logical time at which `request`, the agent's next one and with open gates, would begin.

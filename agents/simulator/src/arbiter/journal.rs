@@ -5,17 +5,13 @@
 //! happens and when it is replayed. Refusals that pass by themselves (too early, another epoch) have changed nothing. Now
 //! and then a snapshot is written, so that a long run need not be done again from its start.
 
-mod recording;
-
 use lamma_protocol::internal::{OperatorInput, Output};
 use lamma_protocol::message::{Grant, Request};
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Tick};
-pub(super) use recording::{Recording, Version};
 use serde::{Deserialize, Serialize};
 
-use super::injection::Injection;
-use super::outside::Outside;
+use super::inputs::{Injection, Outside};
 use super::snapshot::Whole;
 use super::{Arbiter, ArbiterError};
 use crate::config::WorldConfig;
@@ -25,6 +21,19 @@ const WHOLE: u32 = 500;
 
 /// How a record of the whole begins.
 const WHOLE_HEAD: &str = "{\"whole\":";
+
+/// Shows that a record is being applied. Only this module can make one, and a new version needs one.
+pub(super) struct Recording(());
+
+/// The version of the world. Only this module can change it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Version(u64);
+
+impl Version {
+    pub fn get(self) -> u64 {
+        self.0
+    }
+}
 
 /// A record. `version` is the world's after it.
 #[derive(Debug, Serialize, Deserialize)]
@@ -247,6 +256,6 @@ impl Arbiter {
     /// Takes up a snapshot.
     pub(super) fn restore(&mut self, whole: Whole) -> Result<(), String> {
         self.version = Version(whole.version);
-        self.become_whole(&Recording(()), whole)
+        self.become_whole(whole)
     }
 }

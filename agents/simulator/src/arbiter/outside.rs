@@ -5,11 +5,11 @@ use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
 use lamma_protocol::control::MAX_INTERVENTIONS;
 use lamma_protocol::internal::{Cause, OperatorInput, Readiness, Stage};
 use lamma_protocol::record::StepEntry;
-use lamma_protocol::status::{Attempt, Session};
-use serde::{Deserialize, Serialize};
+use lamma_protocol::status::Attempt;
 use thiserror::Error;
 
 use super::Arbiter;
+use super::inputs::Outside;
 use super::journal::Recording;
 use super::monitors::RuleError;
 use super::objects::ObjectError;
@@ -18,32 +18,6 @@ use crate::open_step::OpenStep;
 
 /// A robot repeats its report at least every two seconds. After this long without one, its attempt is in doubt.
 const SILENCE_MS: u64 = 10_000;
-
-/// One input, as it is journalled.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Outside {
-    Attempt {
-        id: String,
-        state: AttemptState,
-    },
-    Observed {
-        agent: AgentId,
-        session: Session,
-        number: u64,
-        texts: Vec<String>,
-    },
-    Intervention {
-        number: u64,
-        what: OperatorInput,
-    },
-    Readiness {
-        agent: AgentId,
-        readiness: Readiness,
-    },
-    /// The wall clock has reached the next timed literal.
-    TimedLiteral,
-}
 
 #[derive(Debug, Error)]
 enum Rejection {

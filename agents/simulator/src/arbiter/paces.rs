@@ -9,7 +9,7 @@ use lamma_protocol::timing::Time;
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
-use super::injection::Injection;
+use super::inputs::Injection;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Paces {

@@ -12,8 +12,7 @@ use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::hidden::StoredHidden;
-use super::injection::Injection;
-use super::journal::Recording;
+use super::inputs::Injection;
 use super::paces::Paces;
 use super::{Arbiter, StepState};
 use crate::clock::ClockMemory;
@@ -140,7 +139,7 @@ impl Arbiter {
         self.snapshot()
     }
 
-    pub(super) fn become_whole(&mut self, _: &Recording, whole: Whole) -> Result<(), String> {
+    pub(super) fn become_whole(&mut self, whole: Whole) -> Result<(), String> {
         if let Some(declared) = &self.declared {
             let interpreters = declared.interpreters(&whole.objects).map_err(|e| e.to_string())?;
             whole.objects.removed.iter().for_each(|name| self.numbers.forget(&Name::new(name)));

@@ -3,7 +3,7 @@
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
-use super::outside::Outside;
+use super::inputs::Outside;
 
 impl Arbiter {
     /// The logical time, if it follows the wall clock.

@@ -1,0 +1,50 @@
+//! What changes the world beside steps and grants, in the form in which it is journalled.
+
+use lamma_protocol::AgentId;
+use lamma_protocol::attempt::AttemptState;
+use lamma_protocol::internal::{OperatorInput, Readiness};
+use lamma_protocol::message::Act;
+use lamma_protocol::status::Session;
+use lamma_protocol::timing::Time;
+use serde::{Deserialize, Serialize};
+
+/// An input from an executor, the operator or the wall clock.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Outside {
+    Attempt {
+        id: String,
+        state: AttemptState,
+    },
+    Observed {
+        agent: AgentId,
+        session: Session,
+        number: u64,
+        texts: Vec<String>,
+    },
+    Intervention {
+        number: u64,
+        what: OperatorInput,
+    },
+    Readiness {
+        agent: AgentId,
+        readiness: Readiness,
+    },
+    /// The wall clock has reached the next timed literal.
+    TimedLiteral,
+}
+
+/// What an experiment does to the arbiter.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Injection {
+    /// An action that is nobody's, before a step of this robot.
+    Act(AgentId, Act),
+    /// The robot's next step fails.
+    Failure(AgentId),
+    /// The robot's steps take so many times as long from now on.
+    Slowdown(AgentId, f64),
+    /// No step begins from this logical time on, until the coordinator has decided.
+    Pause(Time),
+    KeepClock,
+}
