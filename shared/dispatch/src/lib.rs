@@ -17,6 +17,7 @@ mod job;
 mod matching;
 mod roadmap;
 mod robot;
+mod route;
 #[cfg(test)]
 mod tests;
 mod traffic;

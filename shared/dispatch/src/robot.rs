@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::ids::{JobId, Place};
 use crate::job::{Purpose, Visit};
 use crate::roadmap::{Link, Time};
-use crate::traffic::Route;
+use crate::route::Route;
 
 /// What a robot may be asked to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

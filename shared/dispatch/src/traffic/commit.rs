@@ -1,12 +1,12 @@
 //! Hands the steps that are due to the floor, in their planned order, and learns from those that it refuses.
 
 use super::Pending;
-use super::route::{Action, Step};
 use super::routing::RETRY;
 use crate::dispatcher::Dispatcher;
 use crate::floor::{Cause, Floor, Refusal};
 use crate::ids::RobotId;
 use crate::roadmap::{Time, Zone};
+use crate::route::{Action, Step};
 
 /// A step is due if it starts within the horizon, counted in typical moves. Committed any earlier, it would keep its
 /// robot from making way, and other robots out of its place. A robot that drives on without waiting gets its steps so many

@@ -14,17 +14,15 @@ mod commit;
 mod negotiation;
 mod pebbles;
 mod reservations;
-mod route;
 mod routing;
 mod sipp;
 mod timing;
 
 use reservations::Reservations;
-pub(crate) use route::Route;
-use route::Step;
 
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Roadmap, Time};
+use crate::route::Step;
 
 /// Once a place has been entered so often, all counts are halved, so that they follow the recent traffic.
 const MOST_ENTRIES: u32 = 256;

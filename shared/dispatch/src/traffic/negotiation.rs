@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::route::Route;
 use super::sipp::{DRIVING, Query};
 use crate::dispatcher::Dispatcher;
 use crate::ids::RobotId;
 use crate::roadmap::{Resource, Time};
+use crate::route::Route;
 
 /// The searches for one change, beyond one for each robot that it begins with.
 const FURTHER_SEARCHES: usize = 16;

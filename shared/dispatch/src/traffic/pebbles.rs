@@ -10,10 +10,10 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
-use super::route::Action;
 use crate::dispatcher::Dispatcher;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Time};
+use crate::route::Action;
 
 /// The places that one search may look at, counted with repetitions.
 const EFFORT: usize = 4_000_000;

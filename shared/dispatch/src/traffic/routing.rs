@@ -6,13 +6,13 @@
 
 use std::cmp::Reverse;
 
-use super::route::{Action, Route, Step};
 use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
 use crate::ids::{Place, RobotId};
 use crate::job::{Obstruction, Purpose, Visit};
 use crate::roadmap::{Resource, Time};
 use crate::robot::Robot;
+use crate::route::{Action, Route, Step};
 
 /// The most visits in a route.
 const MOST_GOALS: usize = 3;

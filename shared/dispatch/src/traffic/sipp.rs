@@ -9,12 +9,12 @@ use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::Range;
 
 use super::reservations::Interval;
-use super::route::{Action, Route, Step};
 use crate::dispatcher::Dispatcher;
 use crate::ids::{Place, RobotId};
 use crate::job::Visit;
 use crate::roadmap::{Link, Resource, Table, Time};
 use crate::robot::Robot;
+use crate::route::{Action, Route, Step};
 
 /// What a unit of driving costs beside its time. A robot then rather waits than takes room from others on a detour.
 pub(super) const DRIVING: f64 = 0.75;

@@ -2,11 +2,11 @@
 //!
 //! The same pass cuts the routes that have become impossible, and then those that relied on them.
 
-use super::route::Step;
 use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Roadmap, Time};
+use crate::route::Step;
 
 /// The resources, while the steps are gone through in their order.
 struct Occupancy<'a> {
