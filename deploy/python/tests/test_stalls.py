@@ -112,7 +112,8 @@ class OnMap(OnSite):
         self.done(*self.at_once(self.goals))
         steps = self.steps()
         self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
-        self.assertEqual(self.record("refused"), [])
+        # A robot may still be making way when the last mission ends, and with it the epoch.
+        self.assertEqual([entry for entry in self.record("refused") if entry["cause"] != "stale_epoch"], [])
         return steps
 
 
