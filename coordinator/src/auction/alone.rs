@@ -7,9 +7,8 @@ use std::task::{Context, Poll, Waker};
 use lamma_bidding::Bidder;
 use lamma_planner::{MakespanLimits, WorldState};
 
-use super::constrained;
 use super::exchange::{Exchange, Round};
-use super::search::without_false_proofs;
+use super::search;
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};
@@ -19,9 +18,8 @@ use crate::team::Team;
 /// A whole auction, with every bid computed here.
 pub(crate) fn plan_alone(request: Request, cancel: &AtomicBool) -> Result<Box<Planned>, NoAllocation> {
     let exchange = Exchange::default();
-    let planned =
-        with_local_bids(constrained::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel);
-    without_false_proofs(planned, &request, cancel).map(Box::new)
+    with_local_bids(search::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel)
+        .map(Box::new)
 }
 
 /// Runs a part of an auction to its end, and answers its calls in this process.

@@ -54,7 +54,7 @@ pub(super) async fn plan(
 }
 
 /// The result for the assumed state, without the proofs and bounds that rest on assumptions.
-pub(super) fn without_false_proofs(
+fn without_false_proofs(
     assumed: Result<Planned, NoAllocation>,
     request: &Request,
     cancel: &AtomicBool,

@@ -221,7 +221,7 @@ impl ProjectedFloor<'_> {
     }
 
     /// What is forbidden to a robot that takes a step for a job, for the others that it has begun, and for its loads.
-    fn bans(&self, robot: RobotId, cause: Option<JobId>) -> Vec<Ban> {
+    pub fn bans(&self, robot: RobotId, cause: Option<JobId>) -> Vec<Ban> {
         let is_own = |job: &Job| job.begun.is_some_and(|begun| begun.member == self.site.member(robot));
         let jobs =
             self.jobs.iter().filter(|(id, job)| !job.bans.is_empty() && (Some(**id) == cause || is_own(job)));
@@ -402,7 +402,7 @@ impl ProjectedFloor<'_> {
         };
         self.outcome.changes_map |= kind == Kind::Work && trial.changed().any(is_of_map);
         let mission = job.and_then(|job| self.jobs.get(&job)).map(|job| job.mission);
-        let committed = self.projection.commit(self.semantics.team, trial, mission, kind);
+        let committed = self.projection.commit(self.semantics.team, trial, mission, |_| kind);
         // A real robot takes its time for an instantaneous action too.
         let time = committed.iter().map(|step| if step.duration > 0.0 { step.duration } else { 1.0 }).sum();
         self.outcome.committed.extend(committed);

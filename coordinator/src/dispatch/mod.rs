@@ -2,7 +2,8 @@
 //!
 //! Jobs come from the robots' bids, and the dispatcher decides who does them and which way to go. Each step is applied to
 //! the *projection*, the state after all steps so far, and judged by the rules' monitors before it is committed. So the
-//! committed steps are always a valid plan, whatever the dispatcher has got wrong.
+//! committed steps are always a valid plan, whatever the dispatcher has got wrong. A planner's whole plan is appended in the
+//! same way.
 
 mod floor;
 mod order;
@@ -13,9 +14,11 @@ mod rolling;
 mod rules;
 mod scope;
 mod site;
+mod whole_plan;
 
 pub(crate) use floor::Availability;
 pub(crate) use lamma_dispatch::{Duty, Urgency};
 pub(crate) use projection::{Committed, Kind, Semantics};
 pub(crate) use rolling::{Outlook, RollingPlan};
 pub(crate) use rules::Restraints;
+pub(crate) use whole_plan::{Misfit, WholePlan};

@@ -16,7 +16,7 @@ use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
 
 use super::order::Order;
-use super::rules::{Restraints, Rules};
+use super::rules::{Obligations, Restraints, Rules};
 use crate::mission::bans::Ban;
 use crate::plan::team_plan::ground_act;
 use crate::team::Team;
@@ -28,12 +28,15 @@ pub(crate) struct Semantics<'a> {
     pub timing: &'a Timing,
     pub interpreter: &'a Interpreter,
     pub timed: &'a TimedInterpreter,
+    /// The time that timed literals and constraints speak of.
+    pub now: f64,
 }
 
 impl<'a> Semantics<'a> {
-    /// Rules that can be dispatched under do not speak of time.
-    pub(super) fn snapshot(self, state: &'a WorldState) -> Snapshot<'a> {
-        Snapshot { interpreter: self.interpreter, state, time: 0.0 }
+    /// Every projected state counts as the present one. That is safe, since no step is committed after which a constraint
+    /// asks for something by some time.
+    pub fn snapshot(self, state: &'a WorldState) -> Snapshot<'a> {
+        Snapshot { interpreter: self.interpreter, state, time: self.now }
     }
 }
 
@@ -71,9 +74,15 @@ pub(super) struct Trial {
     pub bans: Vec<Ban>,
     /// A step has been refused for a rule.
     pub has_breach: bool,
+    /// Its steps are a plan to the end, so one may ask for something that a later one does.
+    is_whole_plan: bool,
 }
 
 impl Trial {
+    pub fn of_whole_plan() -> Trial {
+        Trial { is_whole_plan: true, ..Trial::default() }
+    }
+
     /// The facts that it has changed.
     pub fn changed(&self) -> impl Iterator<Item = &GroundAtom> {
         self.undo.facts()
@@ -88,6 +97,8 @@ pub(super) struct Projection {
     pub reserved: Footprint,
     /// The predicates and functions that actions change.
     changing: BTreeSet<Name>,
+    /// For each fact that timed literals will change: when the first does. Until then it counts as fixed.
+    expiries: BTreeMap<GroundAtom, f64>,
     order: Order,
     /// By member: when each step ends, and how many have.
     ends: Vec<Vec<f64>>,
@@ -109,10 +120,33 @@ impl Projection {
         let domain = &semantics.team.domain;
         let mut changing = fluents(&domain.actions);
         changing.extend(domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
+        let mut expiries: BTreeMap<GroundAtom, f64> = BTreeMap::new();
+        for literal in semantics.timing.literals.iter().filter(|literal| literal.time > semantics.now) {
+            let first = expiries.entry(literal.atom.clone()).or_insert(literal.time);
+            *first = first.min(literal.time);
+            changing.insert(literal.atom.predicate.clone());
+        }
         let members = semantics.team.members.len();
         let ends = vec![Vec::new(); members];
         let rules = Rules::new(restraints, domain, &changing);
-        Projection { state, rules, changing, ends, done: vec![0; members], ..Projection::default() }
+        Projection { state, rules, changing, expiries, ends, done: vec![0; members], ..Projection::default() }
+    }
+
+    /// When the next timed literal happens.
+    pub fn next_literal(&self) -> Option<f64> {
+        self.expiries.values().copied().reduce(f64::min)
+    }
+
+    /// When a timed literal first changes something that a step uses.
+    pub fn expiry(&self, footprint: &Footprint) -> Option<f64> {
+        footprint.iter().filter_map(|(target, _)| self.expiries.get(target.atom())).copied().reduce(f64::min)
+    }
+
+    /// The logical time that the committed steps still take, at most.
+    pub fn time_left(&self, is_counted: impl Fn(&Committed) -> bool) -> f64 {
+        let first = self.pending.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
+        let counted = self.pending.iter().filter(|step| is_counted(step));
+        counted.map(|step| step.start + step.duration - first).fold(0.0, f64::max)
     }
 
     pub fn progress(&self, member: usize) -> Progress {
@@ -189,6 +223,13 @@ impl Projection {
     ) -> Option<()> {
         let footprint = self.footprint(semantics, &action.act).filter(|it| !clash(it, &self.reserved))?;
         let duration = semantics.interpreter.duration(&self.state, action).ok()?;
+        if let Some(expiry) = self.expiry(&footprint) {
+            // It may have to wait for every step before it.
+            let wait = self.time_left(|_| true) + trial.steps.iter().map(|step| step.2).sum::<f64>();
+            if semantics.now + wait + duration >= expiry {
+                return None;
+            }
+        }
         if self.is_watched(written(&footprint))
             && self.start_breaks_rule(semantics, action, &footprint, duration)
         {
@@ -254,7 +295,9 @@ impl Projection {
         let change = semantics.interpreter.apply(&mut self.state, action).ok()?;
         if self.is_watched(atoms(&change).chain(assumed)) {
             let new = Vec::from_iter(atoms(&change).chain(assumed).cloned());
-            if self.rules.are_broken_by(semantics.snapshot(&self.state), &new) && !is_excused(self, &new) {
+            if self.rules.are_broken_by(semantics.snapshot(&self.state), &new) && !is_excused(self, &new)
+                || self.obliges_too_much(semantics, trial, &change)
+            {
                 undo.note_facts(&change);
                 undo.revert(&mut self.state);
                 trial.has_breach = true;
@@ -266,6 +309,17 @@ impl Projection {
         }
         trial.undo.note_facts(&change);
         Some(())
+    }
+
+    /// Whether a constraint asks for something after a change that the trial's later steps cannot be relied on to do.
+    fn obliges_too_much(&self, semantics: Semantics<'_>, trial: &Trial, change: &Change) -> bool {
+        if !self.rules.may_oblige {
+            return false;
+        }
+        let mut monitors = self.rules.restraints.monitors.clone();
+        monitors.advance_excused(semantics.snapshot(&self.state), change);
+        let after = Obligations::of(&monitors);
+        after.is_timed || !trial.is_whole_plan && after.count > self.rules.obligations().count
     }
 
     /// Gives a number another value until the trial is taken back.
@@ -282,7 +336,13 @@ impl Projection {
     }
 
     /// Gives the steps of a trial to their robots.
-    pub fn commit(&mut self, team: &Team, trial: Trial, mission: Option<u64>, kind: Kind) -> Vec<Committed> {
+    pub fn commit(
+        &mut self,
+        team: &Team,
+        trial: Trial,
+        mission: Option<u64>,
+        kind_of: impl Fn(&GroundAct) -> Kind,
+    ) -> Vec<Committed> {
         let mut committed = Vec::new();
         for (act, footprint, duration) in trial.steps {
             let mut robots = act.args.iter().filter_map(|arg| team.member(arg)).map(|it| AgentId(it as u16));
@@ -301,7 +361,7 @@ impl Projection {
                 start,
                 duration,
                 mission,
-                kind,
+                kind: kind_of(&act),
             });
         }
         self.pending.extend(committed.iter().cloned());

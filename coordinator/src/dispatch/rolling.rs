@@ -9,6 +9,7 @@ use lamma_dispatch::{
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
+use lamma_planner::internal::Monitors;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 
@@ -16,8 +17,9 @@ use super::floor::{Availability, Begun, Job, Outcome, Partner, ProjectedFloor};
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::rules::Restraints;
 use super::site::Site;
+use super::whole_plan::{Misfit, WholePlan};
 use crate::mission::bans::Ban;
-use crate::operations::{Offer, Survey};
+use crate::operations::{Errand, Offer, Survey};
 use crate::plan::team_plan::ground_act;
 
 /// Numbers that differ by less are the same.
@@ -66,9 +68,13 @@ pub(crate) struct RollingPlan {
     /// Of the missions that have been given jobs, even if those are all committed.
     urgencies: BTreeMap<MissionKey, Urgency>,
     next_job: u64,
+    /// The missions whose plans are committed whole, each with the members that have to stay as they are until it ends.
+    whole: BTreeMap<MissionKey, BTreeSet<usize>>,
+    /// The members that are given no steps while a whole plan is made for them.
+    reserved: BTreeSet<usize>,
     /// By member.
     availability: Vec<Availability>,
-    /// The places of the steps that hang or are in doubt.
+    /// The places that are reserved likewise, and those of the steps that hang or are in doubt.
     blocked: BTreeSet<dispatch::Place>,
     /// By member: how many steps it had been given when the dispatcher last forgot them.
     forgotten: BTreeMap<usize, usize>,
@@ -88,6 +94,8 @@ impl RollingPlan {
             jobs: BTreeMap::new(),
             urgencies: BTreeMap::new(),
             next_job: 0,
+            whole: BTreeMap::new(),
+            reserved: BTreeSet::new(),
             availability: Vec::new(),
             blocked: BTreeSet::new(),
             forgotten: BTreeMap::new(),
@@ -112,10 +120,15 @@ impl RollingPlan {
     /// Tells the dispatcher where the robots are after their committed steps.
     fn locate(&mut self) {
         if self.dispatcher.locate(&self.site.places(&self.projection.state)) {
-            let members = self.site.robot_ids().map(|robot| self.site.member(robot));
-            self.forgotten =
-                members.map(|member| (member, self.projection.progress(member).committed)).collect();
+            self.forget_steps();
         }
+    }
+
+    /// From now on the dispatcher knows of the committed steps only how long they keep each robot.
+    fn forget_steps(&mut self) {
+        self.dispatcher.forget_steps();
+        let members = self.site.robot_ids().map(|robot| self.site.member(robot));
+        self.forgotten = members.map(|member| (member, self.projection.progress(member).committed)).collect();
     }
 
     /// The missions that it has been given jobs for, and that have not been withdrawn since.
@@ -187,22 +200,37 @@ impl RollingPlan {
     /// Forgets a mission's jobs. Its committed steps stay.
     pub fn withdraw(&mut self, mission: MissionKey) {
         if self.urgencies.remove(&mission).is_some() {
+            self.whole.remove(&mission);
             let own = self.jobs.iter().filter(|(_, job)| job.mission == mission);
             own.for_each(|(&id, _)| self.dispatcher.remove(id));
             self.jobs.retain(|_, job| job.mission != mission);
         }
     }
 
-    pub fn set_urgencies(&mut self, urgency_of: impl Fn(MissionKey) -> Option<Urgency>) {
+    /// A job is also due before a timed literal changes what its work needs.
+    pub fn set_urgencies(
+        &mut self,
+        semantics: Semantics<'_>,
+        urgency_of: impl Fn(MissionKey) -> Option<Urgency>,
+    ) {
         for (&mission, urgency) in &mut self.urgencies {
             *urgency = urgency_of(mission).unwrap_or(*urgency);
         }
+        let has_literals = self.next_literal().is_some();
         for (&id, job) in &self.jobs {
-            self.dispatcher.set_urgency(id, self.urgencies[&job.mission]);
+            let stages = job.offer.recipes.iter().flatten().filter(|_| has_literals);
+            let expiries = stages.filter_map(|stage| match &stage.errand {
+                Errand::Act(act) => self.projection.expiry(&self.projection.footprint(semantics, act)?),
+                _ => None,
+            });
+            let urgency = self.urgencies[&job.mission];
+            let time_left =
+                expiries.map(|time| time - semantics.now).chain(urgency.time_left).reduce(f64::min);
+            self.dispatcher.set_urgency(id, Urgency { time_left, ..urgency });
         }
     }
 
-    /// The missions that have no job left, and no step but those of robots that make way.
+    /// The missions that have no job left, and no step but those of robots that make way for a job.
     pub fn spent(&self) -> Vec<MissionKey> {
         let open = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission).chain(self.moving()));
         self.missions().filter(|mission| !open.contains(mission)).collect()
@@ -228,12 +256,16 @@ impl RollingPlan {
         format!("{} finds no way to {}{past}", site.name(*robot), site.name_of(*target))
     }
 
-    /// Of the missions that have jobs.
+    /// Of the missions that have jobs or a whole plan.
     pub fn outlooks(&self) -> BTreeMap<MissionKey, Outlook> {
         let mut pending: BTreeMap<usize, f64> = BTreeMap::new();
         self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
         let has_waiters = !self.waiters().is_empty();
         let mut outlooks = BTreeMap::new();
+        for &mission in self.whole.keys() {
+            let time = self.projection.time_left(|step| step.mission == Some(mission));
+            outlooks.insert(mission, Outlook::Assigned { time, behind: None });
+        }
         for (&id, job) in self.jobs.iter().filter(|(_, job)| job.after.is_empty()) {
             let own = match self.dispatcher.prospect(id) {
                 Prospect::Assigned(robot, time) => {
@@ -270,7 +302,10 @@ impl RollingPlan {
 
     /// The missions that have steps of their own pending.
     pub fn moving(&self) -> BTreeSet<MissionKey> {
-        self.pending().filter(|step| step.kind != Kind::MakingWay).filter_map(|step| step.mission).collect()
+        let is_own = |step: &&Committed| {
+            step.kind != Kind::MakingWay || step.mission.is_some_and(|it| self.whole.contains_key(&it))
+        };
+        self.pending().filter(is_own).filter_map(|step| step.mission).collect()
     }
 
     /// The missions with a job that has begun.
@@ -308,6 +343,31 @@ impl RollingPlan {
     /// What the rules forbid.
     pub fn bans(&self) -> &[Ban] {
         &self.projection.rules.restraints.bans
+    }
+
+    /// The rules and the problem's constraints after all committed steps.
+    pub fn monitors(&self) -> Monitors {
+        self.projection.rules.lasting_monitors()
+    }
+
+    /// Whether a constraint asks for something that no committed step does.
+    pub fn has_obligations(&self) -> bool {
+        self.projection.rules.obligations().count > 0
+    }
+
+    /// When the next timed literal happens, which ends the epoch.
+    pub fn next_literal(&self) -> Option<f64> {
+        self.projection.next_literal()
+    }
+
+    /// The logical time until a member has done its committed steps and its agenda.
+    pub fn busy_for(&self, member: usize) -> f64 {
+        let last = self.site.robot(member).and_then(|robot| self.dispatcher.agenda(robot).last());
+        let agenda = match last.map(|visit| self.dispatcher.prospect(visit.job)) {
+            Some(Prospect::Assigned(_, time)) => time,
+            _ => 0.0,
+        };
+        self.projection.time_left(|step| step.agent.index() == member) + agenda
     }
 
     pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
@@ -359,7 +419,10 @@ impl RollingPlan {
         let mut closed = self.blocked.clone();
         for robot in site.robot_ids() {
             let Availability { mut duty, pace, .. } = self.availability[site.member(robot)];
-            if duty.moves() && waiters.contains(&site.member(robot)) {
+            let member = site.member(robot);
+            if duty.moves()
+                && (waiters.contains(&member) || self.reserved.contains(&member) || self.stays(member))
+            {
                 duty = Duty::Stuck;
             }
             self.dispatcher.set_duty(robot, duty, pace);
@@ -384,23 +447,78 @@ impl RollingPlan {
         state
     }
 
-    /// Says how each member stands, and which open steps hang or are in doubt.
+    /// Says how each member stands, which open steps hang or are in doubt, and which robots and places are `reserved`.
     pub fn set_duties(
         &mut self,
         semantics: Semantics<'_>,
         mut availability: Vec<Availability>,
         stuck: &[Act],
+        reserved: &BTreeSet<Name>,
     ) {
         let is_forgotten =
             |step: &&Committed| self.forgotten.get(&step.agent.index()) > Some(&step.index.index());
         for step in self.projection.pending.iter().filter(is_forgotten) {
             availability[step.agent.index()].busy_for += step.duration;
         }
-        self.blocked = stuck.iter().flat_map(|act| self.site.cells_in(act)).collect();
+        self.blocked = stuck
+            .iter()
+            .flat_map(|act| self.site.cells_among(&act.args.iter().map(Name::new).collect()))
+            .collect();
+        self.reserved = reserved.iter().filter_map(|object| semantics.team.member(object)).collect();
+        self.blocked.extend(self.site.cells_among(reserved));
         let footprints =
             stuck.iter().filter_map(|act| self.projection.footprint(semantics, &ground_act(act)));
         self.projection.reserved = footprints.flatten().collect();
         self.availability = availability;
+    }
+}
+
+/// Plans that are committed whole, with their travel.
+impl RollingPlan {
+    /// Whether robots or places are kept from the dispatcher for one, so that other jobs may have to wait.
+    pub fn has_reservations(&self) -> bool {
+        !self.reserved.is_empty() || self.whole.values().any(|members| !members.is_empty())
+    }
+
+    pub fn has_whole_plan(&self) -> bool {
+        !self.whole.is_empty()
+    }
+
+    fn stays(&self, member: usize) -> bool {
+        self.whole.values().any(|members| members.contains(&member))
+    }
+
+    /// Commits all its steps behind the others. Gives them, and the objects that they change. Missions with jobs about those
+    /// are withdrawn.
+    pub fn append(
+        &mut self,
+        semantics: Semantics<'_>,
+        busy: &BTreeSet<usize>,
+        plan: &WholePlan,
+    ) -> Result<(Vec<Committed>, BTreeSet<Name>), Misfit> {
+        let members = plan.members(semantics.team);
+        let waiters = self.waiters();
+        if members.iter().any(|&member| busy.contains(&member) || self.stays(member)) {
+            return Err(Misfit::NotYet);
+        } else if members.iter().any(|it| waiters.contains(it) || !self.availability[*it].duty.moves()) {
+            return Err(Misfit::Outdated);
+        }
+        let (_, floor) = self.floor(semantics, busy);
+        let bans =
+            members.iter().filter_map(|&it| Some((it, floor.bans(floor.site.robot(it)?, None)))).collect();
+        let before = self.projection.state.clone();
+        let trial = plan.apply(semantics, &mut self.projection, &bans)?;
+        let kind_of = plan.kinds(semantics.team, &self.site.map().roles);
+        let committed = self.projection.commit(semantics.team, trial, Some(plan.mission), kind_of);
+        self.urgencies.insert(plan.mission, Urgency::default());
+        self.whole.insert(plan.mission, plan.named.clone());
+        self.forget_steps();
+        self.relocate(semantics);
+        let is_outdated = self.is_outdated;
+        let changed = self.take_note(semantics, differences(&before, &self.projection.state));
+        // Moves change much that the survey has read, but nothing that it depends on.
+        self.is_outdated &= is_outdated || committed.iter().any(|step| step.kind == Kind::Work);
+        Ok((committed, changed))
     }
 }
 
@@ -423,8 +541,11 @@ impl RollingPlan {
             // A new dispatcher forgets what the old rules have meant for the map.
             self.resurvey(self.site.survey.clone());
         }
+        let is_work = |step: &&Committed| {
+            step.kind == Kind::Work || step.mission.is_some_and(|mission| self.whole.contains_key(&mission))
+        };
         let (work, moves): (Vec<&Committed>, Vec<&Committed>) =
-            old.pending.iter().filter(|step| !begun(step)).partition(|step| step.kind == Kind::Work);
+            old.pending.iter().filter(|step| !begun(step)).partition(is_work);
         work.iter().filter_map(|step| step.mission).for_each(|mission| self.withdraw(mission));
         let footprints = moves.iter().filter_map(|it| old.footprint(semantics, &ground_act(&it.step.act)));
         let explained = BTreeSet::from_iter(footprints.flatten().map(|(target, _)| target.atom().clone()));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom};
+use lamma_pddl::internal::{Formula, Phase};
 use lamma_planner::internal::{Monitor, Monitors, Snapshot};
 use lamma_planner::interpreter::Change;
 use lamma_planner::{GroundAct, WorldState};
@@ -11,6 +12,10 @@ use lamma_protocol::message::{Act, Gate};
 
 use super::scope::{Occurrence, Scope};
 use crate::mission::bans::Ban;
+use crate::mission::constraints::only_forbids;
+
+/// The id of the monitor for the missions' own invariants. No rule can have it.
+const INVARIANTS: &str = ":invariants";
 
 /// What binds every step, as the arbiter has it in some state.
 #[derive(Debug, Default)]
@@ -19,9 +24,36 @@ pub(crate) struct Restraints {
     pub monitors: Monitors,
 }
 
+impl Restraints {
+    /// The same with the invariants of missions, which the arbiter does not know.
+    pub fn with_invariants(mut self, invariants: &[Formula], now: Snapshot<'_>) -> Restraints {
+        // They were checked when their missions were read.
+        let _ = self.monitors.add(INVARIANTS, invariants, now);
+        self
+    }
+}
+
+/// What constraints such as `sometime-after` still ask the team to do.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Obligations {
+    pub count: usize,
+    /// One of them has to be met by some time.
+    pub is_timed: bool,
+}
+
+impl Obligations {
+    pub fn of(monitors: &Monitors) -> Obligations {
+        let open =
+            Vec::from_iter(monitors.phases().filter(|it| matches!(it, Phase::Pending(_) | Phase::Unready)));
+        Obligations { count: open.len(), is_timed: open.iter().any(|it| *it != Phase::Pending(None)) }
+    }
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Rules {
     pub restraints: Restraints,
+    /// A constraint may ask for something to be done.
+    pub may_oblige: bool,
     scope: Scope,
     /// The steps that have not ended and that change what a rule reads, each as the gate that it opens.
     pending: Vec<(Gate, Vec<Occurrence>)>,
@@ -30,7 +62,19 @@ pub(super) struct Rules {
 impl Rules {
     pub fn new(restraints: Restraints, domain: &Domain, changing: &BTreeSet<Name>) -> Rules {
         let scope = Scope::new(restraints.monitors.iter().flat_map(Monitor::formulas), domain, changing);
-        Rules { restraints, scope, pending: Vec::new() }
+        let may_oblige = !restraints.monitors.iter().flat_map(Monitor::formulas).all(only_forbids);
+        Rules { restraints, may_oblige, scope, pending: Vec::new() }
+    }
+
+    pub fn obligations(&self) -> Obligations {
+        Obligations::of(&self.restraints.monitors)
+    }
+
+    /// The monitors that the arbiter has too.
+    pub fn lasting_monitors(&self) -> Monitors {
+        let mut monitors = self.restraints.monitors.clone();
+        monitors.remove(INVARIANTS);
+        monitors
     }
 
     /// Whether these monitors follow the same formulas.

@@ -7,7 +7,6 @@ use lamma_dispatch::{self as dispatch, Dispatcher, Link, Roadmap, RobotId, Stop,
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
-use lamma_protocol::message::Act;
 use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
 
 use super::restrictions::Restrictions;
@@ -176,12 +175,11 @@ impl Site {
         map.room.get(&Place(cell)).is_some_and(|(_, room)| *room as usize + occupants <= 1)
     }
 
-    /// The places that a step names.
-    pub fn cells_in(&self, act: &Act) -> impl Iterator<Item = dispatch::Place> {
+    /// The places that these objects name.
+    pub fn cells_among(&self, objects: &BTreeSet<Name>) -> Vec<dispatch::Place> {
         let map = self.map();
-        let is_named = move |place: &Place| {
-            map.objects(*place).all(|name| act.args.iter().any(|arg| *name == arg.as_str()))
-        };
-        map.all_places().filter(is_named).map(|place| self.cells[place].0)
+        let is_named =
+            |place: &Place| !objects.is_empty() && map.objects(*place).all(|it| objects.contains(it));
+        map.all_places().filter(is_named).map(|place| self.cells[place].0).collect()
     }
 }

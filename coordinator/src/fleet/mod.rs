@@ -60,8 +60,6 @@ pub(crate) struct Fleet {
     pub news_at_replan: u64,
     /// How many such plans in a row have not raised it.
     pub fruitless_plans: u32,
-    /// A step was refused because nobody had seen what it needs, so robots do not see everything in passing.
-    pub needs_searches: bool,
     /// Input for the arbiter that it has not acknowledged.
     pub interventions: Vec<(u64, OperatorInput)>,
 }
@@ -89,7 +87,6 @@ impl Fleet {
             disturbances: 0,
             news_at_replan: 0,
             fruitless_plans: 0,
-            needs_searches: false,
             interventions: Vec::new(),
         }
     }

@@ -36,12 +36,16 @@ impl Coordinator {
         Coordinator { constraints: Arc::new(constraints), ..self }
     }
 
-    fn snapshot_of<'a>(&'a self, state: &'a WorldState) -> Snapshot<'a> {
+    /// The time that constraints speak of: without durations, the number of steps.
+    pub(crate) fn constraint_time(&self) -> f64 {
         let view = &self.fleet.view;
         let steps =
             view.frame().map_or(0, |frame| frame.applied()) as usize + self.running_attempts().count();
-        let time = if self.timing.is_empty() { steps as f64 } else { view.time() };
-        Snapshot { interpreter: &self.interpreter, state, time }
+        if self.timing.is_empty() { steps as f64 } else { view.time() }
+    }
+
+    fn snapshot_of<'a>(&'a self, state: &'a WorldState) -> Snapshot<'a> {
+        Snapshot { interpreter: &self.interpreter, state, time: self.constraint_time() }
     }
 
     fn monitor(&self, record: &MonitorRecord) -> Option<Monitor> {

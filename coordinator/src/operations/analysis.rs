@@ -43,7 +43,7 @@ pub(crate) struct Analysis<'a> {
     pub has_hidden_state: bool,
 }
 
-pub(super) fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
+pub(crate) fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
     match condition {
         GroundCondition::And(parts) => parts.iter().flat_map(conjuncts).collect(),
         other => vec![other],

@@ -27,7 +27,7 @@ mod trips;
 mod unfit;
 mod whereabouts;
 
-pub(crate) use analysis::{Analysis, Goal, robot, world};
+pub(crate) use analysis::{Analysis, Goal, conjuncts, robot, world};
 pub(crate) use catalogue::{Catalogue, Confirmation};
 pub(crate) use chain::Chain;
 pub(crate) use expand::{Budget, Solution, solve};

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use lamma_protocol::Tick;
 
 use super::api::State;
+use super::escalation::Approach;
 use super::store::{Key, Open, Store};
 
 /// After so many more urgent missions have finished, the oldest one behind them outranks all priorities.
@@ -81,7 +82,9 @@ impl<'a> Claims<'a> {
 
     /// Adds a mission, and says why it has to wait if an earlier one is in its way.
     fn enter(&mut self, mission: &'a Open) -> Option<String> {
-        let rival = mission.subjects.iter().find_map(|subject| Some((subject, *self.0.get(subject)?)));
+        let mut rivals = mission.subjects.iter().filter_map(|subject| Some((subject, *self.0.get(subject)?)));
+        // Two missions must not wait for each other.
+        let rival = rivals.find(|(_, rival)| !(rival.behind.contains(&mission.key) && mission.is_planned));
         self.0.extend(mission.subjects.iter().map(|subject| (subject, mission)));
         rival.map(|(subject, rival)| format!("waits for {}: both concern {subject}", rival.id()))
     }
@@ -94,7 +97,9 @@ pub(super) fn independent(store: &Store) -> (Vec<Key>, Vec<(Key, String)>) {
     let mut held = Vec::new();
     let mut is_behind_unread = false;
     for mission in in_order(store) {
-        let rival = claims.enter(mission);
+        let ahead =
+            || Some(format!("waits for {}: no plan was found for both", store.ahead_of(mission)?.id()));
+        let rival = claims.enter(mission).or_else(ahead);
         is_behind_unread |= mission.understanding.is_none();
         match rival {
             _ if mission.understanding.is_none() || mission.hold.is_some() => {}
@@ -104,7 +109,9 @@ pub(super) fn independent(store: &Store) -> (Vec<Key>, Vec<(Key, String)>) {
             None => eligible.push(mission.key),
         }
     }
-    let idle_jobs = store.open().filter(|job| job.is_idle_job() && job.competes() && !job.needs_round);
+    let is_ready =
+        |job: &&Open| job.competes() && job.hold.is_none() && job.escalation.approach != Approach::Round;
+    let idle_jobs = store.open().filter(|job| job.is_idle_job()).filter(is_ready);
     eligible.extend(idle_jobs.map(|job| job.key));
     (eligible, held)
 }

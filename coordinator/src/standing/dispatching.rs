@@ -1,11 +1,11 @@
 //! Continuous dispatching: missions are bid for, assigned and driven while the robots work.
 //!
-//! In a world with a map, a mission's jobs come from bids, or else from a plan that is made beside the others. Only while a
-//! mission competes for which neither gives any is the whole team planned in rounds. Steps are only ever added within an
-//! epoch: taking one back needs a new epoch, which the jobs and their assignment outlast.
+//! In a world with a map, a mission's steps come from bids, or else from a plan that is made beside the others. Steps are only
+//! ever added within an epoch: taking one back needs a new epoch, which the jobs and their assignment outlast.
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::internal::Formula;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, Epoch, Tick};
 
@@ -13,6 +13,7 @@ use super::Standing;
 use super::admission::independent;
 use super::api::State;
 use super::enquiries::Enquiries;
+use super::escalation::Approach;
 use super::lineup::Lineup;
 use super::store::{Key, Open};
 use crate::dispatch::{Availability, Committed, Duty, Kind, RollingPlan};
@@ -24,6 +25,8 @@ const HORIZON_US: f64 = 250_000.0;
 const HORIZON: (usize, usize) = (4, 8);
 /// A robot is always told all its steps of the epoch. With this many, the next epoch is opened.
 const STEPS_PER_EPOCH: u32 = 128;
+/// The same while a whole plan runs, which would have to be made again.
+const STEPS_BESIDE_WHOLE_PLAN: u32 = 1024;
 /// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
 /// microseconds for each fact, but of no more than this share of a step.
 const INTERVAL_PER_FACT_US: u64 = 15;
@@ -38,6 +41,8 @@ pub(super) struct Dispatching {
     pub enquiries: Enquiries,
     /// The missions that nothing holds back, the most urgent first.
     pub eligible: Vec<Key>,
+    /// Those of missions that bind the committed steps.
+    pub invariants: Vec<Formula>,
     /// Counted by the arbiter, when the plan last took note of them; `None` before the plan has begun an epoch.
     pub disturbances: Option<u64>,
     /// The open steps that hang or are in doubt.
@@ -66,18 +71,13 @@ impl Standing {
         if let Some(why) = self.core.objection_to_dispatching().or_else(|| self.refusal()) {
             return Some(why.into());
         }
-        let competing = Vec::from_iter(self.store.submitted().filter(|mission| mission.competes()));
-        let is_ready = |mission: &&Open| mission.hold.is_none() && !mission.needs_check;
-        let is_placed =
-            |mission: &Open| self.dispatching.plan.as_ref().is_some_and(|plan| plan.has(mission.key));
-        match competing[..] {
-            [] => self.store.open().filter(|job| job.is_idle_job()).find_map(Open::why_rounds),
-            // The scheduler gives a large mission that has the team to itself a shorter makespan.
-            [only] if !is_placed(only) && !only.is_dispatched && self.parts_of(only) > 1 => {
-                Some(format!("{} has several parts, and the team to itself", only.id()))
-            }
-            _ => competing.into_iter().filter(is_ready).find_map(Open::why_rounds),
-        }
+        // An idle job gets its round when no mission needs the team.
+        let is_idle = !self.store.submitted().any(Open::competes);
+        let is_ready =
+            |it: &&Open| it.competes() && it.hold.is_none() && !it.needs_check && it.is_idle_job() == is_idle;
+        let mission =
+            self.store.open().filter(is_ready).find(|it| it.escalation.approach == Approach::Round)?;
+        Some(format!("{} needs a plan for the whole team", mission.id()))
     }
 
     pub(super) fn begin_dispatching(&mut self) {
@@ -93,10 +93,11 @@ impl Standing {
 
     /// Has the plan go on from the present state, without the steps that have not begun.
     fn restart_plan(&mut self) {
-        let state = self.core.expected_state().zip(self.core.semantics());
-        let (Some(plan), Some((state, semantics))) = (&mut self.dispatching.plan, state) else { return };
+        self.renew_invariants();
+        let Some((state, semantics)) = self.core.expected_state().zip(self.core.semantics()) else { return };
+        let restraints = self.restraints(&state);
+        let Some(plan) = &mut self.dispatching.plan else { return };
         let epoch = std::mem::replace(&mut self.dispatching.epoch, self.core.epoch());
-        let restraints = self.core.restraints(&state);
         let changed = plan.restart(semantics, state, restraints, |step| self.core.is_open(epoch, step));
         self.dispatching.enquiries.note_changes(changed);
         self.dispatching.disturbances = Some(self.core.view().status().disturbances);
@@ -121,7 +122,9 @@ impl Standing {
             return;
         }
         self.dispatching.free_at = self.core.now().after_us(self.interval_us());
-        if !self.follow_world() {
+        // A whole plan would keep to its detour.
+        let has_whole_plan = self.dispatching.plan.as_ref().is_some_and(RollingPlan::has_whole_plan);
+        if has_whole_plan && self.has_new_way() || !self.follow_world() {
             return self.core.interrupt();
         }
         if self.is_catching_up() {
@@ -130,15 +133,24 @@ impl Standing {
         self.end_spent_missions();
         if std::mem::take(&mut self.scheduling.stale) || self.store.has_changes() {
             let is_revoked = self.choose_missions();
-            if is_revoked || !self.store.open().any(Open::competes) || !self.wants_dispatching() {
+            let is_over = !self.store.open().any(Open::competes) || !self.wants_dispatching();
+            if is_revoked || is_over || self.renew_invariants() {
                 return self.core.interrupt();
             }
         }
+        self.choose_approaches();
+        if self.core.activity() != Activity::Dispatching {
+            return;
+        }
+        self.commit_whole_plans();
         self.record_goals();
         let is_full = self.commit_steps();
         self.end_spent_missions();
         self.review();
-        self.enquire();
+        self.choose_approaches();
+        if self.core.activity() == Activity::Dispatching {
+            self.enquire();
+        }
         if is_full {
             self.core.interrupt();
         }
@@ -185,6 +197,9 @@ impl Standing {
         }
         let view = self.core.view();
         let Some(plan) = &mut self.dispatching.plan else { return true };
+        if plan.next_literal().is_some_and(|time| time <= self.core.logical_time()) {
+            return false;
+        }
         plan.follow(|agent| view.progress(agent));
         if self.dispatching.disturbances == Some(view.status().disturbances) {
             return true;
@@ -193,8 +208,10 @@ impl Standing {
             return true;
         };
         let has_begun = |step: &Committed| self.core.is_open(view.epoch(), step);
-        let restraints = self.core.restraints(&state);
-        let Some(changed) = plan.observe(semantics, state, restraints, has_begun) else {
+        let restraints = self.restraints(&state);
+        let plan = self.dispatching.plan.as_mut();
+        let Some(changed) = plan.and_then(|plan| plan.observe(semantics, state, restraints, has_begun))
+        else {
             return false;
         };
         self.dispatching.enquiries.note_changes(changed);
@@ -229,20 +246,33 @@ impl Standing {
         if version == std::mem::replace(&mut self.dispatching.advanced_at, version) {
             return false;
         }
+        self.set_duties();
         let horizon = self.horizon();
-        let availability = self.availability();
-        let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.clone()));
         let bidders = self.dispatching.enquiries.bidders();
         let (Some(plan), Some(semantics)) = (&mut self.dispatching.plan, self.core.semantics()) else {
             return false;
         };
-        plan.set_duties(semantics, availability, &stuck);
         let committed = plan.advance(semantics, &bidders, horizon);
+        let most = if plan.has_whole_plan() { STEPS_BESIDE_WHOLE_PLAN } else { STEPS_PER_EPOCH };
+        self.hand_out_steps(&committed);
+        committed.iter().any(|step| step.index.0 >= most)
+    }
+
+    pub(super) fn set_duties(&mut self) {
+        let availability = self.availability();
+        let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.clone()));
+        let reserved = self.reserved();
+        if let (Some(plan), Some(semantics)) = (&mut self.dispatching.plan, self.core.semantics()) {
+            plan.set_duties(semantics, availability, &stuck, &reserved);
+        }
+    }
+
+    pub(super) fn hand_out_steps(&mut self, committed: &[Committed]) {
         if committed.is_empty() {
-            return false;
+            return;
         }
         self.dispatching.has_news |= committed.iter().any(|step| step.kind == Kind::Work);
-        for step in &committed {
+        for step in committed {
             self.progress.append(step);
             if let Some(key) = step.mission.filter(|_| step.kind != Kind::MakingWay) {
                 self.set_running(key);
@@ -250,8 +280,7 @@ impl Standing {
             }
         }
         let subtask = |step: &Committed| Some(self.store.get(step.mission?)?.subtask_id());
-        self.core.extend(&committed, subtask);
-        committed.iter().any(|step| step.index.0 >= STEPS_PER_EPOCH)
+        self.core.extend(committed, subtask);
     }
 
     pub(super) fn set_running(&mut self, key: Key) {

@@ -1,13 +1,11 @@
-//! What becomes of a dispatched mission whose jobs are over: it is done, has a next stage, or is bid for or planned again.
+//! What becomes of a dispatched mission whose jobs are over: it is done, has a next stage, or has to try again.
 
 use lamma_planner::WorldState;
 
 use super::Standing;
 use super::api::State;
+use super::escalation::{Approach, Escalation};
 use super::store::{Key, Open};
-
-/// A mission whose jobs have come to nothing so often goes to the next stronger planner.
-const MOST_FAILED_BIDS: u32 = 2;
 
 impl Standing {
     /// Ends the missions whose steps are all done. If the goal of one does not hold, it is bid for again.
@@ -59,6 +57,12 @@ impl Standing {
             if let Some(plan) = &mut self.dispatching.plan {
                 plan.withdraw(key);
             }
+            self.store.edit_in_memory(key, |mission| {
+                // The next stage may be easier.
+                let is_scheduled = mission.escalation.approach == Approach::Scheduled;
+                mission.escalation =
+                    Escalation::to(if is_scheduled { Approach::Scheduled } else { Approach::Bids });
+            });
             self.dispatching.has_news = true;
         }
         goes_on
@@ -71,42 +75,5 @@ impl Standing {
     fn will_be_reached(&self, key: Key) -> bool {
         let mission = self.store.get(key).zip(self.dispatching.plan.as_ref());
         mission.is_some_and(|(mission, plan)| self.reaches_stage(mission, plan.state()))
-    }
-
-    /// Withdraws a mission's jobs, which have come to nothing.
-    pub(super) fn bid_again(&mut self, key: Key) {
-        if let Some(plan) = &mut self.dispatching.plan {
-            plan.withdraw(key);
-        }
-        self.dispatching.has_news = true;
-        self.store.edit_in_memory(key, |mission| mission.failed_bids += 1);
-        if self.store.get(key).is_some_and(|mission| mission.failed_bids >= MOST_FAILED_BIDS) {
-            self.escalate(key);
-        }
-    }
-
-    /// Gives a mission to the next stronger planner: after bids, a plan beside the others, and last a round.
-    ///
-    /// A round is at once the best while there are no other missions for it to stop. While there are, a short search first
-    /// checks that this one is possible at all.
-    pub(super) fn escalate(&mut self, key: Key) {
-        let has_others = self.dispatching.eligible.iter().any(|other| *other != key);
-        let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
-        if let Some(agent) = mission.idle_robot().filter(|_| has_others && mission.is_dispatched) {
-            return self.set_back(agent, "no way there was found, or none within its range".into());
-        }
-        let is_checked = has_others && mission.prepared.is_empty() && !mission.is_idle_job();
-        let has_failed_plan = mission.needs_planner && mission.failed_bids >= MOST_FAILED_BIDS;
-        // The dispatcher follows an ordered mission stage by stage, which the jobs of a whole plan would not allow.
-        let needs_planner = is_checked && !mission.is_ordered() && !has_failed_plan;
-        self.store.edit(key, |mission| {
-            if needs_planner && !mission.needs_planner {
-                mission.failed_bids = 0;
-            }
-            mission.needs_planner = needs_planner;
-            mission.needs_round = !needs_planner;
-            mission.needs_check = is_checked;
-        });
-        self.scheduling.stale = true;
     }
 }

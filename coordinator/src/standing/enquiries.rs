@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::internal::Output;
 use lamma_protocol::message::PlanResult;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
@@ -12,6 +12,7 @@ use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 use super::Standing;
 use super::admission::rank;
 use super::api::State;
+use super::escalation::Approach;
 use super::jobs::StandingJob;
 use super::store::{Key, Open};
 use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchable};
@@ -22,7 +23,7 @@ use crate::machine::work::{Work, WorkKind};
 use crate::mission::bans::Ban;
 use crate::mission::understand::{Subgoal, Understanding};
 use crate::operations::{Offer, Survey};
-use crate::plan::team_plan::ground_act;
+use crate::plan::team_plan::TimedStep;
 
 /// The ids of the enquiries' jobs count up from here.
 const FIRST_JOB: u64 = 1 << 62;
@@ -32,8 +33,6 @@ const MOST_MISSIONS: usize = 64;
 const EXPANSIONS: u64 = 5_000;
 /// A deadline is tight if it leaves time for at most so many steps.
 const TIGHT_STEPS: f64 = 64.0;
-/// After enquiries that have all been in vain, the next one is put off for at most so many rounds.
-const LONGEST_PAUSE: u32 = 32;
 
 type Bidding = Auction<'static, Result<Offers, Undispatchable>>;
 
@@ -46,9 +45,6 @@ pub(super) struct Enquiries {
     count: u32,
     /// The objects of what has been observed since the running one began.
     changed: BTreeSet<Name>,
-    /// How many in a row have been in vain, and for how many more rounds the next one is put off.
-    failures: u32,
-    pause: u32,
 }
 
 /// The available members, and what the rules forbid. With others, a world that has no map may have one.
@@ -84,13 +80,6 @@ impl Enquiries {
         if self.is_running() {
             self.changed.extend(objects);
         }
-    }
-
-    /// Whether this round of planning stays one, where dispatching would cost the running plan and has been in vain.
-    pub fn puts_off(&mut self) -> bool {
-        let is_paused = self.pause > 0;
-        self.pause = self.pause.saturating_sub(1);
-        is_paused
     }
 }
 
@@ -148,21 +137,23 @@ impl Standing {
         let survey = self.current_survey();
         // On a new map, blocked missions may have become possible.
         let retries = survey.is_none();
-        let is_retried = |mission: &&Open| {
-            retries && mission.is(State::Blocked) && mission.needs_check && mission.why_rounds().is_none()
+        let is_retried =
+            |it: &&Open| retries && it.is(State::Blocked) && it.needs_check && it.bans().is_empty();
+        let needs_jobs = |mission: &&Open| match mission.escalation.approach {
+            Approach::Bids => true,
+            Approach::PlannedWork => mission.prepared.is_some(),
+            Approach::Scheduled | Approach::WholePlan | Approach::Round => false,
         };
-        let mut missions = Vec::from_iter(self.without_jobs().take(MOST_MISSIONS));
+        let mut missions = Vec::from_iter(self.without_jobs().filter(needs_jobs).take(MOST_MISSIONS));
         missions.extend(self.store.submitted().filter(is_retried).take(MOST_MISSIONS));
         if missions.is_empty() && survey.is_some() {
             return;
         }
         let keys = Vec::from_iter(missions.iter().map(|mission| mission.key));
         let (task, owners) = stages_of(&missions);
-        // Bids know nothing of one mission's prohibitions. Without a plan it gets no jobs, and so goes to a planner.
-        let is_planned = |it: &Open| it.needs_planner && !it.prepared.is_empty() || !it.bans().is_empty();
-        let planned = missions.iter().enumerate().filter(|(_, mission)| is_planned(mission));
-        let acts = |mission: &Open| mission.prepared.iter().map(|step| ground_act(&step.act)).collect();
-        let plans = planned.map(|(position, mission)| (position, acts(mission))).collect();
+        let planned =
+            missions.iter().enumerate().filter(|(_, it)| it.escalation.approach == Approach::PlannedWork);
+        let plans = planned.filter_map(|(position, it)| Some((position, it.planned_acts()?))).collect();
         let state = match (&mut self.dispatching.plan, self.core.semantics()) {
             (Some(plan), Some(semantics)) => Some(plan.state_for_bids(semantics)),
             _ => self.core.expected_state(),
@@ -176,6 +167,10 @@ impl Standing {
         }
         let mut request = self.core.request_from(state, &task, &BTreeSet::new());
         request.expansions = request.expansions.min(EXPANSIONS);
+        // The dispatcher takes timed facts as they are now.
+        if !request.timing.literals.is_empty() {
+            Arc::make_mut(&mut request.timing).literals.clear();
+        }
         let cancel = CancelOnDrop::default();
         let auction =
             Auction::for_offers(Enquiry { request, missions: owners, plans, survey }, cancel.0.clone());
@@ -273,19 +268,13 @@ impl Standing {
                 self.dispatching.disturbances = None;
             }
         }
-        let enquiries = &mut self.dispatching.enquiries;
-        if jobs.iter().any(Option::is_some) {
-            enquiries.failures = 0;
-        } else if !jobs.is_empty() {
-            enquiries.pause = (1 << enquiries.failures.min(LONGEST_PAUSE.ilog2())) - 1;
-            enquiries.failures += 1;
-        }
-        let changed = std::mem::take(&mut enquiries.changed);
+        let changed = std::mem::take(&mut self.dispatching.enquiries.changed);
         // What has failed for want of a way or a robot may work in the world as it is now.
         let is_current = self.current_survey().is_some();
         for (&key, jobs) in missions.iter().zip(jobs) {
-            let is_touched =
-                self.store.get(key).is_none_or(|it| changed.iter().any(|object| it.names(object)));
+            let is_touched = self.store.get(key).is_none_or(|it| {
+                !it.escalation.approach.makes_jobs() || changed.iter().any(|object| it.names(object))
+            });
             match jobs {
                 _ if is_touched => {}
                 Some(jobs) => self.place(key, jobs),
@@ -308,14 +297,9 @@ impl Standing {
         let urgency = self.urgency(mission, self.store.submitted().count());
         let preempts = self.preempts(mission);
         let bans = mission.bans().to_vec();
-        self.dispatching.has_new_goals = true;
-        self.dispatching.reviewed_at = Tick(0);
         let Some(mut plan) = self.dispatching.plan.take() else { return };
-        self.note_origins(key, &plan.state().facts);
-        self.store.edit_in_memory(key, |mission| {
-            mission.is_dispatched = true;
-            mission.prepared.clear();
-        });
+        self.note_placed(key, &plan.state().facts);
+        self.store.edit_in_memory(key, |mission| mission.is_dispatched = true);
         let is_placed = plan.add(key, jobs, &bans, urgency);
         self.dispatching.plan = Some(plan);
         if !is_placed {
@@ -323,6 +307,24 @@ impl Standing {
         } else if preempts {
             self.core.interrupt();
         }
+    }
+
+    /// A mission enters the rolling plan, in which these facts hold so far.
+    pub(super) fn note_placed(&mut self, key: Key, facts: &BTreeSet<GroundAtom>) {
+        self.dispatching.has_new_goals = true;
+        self.dispatching.reviewed_at = Tick(0);
+        self.note_origins(key, facts);
+        self.store.edit_in_memory(key, |mission| {
+            let end = |steps: &[TimedStep]| steps.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
+            mission.later_time =
+                mission.planned_steps().map_or(0.0, |(now, later)| (end(later) - end(now)).max(0.0));
+            let is_search = mission.prepared.take().is_some_and(|prepared| prepared.is_search());
+            // A search is not expected to reach the goal, and plans that were only outdated have not failed.
+            if is_search || !mission.escalation.reserved.is_empty() {
+                mission.escalation.failures = 0;
+            }
+            mission.escalation.reserved.clear();
+        });
     }
 
     /// Whether a new mission is so urgent that it should not wait for the robots' committed steps.

@@ -9,6 +9,7 @@ use lamma_protocol::{AgentId, Epoch, Tick};
 
 use super::Standing;
 use super::api::State;
+use super::escalation::Approach;
 use super::store::{Hold, Key};
 use crate::mission::result::OutcomeKind;
 
@@ -119,18 +120,18 @@ impl Standing {
         self.core.set_resting(resting);
     }
 
-    /// Only a planner finds a way round an action that keeps failing.
-    pub(super) fn leave_failing_to_rounds(&mut self) {
+    /// Only a planner finds a way round an action that keeps failing, or has robots look for what a step depends on.
+    pub(super) fn leave_refused_to_planners(&mut self) {
         let closed = Epoch(self.core.epoch().0.saturating_sub(1));
-        let refused = self
-            .core
-            .view()
-            .status()
-            .refused
-            .iter()
-            .filter(|(_, refusal)| self.core.is_avoided(&refusal.act));
-        for key in refused.flat_map(|(agent, refusal)| self.progress.owners(closed, *agent, refusal.step)) {
-            self.store.edit_in_memory(key, |mission| mission.needs_round = true);
+        let needs_planner =
+            |refusal: &Refusal| self.core.is_avoided(&refusal.act) || Cause::of(refusal) == Cause::Unseen;
+        let refused = self.core.view().status().refused.iter().filter(|(_, refusal)| needs_planner(refusal));
+        let owners = refused.flat_map(|(agent, refusal)| self.progress.owners(closed, *agent, refusal.step));
+        for key in Vec::from_iter(owners) {
+            let approach = self.store.get(key).map(|mission| mission.escalation.approach);
+            if !matches!(approach, Some(Approach::WholePlan | Approach::Round)) {
+                self.set_approach(key, Approach::WholePlan);
+            }
         }
     }
 

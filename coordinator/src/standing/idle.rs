@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use lamma_planner::WorldState;
+use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Tick};
 
 use super::Standing;
@@ -49,6 +51,7 @@ impl Standing {
                 if self.store.is(key, State::Running) {
                     self.core.interrupt();
                 }
+                self.stop_recharge(agent);
                 self.store.end(key, State::Cancelled, OutcomeKind::GaveUp, None, now);
                 continue;
             }
@@ -77,6 +80,22 @@ impl Standing {
                 );
                 self.store.edit(key, |job| job.understanding = Some(task));
             }
+        }
+    }
+
+    /// Ends the idle job's running recharge early if the robot reports its level, so that what it has gained is not lost.
+    fn stop_recharge(&mut self, agent: AgentId) {
+        let Some(job) = self.store.get(idle_key(agent)) else { return };
+        let readiness = self.core.view().status().readiness.get(&agent);
+        let actions = &self.core.team().domain.actions;
+        let is_recharge = |attempt: &&Attempt| {
+            let mut own = actions.iter().filter(|action| action.name == attempt.act.action.as_str());
+            job.attempts.contains(&attempt.id)
+                && own.any(|action| self.structure.consumables.is_refill(action))
+        };
+        let attempt = self.core.running_attempts().find(is_recharge).map(|attempt| attempt.id.clone());
+        if let Some(attempt) = attempt.filter(|_| readiness.is_some_and(|it| !it.watches.is_empty())) {
+            self.core.intervene(OperatorInput::Stop { attempt });
         }
     }
 

@@ -1,9 +1,7 @@
-//! Work on one mission that goes on beside the team's plan: reading its instruction, checking that it is possible, and
-//! planning it if that takes long.
+//! Short work on one mission that goes on beside the team's plan: reading its instruction, and checking that it is possible.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::internal::Output;
@@ -12,23 +10,17 @@ use lamma_protocol::{AgentId, JobId};
 use super::Standing;
 use super::api::{Request, State, Submission, Ticket};
 use super::range::RangeCheck;
-use super::store::{Hold, Key, Open};
-use crate::auction::{self, Planned};
+use super::store::{Key, Open};
+use crate::auction;
 use crate::language::turn::TurnMeaning;
 use crate::machine::service::Activity;
-use crate::machine::work::{Work, WorkDone, WorkKind};
+use crate::machine::work::{Work, WorkDone};
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::{Understanding, Understood};
-use crate::plan::allocation::NoAllocation;
 use crate::proof::refute::refute;
 
 /// The id of the one short job that runs beside the coordinator's, whose ids count up from 0. Those of long plans follow.
-const SIDE_JOB: JobId = JobId(1 << 63);
-/// Whether a job plans one mission beside the others.
-pub fn is_long_plan(job: JobId) -> bool {
-    job.0 > SIDE_JOB.0
-}
-
+pub(super) const SIDE_JOB: JobId = JobId(1 << 63);
 /// The states that a check may expand.
 const CHECK_EXPANSIONS: u64 = 5_000;
 
@@ -84,23 +76,11 @@ enum Subject {
     Robot(AgentId),
 }
 
-/// A mission that is being planned beside the others.
-#[derive(Clone, Debug)]
-struct LongPlan {
-    job: JobId,
-    key: Key,
-    generation: u64,
-    available: Vec<usize>,
-    is_restricted: bool,
-}
-
 #[derive(Debug, Default)]
 pub(super) struct Jobs {
     running: Option<Subject>,
     /// Blocked missions are checked in turn.
     last_checked: Key,
-    long_plan: Option<LongPlan>,
-    long_plans: u64,
 }
 
 impl Standing {
@@ -149,78 +129,6 @@ impl Standing {
         Some((Subject::Robot(agent), StandingJob::Check(Check(Box::new(Question::Range(check))))))
     }
 
-    /// Has a mission planned beside the others.
-    pub(super) fn plan_aside(&mut self, key: Key) {
-        let reason = "is being planned beside the other missions, since that takes long".into();
-        self.store.set(key, State::Queued, Some(reason), self.core.now());
-        self.store.edit(key, |mission| mission.hold = Some(Hold::Planning));
-    }
-
-    fn start_long_plan(&mut self) {
-        let is_waiting = |mission: &&Open| mission.is(State::Queued) && mission.hold == Some(Hold::Planning);
-        if let Some(LongPlan { job, key, ref available, .. }) = self.jobs.long_plan {
-            // The search may be long only for want of a robot that is back now.
-            let has_all = self.core.roster().available().iter().all(|member| available.contains(member));
-            if has_all && self.store.get(key).filter(is_waiting).is_some() {
-                return;
-            }
-            self.jobs.long_plan = None;
-            self.outputs.push_back(Output::Cancel(job));
-        }
-        let Some(mission) = self.store.submitted().find(is_waiting) else { return };
-        // The jobs of its plan come after those that the robots have begun.
-        let plan = self.dispatching.plan.as_mut().filter(|_| self.core.activity() == Activity::Dispatching);
-        let state = match plan.zip(self.core.semantics()) {
-            Some((plan, semantics)) => Some(plan.state_for_bids(semantics)),
-            None => self.core.state_after_open_steps(),
-        };
-        let Some((task, state)) = mission.understanding.as_ref().zip(state) else { return };
-        let mut request = self.core.request_from(state, task, &mission.reached);
-        request.time = Duration::from_millis(self.core.durations().planning_ms);
-        self.jobs.long_plans += 1;
-        let job = JobId(SIDE_JOB.0 + self.jobs.long_plans);
-        self.jobs.long_plan = Some(LongPlan {
-            job,
-            key: mission.key,
-            generation: self.scheduling.generation,
-            available: request.available.clone(),
-            is_restricted: self.is_restricted(),
-        });
-        self.outputs
-            .push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Alone(Box::new(request))))));
-    }
-
-    /// The plan gives the dispatcher its jobs, or is kept by the next round as far as it still works then.
-    pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
-        let Some(LongPlan { key, generation, is_restricted, .. }) =
-            self.jobs.long_plan.take_if(|long| long.job == job)
-        else {
-            return;
-        };
-        self.store.edit(key, |mission| mission.hold = None);
-        if !self.store.is(key, State::Queued) {
-            return;
-        }
-        match planned {
-            Ok(planned) => {
-                let steps = self.core.steps_to_keep(&planned.plan);
-                self.store.edit(key, |mission| {
-                    // A plan without steps gives no jobs, and another one would be the same.
-                    mission.failed_bids += u32::from(steps.is_empty());
-                    mission.prepared = steps;
-                });
-                self.store.set(key, State::Queued, None, self.core.now());
-            }
-            Err(NoAllocation::Infeasible(why)) => self.block(key, OutcomeKind::Infeasible, why, generation),
-            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if is_restricted => {
-                self.block(key, OutcomeKind::GaveUp, why, generation);
-            }
-            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => {
-                self.give_up(key, OutcomeKind::GaveUp, why);
-            }
-        }
-    }
-
     pub(super) fn read(&mut self, meaning: TurnMeaning) {
         if let Some(Subject::Mission(key, _)) = self.jobs.running.take() {
             self.turn_read(key, meaning);
@@ -241,10 +149,8 @@ impl Standing {
         self.store.edit(key, |mission| mission.needs_check = false);
         if self.store.is(key, State::Blocked) || self.store.is(key, State::Queued) {
             let is_unproved = self.store.get(key).is_some_and(|m| m.is(State::Blocked) && m.is_unproved);
-            let needs_planner = self.store.get(key).is_some_and(|m| m.is(State::Queued) && m.needs_planner);
             match impossible {
                 Some(why) => self.block(key, OutcomeKind::Infeasible, why, generation),
-                None if needs_planner => self.plan_aside(key),
                 None if is_unproved && !self.core.has_own_method() => self.plan_aside(key),
                 None => self.store.set(key, State::Queued, None, self.core.now()),
             }

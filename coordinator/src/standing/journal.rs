@@ -143,9 +143,7 @@ impl Standing {
             self.lineup = lineup;
         }
         let planned = self.lineup.missions();
-        for &key in &planned {
-            self.store.edit_in_memory(key, |mission| mission.needs_round = mission.is_ordered());
-        }
+        self.keep_ordered_in_rounds(planned.iter().copied());
         for key in self.store.keys(|mission| mission.is(State::Running) && !planned.contains(&mission.key)) {
             self.store.set(key, State::Queued, None, self.core.now());
         }

@@ -12,13 +12,16 @@ mod dialogue;
 mod dispatching;
 mod endings;
 mod enquiries;
+mod escalation;
 mod events;
 mod failures;
 mod idle;
+mod invariants;
 mod jobs;
 mod journal;
 mod lineup;
 mod loads;
+mod long_plans;
 mod lookahead;
 mod meter;
 mod metrics;
@@ -37,6 +40,7 @@ mod schedule;
 mod store;
 mod timers;
 mod waiting;
+mod whole_plans;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -61,6 +65,7 @@ use jobs::Jobs;
 pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journalled;
 use lineup::Lineup;
+use long_plans::LongPlans;
 use meter::Meter;
 pub use metrics::{Metrics, Shares, Times};
 use pause::Pause;
@@ -84,8 +89,8 @@ pub mod internal {
     use super::Standing;
     pub use super::deadlines::SPOKEN_UNIT;
     pub use super::idle::{IDLE_ROBOT, IdleRule};
-    pub use super::jobs::is_long_plan;
     pub use super::journal::{open_missions, standstill_record};
+    pub use super::long_plans::is_long_plan;
     pub use super::reference::OpenMissions;
     pub use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
     pub use crate::language::turn::{TurnMeaning, TurnReader, TurnReading, Words};
@@ -136,6 +141,7 @@ pub struct Standing {
     rounds: Rounds,
     dispatching: Dispatching,
     jobs: Jobs,
+    long_plans: LongPlans,
     rules: Rules,
     /// What the domain's actions show.
     structure: DomainStructure,
@@ -184,6 +190,7 @@ impl Standing {
             rounds: Rounds::default(),
             dispatching: Dispatching::default(),
             jobs: Jobs::default(),
+            long_plans: LongPlans::default(),
             rules: Rules::default(),
             structure: DomainStructure::of(&domain),
             failures: Failures::default(),

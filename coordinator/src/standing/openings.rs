@@ -1,4 +1,4 @@
-//! Ways that an observation opens while a round's plan runs. The plan still works, but may now be a detour.
+//! Ways that an observation opens while a plan with all its travel runs. The plan still works, but may now be a detour.
 
 use std::collections::BTreeSet;
 

@@ -40,7 +40,7 @@ impl Standing {
             },
             // Before the pace of steps is known, what is due goes first.
             is_pressed: is_passed || ms_left.is_some() && unit.is_none(),
-            time_left: ms_left.map(|ms| ms / unit.unwrap_or(1.0)),
+            time_left: ms_left.map(|ms| ms / unit.unwrap_or(1.0) - mission.later_time),
         }
     }
 
@@ -52,13 +52,17 @@ impl Standing {
         self.dispatching.reviewed_at = now;
         let Some(mut plan) = self.dispatching.plan.take() else { return };
         let open = self.store.submitted().count();
-        plan.set_urgencies(|key| Some(self.urgency(self.store.get(key)?, open)));
+        if let Some(semantics) = self.core.semantics() {
+            plan.set_urgencies(semantics, |key| Some(self.urgency(self.store.get(key)?, open)));
+        }
         let outlooks = plan.outlooks();
         // Robots may be about to get further jobs, or to be freed.
         let has_all_jobs = !self.dispatching.enquiries.is_running()
             && self.dispatching.eligible.iter().all(|&key| plan.has(key) || self.store.get(key).is_none());
         let has_overdue_step = self.core.tempo().overdue(now).next().is_some();
-        let mut stalled = if has_overdue_step { BTreeMap::new() } else { plan.stalled(has_all_jobs) };
+        let has_reservations = plan.has_reservations();
+        let mut stalled =
+            if has_overdue_step || has_reservations { BTreeMap::new() } else { plan.stalled(has_all_jobs) };
         let moving = plan.moving();
         let begun = plan.begun();
         self.dispatching.plan = Some(plan);
@@ -68,6 +72,7 @@ impl Standing {
         for (key, outlook) in outlooks {
             let has_begun = begun.contains(&key);
             match (outlook, &stuck) {
+                (Outlook::Closed, None) if has_reservations => {}
                 (Outlook::Impossible, _) | (Outlook::Closed, None) => self.bid_again(key),
                 _ if stalled.contains_key(&key) => {
                     if let Some(obstruction) = stalled.remove(&key).flatten() {
@@ -115,7 +120,7 @@ impl Standing {
     fn expect_in(&mut self, key: Key, time: f64) {
         let Some((mission, unit)) = self.store.get(key).zip(self.time_unit_ms()) else { return };
         let Some(deadline) = mission.status.submission.deadline_ms else { return };
-        let expected = (mission.age_ms(self.core.now()) + unit * time).round();
+        let expected = (mission.age_ms(self.core.now()) + unit * (time + mission.later_time)).round();
         if mission.status.expected_ms.is_none_or(|known| (known - expected).abs() > NOTABLE * deadline as f64)
         {
             self.store.edit(key, |mission| {

@@ -6,6 +6,7 @@ use lamma_protocol::{AgentId, Tick};
 
 use super::Standing;
 use super::api::State;
+use super::escalation::{Approach, Escalation};
 use super::lineup::Lineup;
 use super::openings::Ways;
 use super::store::{Key, Open, idle_key};
@@ -96,7 +97,7 @@ impl Standing {
                     mission.failed_planning_rounds = 0;
                     mission.overruns = 0;
                     mission.behind.clear();
-                    mission.prepared.clear();
+                    mission.prepared = None;
                 });
             }
         }
@@ -142,10 +143,7 @@ impl Standing {
             }
         }
         let running = self.running();
-        for &key in &running {
-            // Its robots may begin with later parts early, which the dispatcher could not take over.
-            self.store.edit_in_memory(key, |mission| mission.needs_round |= mission.is_ordered());
-        }
+        self.keep_ordered_in_rounds(running.iter().copied());
         let (lineup, task, reached) = Lineup::of(running.iter().filter_map(|key| self.store.get(*key)));
         let mut excluded = BTreeSet::new();
         for &agent in &self.leaving {
@@ -183,6 +181,16 @@ impl Standing {
         self.follow();
     }
 
+    /// In a round's plan, robots may begin with later parts early, which the dispatcher could not take over.
+    pub(super) fn keep_ordered_in_rounds(&mut self, keys: impl Iterator<Item = Key>) {
+        for key in keys {
+            if self.store.get(key).is_some_and(Open::is_ordered) {
+                self.store
+                    .edit_in_memory(key, |mission| mission.escalation = Escalation::to(Approach::Round));
+            }
+        }
+    }
+
     /// What is left of the last plan, then the plans that were made beside it, in the sub-goals of the new lineup.
     fn kept_steps(&mut self, lineup: &Lineup) -> Vec<KeptStep> {
         let mut kept = self.core.take_kept_steps();
@@ -199,10 +207,11 @@ impl Standing {
             step.subgoals = owners.filter(keeps).filter_map(|owner| lineup.position(owner)).collect();
         }
         kept.retain(|step| !step.subgoals.is_empty());
-        for key in self.store.keys(|mission| mission.is(State::Running) && !mission.prepared.is_empty()) {
+        for key in self.store.keys(|mission| mission.is(State::Running) && mission.prepared.is_some()) {
             let first_job = kept.iter().map(|step| step.job + 1).max().unwrap_or(0);
             self.store.edit(key, |mission| {
-                for mut step in std::mem::take(&mut mission.prepared) {
+                let prepared = mission.prepared.take();
+                for mut step in prepared.iter().flat_map(|it| self.core.steps_to_keep(&it.plan)) {
                     step.job += first_job;
                     step.subgoals = step.subgoals.iter().filter_map(|&s| lineup.position((key, s))).collect();
                     kept.push(step);
@@ -214,7 +223,7 @@ impl Standing {
 
     /// Takes stock of the plan of the epoch that has closed.
     pub(super) fn close_plan(&mut self) {
-        self.leave_failing_to_rounds();
+        self.leave_refused_to_planners();
         let end = self.core.take_plan_end();
         for (key, index) in end.reached.iter().filter_map(|subgoal| self.lineup.owner(*subgoal)) {
             self.store.edit(key, |mission| mission.reached.extend([index]));

@@ -8,9 +8,10 @@ use lamma_protocol::{AgentId, Tick};
 use super::Standing;
 use super::admission::{Admission, Room, admit};
 use super::api::State;
+use super::escalation::{Approach, Escalation};
 use super::lineup::Lineup;
 use super::loads::NO_PLACE;
-use super::store::{Hold, Key, Open};
+use super::store::{Key, Open};
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 
@@ -118,9 +119,7 @@ impl Standing {
         if !self.store.open().any(Open::competes) || self.stopping.is_some() || self.pause.is_on {
             return;
         }
-        let is_put_off = self.running().iter().any(|key| self.lineup.missions().contains(key))
-            && self.dispatching.enquiries.puts_off();
-        if !is_put_off && !self.is_offering_again() && self.wants_dispatching() {
+        if !self.is_offering_again() && self.wants_dispatching() {
             return self.begin_dispatching();
         }
         self.stop_dispatching();
@@ -219,9 +218,8 @@ impl Standing {
             mission.needs_check = outdated;
             mission.status.outcome = mission.status.outcome.or(settled.then_some(kind));
             mission.is_unproved = kind != OutcomeKind::Infeasible;
-            mission.needs_planner = false;
-            mission.needs_round = false;
-            mission.failed_bids = 0;
+            mission.escalation = Escalation::default();
+            mission.prepared = None;
         });
     }
 
@@ -269,13 +267,9 @@ impl Standing {
         if before.map_or(!present.in_doubt.is_empty(), |before| before.available != present.available) {
             self.core.interrupt();
             // With other robots, bids may serve the missions that they have failed.
-            for key in self.store.keys(|mission| mission.needs_planner) {
-                self.store.edit(key, |mission| {
-                    mission.needs_planner = false;
-                    mission.failed_bids = 0;
-                    mission.prepared.clear();
-                    mission.hold.take_if(|hold| *hold == Hold::Planning);
-                });
+            for key in self.store.keys(|mission| mission.escalation.approach == Approach::PlannedWork) {
+                self.set_approach(key, Approach::Bids);
+                self.store.edit(key, |mission| mission.prepared = None);
             }
         }
         for key in self.store.keys(|mission| !mission.is(State::Cancelling) && !mission.is_idle_job()) {

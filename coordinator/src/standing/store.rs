@@ -1,19 +1,22 @@
 //! The mission store: open missions, the most recent finished ones, and what has changed since it was journalled.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
+use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::api::{MissionStatus, State, Submission};
+use super::escalation::Escalation;
 use super::events::EventLog;
-use crate::auction::KeptStep;
 use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::{Subgoal, Understanding};
+use crate::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 
 /// Missions that may be open at once.
 pub const MAX_OPEN: usize = 1_000;
@@ -91,28 +94,41 @@ pub(super) struct Open {
     pub hold: Option<Hold>,
     /// The plan that was made for it beside the others.
     #[serde(skip)]
-    pub prepared: Vec<KeptStep>,
+    pub prepared: Option<Arc<Prepared>>,
+    /// The logical time that its last such plan has taken after the present stage.
+    #[serde(skip)]
+    pub later_time: f64,
+    /// It has had such a plan.
+    #[serde(skip)]
+    pub is_planned: bool,
     /// It has had jobs with the dispatcher.
     #[serde(skip)]
     pub is_dispatched: bool,
     /// The lasting sub-goals of an ordered mission that the dispatcher has reached.
     #[serde(skip)]
     pub past: BTreeSet<usize>,
-    /// How often its jobs have come to nothing.
     #[serde(skip)]
-    pub failed_bids: u32,
-    /// Bids do not serve it, so it gets its jobs from a plan that is made beside the others.
-    #[serde(skip)]
-    pub needs_planner: bool,
+    pub escalation: Escalation,
     /// What was in the way when it last stalled.
     #[serde(skip)]
     pub obstruction: Option<String>,
-    /// The dispatcher has turned out to be unable to do it.
-    #[serde(skip)]
-    pub needs_round: bool,
     /// Later missions that have finished before it.
     #[serde(skip)]
     pub passed: u32,
+}
+
+/// A plan for one mission, and the state that it starts from.
+#[derive(Debug)]
+pub(super) struct Prepared {
+    pub plan: TeamPlan,
+    pub state: WorldState,
+}
+
+impl Prepared {
+    /// Whether it only has robots look for what is hidden.
+    pub fn is_search(&self) -> bool {
+        self.plan.ends.is_empty() && !self.plan.timeline.is_empty()
+    }
 }
 
 fn is_zero(count: &u64) -> bool {
@@ -165,32 +181,36 @@ impl Open {
         self.revoked.iter().filter_map(|fact| parse_ground_atom(fact).ok())
     }
 
-    /// Why it needs a plan to its end, if it does.
-    pub fn why_rounds(&self) -> Option<String> {
-        let mut subgoals = self.understanding.iter().flat_map(|task| &task.subgoals);
-        let why = if self.bans().iter().any(|ban| ban.constraint().is_some()) {
-            // Other missions' steps could break it.
-            "has a constraint of its own"
-        } else if !self.bans().is_empty() && self.is_ordered() {
-            "has both an order and prohibitions"
-        } else if self.status.submission.deadline_ms.is_some()
-            && subgoals.any(|subgoal| !subgoal.after.is_empty())
-        {
-            // The dispatcher sees one stage at a time, so it cannot tell when the last one ends.
-            "has both an order and a deadline"
-        } else if self.needs_round {
-            "could not be done as jobs for the dispatcher"
-        } else {
-            return None;
-        };
-        Some(format!("{} {why}", self.id()))
-    }
-
     /// The sub-goals that the dispatcher works on now: those that wait for no other.
     pub fn stage(&self) -> impl Iterator<Item = (usize, &Subgoal)> {
         let is_past = |index: &usize| self.reached.contains(index) || self.past.contains(index);
         let subgoals = self.understanding.iter().flat_map(|task| &task.subgoals).enumerate();
         subgoals.filter(move |(index, subgoal)| !is_past(index) && subgoal.after.iter().all(is_past))
+    }
+
+    /// Whether sub-goals wait for those of its present stage.
+    pub fn has_later_stage(&self) -> bool {
+        let all = self.understanding.as_ref().map_or(0, |task| task.subgoals.len());
+        self.reached.union(&self.past).count() + self.stage().count() < all
+    }
+
+    /// The steps of its prepared plan up to the end of its present stage, and the later ones. Those have shown that the stage
+    /// is no dead end.
+    pub fn planned_steps(&self) -> Option<(&[TimedStep], &[TimedStep])> {
+        let prepared = self.prepared.as_ref()?;
+        let TeamPlan { timeline, ends, .. } = &prepared.plan;
+        let stage = Vec::from_iter(self.stage().map(|(index, _)| index));
+        let own = Vec::from_iter(ends.iter().filter(|end| end.subgoals.iter().any(|it| stage.contains(it))));
+        let is_needed =
+            |step: &TimedStep| own.iter().any(|end| end.member == step.member && step.index < end.done);
+        Some(timeline.split_at(match self.has_later_stage() && !prepared.is_search() {
+            true => timeline.iter().rposition(is_needed).map_or(0, |last| last + 1),
+            false => timeline.len(),
+        }))
+    }
+
+    pub fn planned_acts(&self) -> Option<Vec<GroundAct>> {
+        Some(self.planned_steps()?.0.iter().map(|step| ground_act(&step.act)).collect())
     }
 
     /// What the record calls it where it is dispatched as a whole.
@@ -302,13 +322,13 @@ impl Store {
             is_unproved: false,
             releases: 0,
             hold: None,
-            prepared: Vec::new(),
+            prepared: None,
+            later_time: 0.0,
+            is_planned: false,
             is_dispatched: false,
             past: BTreeSet::new(),
-            failed_bids: 0,
-            needs_planner: false,
+            escalation: Escalation::default(),
             obstruction: None,
-            needs_round: false,
             passed: 0,
         };
         if !mission.is_idle_job() {
@@ -335,6 +355,11 @@ impl Store {
 
     pub fn get(&self, key: Key) -> Option<&Open> {
         self.open.get(&key)
+    }
+
+    /// A competing mission that this one could not be planned with.
+    pub fn ahead_of(&self, mission: &Open) -> Option<&Open> {
+        mission.behind.iter().filter_map(|key| self.get(*key)).find(|other| other.competes())
     }
 
     pub fn is(&self, key: Key, state: State) -> bool {

@@ -12,8 +12,8 @@ from floor import Floor, Layout
 from lamma import Mission, Step
 from support import HANG, InFolder, eventually
 
-# No step comes near it. Since it could ask for something to be done, missions are planned in rounds.
-CONSTRAINT = "(:constraints (sometime-after (lies i depot) (lies i c0-0)))"
+# It counts the steps of the whole team, so the delivery of i from c0-0 is planned in a round.
+CONSTRAINT = "(:constraints (always-within 999 (lies i c0-0) (or (lies i c2-0) (lies i c12-0))))"
 
 
 class InHall(InFolder):
@@ -154,10 +154,15 @@ class Choice(InHall):
 
 class Rounds(InHall):
     def test_status_says_why_the_team_plans_in_rounds(self) -> None:
-        self.build(["." * 4] * 2, {"r0": "c0-0"}, {"i": "c1-0"})
+        self.build(["." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
         self.start(constraint=True)
-        self.done(self.order("i", "c3-0"))
-        self.assertEqual(self.team.status().rounds, "a constraint of the problem asks for something to be done")
+        go = self.hold("c0-0", "r0")
+        mission = self.order("i", "c2-0")
+        self.await_held()
+        self.assertEqual(self.team.status().rounds, "i needs a plan for the whole team")
+        go.set()
+        self.done(mission)
+        self.assertIsNone(self.team.status().rounds)
 
     def test_the_deadline_of_an_ordered_mission_counts_all_its_parts(self) -> None:
         self.build(["." * 20] * 2, {"r0": "c0-0"}, {"i1": "c0-0", "i2": "c19-0"})

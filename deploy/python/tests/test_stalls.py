@@ -15,7 +15,8 @@ LAYOUTS = Path(__file__).resolve().parent / "layouts"
 PREDICATES = """(robot-at ?r - robot ?p - place) (tote-at ?t - tote ?p - place) (carries ?r - robot ?t - tote)
   (lane ?a ?b - place) (free ?p - place) (empty ?r - robot) (doorway ?d - door ?a ?b - place) (open ?d - door)
   (shaft ?l - lift ?a ?b - place) (lift-at ?l - lift ?p - place) (on-shelf ?t - tote ?p - place)
-  (mounted ?r - robot ?p - place) (wrapper ?p - place) (wrapped ?t - tote) (hatch ?a ?b - place)"""
+  (mounted ?r - robot ?p - place) (wrapper ?p - place) (wrapped ?t - tote) (hatch ?a ?b - place)
+  (on-cart ?t - tote ?p - place) (posts ?a ?b ?c - place) (passable ?a ?b - place) (sound ?t - tote)"""
 
 
 def action(name, parameters, duration, needs=(), keeps=(), takes=(), gives=()):
@@ -94,24 +95,29 @@ class OnMap(OnSite):
         self.facts = [f"(tote-at t{n} {origin})" for n, (origin, _) in enumerate(self.trips)]
         self.goals = [f"(tote-at t{n} {target})" for n, (_, target) in enumerate(self.trips)]
 
-    def start(self, rewrite=lambda text: text):
+    def start(self, rewrite=lambda text: text, constraint="", settings="", options=()):
         objects = self.objects + [f"{it} - place" for it in self.places] + [f"{it} - carrier" for it in self.starts]
         facts = self.facts + both_ways("lane", self.lanes)
         facts += [f"(robot-at {robot} {place}) (empty {robot})" for robot, place in self.starts.items()]
         facts += [f"(free {place})" for place in self.places if place not in self.starts.values()]
         domain = f"""(define (domain site) (:requirements :typing :durative-actions)
           (:types robot tote place door lift - object carrier arm - robot) (:predicates {PREDICATES}) {" ".join(self.actions)})"""
-        problem = f"(define (problem p) (:domain site) (:objects {' '.join(objects)}) (:init {' '.join(facts)}))"
+        problem = f"(define (problem p) (:domain site) (:objects {' '.join(objects)}) (:init {' '.join(facts)})"
+        problem += f"(:goal (and)) (:constraints {constraint}))" if constraint else ")"
         Path("world").mkdir()
         Path("world/domain.pddl").write_text(rewrite(domain))
         Path("world/problem.pddl").write_text(rewrite(problem))
+        Path("world/world.toml").write_text(settings)
         self.goals = [rewrite(goal) for goal in self.goals]
-        self.team = self.up("world", "--run-dir=run", "--agent-type=robot")
+        self.team = self.up("world", "--run-dir=run", "--agent-type=robot", *options)
+
+    def assert_no_round(self):
+        self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
 
     def serve_without_stopping(self):
         self.done(*self.at_once(self.goals))
         steps = self.steps()
-        self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
+        self.assert_no_round()
         # A robot may still be making way when the last mission ends, and with it the epoch.
         self.assertEqual([entry for entry in self.record("refused") if entry["cause"] != "stale_epoch"], [])
         return steps
@@ -194,26 +200,41 @@ class NobodyStopsTheFleet(OnMap):
         self.start(reverse)
         self.serve_without_stopping()
 
-    def start_with_errands(self):
+    def test_a_door_with_opening_hours(self):
+        """It is the short way, and closes while the orders are under way."""
+        self.build(GRID, 5, 24, [move("pass", "", 1, ["(passable ?a ?b)"])])
+        self.lanes.remove(("p3-2", "p4-2"))
+        ways = both_ways("passable", [("p3-2", "p4-2")])
+        self.facts += ways + [f"(at 40 (not {way}))" for way in ways]
+        self.start()
+        steps = self.serve_without_stopping()
+        passages = [step["end"] for step in steps if step["action"] == "pass"]
+        self.assertTrue(passages and max(passages) <= 40 < max(step["end"] for step in steps), passages)
+
+
+class MissionsThatNeedAPlanner(OnMap):
+    def start_with_errands(self, **arguments):
         self.facts.append(f"(tote-at spare {self.places[0]})")
         self.objects.append("spare - tote")
-        self.start()
+        self.start(**arguments)
 
     def among_errands(self, **wanted):
-        """The steps of a mission's robot. Errands follow each other, so there is always one that a round would stop."""
+        """All steps until a mission is done. Errands follow each other, so there is always one that a round would stop."""
         self.team.pause()
         mission = self.team.submit(**wanted)
         for number in range(200):
             self.team.submit(goal=f"(tote-at spare {self.places[-1 if number % 2 == 0 else 0]})")
         self.team.resume()
         self.done(mission)
-        robots = self.team.mission(mission.id).robots
-        steps = [step for step in self.steps() if step["robot"] in robots]
-        self.assertEqual([entry for entry in self.record("phase") if entry["phase"] == "allocating"], [])
+        steps = self.steps()
+        self.assert_no_round()
+        return steps
+
+    def with_the_tote(self, steps):
         own = [index for index, step in enumerate(steps) if "t0" in step["args"]]
         return [step for step in steps[own[0] : own[-1] + 1] if step["robot"] == steps[own[0]]["robot"]]
 
-    def test_a_mission_that_needs_a_planner(self):
+    def test_a_rule_that_asks_for_a_further_step_before(self):
         """Its bids do not know that the rule wants the tote wrapped first."""
         self.build(GRID, 5, 1, [WRAP])
         self.facts.append(f"(wrapper {self.places[3]})")
@@ -226,7 +247,75 @@ class NobodyStopsTheFleet(OnMap):
         self.facts = ["(tote-at t0 p0-2)"]
         self.start_with_errands()
         steps = self.among_errands(instruction="Bring t0 to p6-2 without driving to p4-2")
-        self.assertEqual([step for step in steps if "p4-2" in step["args"]], [])
+        self.assertEqual([step for step in self.with_the_tote(steps) if "p4-2" in step["args"]], [])
+
+    def test_a_mission_with_an_order_and_a_prohibition(self):
+        self.build(GRID, 5, 2)
+        self.facts = ["(tote-at t0 p0-2)", "(tote-at t1 p6-0)"]
+        self.start_with_errands()
+        steps = self.among_errands(instruction="Bring t0 to p6-2, then bring t1 to p6-1. Do not drive to p4-2")
+        self.assertEqual([step for step in self.with_the_tote(steps) if "p4-2" in step["args"]], [])
+        deliveries = [step["args"] for step in steps if step["action"] == "put-down" and "spare" not in step["args"]]
+        self.assertEqual(deliveries, [["t0", "p6-2"], ["t1", "p6-1"]])
+
+    def test_an_invariant_of_a_mission_binds_the_other_robots_too(self):
+        self.build(GRID, 5, 1)
+        self.facts = ["(tote-at t0 p0-2)"]
+        self.start_with_errands()
+        steps = self.among_errands(instruction="Bring t0 to p6-2 and keep `(free p3-3)` true at all times")
+        own = [index for index, step in enumerate(steps) if "t0" in step["args"]]
+        self.assertEqual([step for step in steps[own[0] : own[-1]] if "p3-3" in step["args"]], [])
+
+    def test_a_constraint_that_asks_for_a_further_step_afterwards(self):
+        self.build(GRID, 5, 2)
+        self.start_with_errands(constraint=f"(sometime-after {self.goals[0]} {self.goals[1]})")
+        steps = self.among_errands(goal=self.goals[0])
+        self.assertIn(["t1", self.trips[1][1]], [step["args"] for step in steps if step["action"] == "put-down"])
+
+    def test_work_that_moves_its_robot(self):
+        push = move("push", "?t - tote", 2, ["(lane ?a ?b)"], ["(on-cart ?t ?a)"], ["(on-cart ?t ?b)"])
+        self.build(GRID, 5, 1, [push])
+        self.facts = ["(on-cart t0 p0-2)"]
+        self.start_with_errands()
+        self.among_errands(goal="(on-cart t0 p4-2)")
+
+    def test_a_step_of_three_moving_robots(self):
+        three = ["(robot-at ?r ?a)", "(robot-at ?s ?b)", "(robot-at ?u ?c)"]
+        wrap = action("wrap", "?r ?s ?u - carrier ?t - tote ?a ?b ?c - place", 3, ["(posts ?a ?b ?c)"], three, (), ["(wrapped ?t)"])
+        self.build(GRID, 5, 1, [wrap])
+        self.facts.append("(posts p2-2 p3-2 p4-2)")
+        self.start_with_errands()
+        self.among_errands(goal="(wrapped t0)")
+
+    def test_a_fact_that_has_to_be_looked_for(self):
+        inspect = action("inspect", HANDLING, 1, ["(tote-at ?t ?p)"], HERE, (), ["(on-cart ?t ?p)"])
+        wrap = action("wrap", HANDLING, 3, ["(tote-at ?t ?p)", "(sound ?t)"], HERE, (), ["(wrapped ?t)"])
+        self.build(GRID, 5, 1, [inspect, wrap])
+        self.facts.append("(sound t0)")
+        self.start_with_errands(settings='[hidden.sound]\nassume = true\nseen_when = "(on-cart ?t ?p)"')
+        actions = [step["action"] for step in self.among_errands(goal="(wrapped t0)") if "t0" in step["args"]]
+        self.assertEqual(actions, ["inspect", "wrap"])
+
+    def test_a_move_that_keeps_failing(self):
+        self.build(GRID, 5, 1)
+        self.facts = ["(tote-at t0 p0-2)"]
+        executor = Executor()
+        for name in ("drive", "pick-up", "put-down"):
+            executor.action(name)(lambda _step, *places: places != ("p3-2", "p4-2"))
+        self.start_with_errands(options=[self.serve(executor)])
+        self.among_errands(goal="(tote-at t0 p6-2)")
+
+    def test_a_mission_of_many_parts_that_has_the_team_to_itself(self):
+        self.build(GRID, 5, 10)
+        self.start()
+        self.done(self.team.submit(goal=f"(and {' '.join(self.goals)})"))
+        self.assertEqual(len({step["robot"] for step in self.steps() if step["action"] == "put-down"}), 5)
+        self.assert_no_round()
+
+    def test_all_robots_are_at_their_places_at_once(self):
+        self.build(GRID, 5, 0)
+        self.start_with_errands()
+        self.among_errands(goal=f"(and {' '.join(f'(robot-at r{row} p3-{row})' for row in range(5))})")
 
 
 class Corridors(OnMap):

@@ -1,10 +1,10 @@
 //! Recharging on the way, and the reserve that no move may touch.
 
 use crate::dispatcher::Dispatcher;
-use crate::ids::Place;
+use crate::ids::{JobId, Place};
 use crate::job::{Purpose, Stop, Visit};
 use crate::roadmap::{Battery, Link, Time};
-use crate::robot::Robot;
+use crate::robot::{Duty, Robot};
 
 /// What traffic may add to the energy for a way: a share of it, and so many typical moves.
 const DETOURS: f64 = 0.2;
@@ -85,16 +85,22 @@ impl Dispatcher {
         self.battery(robot).filter(is_short).map_or(0.0, |battery| battery.duration * robot.pace)
     }
 
-    /// Sends a robot to a charger first if it would otherwise run short before its first job is done.
+    /// Sends a robot to a charger first if it would otherwise run short before its first job is done. One that has made way
+    /// without a job goes too, while it can: it could not make way for much longer.
     pub(crate) fn plan_recharging(&mut self) {
         for id in self.all_robots() {
             let robot = &self.robots[id.0];
-            let Some((first, battery)) = robot.agenda.first().zip(self.battery(robot)) else { continue };
-            if first.purpose == Purpose::Recharge || !robot.duty.moves() || robot.place.is_none() {
+            let Some(battery) = self.battery(robot).filter(|_| robot.duty.moves() && robot.place.is_some())
+            else {
                 continue;
-            }
-            let last = robot.agenda.iter().rposition(|visit| visit.job == first.job).unwrap_or(0);
-            let needed = |from| self.energy_for(robot, from, robot.agenda[..=last].iter().map(|it| &it.stop));
+            };
+            let job = match robot.agenda.first() {
+                Some(first) if first.purpose != Purpose::Recharge => first.job,
+                None if robot.makes_way_for.is_some() && robot.duty == Duty::Working => JobId::NONE,
+                _ => continue,
+            };
+            let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
+            let needed = |from| self.energy_for(robot, from, robot.agenda[..count].iter().map(|it| &it.stop));
             let shortfall = needed(robot.place) - robot.charge;
             if shortfall <= 0.0 {
                 continue;
@@ -105,7 +111,7 @@ impl Dispatcher {
                 needed(stop.place.or(robot.place)) - level < shortfall - TOLERANCE
             };
             if let Some(stop) = self.charger_for(robot, battery).filter(helps) {
-                let visit = Visit { job: first.job, purpose: Purpose::Recharge, stop };
+                let visit = Visit { job, purpose: Purpose::Recharge, stop };
                 self.robots[id.0].agenda.insert(0, visit);
             }
         }

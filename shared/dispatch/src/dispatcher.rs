@@ -154,7 +154,8 @@ impl Dispatcher {
         let robot = &self.robots[id.0];
         let with = |at: usize| [&robot.agenda[..at], visits, &robot.agenda[at..]].concat();
         let time = |agenda: &Vec<Visit>| self.travel(robot, robot.place, agenda).0;
-        let begun = robot.agenda.iter().take_while(|visit| self.jobs[&visit.job].has_begun).count();
+        let has_begun = |visit: &&Visit| self.jobs.get(&visit.job).is_some_and(|entry| entry.has_begun);
+        let begun = robot.agenda.iter().take_while(has_begun).count();
         let best = (0..=begun).map(with).min_by(|a, b| time(a).total_cmp(&time(b)));
         self.robots[id.0].agenda = best.unwrap_or_default();
     }

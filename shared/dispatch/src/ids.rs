@@ -10,3 +10,8 @@ pub struct RobotId(pub usize);
 /// Names a job. Older jobs have smaller numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct JobId(pub u64);
+
+impl JobId {
+    /// Stands for the job in a visit that serves none: the recharge of a robot without work.
+    pub const NONE: JobId = JobId(u64::MAX);
+}

@@ -9,7 +9,8 @@ use lamma_schedule::Random;
 use simulation::{Deed, Simulation, grid, grid_links, grid_with};
 
 use crate::{
-    Battery, Duty, Graph, JobId, Obstruction, Place, Prospect, Roadmap, RobotId, Time, Urgency, Zone,
+    Battery, Duty, Graph, Job, JobId, Obstruction, Place, Prospect, Roadmap, RobotId, Stop, Time, Urgency,
+    Zone,
 };
 
 const ORDINARY: Urgency = Urgency { priority: 0, is_pressed: false, time_left: None };
@@ -191,6 +192,25 @@ fn robots_share_a_charger_and_none_is_stranded() {
         );
         assert!(count(&simulation, |deed| *deed == Deed::Recharge) >= 4);
     }
+}
+
+#[test]
+fn a_robot_without_work_recharges_while_it_can_still_make_way() {
+    let rows = ["........", ".#.##.#."];
+    let reserves = (0..16).map(|place| f64::from(place % 8 + place / 8)).collect();
+    let battery = Battery { chargers: vec![Some(0)], reserves, range: 80.0, duration: 3.0 };
+    let mut simulation = Simulation::new(grid_with(&rows, Some(battery)), &[1, 5]);
+    simulation.site.full_charge = 80.0;
+    simulation.site.robots[1].charge = 9.0;
+    // Only the first robot gets jobs, and they lead through every bay.
+    for (id, places) in (0..).zip([[7, 13], [10, 15], [13, 8], [15, 10], [8, 13], [10, 15]]) {
+        let stops = places.map(|place| Stop { place: Some(place), duration: 1.0, energy: 0.0 });
+        let job = Job { recipes: vec![stops.into()], robots: Some([RobotId(0)].into()), urgency: ORDINARY };
+        simulation.dispatcher.insert(JobId(id), job, None);
+        simulation.run_until(1e4);
+        assert!(simulation.delivered(id).is_some(), "job {id}");
+    }
+    assert!(count(&simulation, |deed| *deed == Deed::Recharge) > 0);
 }
 
 #[test]

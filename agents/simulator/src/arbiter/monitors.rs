@@ -18,7 +18,7 @@ use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
-use crate::open_step::{OpenStep, ground_act};
+use crate::open_step::{OpenStep, footprint, ground_act};
 use crate::record::Entry;
 
 /// Every frame carries the rules.
@@ -125,6 +125,15 @@ impl Arbiter {
         }
     }
 
+    /// Whether a step changes anything that a constraint reads. Only then is a copy of the state made to judge it.
+    pub(super) fn is_watched(&self, action: &TimedAction) -> bool {
+        !self.watched.monitors.is_empty() && {
+            let footprint = footprint(&self.timed, &self.state, action);
+            let written = footprint.iter().filter(|(_, how)| how.writes()).map(|(target, _)| target.atom());
+            self.watched.monitors.reads(&Vec::from_iter(written))
+        }
+    }
+
     /// Refuses the state that a happening at this time would lead to. `completes` says whether it is a step's last.
     pub(super) fn keeps_constraints(
         &self,
@@ -171,7 +180,7 @@ impl Arbiter {
         agent: AgentId,
         own: Option<usize>,
     ) -> Vec<Result<(), Box<Breach>>> {
-        if self.watched.monitors.is_empty() {
+        if !self.is_watched(action) {
             return Vec::new();
         }
 

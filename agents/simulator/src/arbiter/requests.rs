@@ -5,6 +5,7 @@ use lamma_protocol::attempt::ExecutorReport;
 use lamma_protocol::internal::{Cause, Payload, Readiness, Stage};
 use lamma_protocol::message::{Ack, Act, Gate, Refusal, Request, Verdict};
 use lamma_protocol::status::Session;
+use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Revision, Tick};
 
 use super::Arbiter;
@@ -210,13 +211,27 @@ impl Arbiter {
             Some(format!("{} cannot act for somebody else", spec.name))
         } else if let Some(rule) = self.rule_against(&request.act) {
             Some(format!("the rule {rule} forbids it"))
-        } else if slot.is_none() && !self.timed.literals().is_empty() {
+        } else if slot.is_none() && self.needs_start_time(agent, request) {
             Some("a step needs a start time in a world with timed literals".into())
         } else if session.is_some() && slot.is_some_and(|slot| slot.overlapped) {
             Some(format!("the plan overlaps two steps of {}, whose executor takes one at a time", spec.name))
         } else {
             None
         }
+    }
+
+    /// In a standing team, a step may go without one if it ends before the next timed literal about anything that it uses.
+    fn needs_start_time(&self, agent: AgentId, request: &Request) -> bool {
+        let literals = self.timed.literals();
+        if literals.is_empty() || self.declared.is_none() {
+            return !literals.is_empty();
+        }
+        let Ok(action) = self.timed.action(&ground_act(&request.act)) else { return false };
+        let start = self.wall_time().map_or_else(|| self.time_of(agent, request), Time::units);
+        let end = start + self.planned_duration(&self.state, request).unwrap_or(0.0);
+        let used = footprint(&self.timed, &self.state, &action);
+        let mut due = literals.iter().skip(self.steps.literals).take_while(|literal| literal.time < end);
+        due.any(|literal| used.iter().any(|(target, _)| *target.atom() == literal.atom))
     }
 
     /// Whether this very request got its final answer before.

@@ -207,7 +207,7 @@ impl Arbiter {
 
     /// Refuses the end of a simulated step that would break a constraint.
     fn may_end_now(&self, open: &OpenStep) -> Result<(), BeginError> {
-        if self.watched.monitors.is_empty() {
+        if !self.is_watched(&open.action) {
             return Ok(());
         }
         let mut after = self.state.clone();

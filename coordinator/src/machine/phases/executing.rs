@@ -63,7 +63,6 @@ impl Coordinator {
         let text = format!("{}: {} was refused: {}", self.name_of(agent), refusal.act, refusal.reason);
         let cause = Cause::of(&refusal);
         if matches!(cause, Cause::Assumption | Cause::Unseen) {
-            self.fleet.needs_searches |= cause == Cause::Unseen;
             return self.replan_on_discovery(&text);
         }
         self.fault(text);

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::internal::Formula;
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::message::{Act, Order, Package, PlanResult};
 use lamma_protocol::record::{Entry, Gate, Plan, PlannedStep};
@@ -14,7 +13,6 @@ use crate::dispatch::{Committed, Semantics};
 use crate::machine::phase::{HandedOut, Phase};
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
-use crate::mission::constraints::only_forbids;
 use crate::plan::allocation::AllocationRule;
 
 impl Coordinator {
@@ -34,26 +32,16 @@ impl Coordinator {
 }
 
 impl Service {
-    /// Why steps may not be chosen one by one. Timed literals and constraints that ask for something need a plan to its end,
-    /// and the baselines and the policy without recovery are defined on whole plans.
+    /// Why steps may not be chosen one by one: the baselines and the policy without recovery are defined on whole plans.
     pub fn objection_to_dispatching(&self) -> Option<&'static str> {
         let core = &self.core;
-        let has_obligation = !Formula::lasting(&core.constraints.formulas).iter().all(only_forbids);
         let is_usual_method = !core.is_written()
             && !self.has_own_method()
             && core.config.method.divide
             && core.config.rule == AllocationRule::Shortest
             && core.options.recovery != Recovery::None
             && matches!(core.config.mission, Mission::Divide(_));
-        if has_obligation {
-            Some("a constraint of the problem asks for something to be done")
-        } else if core.fleet.needs_searches && !self.view().unknown().is_empty() {
-            Some("robots have to look for hidden facts")
-        } else if !core.timing.literals.is_empty() {
-            Some("the world has timed literals")
-        } else {
-            (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
-        }
+        (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
     }
 
     /// Whether the user's allocator or planner is at work. Only a round uses them.
@@ -68,6 +56,7 @@ impl Service {
             timing: &core.timing,
             interpreter: &core.interpreter,
             timed: core.timed()?,
+            now: if core.timing.is_empty() { core.constraint_time() } else { self.logical_time() },
         })
     }
 

@@ -151,13 +151,11 @@ impl Service {
         if round.is_new_task {
             core.write_understanding();
         }
+        request.bans.extend(self.avoided());
+        let core = &mut self.core;
         if core.is_written() {
             core.plan_for_team();
         } else {
-            let failing = core.mission.forbidden.iter();
-            request.bans.extend(
-                failing.map(|act| Ban::matching(&act.action, &Vec::from_iter(act.args.iter().map(Some)))),
-            );
             let limit = Duration::from_millis(round.time_limit_ms);
             // Searches end before the round does, so that their reasons are heard.
             let time = limit - Duration::from_secs(1).min(limit / 2);

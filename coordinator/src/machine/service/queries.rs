@@ -19,6 +19,8 @@ use crate::fleet::tempo::Tempo;
 use crate::fleet::world_view::WorldView;
 use crate::machine::phase::Phase;
 use crate::mission::Mission;
+use crate::mission::bans::Ban;
+use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
 use crate::plan::allocation::Cut;
 use crate::plan::team_plan::{TeamPlan, ground_act};
@@ -53,6 +55,14 @@ pub(crate) struct Durations {
 impl Service {
     pub fn now(&self) -> Tick {
         self.core.now
+    }
+
+    /// That of the newest frame, unless it follows the wall clock.
+    pub fn logical_time(&self) -> f64 {
+        let (core, status) = (&self.core, self.view().status());
+        let since_frame =
+            status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
+        status.time + since_frame.unwrap_or(0.0)
     }
 
     pub fn next_timeout(&self) -> Option<Tick> {
@@ -226,6 +236,18 @@ impl Service {
         self.core.steps_left(plan, &vec![StepIndex(0); plan.steps.len()])
     }
 
+    /// The actions that have failed so often that plans avoid them.
+    pub fn avoided(&self) -> impl Iterator<Item = Ban> {
+        let failing = self.core.mission.forbidden.iter();
+        failing.map(|act| Ban::matching(&act.action, &Vec::from_iter(act.args.iter().map(Some))))
+    }
+
+    /// A search's verdict as far as it is true of the task.
+    pub fn qualify(&self, kind: OutcomeKind, why: String) -> (OutcomeKind, String) {
+        let (kind, why) = self.core.qualify(kind, Some(why));
+        (kind, why.unwrap_or_default())
+    }
+
     /// The request for a task from the expected state, with all available robots.
     pub fn request_for(&self, task: &Understanding, reached: &BTreeSet<usize>) -> Option<Request> {
         // Beside a running plan: what a durative step has taken at its start is not gone for good.
@@ -239,14 +261,12 @@ impl Service {
         task: &Understanding,
         reached: &BTreeSet<usize>,
     ) -> Request {
-        let (core, status) = (&self.core, self.view().status());
+        let core = &self.core;
         let mut subgoals = task.subgoals.clone();
         for &index in reached {
             subgoals[index].goal = Condition::TRUE;
             subgoals[index].after.clear();
         }
-        let since_frame =
-            status.time_unit_us.map(|unit| core.now.since_us(core.fleet.seen_at) as f64 / unit as f64);
         let left = |agent: AgentId| Some((agent.index(), self.tempo().time_left(agent, core.now)?));
         Request {
             constraints: core.active_constraints(&state),
@@ -254,7 +274,7 @@ impl Service {
             timing: core.timing.clone(),
             uncertainty: core.uncertainty(),
             available: self.roster().available(),
-            now: status.time + since_frame.unwrap_or(0.0),
+            now: self.logical_time(),
             subgoals,
             bans: [task.bans.clone(), self.rule_bans()].concat(),
             is_online: true,

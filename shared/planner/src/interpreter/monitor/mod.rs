@@ -11,7 +11,7 @@ mod single;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{GroundAtom, Term};
-use lamma_pddl::internal::{Formula, Preference, Tracked, terms};
+use lamma_pddl::internal::{Formula, Phase, Preference, Tracked, terms};
 
 pub use breach::Breach;
 pub use single::{Instance, Monitor};
@@ -45,6 +45,16 @@ impl Monitors {
     /// In the order in which they were added.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Monitor> {
         self.0.iter()
+    }
+
+    /// Whether a change of these facts and numbers may concern any.
+    pub fn reads(&self, atoms: &[&GroundAtom]) -> bool {
+        self.0.iter().any(|monitor| monitor.reads(atoms))
+    }
+
+    /// Those of all instances that are not idle.
+    pub fn phases(&self) -> impl Iterator<Item = Phase> {
+        self.0.iter().flat_map(Monitor::phases)
     }
 
     /// Starts to follow formulas, with this state as their first. Their times count from its time.

@@ -194,6 +194,14 @@ impl Monitor {
             .collect()
     }
 
+    pub(super) fn reads(&self, atoms: &[&GroundAtom]) -> bool {
+        !self.clauses.readers(atoms).is_empty()
+    }
+
+    pub(super) fn phases(&self) -> impl Iterator<Item = Phase> {
+        self.phases.values().copied()
+    }
+
     /// What a state does, in which only these facts and numbers are new.
     pub(super) fn after_change(&self, now: Snapshot<'_>, changed: &[&GroundAtom]) -> Vec<Transition> {
         let touched = self.clauses.readers(changed);

@@ -1,0 +1,104 @@
+//! A planner's steps, travel included, as a part of the rolling plan. This serves the missions that jobs cannot express.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::Name;
+use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::message::Act;
+use lamma_structure::Roles;
+
+use super::projection::{Kind, Projection, Semantics, Trial};
+use super::rolling::MissionKey;
+use super::rules::Restraints;
+use crate::mission::bans::Ban;
+use crate::team::Team;
+
+pub(crate) struct WholePlan {
+    pub mission: MissionKey,
+    /// In the order of their starts.
+    pub acts: Vec<GroundAct>,
+    /// The members that its goal names.
+    pub named: BTreeSet<usize>,
+}
+
+/// Why a whole plan is not committed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Misfit {
+    /// One of its robots cannot be given steps at this moment.
+    NotYet,
+    /// A step would break a constraint.
+    Breach,
+    /// A step is impossible in the projection.
+    Outdated,
+}
+
+fn members_in(team: &Team, act: &GroundAct) -> Vec<usize> {
+    act.args.iter().filter_map(|arg| team.member(arg)).collect()
+}
+
+impl WholePlan {
+    pub(super) fn members(&self, team: &Team) -> BTreeSet<usize> {
+        self.acts.iter().flat_map(|act| members_in(team, act)).collect()
+    }
+
+    /// Its robots and places, among other things.
+    pub fn objects(&self) -> impl Iterator<Item = &Name> {
+        self.acts.iter().flat_map(|act| &act.args)
+    }
+
+    /// Whether it fails even in the state that it was made for, since its steps rely on their times.
+    pub fn needs_clock(&self, semantics: Semantics<'_>, state: WorldState, restraints: Restraints) -> bool {
+        self.apply(semantics, &mut Projection::new(semantics, state, restraints), &BTreeMap::new()).is_err()
+    }
+
+    /// Applies all steps or none. `bans` has what is forbidden to each member.
+    ///
+    /// The projection takes each step as a whole. So one that needs the end of a step which starts later is put off.
+    pub(super) fn apply(
+        &self,
+        semantics: Semantics<'_>,
+        projection: &mut Projection,
+        bans: &BTreeMap<usize, Vec<Ban>>,
+    ) -> Result<Trial, Misfit> {
+        if projection.rules.obligations().is_timed {
+            return Err(Misfit::Breach);
+        }
+        let mut trial = Trial::of_whole_plan();
+        let mut left = Vec::from_iter(&self.acts);
+        while !left.is_empty() {
+            let mut waiting = BTreeSet::new();
+            let applied = left.iter().position(|act| {
+                let members = members_in(semantics.team, act);
+                let is_next = members.iter().all(|member| !waiting.contains(member));
+                let mut own_bans = members.iter().filter_map(|member| bans.get(member)).flatten();
+                let is_applied = is_next
+                    && !own_bans.any(|ban| ban.forbids(&Act::new(&act.action, &act.args)))
+                    && semantics
+                        .interpreter
+                        .instantiate(act)
+                        .is_ok_and(|action| projection.attempt(semantics, &mut trial, &action).is_some());
+                waiting.extend(members);
+                is_applied
+            });
+            let Some(position) = applied else {
+                let misfit = if trial.has_breach { Misfit::Breach } else { Misfit::Outdated };
+                projection.take_back(trial);
+                return Err(misfit);
+            };
+            left.remove(position);
+        }
+        Ok(trial)
+    }
+
+    /// How each step serves the mission. A robot makes way if it only travels, and the goal does not name it.
+    pub(super) fn kinds(&self, team: &Team, roles: &Roles) -> impl Fn(&GroundAct) -> Kind {
+        let work = self.acts.iter().filter(|act| roles.is_work(&act.action));
+        let mut workers = BTreeSet::from_iter(work.flat_map(|act| members_in(team, act)));
+        workers.extend(&self.named);
+        move |act| match members_in(team, act).first() {
+            _ if roles.is_work(&act.action) => Kind::Work,
+            Some(actor) if !workers.is_empty() && !workers.contains(actor) => Kind::MakingWay,
+            _ => Kind::Travel,
+        }
+    }
+}

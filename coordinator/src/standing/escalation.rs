@@ -1,0 +1,149 @@
+//! The planners that a dispatched mission goes through while it does not get on.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+
+use super::Standing;
+use super::store::{Hold, Key};
+
+/// A mission whose jobs have come to nothing so often goes to the next stronger planner.
+const MOST_FAILURES: u32 = 2;
+
+/// Where a mission's steps come from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Approach {
+    /// The robots' bids become jobs.
+    #[default]
+    Bids,
+    /// It has several parts and the team to itself, so the scheduler's whole plan is shorter. This ends with the next mission.
+    Scheduled,
+    /// The work steps of a plan become jobs, and its travel is left to the dispatcher.
+    PlannedWork,
+    /// A plan is committed as it is.
+    WholePlan,
+    /// The whole team stops to plan.
+    Round,
+}
+
+impl Approach {
+    pub fn makes_jobs(self) -> bool {
+        matches!(self, Approach::Bids | Approach::PlannedWork)
+    }
+
+    pub fn is_whole(self) -> bool {
+        matches!(self, Approach::Scheduled | Approach::WholePlan)
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Escalation {
+    pub approach: Approach,
+    /// How often this approach has come to nothing.
+    pub failures: u32,
+    /// The objects of its whole plans that were outdated when they were ready. The dispatcher leaves these robots and places alone.
+    pub reserved: BTreeSet<Name>,
+}
+
+impl Escalation {
+    pub fn to(approach: Approach) -> Escalation {
+        Escalation { approach, ..Escalation::default() }
+    }
+}
+
+impl Standing {
+    /// Withdraws a mission's jobs, which have come to nothing.
+    pub(super) fn bid_again(&mut self, key: Key) {
+        if let Some(plan) = &mut self.dispatching.plan {
+            plan.withdraw(key);
+        }
+        self.dispatching.has_news = true;
+        self.store.edit_in_memory(key, |mission| mission.escalation.failures += 1);
+        if self.store.get(key).is_some_and(|mission| mission.escalation.failures >= MOST_FAILURES) {
+            self.escalate(key);
+        }
+    }
+
+    /// Gives a mission to the next stronger planner.
+    ///
+    /// A whole plan is at once the best while no other robots drive. While they do, a short search first checks that the
+    /// mission is possible at all, since an impossible one would keep the planner from the others.
+    pub(super) fn escalate(&mut self, key: Key) {
+        let has_others = self.dispatching.eligible.iter().any(|other| *other != key);
+        let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
+        if let Some(agent) = mission.idle_robot().filter(|_| has_others && mission.is_dispatched) {
+            return self.set_back(agent, "no way there was found, or none within its range".into());
+        }
+        let next = match mission.escalation.approach {
+            Approach::Bids if has_others && !mission.is_idle_job() => Approach::PlannedWork,
+            Approach::Bids | Approach::Scheduled | Approach::PlannedWork => Approach::WholePlan,
+            Approach::WholePlan | Approach::Round => Approach::Round,
+        };
+        let needs_check = next == Approach::PlannedWork && mission.prepared.is_none();
+        self.set_approach(key, next);
+        self.store.edit(key, |mission| mission.needs_check = needs_check);
+    }
+
+    pub(super) fn set_approach(&mut self, key: Key, approach: Approach) {
+        self.store.edit_in_memory(key, |mission| {
+            mission.escalation = Escalation::to(approach);
+            mission.hold.take_if(|hold| *hold == Hold::Planning);
+        });
+        self.scheduling.stale = true;
+    }
+
+    /// Sends the missions without jobs that bids cannot serve to a planner at once, and has the plans made.
+    pub(super) fn choose_approaches(&mut self) {
+        if !self.dispatching.has_news {
+            return;
+        }
+        let competing = Vec::from_iter(self.store.submitted().filter(|mission| mission.competes()));
+        let is_alone = competing.len() == 1;
+        let scheduled =
+            competing.iter().filter(|it| !is_alone && it.escalation.approach == Approach::Scheduled);
+        for key in Vec::from_iter(scheduled.map(|mission| mission.key)) {
+            self.set_approach(key, Approach::Bids);
+            self.store.edit_in_memory(key, |mission| mission.prepared = None);
+            // The next epoch takes the rest of its plan back.
+            if self.dispatching.plan.as_ref().is_some_and(|plan| plan.moving().contains(&key)) {
+                return self.core.interrupt();
+            }
+        }
+
+        let first =
+            self.without_jobs().filter(|it| it.escalation.approach == Approach::Bids).filter_map(|it| {
+                if is_alone && !it.is_idle_job() && !it.is_dispatched && self.parts_of(it) > 1 {
+                    return Some((it.key, Approach::Scheduled));
+                }
+                // Bids know nothing of one mission's prohibitions, nor when its later stages would end.
+                let needs_plan = !it.bans().is_empty()
+                    || it.status.submission.deadline_ms.is_some() && it.has_later_stage();
+                let approach = if is_alone { Approach::WholePlan } else { Approach::PlannedWork };
+                needs_plan.then_some((it.key, approach))
+            });
+        for (key, approach) in Vec::from_iter(first) {
+            self.set_approach(key, approach);
+        }
+        self.meet_obligations();
+
+        // Until the first survey it is not known whether the world has a map.
+        let unplanned = self.without_jobs().filter(|it| {
+            let needs_plan = !matches!(it.escalation.approach, Approach::Bids | Approach::Round);
+            needs_plan && it.prepared.is_none() && !it.needs_check && self.dispatching.plan.is_some()
+        });
+        for key in Vec::from_iter(unplanned.map(|mission| mission.key)) {
+            self.plan_aside(key);
+        }
+    }
+
+    /// What a constraint still asks for, after a cancellation for example, is done by the whole plan of the next mission.
+    fn meet_obligations(&mut self) {
+        let Some(plan) = self.dispatching.plan.as_mut().filter(|plan| plan.has_obligations()) else { return };
+        let is_taken_care_of =
+            self.store.open().any(|it| it.competes() && !it.escalation.approach.makes_jobs());
+        if let Some(&key) = self.dispatching.eligible.first().filter(|_| !is_taken_care_of) {
+            plan.withdraw(key);
+            self.set_approach(key, Approach::WholePlan);
+        }
+    }
+}
