@@ -107,6 +107,9 @@ impl Standing {
     /// Forgets all jobs, since the missions are planned in a round.
     pub(super) fn stop_dispatching(&mut self) {
         self.end_enquiry();
+        for key in self.store.keys(Open::is_planned_while_running) {
+            self.plan_aside(key);
+        }
         if let Some(plan) = &mut self.dispatching.plan {
             for key in Vec::from_iter(plan.missions()) {
                 plan.withdraw(key);

@@ -23,7 +23,6 @@ use crate::machine::work::{Work, WorkKind};
 use crate::mission::bans::Ban;
 use crate::mission::understand::{Subgoal, Understanding};
 use crate::operations::{Offer, Survey};
-use crate::plan::team_plan::TimedStep;
 
 /// The ids of the enquiries' jobs count up from here.
 const FIRST_JOB: u64 = 1 << 62;
@@ -315,9 +314,7 @@ impl Standing {
         self.dispatching.reviewed_at = Tick(0);
         self.note_origins(key, facts);
         self.store.edit_in_memory(key, |mission| {
-            let end = |steps: &[TimedStep]| steps.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
-            mission.later_time =
-                mission.planned_steps().map_or(0.0, |(now, later)| (end(later) - end(now)).max(0.0));
+            mission.later_time = mission.time_after_stage().unwrap_or(0.0);
             let is_search = mission.prepared.take().is_some_and(|prepared| prepared.is_search());
             // A search is not expected to reach the goal, and plans that were only outdated have not failed.
             if is_search || !mission.escalation.reserved.is_empty() {

@@ -131,7 +131,8 @@ impl Standing {
             let needs_plan = !matches!(it.escalation.approach, Approach::Bids | Approach::Round);
             needs_plan && it.prepared.is_none() && !it.needs_check && self.dispatching.plan.is_some()
         });
-        for key in Vec::from_iter(unplanned.map(|mission| mission.key)) {
+        let in_company = self.store.submitted().filter(|it| !is_alone && it.is_planned_while_running());
+        for key in Vec::from_iter(unplanned.chain(in_company).map(|mission| mission.key)) {
             self.plan_aside(key);
         }
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lamma_planner::WorldState;
-use lamma_protocol::JobId;
 use lamma_protocol::internal::Output;
+use lamma_protocol::{JobId, Tick};
 
 use super::Standing;
 use super::api::State;
@@ -17,6 +17,10 @@ use crate::machine::service::Activity;
 use crate::machine::work::{Work, WorkKind};
 use crate::mission::result::OutcomeKind;
 use crate::plan::allocation::NoAllocation;
+
+/// While another mission waits, a search is ended after this long. Its next turn is twice as long, so many times at most.
+const TURN_MS: u64 = 2_000;
+const MOST_DOUBLINGS: u32 = 16;
 
 /// Whether a job plans one mission beside the others.
 pub fn is_long_plan(job: JobId) -> bool {
@@ -34,6 +38,7 @@ pub(super) struct LongPlans {
 struct LongPlan {
     job: JobId,
     key: Key,
+    began: Tick,
     generation: u64,
     state: WorldState,
     available: Vec<usize>,
@@ -41,26 +46,42 @@ struct LongPlan {
 }
 
 impl Standing {
-    /// Has a mission planned beside the others.
+    /// Has a mission planned beside the others. One that has the team to itself counts as running meanwhile.
     pub(super) fn plan_aside(&mut self, key: Key) {
-        let reason = "is being planned beside the other missions".into();
-        self.store.set(key, State::Queued, Some(reason), self.core.now());
+        let is_alone = self.store.submitted().filter(|it| it.competes()).map(|it| it.key).eq([key]);
+        if is_alone && self.core.activity() == Activity::Dispatching {
+            self.store.set(key, State::Running, None, self.core.now());
+        } else {
+            let reason = "is being planned beside the other missions".into();
+            self.store.set(key, State::Queued, Some(reason), self.core.now());
+        }
         self.store.edit(key, |mission| mission.hold = Some(Hold::Planning));
     }
 
     pub(super) fn start_long_plan(&mut self) {
-        let is_waiting = |mission: &&Open| mission.is(State::Queued) && mission.hold == Some(Hold::Planning);
-        if let Some(LongPlan { job, key, ref available, .. }) = self.long_plans.running {
+        let is_waiting = |mission: &&Open| mission.competes() && mission.hold == Some(Hold::Planning);
+        if let Some(LongPlan { job, key, began, ref available, .. }) = self.long_plans.running {
             // The search may be long only for want of a robot that is back now.
             let has_all = self.core.roster().available().iter().all(|member| available.contains(member));
-            if has_all && self.store.get(key).filter(is_waiting).is_some() {
-                return;
+            if let Some(own) = self.store.get(key).filter(is_waiting).filter(|_| has_all) {
+                let is_next = |other: &Open| other.key != key && other.overruns <= own.overruns;
+                let turn_ms = TURN_MS << own.overruns.min(MOST_DOUBLINGS);
+                if self.core.now() < began.after_ms(turn_ms)
+                    || !self.store.open().filter(is_waiting).any(is_next)
+                {
+                    return;
+                }
+                self.store.edit(key, |mission| mission.overruns += 1);
             }
             self.long_plans.running = None;
             self.outputs.push_back(Output::Cancel(job));
         }
         // Other robots wait for a mission that has reservations.
-        let next = self.store.open().filter(is_waiting).min_by_key(|it| it.escalation.reserved.is_empty());
+        let next = self
+            .store
+            .open()
+            .filter(is_waiting)
+            .min_by_key(|it| (it.overruns, it.escalation.reserved.is_empty()));
         let Some(key) = next.map(|mission| mission.key) else { return };
         let Some(request) = self.long_request(key) else { return };
         self.long_plans.count += 1;
@@ -68,6 +89,7 @@ impl Standing {
         self.long_plans.running = Some(LongPlan {
             job,
             key,
+            began: self.core.now(),
             generation: self.scheduling.generation,
             state: request.state.clone(),
             available: request.available.clone(),
@@ -121,14 +143,17 @@ impl Standing {
             return;
         };
         self.store.edit(key, |mission| mission.hold = None);
-        let Some(mission) = self.store.get(key).filter(|mission| mission.is(State::Queued)) else { return };
+        let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) else { return };
         let (kind, why) = match planned {
             Ok(planned) => {
                 self.store.edit(key, |mission| {
                     mission.prepared = Some(Arc::new(Prepared { plan: planned.plan, state }));
                     mission.is_planned = true;
                 });
-                return self.store.set(key, State::Queued, None, self.core.now());
+                if self.store.is(key, State::Queued) {
+                    self.store.set(key, State::Queued, None, self.core.now());
+                }
+                return;
             }
             Err(NoAllocation::Infeasible(why)) => (OutcomeKind::Infeasible, why),
             Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => (OutcomeKind::GaveUp, why),

@@ -194,28 +194,42 @@ impl Open {
         self.reached.union(&self.past).count() + self.stage().count() < all
     }
 
-    /// The steps of its prepared plan up to the end of its present stage, and the later ones. Those have shown that the stage
-    /// is no dead end.
-    pub fn planned_steps(&self) -> Option<(&[TimedStep], &[TimedStep])> {
+    /// The steps of its prepared plan that its present stage needs. The others have shown that this is no dead end.
+    pub fn planned_steps(&self) -> Option<Vec<&TimedStep>> {
         let prepared = self.prepared.as_ref()?;
-        let TeamPlan { timeline, ends, .. } = &prepared.plan;
+        let TeamPlan { steps, timeline, ends, .. } = &prepared.plan;
+        if !self.has_later_stage() || prepared.is_search() {
+            return Some(timeline.iter().collect());
+        }
         let stage = Vec::from_iter(self.stage().map(|(index, _)| index));
-        let own = Vec::from_iter(ends.iter().filter(|end| end.subgoals.iter().any(|it| stage.contains(it))));
-        let is_needed =
-            |step: &TimedStep| own.iter().any(|end| end.member == step.member && step.index < end.done);
-        Some(timeline.split_at(match self.has_later_stage() && !prepared.is_search() {
-            true => timeline.iter().rposition(is_needed).map_or(0, |last| last + 1),
-            false => timeline.len(),
-        }))
+        let own = ends.iter().filter(|end| end.subgoals.iter().any(|it| stage.contains(it)));
+        let mut wanted = Vec::from_iter(own.map(|end| (end.member, end.done.index())));
+        let mut counts = vec![0; steps.len()];
+        while let Some((member, count)) = wanted.pop() {
+            let gates = steps[member].iter().take(count).skip(counts[member]).flat_map(|step| &step.gates);
+            wanted.extend(gates.map(|gate| (gate.agent.index(), gate.done.index())));
+            counts[member] = counts[member].max(count);
+        }
+        Some(timeline.iter().filter(|step| step.index.index() < counts[step.member]).collect())
     }
 
     pub fn planned_acts(&self) -> Option<Vec<GroundAct>> {
-        Some(self.planned_steps()?.0.iter().map(|step| ground_act(&step.act)).collect())
+        Some(self.planned_steps()?.iter().map(|step| ground_act(&step.act)).collect())
+    }
+
+    /// How long its prepared plan goes on after the present stage.
+    pub fn time_after_stage(&self) -> Option<f64> {
+        let ends = |steps: Vec<&TimedStep>| steps.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
+        Some(ends(self.prepared.as_ref()?.plan.timeline.iter().collect()) - ends(self.planned_steps()?))
     }
 
     /// What the record calls it where it is dispatched as a whole.
     pub fn subtask_id(&self) -> String {
         format!("{}/s1", self.id())
+    }
+
+    pub fn is_planned_while_running(&self) -> bool {
+        self.is(State::Running) && self.hold == Some(Hold::Planning)
     }
 
     /// Whether a robot has worked on it.
