@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_pddl::internal::Hidden;
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::{Interpreter, WorldState};
@@ -16,9 +17,47 @@ pub(crate) struct Sight {
     readers: BTreeMap<GroundAtom, Vec<usize>>,
     /// Those that may have come into view.
     due: BTreeSet<usize>,
+    /// The objects that the variables of those conditions have ranged over.
+    ranges: Vec<Name>,
+}
+
+/// Adds the objects that the quantifiers of a condition range over.
+fn ranges_of(condition: &Condition, interpreter: &Interpreter, into: &mut Vec<Name>) {
+    match condition {
+        Condition::And(parts) | Condition::Or(parts) => {
+            parts.iter().for_each(|part| ranges_of(part, interpreter, into));
+        }
+        Condition::Not(inner) => ranges_of(inner, interpreter, into),
+        Condition::Imply(premise, conclusion) => {
+            ranges_of(premise, interpreter, into);
+            ranges_of(conclusion, interpreter, into);
+        }
+        Condition::Exists(variables, inner) | Condition::Forall(variables, inner) => {
+            let types = variables.iter().flat_map(|variable| &variable.types);
+            into.extend(types.flat_map(|name| interpreter.objects_of(name)).cloned());
+            ranges_of(inner, interpreter, into);
+        }
+        Condition::Atom(_) | Condition::Equal(..) | Condition::Compare(..) => {}
+    }
 }
 
 impl Sight {
+    /// Follows a change of the objects, after which these facts are hidden. Grounding every condition again would take
+    /// long, and most objects that come and go, such as loads, have no part in any.
+    pub fn renew(&mut self, facts: &[GroundAtom], hidden: &Hidden, interpreter: &Interpreter) {
+        let mut ranges = Vec::new();
+        hidden.0.values().for_each(|predicate| ranges_of(&predicate.seen_when, interpreter, &mut ranges));
+        let exists = |name: &Name| interpreter.has_object(name) || name.as_str().starts_with('?');
+        if ranges != self.ranges || !self.indices.keys().flat_map(|fact| &fact.args).all(exists) {
+            *self = Sight { ranges, ..Sight::default() };
+        }
+        for fact in facts {
+            if !self.indices.contains_key(fact) {
+                self.watch(fact, hidden, interpreter);
+            }
+        }
+    }
+
     /// Has the fact looked at next time, and from then on whenever it may have come into view.
     pub fn watch(&mut self, fact: &GroundAtom, hidden: &Hidden, interpreter: &Interpreter) {
         let Some(predicate) = hidden.of(fact) else { return };

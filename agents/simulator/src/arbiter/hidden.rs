@@ -110,15 +110,17 @@ impl Arbiter {
         }
     }
 
-    /// The objects have changed, so the conditions are grounded again.
+    /// Has every hidden fact looked at.
     fn watch_all(&mut self) {
         self.sight = Sight::default();
+        self.watch_new();
+    }
+
+    fn watch_new(&mut self) {
         let believed = self.belief.published().filter(|fact| self.is_hidden(fact));
         let facts =
             Vec::from_iter(believed.chain(self.belief.unknown().iter().cloned()).chain(self.hidden_truth()));
-        for fact in &facts {
-            self.sight.watch(fact, &self.belief.hidden, &self.interpreter);
-        }
+        self.sight.renew(&facts, &self.belief.hidden, &self.interpreter);
     }
 
     /// Follows a change of the objects. What is stated of a new one is known, unless it has a prior.
@@ -141,7 +143,7 @@ impl Arbiter {
             let is_open = |group: GroundAtom| is_new(&group) && (has_prior || !stated.contains(&group));
             self.open_candidates(name, |fact| hidden.group(fact).is_some_and(is_open));
         }
-        self.watch_all();
+        self.watch_new();
     }
 
     /// The state as the team is told it.
