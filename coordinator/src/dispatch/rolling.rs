@@ -226,7 +226,9 @@ impl RollingPlan {
             let urgency = self.urgencies[&job.mission];
             let time_left =
                 expiries.map(|time| time - semantics.now).chain(urgency.time_left).reduce(f64::min);
-            self.dispatcher.set_urgency(id, Urgency { time_left, ..urgency });
+            // A robot that waits for its partner is in everybody's way.
+            let is_pressed = urgency.is_pressed || job.waiter().is_some();
+            self.dispatcher.set_urgency(id, Urgency { time_left, is_pressed, ..urgency });
         }
     }
 

@@ -109,9 +109,14 @@ pub(super) fn independent(store: &Store) -> (Vec<Key>, Vec<(Key, String)>) {
             None => eligible.push(mission.key),
         }
     }
-    let is_ready =
-        |job: &&Open| job.competes() && job.hold.is_none() && job.escalation.approach != Approach::Round;
-    let idle_jobs = store.open().filter(|job| job.is_idle_job()).filter(is_ready);
+    // Missions have the planners to themselves.
+    let is_idle = !store.submitted().any(Open::competes);
+    let is_ready = |job: &&Open| match job.escalation.approach {
+        Approach::Bids => true,
+        Approach::Round => false,
+        _ => is_idle && job.hold.is_none(),
+    };
+    let idle_jobs = store.open().filter(|job| job.is_idle_job() && job.competes()).filter(is_ready);
     eligible.extend(idle_jobs.map(|job| job.key));
     (eligible, held)
 }

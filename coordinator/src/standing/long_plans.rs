@@ -125,7 +125,7 @@ impl Standing {
             BTreeSet::from_iter(self.leaving.iter().map(|agent| agent.index()).filter(|&member| {
                 !mission.status.robots.iter().any(|name| team.members[member].name == name.as_str())
             }));
-        if !reserved.is_empty() {
+        if !reserved.is_empty() && !mission.is_idle_job() {
             excluded
                 .extend(request.available.iter().filter(|&&it| !reserved.contains(&team.members[it].name)));
         }

@@ -40,7 +40,8 @@ impl Standing {
                 self.store.edit(key, |mission| mission.status.reason = Some(REASON.into()));
             }
         }
-        if !self.pause.is_on || self.core.activity() == Activity::Idle {
+        let is_settled = !self.pause.is_on || self.core.activity() == Activity::Idle;
+        if is_settled && !self.pause.waiting.is_empty() {
             let answer = self.list_rules();
             for ticket in std::mem::take(&mut self.pause.waiting) {
                 self.notices.push_back(Notice::Answer(ticket, Ok(answer.clone())));

@@ -21,7 +21,7 @@ const MOST_OUTDATED: u32 = 5;
 impl Standing {
     /// The robots and places that are kept for plans which are being made.
     pub(super) fn reserved(&self) -> BTreeSet<Name> {
-        let competing = self.store.open().filter(|mission| mission.competes());
+        let competing = self.store.submitted().filter(|mission| mission.competes());
         competing.flat_map(|mission| &mission.escalation.reserved).cloned().collect()
     }
 
@@ -71,7 +71,7 @@ impl Standing {
         let key = whole.mission;
         let Some((mission, semantics)) = self.store.get(key).zip(self.core.semantics()) else { return };
         let Some(state) = mission.prepared.as_ref().map(|prepared| prepared.state.clone()) else { return };
-        let (approach, idle_robot) = (mission.escalation.approach, mission.idle_robot());
+        let approach = mission.escalation.approach;
         let restraints = self.core.restraints(&state);
         let needs_clock = whole.needs_clock(semantics, state, restraints);
         let has_literals = semantics.timing.literals.iter().any(|literal| literal.time > semantics.now);
@@ -86,8 +86,6 @@ impl Standing {
         } else if misfit == Misfit::Breach && !guarding.is_empty() {
             self.set_approach(key, approach);
             self.store.edit(key, |mission| mission.behind = guarding);
-        } else if let Some(agent) = idle_robot.filter(|_| self.store.submitted().any(Open::competes)) {
-            self.set_back(agent, "other robots have kept getting in its way".into());
         } else {
             self.store
                 .edit_in_memory(key, |mission| mission.escalation.reserved.extend(whole.objects().cloned()));

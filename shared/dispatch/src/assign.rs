@@ -57,6 +57,7 @@ impl Offer {
 
 impl Dispatcher {
     pub(crate) fn assign(&mut self, floor: &mut dyn Floor) {
+        self.adjust_admission();
         let before = self.take_back();
         let mut releases = self.releases();
         let late = self.judge_deadlines(&releases);
@@ -160,15 +161,25 @@ impl Dispatcher {
             Vec::from_iter(jobs.iter().map(|&job| Vec::from_iter(releases.iter().map(|it| cost(it, job)))));
         let mut is_complete = true;
         let mut paired = BTreeSet::new();
-        for (row, column) in cheapest_matching(&costs) {
+        let mut vacancies = jobs.first().map_or(0, |job| self.vacancies(self.jobs[job].tier()));
+        let mut pairs = Vec::from_iter(cheapest_matching(&costs));
+        pairs.sort_by(|a, b| costs[a.0][a.1].total_cmp(&costs[b.0][b.1]));
+        for (row, column) in pairs {
             let job = jobs[row];
             let release = releases[column];
+            // A job that only this robot can do, such as parking, gains nothing by waiting for a nearer one.
+            let is_personal = self.jobs[&job].job.robots.as_ref().is_some_and(|robots| robots.len() == 1);
+            let sets_out = self.robots[release.robot.0].agenda.is_empty() && !is_personal;
+            if sets_out && vacancies == 0 {
+                continue;
+            }
             let Some(offer) = self.offer(&release, job, late.contains(&job)) else { continue };
             match self.agenda_with(floor, release.robot, job, offer) {
                 Some(agenda) => {
                     self.robots[release.robot.0].agenda = agenda;
                     self.jobs.entry(job).and_modify(|entry| entry.robot = Some(release.robot));
                     paired.insert(release.robot);
+                    vacancies -= usize::from(sets_out);
                 }
                 None => {
                     self.robots[release.robot.0].unable.insert((job, offer.recipe, offer.position));

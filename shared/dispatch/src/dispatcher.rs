@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_schedule::Random;
 
+use crate::admission::Admission;
 use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
@@ -43,6 +44,7 @@ pub struct Dispatcher {
     pub(crate) robots: Vec<Robot>,
     pub(crate) jobs: BTreeMap<JobId, Entry>,
     pub(crate) traffic: Traffic,
+    pub(crate) admission: Admission,
     /// Whether robots can be in each other's way.
     pub(crate) has_traffic: bool,
     pub(crate) random: Random,
@@ -61,6 +63,7 @@ impl Dispatcher {
         Dispatcher {
             has_traffic: roadmap.has_traffic(graphs.len()),
             traffic: Traffic::new(&roadmap),
+            admission: Admission::new(&roadmap),
             roadmap,
             robots: graphs
                 .iter()

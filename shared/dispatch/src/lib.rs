@@ -7,6 +7,7 @@
 //! gets wrong is refused and another one is tried. [`Dispatcher::stalled`] names the jobs that need a planner.
 #![doc(hidden)]
 
+mod admission;
 mod assign;
 mod batch;
 mod battery;
