@@ -17,6 +17,20 @@ pub const OPEN_CHOICE: &str = "the choice was left open: ";
 #[doc(hidden)]
 pub const WIDENED: &str = "more is forbidden than was said: ";
 
+/// The same for a restriction that the words may not mean.
+#[doc(hidden)]
+pub const GUESSED: &str = "this is a guess: ";
+
+/// The same for goals that the instruction only hints at.
+#[doc(hidden)]
+pub const HINT: &str = "the instruction is a hint: ";
+
+/// Whether an assumption says that the mission may be narrower than its instruction.
+#[doc(hidden)]
+pub fn narrows(assumption: &str) -> bool {
+    [OPEN_CHOICE, WIDENED, GUESSED, HINT].iter().any(|prefix| assumption.starts_with(prefix))
+}
+
 /// The longest instruction that is read without a chat model, in bytes.
 const LONGEST_INSTRUCTION: usize = 16 * 1024;
 

@@ -75,6 +75,8 @@ pub struct ChatModel<T> {
     pub(crate) divided: Option<(String, Vec<Part>)>,
     /// Why what it has read before cannot be.
     pub(crate) objections: Vec<String>,
+    /// How many of them it had been told when it last read an instruction in the household.
+    pub(crate) told: usize,
     seed: u64,
     /// Tokens of an answer, thoughts included.
     longest: u32,
@@ -148,6 +150,7 @@ impl<T: Transport> ChatModel<T> {
             prompts: None,
             divided: None,
             objections: Vec::new(),
+            told: 0,
             seed,
             longest: LONGEST,
             budget: None,

@@ -4,6 +4,7 @@
 //! in the read-back.
 
 use std::collections::BTreeSet;
+use std::fmt::Display;
 use std::ops::Range;
 
 use lamma_pddl::Name;
@@ -58,11 +59,23 @@ fn spoken(text: &str) -> Vec<Word> {
 }
 
 /// The bytes of a text that have the words of a quotation.
-fn occurrences(quotation: &str, text: &str) -> Vec<Range<usize>> {
+pub fn occurrences(quotation: &str, text: &str) -> Vec<Range<usize>> {
     let (wanted, all) = (spoken(quotation), spoken(text));
     let is_it = |run: &&[Word]| run.iter().map(|it| &it.text).eq(wanted.iter().map(|it| &it.text));
     let runs = all.windows(wanted.len().max(1)).filter(is_it);
     runs.map(|run| run[0].span.start..run[run.len() - 1].span.end).collect()
+}
+
+/// The omission of an object.
+pub fn not_used(name: impl Display) -> String {
+    format!("the instruction names {name}, and the answer does not use it")
+}
+
+/// Whether each negation of a text is a "not" with no object before it. That may forbid nothing: "don't forget", "I can't see".
+pub fn may_forbid_nothing(text: &str, named: Naming<'_>) -> bool {
+    let said = Text { text, words: words(text), named };
+    let mut negations = (0..said.words.len()).filter(|&at| said.words[at].is(NEGATIONS));
+    negations.all(|at| said.words[at].is("not dont") && said.subject(at).is_empty())
 }
 
 impl Account {
@@ -118,11 +131,11 @@ impl Account {
         for at in (0..said.words.len()).filter(|&at| is_open(&said.words[at])) {
             let clause = said.clause(at);
             let names = said.names(clause.clone());
-            let about = if names.is_empty() { said.subject(at) } else { names.clone() };
+            let about = if names.is_empty() { said.subject(at) } else { names };
             if about.iter().any(|name| self.restricted.contains(name) || self.unused.contains(name)) {
                 spare = spare.saturating_sub(1);
             } else if !self.is_met_by_goals(&said, &clause, &about) {
-                if names.is_empty() { &mut nameless } else { &mut missing }.push(clause);
+                if about.is_empty() { &mut nameless } else { &mut missing }.push(clause);
             }
         }
         // "Don't close it" names nothing, so any part of the answer will do that no other negation has taken.
@@ -207,7 +220,9 @@ impl Text<'_> {
     fn excepts(&self, at: usize, name: &Name) -> bool {
         let begins_name =
             |word: &Word| word.is("the") || name.as_str().to_lowercase().starts_with(&word.text);
-        self.subject_start(at) == at && self.words.get(at + 1).is_some_and(begins_name)
+        self.subject_start(at) == at
+            && !self.words[at].is_form_of("avoid")
+            && self.words.get(at + 1).is_some_and(begins_name)
     }
 }
 

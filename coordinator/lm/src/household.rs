@@ -42,6 +42,12 @@ pub trait SubtaskPlanner {
 pub struct Supplement {
     /// Those that no [`Ban`](crate::Ban) can express.
     pub prohibitions: Vec<Prohibition>,
+    /// States that objects must not get into, each a predicate and an object.
+    pub avoided: Vec<(&'static str, String)>,
+    /// A prohibition forbids taking an object, where only cooking, heating or chilling it was forbidden.
+    pub is_widened: bool,
+    /// A deadline that the grammar has found and cannot keep, and why.
+    pub unread_deadline: Option<String>,
     /// In steps, for all sub-tasks.
     pub deadline: Option<f64>,
     /// For single sub-tasks, by their ids.
@@ -55,7 +61,14 @@ impl Supplement {
     pub fn of(constraints: &Constraints) -> Self {
         let prohibitions =
             constraints.prohibitions.iter().filter(|it| it.as_ban().is_none()).cloned().collect();
-        Supplement { prohibitions, deadline: constraints.deadline, ..Supplement::default() }
+        Supplement {
+            prohibitions,
+            avoided: constraints.avoided.clone(),
+            is_widened: constraints.is_widened,
+            unread_deadline: constraints.unread_deadline.clone(),
+            deadline: constraints.deadline,
+            ..Supplement::default()
+        }
     }
 
     /// Whether anything is due by a step.

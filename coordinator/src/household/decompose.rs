@@ -113,7 +113,8 @@ fn read(
     // A chat model may have read the deadline that the grammar could not.
     let has_deadline =
         answer.as_ref().is_ok_and(|(_, it)| !it.deadlines.is_empty() || it.deadline != constraints.deadline);
-    if let Some(gap) = constraints.unread_deadline.clone().filter(|_| !instruction.assume && !has_deadline) {
+    let unread = answer.as_ref().map_or(&constraints.unread_deadline, |(_, it)| &it.unread_deadline);
+    if let Some(gap) = unread.clone().filter(|_| !instruction.assume && !has_deadline) {
         let question = format!("I cannot act on {gap}. Within how many steps shall all of it be done?");
         let question = Clarification { question, not_understood: vec![gap], ..Clarification::default() };
         return Interpreted::asking(question, Vec::new());
@@ -122,8 +123,7 @@ fn read(
         Ok(answer) => answer,
         Err(error) => return Understood::from(error).into(),
     };
-    let candidate =
-        |reading: &Decomposition| candidate(world, facts, &request, &constraints, &supplement, reading);
+    let candidate = |reading: &Decomposition| candidate(world, facts, &request, &supplement, reading);
     let mut decomposition = match answer {
         Answer::Understood(decomposition) => decomposition,
         Answer::Clarify(question) => {
@@ -185,9 +185,8 @@ fn distinct_missions(
 ) -> Vec<Candidate> {
     let mut distinct: Vec<Candidate> = Vec::new();
     for (request, reading) in readings {
-        let constraints = Constraints::of(request);
-        let Ok(next) = candidate(world, facts, request, &constraints, &Supplement::of(&constraints), reading)
-        else {
+        let supplement = Supplement::of(&Constraints::of(request));
+        let Ok(next) = candidate(world, facts, request, &supplement, reading) else {
             continue;
         };
         let is_known = distinct.iter().any(|known| known.mission.asks_the_same(&next.mission));
@@ -202,7 +201,6 @@ fn candidate(
     world: &WorldSetup,
     facts: &BTreeSet<GroundAtom>,
     request: &Request,
-    constraints: &Constraints,
     supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
@@ -213,7 +211,7 @@ fn candidate(
         subgoal.meant_for = subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
     }
     mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
-    keep_states(&mut mission, constraints, facts);
+    keep_states(&mut mission, supplement, facts);
     let read_back = read_back(world, decomposition, &mission);
     Ok(Candidate::new(read_back, mission, &supplement.unused))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lamma_bidding::schema::{atoms, named_objects};
 use lamma_domains::world::WorldSetup;
 use lamma_lm::answer::WIDENED;
-use lamma_lm::internal::{Constraints, Prohibition, Supplement};
+use lamma_lm::internal::{Prohibition, Supplement};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 
@@ -46,25 +46,23 @@ pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals
 /// forbids too much, and the state itself is forbidden instead.
 pub(super) fn keep_states(
     mission: &mut Understanding,
-    constraints: &Constraints,
+    supplement: &Supplement,
     facts: &BTreeSet<GroundAtom>,
 ) {
-    for (predicate, object) in &constraints.avoided {
+    for (predicate, object) in &supplement.avoided {
         let name = Name::new(object);
         let goals = || mission.subgoals.iter().map(|subgoal| &subgoal.goal);
         let state = Atom { predicate: Name::new(predicate), args: vec![Term::Constant(name.clone())] };
         let has_goal = goals().any(|goal| named_objects(goal).contains(&name));
-        // If the state itself is asked for, the instruction contradicts itself, or a chat model has read it otherwise.
-        if goals().flat_map(atoms).any(|atom| *atom == state) {
-            continue;
-        }
+        // Then the instruction contradicts itself, and the planner says so.
+        let is_wanted = goals().flat_map(atoms).any(|atom| *atom == state);
         let takes_it = |ban: &Ban| {
             let pattern = ban.pattern();
             ban.skill.starts_with("Pickup")
                 && pattern.first() == Some(&None)
                 && pattern.contains(&Some(object.as_str()))
         };
-        if has_goal {
+        if has_goal && !is_wanted {
             mission.bans.retain(|ban| !takes_it(ban));
         }
         if !mission.bans.iter().any(takes_it) && !facts.contains(&GroundAtom::new(*predicate, [name])) {
@@ -72,7 +70,7 @@ pub(super) fn keep_states(
             mission.bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
         }
     }
-    if constraints.is_widened && mission.bans.iter().any(|ban| ban.skill.starts_with("Pickup")) {
+    if supplement.is_widened && mission.bans.iter().any(|ban| ban.skill.starts_with("Pickup")) {
         mission.assumptions.push(format!("{WIDENED}taking what must not be cooked, heated or chilled"));
     }
 }

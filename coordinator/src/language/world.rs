@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
+use lamma_lm::answer::narrows;
 use lamma_lm::internal::{self, Ranked};
 use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
@@ -63,9 +64,11 @@ pub(super) fn interpreted(
     }
 }
 
-/// The reverse of [`understanding`], without the user's words and the assumptions.
+/// The reverse of [`understanding`], without the user's words. Of the assumptions, only those stay that keep a failed
+/// search from being a proof.
 pub(super) fn meaning_of(mission: &Understanding) -> Meaning {
     let mut meaning = Meaning::default();
+    meaning.assumptions.extend(mission.assumptions.iter().filter(|note| narrows(note)).cloned());
     let deadlines = deadlines(&mission.bans);
     for subgoal in &mission.subgoals {
         let mut step = internal::step(subgoal.goal.clone());

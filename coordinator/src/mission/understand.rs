@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED};
+use lamma_lm::answer::{LEFT_OUT, narrows};
 use lamma_lm::{Clarification, LmError};
 use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
@@ -120,10 +120,9 @@ impl Understanding {
     }
 
     /// The reason to give up, if a proof that the mission is impossible is none for its instruction: the mission is
-    /// narrower, by a choice of objects or by a wider prohibition.
+    /// narrower, by a choice of objects, a wider prohibition or a guess.
     pub(crate) fn unproved(&self, proof: &str) -> Option<String> {
-        let is_narrowing = |note: &&String| note.starts_with(OPEN_CHOICE) || note.starts_with(WIDENED);
-        let note = self.assumptions.iter().find(is_narrowing)?;
+        let note = self.assumptions.iter().find(|note| narrows(note))?;
         Some(format!(
             "{note}. Nothing else was tried, so name the objects or actions that are meant. As it is, {proof}"
         ))
@@ -139,6 +138,15 @@ impl Understanding {
         self.subgoals.len() == other.subgoals.len()
             && self.subgoals.iter().zip(&other.subgoals).all(is_same)
             && self.bans.iter().filter(is_lasting).eq(other.bans.iter().filter(is_lasting))
+    }
+
+    /// Takes the robots that a model has allocated in the first of these missions that asks the same.
+    pub(crate) fn take_allocation(&mut self, others: impl IntoIterator<Item = Understanding>) {
+        let mut forms = others.into_iter().flat_map(|other| [other.clone(), other.undivided()]);
+        let Some(same) = forms.find(|other| self.asks_the_same(other)) else { return };
+        for (own, other) in self.subgoals.iter_mut().zip(same.subgoals) {
+            own.advice = other.advice;
+        }
     }
 
     /// The same as one task: what is reached on the way, and in which order, is lost.

@@ -8,7 +8,7 @@ use lamma_domains::nearest::same;
 use lamma_pddl::Name;
 
 use super::facts::Facts;
-use crate::completeness::Account;
+use crate::completeness::{Account, may_forbid_nothing, not_used};
 use crate::household::{HouseholdRequest, Supplement};
 use crate::offline::nouns::{Noun, nouns};
 use crate::offline::parsed::Prohibition;
@@ -77,8 +77,9 @@ pub fn omissions(
     let bans = facts.reading.bans.iter().map(|ban| Vec::from_iter(ban.item.iter().chain([&ban.object])));
     let further =
         supplement.prohibitions.iter().map(|it| Vec::from_iter(it.args.iter().flatten().chain(&it.robots)));
+    let avoided = supplement.avoided.iter().map(|(_, object)| vec![object]);
     let about = |names: Vec<&String>| BTreeSet::from_iter(names.into_iter().map(|name| kind(name, room)));
-    for names in BTreeSet::from_iter(bans.chain(further).map(about)) {
+    for names in BTreeSet::from_iter(bans.chain(further).chain(avoided).map(about)) {
         account.restrict(names);
     }
     account.has_bound = supplement.has_deadline();
@@ -103,16 +104,12 @@ pub fn omissions(
             continue;
         }
         let meant = Vec::from_iter(meant.iter().map(Name::as_str)).join(" or ");
-        found.push(format!(
-            "the instruction names \"{}\" ({meant}), and the answer does not use it",
-            &text[noun.span]
-        ));
+        found.push(not_used(format!("\"{}\" ({meant})", &text[noun.span])));
     }
-    let absent = robots(text).into_iter().filter(|robot| !account.has(robot));
-    found
-        .extend(absent.map(|robot| format!("the instruction names {robot}, and the answer does not use it")));
+    found.extend(robots(text).iter().filter(|robot| !account.has(robot)).map(not_used));
     let negations = account.missing_negations(text, &named);
-    if !negations.is_empty() && !built_in.agrees(&account) {
+    let is_vouched = || may_forbid_nothing(text, &named) && built_in.agrees(&account);
+    if !negations.is_empty() && !is_vouched() {
         found.extend(negations);
     }
     // "It stays where it is" forbids without a negation. If the object is not named, or is sent somewhere, the grammar

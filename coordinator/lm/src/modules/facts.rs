@@ -8,6 +8,8 @@ use serde_json::{Value, json};
 use super::format::Format;
 use super::numbers;
 use super::parts::Part;
+use super::prohibitions::{self, ANYTHING, Never};
+use crate::Request;
 use crate::decode::{MOST_SUBTASKS, spelt};
 use crate::offline::commands::for_each_visitor;
 use crate::offline::instruments;
@@ -15,9 +17,8 @@ use crate::offline::parsed::Prohibition;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, spaced};
 use crate::offline::sequence::{Stage, join};
-use crate::offline::states::{FORBIDDEN, FURTHER_STATES, STATES, States, states_of};
+use crate::offline::states::{FURTHER_STATES, STATES, States, states_of};
 use crate::schema::object;
-use crate::{Ban, Request};
 
 /// The largest count that is read.
 const MOST: usize = 1000;
@@ -49,8 +50,10 @@ struct Fact {
 #[derive(Default)]
 pub struct Facts {
     pub reading: Reading,
-    /// Those of single robots.
+    /// Those of single robots, and those about anything.
     pub prohibitions: Vec<Prohibition>,
+    /// States that objects must not get into, each a predicate and an object.
+    pub avoided: Vec<(&'static str, String)>,
     /// In steps, for the whole instruction.
     pub deadline: Option<u32>,
     /// The types and objects that it names as instruments.
@@ -62,7 +65,12 @@ pub struct Facts {
 pub fn schema(request: &Request, parts: usize) -> Value {
     let robot = json!({"$ref": "#/$defs/robot"});
     let further = vec![json!({"idle": robot}), json!({"within": {"type": "integer"}})];
-    let mut schema = schema_of(request, parts, json!({"robots": {"type": "array", "items": robot}}), further);
+    let never = json!({
+        "never": {"enum": prohibitions::verbs(Format::Current)},
+        "object": {"anyOf": [{"$ref": "#/$defs/name"}, {"enum": [ANYTHING]}]},
+        "robots": {"type": "array", "items": robot},
+    });
+    let mut schema = schema_of(request, parts, never, further);
     let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.as_str()));
     let is_listed = (1..=MOST_LISTED_ROBOTS).contains(&team.len());
     schema["$defs"]["robot"] = if is_listed { json!({"enum": team}) } else { json!({"type": "string"}) };
@@ -70,7 +78,7 @@ pub fn schema(request: &Request, parts: usize) -> Value {
     schema
 }
 
-/// The same, from further keys of a prohibition and further kinds of fact.
+/// The same, from further or other keys of a prohibition and further kinds of fact.
 pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec<Value>) -> Value {
     let room = Room::new(&request.objects);
     let names = |affordance: Option<&str>| {
@@ -95,9 +103,12 @@ pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec
     let most = room.kinds().map(|kind| room.all(kind).len()).max().unwrap_or(1);
     let many = json!({"enum": (1..=most).map(|count| count.to_string()).chain(["all".to_owned()]).collect::<Vec<_>>()});
     let states: Vec<_> = STATES.iter().chain(&FURTHER_STATES).flat_map(|(_, words)| *words).collect();
-    never["never"] = json!({"enum": FORBIDDEN.map(|(verb, _)| verb)});
-    never["object"] = name.clone();
-    never["item"] = optional.clone();
+    let verbs = json!({"enum": prohibitions::verbs(Format::V4)});
+    for (key, value) in [("never", verbs), ("object", name.clone()), ("item", optional.clone())] {
+        if never[key].is_null() {
+            never[key] = value;
+        }
+    }
     let facts = [
         json!({"put": names(Some("pickupable")), "in": names(Some("receptacle")), "many": many, "other": other}),
         json!({"make": name, "be": {"enum": states}, "many": many, "other": other, "using": optional}),
@@ -155,17 +166,18 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
             None | Some([]) => errors.push(format!("\"{number}\": there is no fact for this part")),
             Some(said) => {
                 let failures =
-                    said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room, v3).err());
+                    said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room, format).err());
                 errors.extend(failures.map(|why| format!("\"{number}\": {why}")));
             }
         }
-        let Facts { mut reading, prohibitions, deadline, instruments, .. } = own;
+        let Facts { mut reading, prohibitions, avoided, deadline, instruments, .. } = own;
         if reading.wishes.is_empty() {
             all.deadline = all.deadline.into_iter().chain(deadline).min();
         }
         let wishes = reading.wishes.into_iter().map(|wish| Wish { deadline, ..wish });
         reading.wishes = wishes.flat_map(|wish| for_each_visitor(wish, &robots)).collect();
         all.prohibitions.extend(prohibitions);
+        all.avoided.extend(avoided);
         all.instruments.extend(instruments);
         stages.push(Stage { reading, then: part.then, after: part.after.clone() });
     }
@@ -182,21 +194,6 @@ fn member(typed: &str, request: &Request) -> Result<String, String> {
     spelt(&mut name, request.robots.iter().map(|robot| robot.name.as_str()));
     let is_member = request.robots.iter().any(|robot| robot.name == name);
     if is_member { Ok(name) } else { Err(format!("{typed:?} is no robot of the team")) }
-}
-
-/// A ban that binds only some robots, for each object that it is about.
-fn of_robots(ban: &Ban, skill: &'static str, robots: &[String], room: &Room<'_>) -> Vec<Prohibition> {
-    let objects = |name: &str| Vec::from_iter(room.all(name).iter().map(|object| Some(object.name.clone())));
-    let items = ban.item.as_deref().map_or(vec![None], objects);
-    let mut found = Vec::new();
-    for object in objects(&ban.object) {
-        for item in &items {
-            let args =
-                if skill == "PutObject" { vec![item.clone(), object.clone()] } else { vec![object.clone()] };
-            found.push(Prohibition { robots: robots.to_vec(), skill: Some(skill), args });
-        }
-    }
-    found
 }
 
 impl Fact {
@@ -218,9 +215,9 @@ impl Fact {
         part: &Part,
         request: &Request,
         room: &Room<'_>,
-        v3: bool,
+        format: Format,
     ) -> Result<(), String> {
-        let reading = &mut facts.reading;
+        let (reading, v3) = (&mut facts.reading, format == Format::V3);
         let known = |typed: &String| {
             let mut name = typed.clone();
             spelt(&mut name, room.kinds().chain(request.objects.iter().map(|object| object.name.as_str())));
@@ -274,27 +271,19 @@ impl Fact {
                 reading.wishes.push(wish);
             }
             [None, None, None, None, Some(verb), Some(thing)] => {
-                let (object, item) = (known(thing)?, self.item.as_ref().map(known).transpose()?);
-                let Some((_, skills)) = FORBIDDEN.iter().find(|(known, _)| known.eq_ignore_ascii_case(verb))
-                else {
-                    return Err(advise(
-                        format!("never: {verb:?} is not one of the verbs"),
-                        FORBIDDEN.map(|(verb, _)| verb).into(),
-                    ));
-                };
-                let ban = |skill: &&str| Ban {
-                    skill: (*skill).to_owned(),
-                    object: object.clone(),
-                    item: item.clone().filter(|_| *skill == "PutObject"),
+                let is_anything = format == Format::Current && thing.eq_ignore_ascii_case(ANYTHING);
+                let object = if is_anything { None } else { Some(known(thing)?) };
+                let item = self.item.as_ref().map(known).transpose()?;
+                let verbs = prohibitions::verbs(format);
+                let Some(&verb) = verbs.iter().find(|known| known.eq_ignore_ascii_case(verb)) else {
+                    return Err(advise(format!("never: {verb:?} is not one of the verbs"), verbs));
                 };
                 let robots = self.robots.iter().flatten().map(|robot| member(robot, request));
-                let robots = robots.collect::<Result<Vec<_>, _>>()?;
-                if robots.is_empty() {
-                    reading.bans.extend(skills.iter().map(ban));
-                } else {
-                    let own = skills.iter().flat_map(|skill| of_robots(&ban(skill), skill, &robots, room));
-                    facts.prohibitions.extend(own);
-                }
+                let never = Never { verb, object, item, robots: robots.collect::<Result<_, _>>()? };
+                reading.bans.extend(never.bans());
+                reading.notes.extend(never.widening());
+                facts.prohibitions.extend(never.prohibitions(room));
+                facts.avoided.extend(never.avoided(room)?);
             }
             [None, None, None, None, None, None]
                 if self.ask.is_some()

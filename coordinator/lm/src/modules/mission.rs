@@ -3,13 +3,14 @@
 use super::facts::Facts;
 use super::format::Format;
 use super::{coverage, v4};
-use crate::answer::{LEFT_OUT, incomplete};
+use crate::answer::{GUESSED, LEFT_OUT, incomplete};
 use crate::completeness::Checked;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::answer::{UNUSED, answer};
-use crate::offline::parsed::Prohibition;
+use crate::offline::parsed::Constraints;
 use crate::offline::reading::Reading;
 use crate::offline::room::Room;
+use crate::offline::states::states_of;
 use crate::offline::subtasks::deadlines;
 use crate::{Answer, Clarification, Decomposition, Request};
 
@@ -17,70 +18,96 @@ pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> 
     let (request, room) = (asked.request, Room::of(asked.request));
     let names = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let mut answer = answer(facts.reading.clone(), Vec::new(), request, &names, &room);
-    let mut supplement = supplement(facts, asked, format);
-    let omissions = match (&mut answer, format) {
-        (Answer::Understood(reading), Format::Current) => {
+    if format == Format::Current {
+        if let Answer::Understood(reading) = &mut answer {
             // `unused` says this better.
             reading.assumptions.retain(|note| !note.starts_with(UNUSED));
-            coverage::omissions(asked, reading, facts, &mut supplement)
         }
-        (Answer::Understood(reading), Format::V4) => v4::omissions(request, reading),
+        return checked(answer, facts, asked);
+    }
+    let omissions = match &answer {
+        Answer::Understood(reading) if format == Format::V4 => v4::omissions(request, reading),
         _ => Vec::new(),
     };
-    Checked { answer: (answer, supplement), omissions }
+    Checked { answer: (answer, Supplement::of(asked.constraints)), omissions }
 }
 
 /// The same for sub-tasks with their goals, as a model may answer that knows the one question of the first release.
 pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {
-    let mut supplement = supplement(&Facts::default(), asked, format);
-    let omissions = match (&answer, format) {
-        (Answer::Understood(reading), Format::Current) => {
-            let bans = Reading { bans: reading.bans.clone(), ..Reading::default() };
-            coverage::omissions(asked, reading, &Facts { reading: bans, ..Facts::default() }, &mut supplement)
-        }
-        _ => Vec::new(),
+    if format != Format::Current {
+        return Checked { answer: (answer, Supplement::of(asked.constraints)), omissions: Vec::new() };
+    }
+    let bans = if let Answer::Understood(reading) = &answer { reading.bans.clone() } else { Vec::new() };
+    checked(answer, &Facts { reading: Reading { bans, ..Reading::default() }, ..Facts::default() }, asked)
+}
+
+/// A user's own prompt may not ask for deadlines and all kinds of prohibitions. So the grammar adds those that the answer
+/// neither states nor lists as unused.
+fn checked(mut answer: Answer, facts: &Facts, asked: &HouseholdRequest<'_>) -> Checked<HouseholdAnswer> {
+    let mut supplement = stated(facts, asked.request);
+    let Answer::Understood(reading) = &mut answer else {
+        add_missing(&mut supplement, asked.constraints, facts, asked.request);
+        return Checked { answer: (answer, supplement), omissions: Vec::new() };
     };
+    let mut omissions = coverage::omissions(asked, reading, facts, &mut supplement);
+    let grammar = asked.constraints.without(&supplement.unused, asked.request);
+    if add_missing(&mut supplement, &grammar, facts, asked.request) {
+        reading
+            .assumptions
+            .push(format!("{GUESSED}a prohibition or deadline that only the grammar has read"));
+        omissions = coverage::omissions(asked, reading, facts, &mut supplement);
+    }
     Checked { answer: (answer, supplement), omissions }
 }
 
-/// What the answer states. A user's own prompt may not ask for deadlines and single robots' prohibitions, so where the
-/// answer is silent on them, they are the grammar's.
-fn supplement(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> Supplement {
-    let grammar = Supplement::of(asked.constraints);
-    if format != Format::Current {
-        return grammar;
-    }
-    let due = (1..).zip(deadlines(&facts.reading, &Room::of(asked.request)));
-    let mut own = Supplement {
+fn stated(facts: &Facts, request: &Request) -> Supplement {
+    let due = (1..).zip(deadlines(&facts.reading, &Room::of(request)));
+    Supplement {
         prohibitions: facts.prohibitions.clone(),
+        avoided: facts.avoided.clone(),
         deadline: facts.deadline.map(f64::from),
         deadlines: due
             .filter_map(|(number, steps)| Some((format!("s{number}"), f64::from(steps?))))
             .collect(),
-        unused: Vec::new(),
-    };
-    let wishes = &facts.reading.wishes;
+        ..Supplement::default()
+    }
+}
+
+/// Adds the grammar's restrictions of the kinds on which the answer is silent. False if there are none.
+fn add_missing(own: &mut Supplement, grammar: &Constraints, facts: &Facts, request: &Request) -> bool {
+    let mut grammar = Supplement::of(grammar);
     let has_work = |robot: &String| {
-        let mut named =
-            wishes.iter().flat_map(|wish| &wish.robots).filter_map(|&at| asked.request.robots.get(at));
-        named.any(|it| it.name == *robot)
+        let named = facts.reading.wishes.iter().flat_map(|wish| &wish.robots);
+        named.filter_map(|&at| request.robots.get(at)).any(|it| it.name == *robot)
     };
-    let is_open = |read: &Prohibition| {
+    let forbids = !facts.reading.bans.is_empty() || !facts.prohibitions.is_empty();
+    grammar.prohibitions.retain(|read| {
         let is_answered = |robot: &String| {
             facts.prohibitions.iter().any(|it| it.robots.contains(robot))
                 || read.skill.is_none() && has_work(robot)
         };
-        // An answer has no word for "anything".
+        // A prohibition of every skill for every robot is a misreading.
+        let is_about_anything = read.skill.is_some() && read.args.iter().all(Option::is_none);
         if read.robots.is_empty() {
-            return read.args.iter().all(Option::is_none);
+            is_about_anything && !forbids
+        } else {
+            !read.robots.iter().any(is_answered)
         }
-        !read.robots.iter().any(is_answered)
+    });
+    let room = Room::of(request);
+    let is_wanted = |state: &str, object: &str| {
+        let mut wishes =
+            facts.reading.wishes.iter().filter(|it| room.kind_of(&it.kind) == room.kind_of(object));
+        wishes.any(|wish| states_of(state).iter().all(|(property, it)| wish.states.get(property) == Some(it)))
     };
-    own.prohibitions.extend(grammar.prohibitions.into_iter().filter(is_open));
-    if !own.has_deadline() {
-        own.deadline = grammar.deadline;
-    }
-    own
+    grammar.avoided.retain(|(state, object)| facts.avoided.is_empty() && !is_wanted(state, object));
+    grammar.deadline.take_if(|_| own.has_deadline());
+    let is_added = !grammar.prohibitions.is_empty() || !grammar.avoided.is_empty() || grammar.has_deadline();
+    own.prohibitions.extend(grammar.prohibitions);
+    own.avoided.extend(grammar.avoided);
+    own.deadline = own.deadline.or(grammar.deadline);
+    own.unread_deadline = grammar.unread_deadline;
+    is_added
 }
 
 /// An answer that passes something over is only offered.

@@ -17,6 +17,7 @@ mod mission;
 mod numbers;
 pub(crate) mod order_of_plans;
 pub(crate) mod parts;
+mod prohibitions;
 pub(crate) mod prompts;
 mod robots;
 pub(crate) mod scene;
@@ -130,9 +131,13 @@ impl<T: Transport> ChatModel<T> {
     /// A reading that goes back keeps its parts.
     fn parts(&mut self, inquiry: &Inquiry<'_>) -> Result<Said<Told<Vec<Part>>>, LmError> {
         let request = inquiry.asked.request;
-        if self.divided.take_if(|(before, _)| *before != request.instruction).is_some() {
-            self.objections.clear();
+        self.divided.take_if(|(before, _)| *before != request.instruction);
+        // A standing team reads other missions in between, and the same words for a new mission.
+        let earlier = self.told.min(self.objections.len());
+        if self.divided.is_none() || earlier == self.objections.len() {
+            self.objections.drain(..earlier);
         }
+        self.told = self.objections.len();
         let said = if let Some((_, parts)) = self.divided.take().filter(|_| !self.objections.is_empty()) {
             Said::Answer(Told::This(parts))
         } else if self.wording.whole {

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use lamma_domains::kinds::Kinds;
 
+use super::nouns::nouns;
 use super::reading::{Count, Reading, THRESHOLD, Wish};
 use super::room::{Room, spaced};
 use super::subtasks::{in_short, subtasks};
 use super::text::shortened;
-use crate::answer::{LEFT_OUT, OPEN_CHOICE};
+use crate::answer::{HINT, LEFT_OUT, OPEN_CHOICE};
 use crate::{Answer, Clarification, Decomposition, Request, Subtask};
 
 /// Begins the assumption about objects that are named and in no goal.
@@ -88,7 +89,7 @@ fn decomposed(
     }
     assumptions.extend(open_choice(&reading, &subtasks, room));
     if reading.hint && !subtasks.is_empty() {
-        assumptions.push(format!("the instruction is a hint: took it as {}", in_short(&subtasks)));
+        assumptions.push(format!("{HINT}took it as {}", in_short(&subtasks)));
     }
     if !left.is_empty() && !subtasks.is_empty() {
         assumptions.push(format!("{UNUSED}{}", left.join(" and the ")));
@@ -111,6 +112,24 @@ fn open_choice(reading: &Reading, subtasks: &[Subtask], room: &Room<'_>) -> Opti
     let objects = subtasks.iter().flat_map(|subtask| &subtask.goal).map(|entry| entry.object.as_str());
     let chosen = Vec::from_iter(BTreeSet::from_iter(objects.filter(is_chosen)));
     (!chosen.is_empty()).then(|| format!("{OPEN_CHOICE}{} taken", chosen.join(", ")))
+}
+
+/// The note on the places of a reading that `said` does not name: "put it away" would accept others.
+pub fn chosen_places(reading: &Reading, said: &str, room: &Room<'_>) -> Option<String> {
+    let nouns = nouns(said);
+    let is_named = |place: &str| {
+        let is_it = |kind: &str| kind.trim_end_matches("Basin") == place.trim_end_matches("Basin");
+        // Which of several tables is taken matters only beside a prohibition.
+        nouns.iter().any(|noun| {
+            noun.kind(room).is_some_and(is_it)
+                || reading.bans.is_empty() && noun.candidates(room).into_iter().any(is_it)
+        })
+    };
+    let places = reading.wishes.iter().filter_map(|wish| Some(room.kind_of(wish.place.as_ref()?)));
+    // What is thrown away has no other place.
+    let chosen = BTreeSet::from_iter(places.filter(|place| *place != "GarbageCan" && !is_named(place)));
+    (!chosen.is_empty() && !reading.hint)
+        .then(|| format!("{OPEN_CHOICE}{} taken", Vec::from_iter(chosen).join(", ")))
 }
 
 /// Whether a text has the name of a type in it.

@@ -141,7 +141,11 @@ impl Offline {
         let constraints = Constraints::of(&Request { instruction, ..request.clone() });
         let (mut reading, names) = self.reading(&constraints, request, &room);
         caveats.report(&mut reading);
-        let notes = [slips, std::mem::take(&mut reading.notes), constraints.notes].concat();
+        let (asked, _) = self.lexicon.reworded(&constraints.rest.text, &room);
+        let places = answer::chosen_places(&reading, &asked.text, &room);
+        reading.notes.extend(places);
+        let notes =
+            [slips, std::mem::take(&mut reading.notes), constraints.notes, constraints.guesses].concat();
         answer::answer(reading, notes, request, &names, &room)
     }
 

@@ -192,6 +192,13 @@ fn a_reading_that_was_proved_impossible_is_told_to_the_model() {
     assert!(server.requests()[1].1["messages"].to_string().contains("nobody can lift Apple_2"));
     understood(&mut model, &kitchen("Something else"));
     assert!(!server.requests()[3].1["messages"].to_string().contains("nobody can lift"));
+    // A standing team comes back to an earlier mission, and later gets the same words for a new one.
+    model.object("the fridge is full");
+    for is_told in [true, false] {
+        understood(&mut model, &kitchen("Apples in the fridge, then lights out"));
+        let last = server.requests().last().unwrap().1["messages"].to_string();
+        assert_eq!(last.contains("the fridge is full"), is_told);
+    }
 }
 
 #[test]

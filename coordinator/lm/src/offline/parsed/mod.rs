@@ -8,7 +8,7 @@ mod wishes;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-pub use prohibitions::Prohibition;
+pub use prohibitions::{Prohibition, STATES as FORBIDDEN_STATES};
 
 use super::clauses::{clauses, is_remark, segments};
 use super::commands::command;
@@ -17,7 +17,9 @@ use super::reading::Reading;
 use super::robots::named_robots;
 use super::room::Room;
 use super::spelling::corrected;
-use super::text::{Reworded, has_word};
+use super::text::{Reworded, blank, has_word};
+use crate::answer::{GUESSED, WIDENED};
+use crate::completeness::occurrences;
 use crate::world::WorldRequest;
 use crate::world::grammar::outline::{Outline, outline};
 use crate::world::grammar::part::{Content, Part};
@@ -41,6 +43,11 @@ pub struct Constraints {
     pub deadline: Option<f64>,
     /// A deadline that cannot be kept as one, and why.
     pub unread_deadline: Option<String>,
+    /// The assumptions by which the prohibitions may say more than their words.
+    pub(crate) guesses: Vec<String>,
+    /// The instruction with its names corrected, and the bytes of its prohibitions and deadlines.
+    text: String,
+    restrictions: Vec<Range<usize>>,
     /// Objects that no plural and no "any" includes.
     excepted: BTreeSet<String>,
     /// Those of them that the text goes on to give a place of their own.
@@ -88,6 +95,10 @@ impl Constraints {
         found.prohibitions = prohibitions::prohibitions(&meaning.forbidden, &room);
         found.avoided = prohibitions::avoided_states(&meaning.forbidden);
         found.is_widened = prohibitions::is_widened(&meaning.forbidden);
+        found.guesses = prohibitions::guesses(&meaning, &room);
+        let restricts = |part: &&Part| matches!(part.content, Content::Prohibition | Content::Deadline(_));
+        found.restrictions = parts.iter().filter(restricts).map(|part| part.bytes.clone()).collect();
+        found.text.clone_from(text);
         found.complete = is_complete.then(|| steps.reading()).flatten();
         let is_object = |name: &String| room.kind_of(name) != name;
         let mut wishes = found.complete.iter().flat_map(|it| &it.wishes);
@@ -97,6 +108,23 @@ impl Constraints {
         found.rewrite(&parts, &steps);
         found.gaps.extend(found.unread_deadline.clone());
         found
+    }
+
+    /// The same without the prohibitions and deadlines that have any of these words.
+    pub(crate) fn without(&self, quotations: &[String], request: &Request) -> Self {
+        let quoted = Vec::from_iter(quotations.iter().flat_map(|words| occurrences(words, &self.text)));
+        let is_quoted =
+            |bytes: &&Range<usize>| quoted.iter().any(|it| it.start < bytes.end && bytes.start < it.end);
+        let mut instruction = self.text.clone();
+        self.restrictions.iter().filter(is_quoted).for_each(|bytes| blank(&mut instruction, bytes));
+        if instruction == self.text {
+            return self.clone();
+        }
+        let mut rest = Constraints::of(&Request { instruction, ..request.clone() });
+        // The gap must not join the other words to a new prohibition.
+        rest.prohibitions.retain(|it| self.prohibitions.contains(it));
+        rest.avoided.retain(|it| self.avoided.contains(it));
+        rest
     }
 
     fn take_deadline(&mut self, parts: &[Part], text: &str) {
@@ -181,6 +209,17 @@ impl Constraints {
 
     /// Adds the constraints to the reading of the rest, which was read as `said`.
     pub(super) fn impose(&self, reading: &mut Reading, said: &str, room: &Room<'_>) {
+        let guessed = BTreeSet::from_iter(reading.bans.iter().map(|ban| ban.object.as_str()));
+        if !guessed.is_empty() {
+            let objects = Vec::from_iter(guessed).join(", ");
+            reading.notes.push(format!("{GUESSED}what is forbidden about {objects}"));
+        }
+        // Pushing is forbidden along with picking up.
+        if reading.wishes.iter().any(|wish| wish.states.contains_key("isMoved"))
+            && self.prohibitions.iter().any(|it| it.skill == Some("PushObject"))
+        {
+            reading.notes.push(format!("{WIDENED}every way of moving the object"));
+        }
         self.choose(reading, said, room);
         // The only object of its type goes by the type's name, as in goals.
         let short = |name: String| {

@@ -3,12 +3,12 @@
 use lamma_domains::goal::PropertyValue;
 
 use super::Constraints;
-use crate::answer::OPEN_CHOICE;
+use crate::answer::{OPEN_CHOICE, WIDENED, narrows};
 use crate::offline::nouns::nouns;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, last_word, spaced};
 use crate::offline::states::{States, holds};
-use crate::world::Forbidden;
+use crate::world::{Forbidden, Meaning};
 use crate::{Ban, ObjectView};
 
 /// The skills of each action of `household.pddl`. No skill only heats or chills, so the object is not to be taken.
@@ -89,8 +89,24 @@ pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition
     found
 }
 
+/// The assumptions by which a meaning's prohibitions may say more than their words.
+pub fn guesses(meaning: &Meaning, room: &Room<'_>) -> Vec<String> {
+    // Open choices are about goals, and the household makes its own.
+    let is_guess = |note: &&String| narrows(note) && !note.starts_with(OPEN_CHOICE);
+    let mut found = Vec::from_iter(meaning.assumptions.iter().filter(is_guess).cloned());
+    let substitutes = meaning.forbidden.iter().find_map(|ban| {
+        let [Some(_), Some(object), ..] = &ban.args[..] else { return None };
+        let is_said = |name: &String| {
+            meaning.forbidden.iter().any(|it| it.args.iter().flatten().any(|arg| *arg == name.as_str()))
+        };
+        with_substitutes(Some(object.as_str()), "", true, room).into_iter().flatten().find(|it| !is_said(it))
+    });
+    found.extend(substitutes.map(|object| format!("{WIDENED}the same with {object}")));
+    found
+}
+
 /// The actions that no skill does alone, each with the predicate that it makes true.
-const STATES: [(&str, &str); 3] = [("cook", "cooked"), ("heat", "hot"), ("chill", "cold")];
+pub const STATES: [(&str, &str); 3] = [("cook", "cooked"), ("heat", "hot"), ("chill", "cold")];
 
 /// Whether some prohibition of such an action is all that keeps a robot from taking the object.
 pub fn is_widened(forbidden: &[Forbidden]) -> bool {

@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use super::coverage::{complete, names_in};
 use super::prompt::Prompt;
-use crate::answer::{LEFT_OUT, OPEN_CHOICE, incomplete, json_part};
+use crate::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED, incomplete, json_part};
 use crate::completeness::{Account, Checked};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
@@ -349,7 +349,12 @@ impl Prompt<'_> {
                 _ if fluent.is_empty() || self.state().holds(&case) => {
                     draft.gaps.push(format!("\"{text}\" ({case} holds already)"))
                 }
-                _ => draft.meaning.invariants.push(not(all(fluent.into_iter().cloned()))),
+                _ => {
+                    if !robots.is_empty() {
+                        draft.meaning.assumptions.push(format!("{WIDENED}{case}, for all robots"));
+                    }
+                    draft.meaning.invariants.push(not(all(fluent.into_iter().cloned())));
+                }
             }
         }
         Ok(())

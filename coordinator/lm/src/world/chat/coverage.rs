@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 
-use crate::completeness::Account;
+use crate::completeness::{Account, not_used};
 use crate::world::dialogue::answers::{is_at_once, split};
 use crate::world::dialogue::follow_up::only_names;
 use crate::world::dialogue::reader::understood;
@@ -40,7 +40,7 @@ pub fn complete(
     for (at, &text) in texts.iter().enumerate() {
         for name in named(text).into_iter().filter(|name| !account.has(name)) {
             if !texts[at + 1..].iter().any(|later| may_replace(request, later, &name)) {
-                found.push(format!("the instruction names {name}, and the answer does not use it"));
+                found.push(not_used(name));
             }
         }
         found.extend(account.missing_negations(text, &named));

@@ -7,7 +7,7 @@
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `prohibitions` |
-//! | sentences to a mission | `discourse`, `asides`, `mission` |
+//! | sentences to a mission | `discourse`, `asides`, `mission`, `qualifiers` |
 //! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `samples` |
 //!
@@ -35,6 +35,7 @@ pub(crate) mod outline;
 pub(crate) mod part;
 mod phrases;
 mod prohibitions;
+mod qualifiers;
 mod read_back;
 mod resolve;
 mod rules;
@@ -50,6 +51,7 @@ mod tree;
 mod world;
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -100,6 +102,8 @@ struct Reading {
     parts: Vec<part::Part>,
     /// The objects for which any other of their kind would do.
     arbitrary: BTreeSet<Name>,
+    /// The words of the clauses that forbid something.
+    prohibitions: BTreeSet<Rc<str>>,
 }
 
 /// The sentences of an instruction with their parses.
@@ -139,12 +143,22 @@ impl<'a> Parsed<'a> {
         let is_no_command = mission.is_no_command || mission.question.is_some();
         let (parts, is_open) = (std::mem::take(&mut mission.parts), mission.is_open);
         let arbitrary = mission.clauses.iter().flat_map(|it| it.effects.arbitrary.clone()).collect();
+        let forbidding = mission.clauses.iter().filter(|it| it.restricts() && !it.is_work() && !it.is_void);
+        let prohibitions = forbidding.map(|it| it.text.clone()).collect();
         let (mut draft, doubts) = mission.draft(self.world);
         if self.world.vocabulary.domain.types.is_empty() {
             draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
         }
         let is_no_command = is_no_command || doubts.iter().any(|it| it.is_no_command);
-        Reading { draft, doubts, is_no_command, is_open, parts, arbitrary }
+        Reading { draft, doubts, is_no_command, is_open, parts, arbitrary, prohibitions }
+    }
+
+    /// The likeliest reading, with the assumption about what it passes over.
+    fn likeliest(&self) -> Reading {
+        let mut reading = self.reading(0);
+        let note = self.passed_over(&reading);
+        reading.draft.meaning.assumptions.extend(note);
+        reading
     }
 
     fn mission(&self, pick: usize, untouched: BTreeSet<Name>) -> Mission {
@@ -228,7 +242,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
             "The instruction is too complex to be read at once. What shall be done first?".into(),
         );
     }
-    let Reading { mut draft, doubts, is_no_command, .. } = parsed.reading(0);
+    let Reading { mut draft, doubts, is_no_command, .. } = parsed.likeliest();
     let has_gaps = !draft.gaps.is_empty();
     let doubts = doubts.into_iter().map(|doubt| doubt.text);
     // What may be no command at all is not assumed to be one.

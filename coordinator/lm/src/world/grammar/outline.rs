@@ -36,7 +36,7 @@ pub struct Outline {
 pub fn outline(request: &WorldRequest<'_>) -> Outline {
     let world = World::new(request.vocabulary, request.facts);
     let Reading { draft, doubts, mut parts, arbitrary, is_open, .. } =
-        Parsed::new(&world, request.instruction).reading(0);
+        Parsed::new(&world, request.instruction).likeliest();
     parts.sort_by_key(|part| (part.bytes.start, std::cmp::Reverse(part.bytes.end)));
     let is_complete = doubts.is_empty() && draft.gaps.is_empty() && !is_open;
     Outline { meaning: draft.meaning, is_complete, arbitrary, parts }

@@ -10,6 +10,7 @@ use super::group::{Count, Group, listed, only};
 use super::numbers::opposite;
 use super::scope::{Effects, Goal, Scope};
 use super::world::{Unread, World};
+use crate::answer::WIDENED;
 use crate::world::effects::{effects, literals};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};
 use crate::world::meaning::MOST_GOALS;
@@ -27,6 +28,11 @@ pub fn contrary(condition: Condition) -> Condition {
 
 fn any_of(action: &Action) -> Forbidden {
     Forbidden::new(action.name.clone(), vec![None; action.params.len()])
+}
+
+/// The assumption about a verb that means only some ways of moving.
+fn any_move(verb: &Word) -> String {
+    format!("{WIDENED}\"{}\" is taken as any move", verb.text)
 }
 
 /// Every object that a phrase can mean under a negation.
@@ -175,6 +181,15 @@ impl World<'_> {
         }
         if found.forbidden.is_empty() && found.invariants.is_empty() && found.goals.is_empty() {
             return Err("no action has that effect".into());
+        }
+        // Whoever must not stop or park at a place may still pass through it.
+        let is_particular = |word: &&Word| {
+            (word.is_a("move") || word.is_a("halt"))
+                && !["enter", "transport", "light"].iter().any(|class| word.is_a(class))
+                && !self.is_own_verb(word)
+        };
+        if found.goals.is_empty() && !found.forbidden.is_empty() {
+            found.notes.extend(plain.words.iter().find(is_particular).map(any_move));
         }
         Ok(Effects { act: None, ..found })
     }
@@ -335,6 +350,7 @@ impl World<'_> {
                 }
             }
         }
+        found.notes.extend(act.words.iter().find(|word| !word.is_a("transport")).map(any_move));
         if found.forbidden.is_empty() { Err("no action moves that".into()) } else { Ok(found) }
     }
 
