@@ -72,7 +72,7 @@ impl Standing {
         self.turn_job(mission, None)
     }
 
-    fn turn_job(&self, mission: &Open, objection: Option<String>) -> Option<StandingJob> {
+    pub(super) fn turn_job(&self, mission: &Open, objection: Option<String>) -> Option<StandingJob> {
         let reading = TurnReading {
             text: full_text(&mission.status),
             assume: mission.status.submission.assume,

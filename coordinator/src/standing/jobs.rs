@@ -122,7 +122,11 @@ impl Standing {
         let current = self.core.has_granted_losses()
             && self.core.activity() != Activity::Granting
             && !self.core.may_be_mid_step();
-        let is_due = |mission: &&Open| mission.understanding.is_none() || (mission.needs_check && current);
+        let is_due = |mission: &&Open| {
+            mission.understanding.is_none()
+                || mission.hold == Some(Hold::Allocating)
+                || (mission.needs_check && current)
+        };
         let turn = |mission: &&Open| match mission.is(State::Blocked) {
             true => (true, i64::from(mission.key <= self.jobs.last_checked)),
             false => (false, -i64::from(mission.status.submission.priority)),
@@ -131,6 +135,9 @@ impl Standing {
             self.store.submitted().filter(|mission| !mission.is_dormant).filter(is_due).min_by_key(turn)?;
         let job = match &mission.understanding {
             None => self.reading_job(mission)?,
+            Some(_) if mission.hold == Some(Hold::Allocating) => {
+                self.turn_job(mission, mission.failed_allocations.last().cloned())?
+            }
             Some(task) => {
                 let request = self.core.request_for(task, &mission.reached)?;
                 let request = auction::Request { expansions: CHECK_EXPANSIONS, ..request };
@@ -212,6 +219,7 @@ impl Standing {
                 self.store.set(key, State::Queued, None, self.core.now());
             }
             Err(NoAllocation::Infeasible(why)) => self.block(key, OutcomeKind::Infeasible, why, generation),
+            Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if self.reallocate(key, &why) => {}
             Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) if is_restricted => {
                 self.block(key, OutcomeKind::GaveUp, why, generation);
             }
@@ -223,7 +231,11 @@ impl Standing {
 
     pub(super) fn read(&mut self, meaning: TurnMeaning) {
         if let Some(Subject::Mission(key, _)) = self.jobs.running.take() {
-            self.turn_read(key, meaning);
+            if self.store.get(key).is_some_and(|mission| mission.understanding.is_some()) {
+                self.reallocated(key, meaning);
+            } else {
+                self.turn_read(key, meaning);
+            }
         }
     }
 

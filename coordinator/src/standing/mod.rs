@@ -27,6 +27,7 @@ mod openings;
 mod pause;
 mod progress;
 mod range;
+mod reallocation;
 mod reference;
 mod requests;
 mod review;

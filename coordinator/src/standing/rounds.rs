@@ -262,6 +262,7 @@ impl Standing {
     fn no_plan(&mut self, kind: OutcomeKind, why: String) {
         let (suspects, others) = self.take_suspects();
         match Vec::from_iter(suspects.iter().copied())[..] {
+            [key] if others.is_empty() && kind == OutcomeKind::GaveUp && self.reallocate(key, &why) => {}
             [key] if others.is_empty() && (kind == OutcomeKind::Infeasible || self.rounds.is_restricted) => {
                 self.block(key, kind, why, self.rounds.generation);
             }

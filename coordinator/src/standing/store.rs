@@ -89,6 +89,9 @@ pub(super) struct Open {
     pub releases: u32,
     #[serde(skip)]
     pub hold: Option<Hold>,
+    /// What the language model has been told of its allocations that had no plan.
+    #[serde(skip)]
+    pub failed_allocations: Vec<String>,
     /// The plan that was made for it beside the others.
     #[serde(skip)]
     pub prepared: Vec<KeptStep>,
@@ -124,6 +127,8 @@ fn is_zero(count: &u64) -> bool {
 pub(super) enum Hold {
     /// It is being planned beside the others.
     Planning,
+    /// The language model is asked for other robots.
+    Allocating,
     /// The robot that carries its load rests.
     Resting(AgentId),
 }
@@ -302,6 +307,7 @@ impl Store {
             is_unproved: false,
             releases: 0,
             hold: None,
+            failed_allocations: Vec::new(),
             prepared: Vec::new(),
             is_dispatched: false,
             past: BTreeSet::new(),

@@ -222,16 +222,17 @@ impl Coordinator {
 
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.
     pub(crate) fn infeasible(&mut self, why: &str) {
-        if !self.ask_again("out of reach", why) {
+        let is_chosen = self.mission.details.understood.reading.is_some();
+        if is_chosen || !self.ask_again("out of reach", why) {
             self.finish_without_goal(OutcomeKind::Infeasible, why);
         }
     }
 
     /// No plan was found. If the language model has chosen the robots, it may choose others.
     fn unplanned(&mut self, why: String) {
-        let mut subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
+        let tries = self.mission.refined;
         let is_allocated =
-            self.config.rule == AllocationRule::AsAdvised && subgoals.any(|it| it.advice != it.meant_for);
+            self.mission.understanding.as_ref().is_some_and(|it| self.may_reallocate(it, tries));
         // The model may take half of the time limit.
         let has_time = self.now < self.mission.began.after_ms(self.config.time_limit_ms / 2);
         let may_ask = is_allocated && has_time && !self.fleet.standing;
@@ -240,11 +241,17 @@ impl Coordinator {
         }
     }
 
-    /// Sends a reading back to the model, unless the user has chosen it or work on it has begun.
+    /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
+    pub(crate) fn may_reallocate(&self, mission: &Understanding, tries: u32) -> bool {
+        self.config.rule == AllocationRule::AsAdvised
+            && tries < self.config.method.refinements
+            && mission.subgoals.iter().any(|subgoal| subgoal.advice != subgoal.meant_for)
+    }
+
+    /// Sends an answer back to the model, unless work on it has begun.
     fn ask_again(&mut self, what: &str, why: &str) -> bool {
         let untouched = self.mission.history.is_empty() && self.fleet.roster.lost().is_empty();
-        let read = matches!(self.config.mission, Mission::Divide(None))
-            && self.mission.details.understood.reading.is_none();
+        let read = matches!(self.config.mission, Mission::Divide(None));
         let is_open = read && untouched && self.mission.refined < self.config.method.refinements;
         let Some(facts) = self.fleet.view.state().filter(|_| is_open) else { return false };
         self.mission.refined += 1;

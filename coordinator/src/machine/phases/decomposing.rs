@@ -29,6 +29,14 @@ impl Coordinator {
         if let Some(verdict) = self.mission.verdict.clone() {
             return self.reconsidered(verdict, interpreted);
         }
+        // The user has chosen the reading, so only the robots of a later answer are taken.
+        if self.mission.details.understood.reading.is_some()
+            && let Some(mission) = &mut self.mission.understanding
+        {
+            mission.take_allocation(interpreted.into_candidates().into_iter().map(|it| it.mission));
+            self.write_understanding();
+            return self.plan_understood();
+        }
         let details = &mut self.mission.details.understood;
         // A choice applies to the model's first answer, so the readings of a later one could not be chosen.
         if self.mission.refined == 0 {
@@ -39,11 +47,7 @@ impl Coordinator {
         match interpreted.understood {
             Understood::Yes(understanding) => {
                 self.take_up(understanding, interpreted.read_back);
-                if self.fleet.roster.lost() == self.fleet.granted_lost {
-                    self.plan_for_team()
-                } else {
-                    self.begin_epoch()
-                }
+                self.plan_understood();
             }
             Understood::Ask(clarification) => {
                 let question = clarification.question.clone();
@@ -52,6 +56,14 @@ impl Coordinator {
             }
             Understood::NoAnswer(why) => self.finish(OutcomeKind::GaveUp, Some(why)),
             Understood::Failed(why) => self.finish(OutcomeKind::Error, Some(why)),
+        }
+    }
+
+    fn plan_understood(&mut self) {
+        if self.fleet.roster.lost() == self.fleet.granted_lost {
+            self.plan_for_team()
+        } else {
+            self.begin_epoch()
         }
     }
 

@@ -15,6 +15,7 @@ use crate::machine::phase::{HandedOut, Phase};
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::mission::constraints::only_forbids;
+use crate::mission::understand::Understanding;
 use crate::plan::allocation::AllocationRule;
 
 impl Coordinator {
@@ -54,6 +55,11 @@ impl Service {
         } else {
             (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
         }
+    }
+
+    /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
+    pub fn may_reallocate(&self, mission: &Understanding, tries: u32) -> bool {
+        self.core.may_reallocate(mission, tries)
     }
 
     /// Whether the user's allocator or planner is at work. Only a round uses them.

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex};
 use serde_json::{Value, json};
 
 use crate::endpoint::{last_said, model};
+use crate::team::Team;
 use crate::tools::{Folder, HANG, finish, json, missing, output, workspace_data};
 
 /// Runs a script of `tests/chat`, which has to succeed.
@@ -93,16 +94,76 @@ fn the_allocator_is_told_the_plans_skills_and_loads_and_why_its_crew_fails() {
     assert_eq!(*robots, json!(["robot23", "robot24", "robot25"]));
 }
 
+const WAREHOUSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/cases/worlds/warehouse");
+
+/// Only a strong robot loads tote 4, which the check of an answer does not see. Told so, the model names one. With
+/// "fickle" in the instruction, it changes the goal as well.
+fn allocation(said: &str) -> Value {
+    let is_told = said.contains("was given to r2");
+    let goal =
+        if is_told && said.contains("fickle") { "(tote-at tote4 bay2)" } else { "(tote-at tote4 bay3)" };
+    let robot = if is_told { "r1" } else { "r2" };
+    json!({"steps": [{"text": "a", "goal": [{"pddl": goal}], "allocated": [robot]}], "unused": ["bay3"]})
+}
+
 #[test]
 fn an_allocation_for_which_the_auction_finds_no_plan_goes_back() {
-    let warehouse = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/cases/worlds/warehouse");
-    let args = ["Whisk tote 4 off to bay 3", "--world", warehouse, "--allocator", "lm"];
-    let (result, asked) = solve(&Folder::new("reallocated"), &args, |_, said| {
-        // Only a strong robot loads this tote, which the check of an answer does not see.
-        let robot = if said.contains("was given to r2") { "r1" } else { "r2" };
-        json!({"steps": [{"text": "a", "goal": [{"pddl": "(tote-at tote4 bay3)"}], "allocated": [robot]}]})
-    });
-    assert_eq!((&result["plan"]["actions"][0]["robot"], asked.len()), (&json!("r1"), 2), "{result}");
+    let folder = Folder::new("reallocated");
+    let solve = |said: &str, options: &[&str]| {
+        let args = [&[said, "--world", WAREHOUSE, "--allocator", "lm"], options].concat();
+        solve(&folder, &args, |_, said| allocation(said))
+    };
+    let confirmed = ["--confirm", "--reading", "1"];
+    for options in [&[][..], &confirmed] {
+        let (result, asked) = solve("Whisk tote 4 off to bay 3", options);
+        assert_eq!((&result["plan"]["actions"][0]["robot"], asked.len()), (&json!("r1"), 2), "{result}");
+    }
+    let (result, asked) = solve("Whisk the fickle tote 4 off to bay 3", &confirmed);
+    assert_eq!((&result["outcome"], asked.len()), (&json!("gave_up"), 3), "{result}");
+}
+
+#[test]
+fn a_standing_team_sends_an_allocation_back_and_keeps_the_confirmed_reading() {
+    let folder = Folder::new("standing-reallocated");
+    let url = model(|_, body| allocation(last_said(body)).to_string());
+    let team = Team::up(
+        &folder,
+        &["--world", WAREHOUSE, "--allocator", "lm", "--lm-url", &url, "--lm-model", "tiny"],
+    );
+    let say = |args: &[&str]| {
+        json(&output(&folder, &[args, &["--run", "run", "--wait", "--format", "json"]].concat()))
+    };
+    let (code, failed) = say(&["submit", "Whisk the fickle tote 4 off to bay 3"]);
+    assert!(code == 11 && failed["reason"].to_string().contains("was given to r2"), "{failed}");
+    assert_eq!(say(&["submit", "--id", "a", "--confirm", "Whisk tote 4 off to bay 3"]).0, 12);
+    let done = team.ok(&["answer", "a", "yes", "--wait"]);
+    assert_eq!((&done["state"], &done["robots"]), (&json!("done"), &json!(["r1"])), "{done}");
+}
+
+#[test]
+fn a_standing_team_takes_no_inferred_restriction_for_a_proof() {
+    let warehouse = [
+        ("Bring tote 2 or tote 3 to bay 3 without entering bay 6", 11),
+        ("Bring tote 2 to bay 3 but don't enter bay 6 for long", 11),
+        ("Bring tote 2 to bay 3 without entering bay 6", 10),
+    ];
+    let kitchen = [
+        ("Put the tomato in the fridge, but don't use the fridge for the egg", 11),
+        ("Put the tomato in the fridge without opening the fridge", 10),
+    ];
+    for (world, cases) in [
+        (&["--world", WAREHOUSE][..], &warehouse[..]),
+        (&["--scene", "FloorPlan6", "--team", "robot1"], &kitchen),
+    ] {
+        let folder = Folder::new("standing-inferred");
+        let team = Team::up(&folder, world);
+        for (said, expected) in cases {
+            let (code, mission) =
+                json(&output(&folder, &["submit", said, "--run", "run", "--wait", "--format", "json"]));
+            assert_eq!(code, *expected, "{mission}");
+            team.ok(&["cancel", mission["id"].as_str().unwrap()]);
+        }
+    }
 }
 
 #[test]
