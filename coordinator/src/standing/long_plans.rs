@@ -167,6 +167,9 @@ impl Standing {
             return self.plan_aside(key);
         }
         let (kind, why) = self.core.qualify(kind, why);
+        if kind == OutcomeKind::GaveUp && self.reallocate(key, &why) {
+            return;
+        }
         if kind == OutcomeKind::Infeasible || is_restricted || self.is_restricted() {
             self.block(key, kind, why, generation);
         } else {

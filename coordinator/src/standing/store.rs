@@ -92,6 +92,9 @@ pub(super) struct Open {
     pub releases: u32,
     #[serde(skip)]
     pub hold: Option<Hold>,
+    /// What the language model has been told of its allocations that had no plan.
+    #[serde(skip)]
+    pub failed_allocations: Vec<String>,
     /// The plan that was made for it beside the others.
     #[serde(skip)]
     pub prepared: Option<Arc<Prepared>>,
@@ -140,6 +143,8 @@ fn is_zero(count: &u64) -> bool {
 pub(super) enum Hold {
     /// It is being planned beside the others.
     Planning,
+    /// The language model is asked for other robots.
+    Allocating,
     /// The robot that carries its load rests.
     Resting(AgentId),
 }
@@ -336,6 +341,7 @@ impl Store {
             is_unproved: false,
             releases: 0,
             hold: None,
+            failed_allocations: Vec::new(),
             prepared: None,
             later_time: 0.0,
             is_planned: false,

@@ -13,6 +13,7 @@ use crate::dispatch::{Committed, Semantics};
 use crate::machine::phase::{HandedOut, Phase};
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
+use crate::mission::understand::Understanding;
 use crate::plan::allocation::AllocationRule;
 
 impl Coordinator {
@@ -42,6 +43,11 @@ impl Service {
             && core.options.recovery != Recovery::None
             && matches!(core.config.mission, Mission::Divide(_));
         (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
+    }
+
+    /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
+    pub fn may_reallocate(&self, mission: &Understanding, tries: u32) -> bool {
+        self.core.may_reallocate(mission, tries)
     }
 
     /// Whether the user's allocator or planner is at work. Only a round uses them.
