@@ -44,6 +44,8 @@ pub struct Supplement {
     pub prohibitions: Vec<Prohibition>,
     /// States that objects must not get into, each a predicate and an object.
     pub avoided: Vec<(&'static str, String)>,
+    /// The bans on taking those objects only stand in for that.
+    pub has_stand_ins: bool,
     /// A prohibition forbids taking an object, where only cooking, heating or chilling it was forbidden.
     pub is_widened: bool,
     /// A deadline that the grammar has found and cannot keep, and why.
@@ -64,6 +66,7 @@ impl Supplement {
         Supplement {
             prohibitions,
             avoided: constraints.avoided.clone(),
+            has_stand_ins: true,
             is_widened: constraints.is_widened,
             unread_deadline: constraints.unread_deadline.clone(),
             deadline: constraints.deadline,

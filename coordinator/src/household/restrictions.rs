@@ -62,7 +62,7 @@ pub(super) fn keep_states(
                 && pattern.first() == Some(&None)
                 && pattern.contains(&Some(object.as_str()))
         };
-        if has_goal && !is_wanted {
+        if supplement.has_stand_ins && has_goal && !is_wanted {
             mission.bans.retain(|ban| !takes_it(ban));
         }
         if !mission.bans.iter().any(takes_it) && !facts.contains(&GroundAtom::new(*predicate, [name])) {

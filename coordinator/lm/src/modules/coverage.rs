@@ -77,7 +77,18 @@ pub fn omissions(
     let bans = facts.reading.bans.iter().map(|ban| Vec::from_iter(ban.item.iter().chain([&ban.object])));
     let further =
         supplement.prohibitions.iter().map(|it| Vec::from_iter(it.args.iter().flatten().chain(&it.robots)));
-    let avoided = supplement.avoided.iter().map(|(_, object)| vec![object]);
+    // A state that is forbidden for objects that are not named is one prohibition about anything.
+    let said = named(text);
+    let is_general = |state: &str| {
+        supplement
+            .avoided
+            .iter()
+            .any(|(other, object)| *other == state && !said.contains(&kind(object, room)))
+    };
+    let avoided = supplement
+        .avoided
+        .iter()
+        .map(|(state, object)| if is_general(state) { Vec::new() } else { vec![object] });
     let about = |names: Vec<&String>| BTreeSet::from_iter(names.into_iter().map(|name| kind(name, room)));
     for names in BTreeSet::from_iter(bans.chain(further).chain(avoided).map(about)) {
         account.restrict(names);

@@ -143,6 +143,17 @@ impl Constraints {
                     "a deadline can only be for the whole instruction here"
                 }
                 Some(_) => {
+                    // "The guests come within 2 steps."
+                    let clause =
+                        text[..bytes.start].rfind([',', '.', ';', '!']).map_or(0, |at| at + 1)..bytes.start;
+                    let has_request =
+                        requests.iter().any(|it| it.start < clause.end && clause.start < it.end);
+                    if !has_request && text[clause].split_whitespace().count() > 1 {
+                        self.guesses.push(format!(
+                            "{GUESSED}\"{}\" is a deadline for the work",
+                            &text[bytes.clone()]
+                        ));
+                    }
                     self.deadline = *time;
                     continue;
                 }

@@ -39,7 +39,8 @@ impl Parsed<'_> {
     }
 }
 
-/// The bytes from each of the first words after a clause's last name to the next pause, the longest first.
+/// The bytes from each of the first words after a clause's last name to the next pause, the longest first. Then
+/// the words between the pauses on either side, if they name nothing: "if possible".
 fn tails(sentence: &Sentence<'_>, clause: &Range<usize>) -> Vec<Range<usize>> {
     let tokens = &sentence.tokens;
     let own = Vec::from_iter((0..tokens.len()).filter(|&at| clause.contains(&tokens[at].span.start)));
@@ -50,7 +51,16 @@ fn tails(sentence: &Sentence<'_>, clause: &Range<usize>) -> Vec<Range<usize>> {
     let end = (start.min(last + 1)..tokens.len()).find(is_pause).unwrap_or(tokens.len());
     // A number keeps its unit: "within 9" means the same as "within 9 steps".
     let starts = (start..end).take_while(|&at| tokens[at].value().is_none());
-    starts.take(MOST_STARTS).map(|from| sentence.bytes(&(from..end))).collect()
+    let mut found = Vec::from_iter(starts.take(MOST_STARTS).map(|from| sentence.bytes(&(from..end))));
+    let after = end..(end + 1..tokens.len()).find(is_pause).unwrap_or(tokens.len());
+    let before = (0..first.saturating_sub(1)).rfind(is_pause).map_or(0, |at| at + 1)..first;
+    let is_aside = |part: &Range<usize>| {
+        part.clone().any(|at| tokens[at].is(","))
+            && part.clone().filter(|at| !is_pause(at)).count() > 1
+            && part.clone().all(|at| sentence.named(at).is_none() && tokens[at].value().is_none())
+    };
+    found.extend([after, before].iter().filter(|part| is_aside(part)).map(|part| sentence.bytes(part)));
+    found
 }
 
 /// In the household the other words are the network's, so only the restrictions can be compared.
