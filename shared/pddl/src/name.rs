@@ -35,24 +35,37 @@ impl Span {
 /// the span of this occurrence are kept for people to read and do not take part in comparisons.
 #[derive(Clone)]
 pub struct Name {
+    /// See [`prefix`]. It decides most comparisons, which then need not fetch the text from memory.
+    prefix: u64,
     text: Arc<str>,
     span: Span,
+}
+
+const PREFIX_BYTES: usize = size_of::<u64>();
+
+/// The first bytes in lower case, as a number that orders like them.
+fn prefix(text: &str) -> u64 {
+    let mut bytes = [0; PREFIX_BYTES];
+    for (byte, written) in bytes.iter_mut().zip(text.bytes()) {
+        *byte = written.to_ascii_lowercase();
+    }
+    u64::from_be_bytes(bytes)
 }
 
 impl Name {
     /// A name that stands nowhere in a text.
     pub fn new(text: impl AsRef<str>) -> Self {
-        Name { text: Arc::from(text.as_ref()), span: Span::NONE }
+        Name::at(text, Span::NONE)
     }
 
     /// A name read at `span`.
     pub fn at(text: impl AsRef<str>, span: Span) -> Self {
-        Name { text: Arc::from(text.as_ref()), span }
+        Name::shared(Arc::from(text.as_ref()), span)
     }
 
     /// A name read at `span` whose spelling is shared with its other occurrences.
     pub fn shared(text: Arc<str>, span: Span) -> Self {
-        Name { text, span }
+        Name { prefix: prefix(&text), text, span }
     }
 
     /// The name as it was spelt.
@@ -68,7 +81,12 @@ impl Name {
 
 impl PartialEq for Name {
     fn eq(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.text, &other.text) || self.text.eq_ignore_ascii_case(&other.text)
+        if self.prefix != other.prefix || self.text.len() != other.text.len() {
+            return false;
+        }
+        self.text.len() <= PREFIX_BYTES
+            || Arc::ptr_eq(&self.text, &other.text)
+            || self.text.eq_ignore_ascii_case(&other.text)
     }
 }
 impl Eq for Name {}
@@ -85,10 +103,13 @@ impl Hash for Name {
 
 impl Ord for Name {
     fn cmp(&self, other: &Self) -> Ordering {
-        if Arc::ptr_eq(&self.text, &other.text) {
-            return Ordering::Equal;
+        if self.prefix != other.prefix {
+            return self.prefix.cmp(&other.prefix);
         }
         let (a, b) = (self.text.as_bytes(), other.text.as_bytes());
+        if a.len().min(b.len()) <= PREFIX_BYTES || Arc::ptr_eq(&self.text, &other.text) {
+            return a.len().cmp(&b.len());
+        }
         // Names are mostly spelt the same way: up to where they differ as they stand, case does not matter.
         let eights = a.as_chunks::<8>().0.iter().zip(b.as_chunks::<8>().0);
         let same = 8 * eights.take_while(|(x, y)| x == y).count();
@@ -152,3 +173,23 @@ impl fmt::Debug for Name {
 }
 
 // There is deliberately no `Borrow<str>`: a `str` hashes with case, a name does not.
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_compare_like_their_texts_in_lower_case() {
+        let starts = ["", "a", "A\0", "robot-a", "ROBOT-AT", "robot-at", "robot-aü", "robot_at-the-long-end"];
+        let texts = Vec::from_iter(
+            starts.iter().flat_map(|start| ["", "1", "B", "b"].map(|end| format!("{start}{end}"))),
+        );
+        for a in &texts {
+            for b in &texts {
+                let order = a.to_ascii_lowercase().cmp(&b.to_ascii_lowercase());
+                assert_eq!(Name::new(a).cmp(&Name::new(b)), order, "{a:?} {b:?}");
+                assert_eq!(Name::new(a) == Name::new(b), order.is_eq(), "{a:?} {b:?}");
+            }
+        }
+    }
+}

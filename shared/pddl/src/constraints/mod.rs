@@ -55,6 +55,7 @@ pub enum Constraint {
 
 /// The content of `(:constraints …)`. The preferences of the goal are among it, as `at end`.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "most formulas are one constraint")]
 pub enum Formula {
     /// One constraint.
     Is(Constraint),
