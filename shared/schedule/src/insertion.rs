@@ -1,5 +1,6 @@
 //! The best place for a job in the routes.
 
+use crate::classes::Classes;
 use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::model::{FlatMode, Model, Outcome};
 use crate::problem::{NEVER, Network, Robot, Time};
@@ -76,14 +77,41 @@ impl Inserter {
         job: JobId,
         weighing: &Weighing,
         is_tried: impl Fn(RobotId) -> bool,
+        random: Option<&mut Random>,
+    ) -> Option<Insertion> {
+        self.best_among(model, routes, job, weighing, |mode| (model.robots_of(mode), &is_tried), random)
+    }
+
+    /// The best insertion into the route of a representative.
+    pub fn best_of_classes(
+        &mut self,
+        model: &Model<'_>,
+        routes: &[Route],
+        job: JobId,
+        weighing: &Weighing,
+        classes: &Classes,
+    ) -> Option<Insertion> {
+        let candidates = |mode| (classes.representatives(model, mode), |_| true);
+        self.best_among(model, routes, job, weighing, candidates, None)
+    }
+
+    /// `candidates` gives the robots of a mode, and which of them are tried.
+    fn best_among<'r, F: Fn(RobotId) -> bool>(
+        &mut self,
+        model: &Model<'_>,
+        routes: &[Route],
+        job: JobId,
+        weighing: &Weighing,
+        candidates: impl Fn(usize) -> (&'r [RobotId], F),
         mut random: Option<&mut Random>,
     ) -> Option<Insertion> {
         let mut best: Option<Insertion> = None;
         let least = |best: &Option<Insertion>| best.map_or(f64::INFINITY, |best| best.increase);
         for &mode in &model.jobs[job].solo_modes {
             let site = model.operations[model.modes[mode].operations.start].spec.site;
-            let spare = spare_robot(model, routes, mode, site);
-            for &robot in model.robots_of(mode).iter().filter(|&&robot| is_tried(robot)) {
+            let (robots, is_tried) = candidates(mode);
+            let spare = spare_robot(model, routes, robots, mode, site);
+            for &robot in robots.iter().filter(|&&robot| is_tried(robot)) {
                 let spec = &model.problem.robots[robot];
                 self.may_reload = spec.end != site || spare.is_none_or(|spare| spare.ready > spec.ready);
                 let found = self.in_route(model, &routes[robot], mode, weighing, least(&best), &mut random);
@@ -209,7 +237,13 @@ impl Inserter {
 
 /// An idle robot without limits whose base is the site where a mode's load is picked up. A trip from there is as good for it
 /// as for a robot that has to come back first, and routes of single trips are much easier to improve.
-fn spare_robot<'a>(model: &Model<'a>, routes: &[Route], mode: usize, site: Site) -> Option<&'a Robot> {
+fn spare_robot<'a>(
+    model: &Model<'a>,
+    routes: &[Route],
+    robots: &[RobotId],
+    mode: usize,
+    site: Site,
+) -> Option<&'a Robot> {
     let FlatMode { operations, split, .. } = &model.modes[mode];
     if site == ANYWHERE || *split == operations.end {
         return None;
@@ -219,7 +253,7 @@ fn spare_robot<'a>(model: &Model<'a>, routes: &[Route], mode: usize, site: Site)
         let is_unlimited = spec.charge.is_infinite() && spec.horizon >= NEVER;
         spec.start == site && spec.end == site && is_unlimited && routes[robot].operations.is_empty()
     };
-    model.robots_of(mode).iter().find(is_spare).map(|&robot| &model.problem.robots[robot])
+    robots.iter().find(is_spare).map(|&robot| &model.problem.robots[robot])
 }
 
 #[inline]

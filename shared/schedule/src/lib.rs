@@ -7,6 +7,7 @@
 #![doc(hidden)]
 
 mod annealing;
+mod classes;
 mod construction;
 mod edit;
 mod effort;

@@ -4,6 +4,9 @@
 //! nowhere count by how often they have been left out (Christiaens & Vanden Berghe, "Slack induction by string removals for
 //! vehicle routing problems", Transp. Sci. 54, 2020).
 
+use std::cell::OnceCell;
+
+use crate::classes::Classes;
 use crate::effort::Effort;
 use crate::ids::{JobId, RobotId};
 use crate::insertion::{Inserter, Insertion, Weighing};
@@ -39,6 +42,8 @@ struct Parameters {
     nearest: usize,
     /// The share of those insertions that try all routes all the same.
     far_share: f64,
+    /// Beyond so many robots, the first routes are built without trying each job in each route.
+    many_robots: usize,
     /// The first and last temperature, as shares of what a job adds to the objective on average.
     hot: f64,
     cold: f64,
@@ -64,6 +69,7 @@ const PARAMETERS: Parameters = Parameters {
     many_jobs: 200,
     nearest: 16,
     far_share: 0.05,
+    many_robots: 1_000,
     hot: 0.5,
     cold: 0.01,
     norm: 16,
@@ -156,9 +162,9 @@ struct Search<'a> {
     inserter: Inserter,
     /// The jobs that may be moved.
     jobs: Vec<JobId>,
-    /// For each job: its end if it were the only one, its nearest jobs, and in how many rounds it was left out.
+    /// For each job: its end if it were the only one, its nearest jobs once they are asked for, and in how many rounds it was left out.
     alone: Vec<Time>,
-    neighbours: Vec<Vec<JobId>>,
+    neighbours: Vec<OnceCell<Vec<JobId>>>,
     absences: Vec<u64>,
     /// For each job: whether it fits only after a robot has set down the load with which it starts.
     needs_unloading: Vec<bool>,
@@ -175,13 +181,19 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     let routes = RobotId::each(&model.initial).map(|(robot, route)| Route::new(model, robot, route.clone()));
     let routes: Vec<Route> = routes.collect::<Option<_>>()?;
     let mut current = Solution { routes, robot_of: vec![None; model.jobs.len()], left_out: Vec::new() };
-    let mut search = Search::new(model, random, &current);
+    let classes =
+        (current.routes.len() > PARAMETERS.many_robots).then(|| Classes::new(model, &current.routes));
+    let mut search = Search::new(model, random, &current, classes.as_ref());
     // The end of a job that needs unloading comes from one order of the unloads, and so bounds nothing.
     let bounding = search.jobs.iter().filter(|&&job| !search.needs_unloading[job]);
     let bound = bounding.map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
     search.removed = search.jobs.clone();
     search.removed.sort_by_key(|&job| (search.needs_unloading[job], std::cmp::Reverse(search.alone[job])));
-    search.recreate(&mut current, &Weighing::new(model, bound, PARAMETERS.first_squarings), false);
+    let weighing = Weighing::new(model, bound, PARAMETERS.first_squarings);
+    match classes {
+        Some(classes) => search.fill_idle_first(&mut current, &weighing, classes, bound),
+        None => search.recreate(&mut current, &weighing, false),
+    }
     let mut candidate = current.clone();
     let mut best = current.clone();
     let count = search.jobs.len() as f64;
@@ -262,7 +274,12 @@ fn unloaded(model: &Model<'_>, routes: &[Route], jobs: &[JobId], weighing: &Weig
 }
 
 impl<'a> Search<'a> {
-    fn new(model: &'a Model<'a>, random: &'a mut Random, start: &Solution) -> Self {
+    fn new(
+        model: &'a Model<'a>,
+        random: &'a mut Random,
+        start: &Solution,
+        classes: Option<&Classes>,
+    ) -> Self {
         let mut inserter = Inserter::default();
         let mut alone = vec![0; model.jobs.len()];
         let mut jobs = Vec::new();
@@ -270,7 +287,11 @@ impl<'a> Search<'a> {
         let weighing = Weighing::new(model, 1, 0);
         let mut unfit = Vec::new();
         for job in JobId::all(model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
-            if let Some(insertion) = inserter.best(model, &start.routes, job, &weighing, |_| true, None) {
+            let earliest = match classes {
+                Some(classes) => inserter.best_of_classes(model, &start.routes, job, &weighing, classes),
+                None => inserter.best(model, &start.routes, job, &weighing, |_| true, None),
+            };
+            if let Some(insertion) = earliest {
                 alone[job] = insertion.outcome.end;
                 jobs.push(job);
             } else if !model.jobs[job].solo_modes.is_empty() {
@@ -290,17 +311,7 @@ impl<'a> Search<'a> {
                 }
             }
         }
-        let mut neighbours = vec![Vec::new(); model.jobs.len()];
-        for &job in &jobs {
-            let mut near: Vec<(Time, JobId)> =
-                jobs.iter().map(|&other| (distance(model, job, other), other)).collect();
-            if near.len() > PARAMETERS.neighbours {
-                near.select_nth_unstable(PARAMETERS.neighbours);
-                near.truncate(PARAMETERS.neighbours);
-            }
-            near.sort_unstable();
-            neighbours[job] = near.into_iter().map(|(_, other)| other).collect();
-        }
+        let neighbours = vec![OnceCell::new(); model.jobs.len()];
         let absences = vec![0; model.jobs.len()];
         Search {
             model,
@@ -338,11 +349,12 @@ impl<'a> Search<'a> {
             critical.filter(|&job| !model.jobs[job].is_fixed).unwrap_or_else(|| self.random.pick(&self.jobs));
         // Where jobs have no places, or the routes are short, nearness says little.
         let at_random = self.random.chance(PARAMETERS.scattered_share);
-        for rank in 0..=self.neighbours[seed].len() {
+        let neighbours = self.neighbours[seed].get_or_init(|| nearest(model, seed, &self.jobs));
+        for rank in 0..=neighbours.len() {
             let job = match rank {
                 0 => seed,
                 _ if at_random => self.random.pick(&self.jobs),
-                _ => self.neighbours[seed][rank - 1],
+                _ => neighbours[rank - 1],
             };
             let Some(robot) = solution.robot_of[job] else { continue };
             let route = &mut solution.routes[robot];
@@ -393,27 +405,58 @@ impl<'a> Search<'a> {
     fn recreate(&mut self, solution: &mut Solution, weighing: &Weighing, blinking: bool) {
         for at in 0..self.removed.len() {
             let job = self.removed[at];
-            let Some(insertion) = self.best_near(solution, job, weighing).or_else(|| {
+            let insertion = self.best_near(solution, job, weighing).or_else(|| {
                 let random = blinking.then_some(&mut *self.random);
                 self.inserter.best(self.model, &solution.routes, job, weighing, |_| true, random)
-            }) else {
-                solution.left_out.push(job);
-                continue;
-            };
+            });
+            if let Some(robot) = self.insert(solution, job, insertion)
+                && !self.touched.contains(&robot)
+            {
+                self.touched.push(robot);
+            }
+        }
+    }
+
+    /// The first routes of a large team. A job goes to an idle robot that does it at no cost by `bound`, which no
+    /// makespan is below. Only the other jobs are tried in all routes.
+    fn fill_idle_first(
+        &mut self,
+        solution: &mut Solution,
+        weighing: &Weighing,
+        mut classes: Classes,
+        bound: Time,
+    ) {
+        let model = self.model;
+        for job in std::mem::take(&mut self.removed) {
+            classes.drop_busy(model, &solution.routes, job);
+            let idle = self.inserter.best_of_classes(model, &solution.routes, job, weighing, &classes);
+            let insertion = idle
+                .filter(|insertion| insertion.outcome.end <= bound && insertion.outcome.cost == 0.0)
+                .or_else(|| self.inserter.best(model, &solution.routes, job, weighing, |_| true, None));
+            self.insert(solution, job, insertion);
+        }
+    }
+
+    /// Inserts a job and gives its robot, or leaves the job out.
+    fn insert(
+        &mut self,
+        solution: &mut Solution,
+        job: JobId,
+        insertion: Option<Insertion>,
+    ) -> Option<RobotId> {
+        if let Some(insertion) = insertion {
             let route = &mut solution.routes[insertion.robot];
             insertion.apply(self.model, &mut route.operations);
             self.inserter.work += UPDATE_WORK * route.operations.len() as u64;
             if route.update(self.model) {
                 solution.robot_of[job] = Some(insertion.robot);
-                if !self.touched.contains(&insertion.robot) {
-                    self.touched.push(insertion.robot);
-                }
-            } else {
-                // Gaps are only estimates around an operation that is done anywhere.
-                route.operations.retain(|&op| self.model.job_of(op) != job);
-                solution.left_out.push(job);
+                return Some(insertion.robot);
             }
+            // Gaps are only estimates around an operation that is done anywhere.
+            route.operations.retain(|&op| self.model.job_of(op) != job);
         }
+        solution.left_out.push(job);
+        None
     }
 
     /// The best insertion into an empty route, one that this round has changed, or one of the job's nearest neighbours.
@@ -423,7 +466,8 @@ impl<'a> Search<'a> {
         }
         self.is_near.clear();
         self.is_near.extend(solution.routes.iter().map(|route| route.operations.is_empty()));
-        let neighbours = self.neighbours[job].iter().take(PARAMETERS.nearest);
+        let neighbours = self.neighbours[job].get_or_init(|| nearest(self.model, job, &self.jobs));
+        let neighbours = neighbours.iter().take(PARAMETERS.nearest);
         for robot in
             neighbours.filter_map(|&other| solution.robot_of[other]).chain(self.touched.iter().copied())
         {
@@ -448,6 +492,18 @@ impl<'a> Search<'a> {
         let old = absences(current);
         (new != old).then_some(candidate.left_out.len() < current.left_out.len() || new < old)
     }
+}
+
+/// The jobs that are nearest to one, in that order.
+fn nearest(model: &Model<'_>, job: JobId, jobs: &[JobId]) -> Vec<JobId> {
+    let mut near = Vec::from_iter(jobs.iter().map(|&other| (distance(model, job, other), other)));
+    if near.len() > PARAMETERS.neighbours {
+        near.select_nth_unstable(PARAMETERS.neighbours);
+        near.truncate(PARAMETERS.neighbours);
+    }
+    near.sort_unstable();
+    // Not `into_iter`, which would keep the room for all jobs.
+    near.iter().map(|&(_, other)| other).collect()
 }
 
 /// How far apart two jobs begin and end.

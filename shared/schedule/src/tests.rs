@@ -59,6 +59,18 @@ fn a_robot_carries_as_much_as_it_has_room_for() {
 }
 
 #[test]
+fn in_a_large_team_jobs_go_to_the_idle_robots_at_their_places_and_the_rest_to_any() {
+    // 600 robots at each end of the line. The last job needs a robot that has done one already.
+    let jobs = [vec![delivery(1, 4, 1.0); 600], vec![delivery(4, 2, 1.0); 600], vec![delivery(2, 1, 1.0)]];
+    let mut problem = problem(1200, 5, jobs.concat());
+    for robot in problem.robots.iter_mut().step_by(2) {
+        robot.start = Site(4);
+    }
+    let schedule = solve(&problem, Effort { factor: 0.0, seed: 0, stop: &|| false }).unwrap();
+    assert_eq!((schedule.left_out.len(), schedule.makespan), (0, 34));
+}
+
+#[test]
 fn a_full_robot_takes_a_job_after_it_has_set_its_load_down() {
     let carried = delivery(1, 2, 1.0).split_off(1);
     let mut problem = problem(1, 4, vec![delivery(1, 3, 1.0), carried]);
