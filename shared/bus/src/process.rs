@@ -2,7 +2,7 @@
 //! inherit nothing by accident, and have descriptors enough.
 #![expect(
     unsafe_code,
-    reason = "between fork and exec, for close_range and for a thread's clock, only the C interface can be used"
+    reason = "between fork and exec, for close_range, the allocator and a thread's clock, only the C interface can be used"
 )]
 
 use std::ffi::CString;
@@ -93,6 +93,17 @@ extern "C" fn begin_anew(_signal: i32) {
     unsafe {
         libc::execv(c"/proc/self/exe".as_ptr(), arguments.as_ptr());
         libc::_exit(ORPHANED);
+    }
+}
+
+/// Has all threads allocate from one heap, where glibc would map another for each. For a process of which there are
+/// thousands, and whose threads take turns.
+#[doc(hidden)]
+pub fn use_one_heap() {
+    #[cfg(target_env = "gnu")]
+    // SAFETY: it only sets a parameter. If that fails, the process needs a little more memory.
+    unsafe {
+        libc::mallopt(libc::M_ARENA_MAX, 1);
     }
 }
 

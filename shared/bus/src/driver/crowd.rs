@@ -27,6 +27,8 @@ pub(super) struct Crowd<'a, M: Machine> {
     frame: Vec<u64>,
     frames: u64,
     unfinished: usize,
+    /// How many wait for some frame.
+    watching: usize,
     start: Instant,
     record: Option<Recorder<'a, M::Done>>,
     sink: Option<Sink<'a>>,
@@ -46,6 +48,7 @@ struct Seat<'a, M> {
     finished: bool,
     /// How many frames there were when it was shown one.
     shown: u64,
+    is_watching: bool,
 }
 
 impl<'a, M: Machine> Crowd<'a, M> {
@@ -54,7 +57,15 @@ impl<'a, M: Machine> Crowd<'a, M> {
         settings: Settings<'a, M::Done>,
     ) -> Self {
         let revision = Revision { incarnation: settings.incarnation, number: settings.number };
-        let seat = |(node, machine)| Seat { machine, node, revision, timer: None, finished: false, shown: 0 };
+        let seat = |(node, machine)| Seat {
+            machine,
+            node,
+            revision,
+            timer: None,
+            finished: false,
+            shown: 0,
+            is_watching: false,
+        };
         let seats: Vec<_> = machines.into_iter().map(seat).collect();
         Crowd {
             places: seats.iter().enumerate().map(|(i, seat)| (seat.node, i)).collect(),
@@ -66,6 +77,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
             frame: Vec::new(),
             frames: 0,
             unfinished: seats.len(),
+            watching: 0,
             seats,
             start: settings.start,
             record: settings.record,
@@ -90,10 +102,13 @@ impl<'a, M: Machine> Crowd<'a, M> {
         (0..self.seats.len()).for_each(|machine| self.drain(machine));
     }
 
-    /// One mutation of one machine, then drain. If it waits for a frame now that was there before, it is shown it.
+    /// One mutation of one machine, then drain. If it waits for a frame now that was there before, it is shown it:
+    /// so a machine of many need not keep a frame for the time when it has something to do again.
     pub(super) fn handle(&mut self, machine: usize, input: Input<'_, M::Done>) {
+        let was_watching = self.seats[machine].is_watching;
         self.feed(machine, input);
-        if self.seats[machine].shown < self.frames && self.wants(machine) {
+        let is_news = self.seats[machine].shown < self.frames || !was_watching && self.frames > 0;
+        if is_news && self.wants(machine) {
             self.show(machine);
         }
     }
@@ -129,6 +144,9 @@ impl<'a, M: Machine> Crowd<'a, M> {
                 output => self.pending.push_back((machine, output)),
             }
         }
+        self.watching -= usize::from(seat.is_watching);
+        seat.is_watching = seat.machine.awaits() != Awaits::NoFrame;
+        self.watching += usize::from(seat.is_watching);
         self.set_timer(machine);
     }
 
@@ -242,7 +260,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
     pub(super) fn awaits(&self) -> Awaits {
         match &self.seats[..] {
             [one] => one.machine.awaits(),
-            many if many.iter().all(|seat| seat.machine.awaits() == Awaits::NoFrame) => Awaits::NoFrame,
+            _ if self.watching == 0 => Awaits::NoFrame,
             _ => Awaits::AnyFrame,
         }
     }

@@ -20,13 +20,19 @@ use iceoryx2_cal::static_storage::{
     StaticStorageOpenError, StaticStorageReadError, StaticStorageUnlockError, StaticStorageView,
 };
 
-#[derive(Debug)]
 pub(super) struct ClosedFile {
     name: FileName,
     config: Configuration,
     /// Whether the file is removed when this is dropped.
     is_owned: AtomicBool,
     contents: Vec<u8>,
+}
+
+/// Short, since iceoryx2 formats its services for each port that it opens, in case there is an error.
+impl std::fmt::Debug for ClosedFile {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("ClosedFile")
+    }
 }
 
 #[derive(Debug)]

@@ -5,18 +5,20 @@ use std::fmt::Debug;
 use iceoryx2::prelude::{Service, ZeroCopySend, ipc};
 use iceoryx2::service::internal::ServiceInternal;
 use iceoryx2_bb_elementary_traits::testing::abandonable::Abandonable;
+use iceoryx2_cal::serialize::postcard::Postcard;
 
 use super::closed_file::ClosedFile;
 
-/// The variant for processes, with fewer open files.
+/// The variant for processes, with fewer open files and a quicker start.
 #[derive(Clone, Debug)]
 pub(super) struct Ipc;
 
 impl Service for Ipc {
     type StaticStorage = ClosedFile;
+    // Each process reads the description of each service that it opens. As TOML, that is much of its start.
+    type ConfigSerializer = Postcard;
 
     type ServiceNameHasher = <ipc::Service as Service>::ServiceNameHasher;
-    type ConfigSerializer = <ipc::Service as Service>::ConfigSerializer;
     type PersistentDynamicStorage<T: Debug + Send + Sync + ZeroCopySend + 'static> =
         <ipc::Service as Service>::PersistentDynamicStorage<T>;
     type Bag = <ipc::Service as Service>::Bag;
