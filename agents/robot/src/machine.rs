@@ -60,12 +60,16 @@ pub struct Robot {
     heard: Option<Revision>,
     answered: Option<Revision>,
     /// What the last frame said of the team, if there was nothing to do in it: steps that come after it begin there.
-    seen: Vec<u64>,
+    /// `None` if its driver shows that frame again.
+    seen: Option<Vec<u64>>,
     next_job: u64,
     /// When the last input came.
     now: Tick,
     /// Of the report and of a request that waits for its answer.
     repeat: Repeat,
+    /// The least time from saying something to repeating it, in milliseconds, and when that is over.
+    repeat_ms: u64,
+    quiet_until: Tick,
     outputs: VecDeque<Output<RobotJob>>,
 }
 
@@ -82,10 +86,12 @@ impl Robot {
             plans: Vec::new(),
             heard: None,
             answered: None,
-            seen: Vec::new(),
+            seen: Some(Vec::new()),
             next_job: 0,
             now: Tick(0),
             repeat: Repeat::default(),
+            repeat_ms: 0,
+            quiet_until: Tick(0),
             outputs: VecDeque::new(),
         }
     }
@@ -96,6 +102,20 @@ impl Robot {
     #[must_use]
     pub fn only_as(self, name: &str) -> Self {
         Robot { name: Some(Name::new(name)), ..self }
+    }
+
+    /// Makes it repeat itself at most once in so many milliseconds.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn repeating_after(self, repeat_ms: u64) -> Self {
+        Robot { repeat_ms, ..self }
+    }
+
+    /// Makes it keep no frame, since that grows with the team. Its driver must show it the newest one when it gets steps.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keeping_no_frame(self) -> Self {
+        Robot { seen: None, ..self }
     }
 
     pub(crate) fn linked(self, is_linked: bool) -> Self {
@@ -228,7 +248,7 @@ impl Robot {
         } else {
             self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, steps));
         }
-        let seen = std::mem::take(&mut self.seen);
+        let seen = self.seen.as_mut().map(std::mem::take).unwrap_or_default();
         if let Ok(frame) = Frame::new(&seen) {
             self.frame(&frame);
         }
@@ -252,27 +272,35 @@ impl Robot {
     fn frame(&mut self, frame: &Frame<'_>) {
         let execution = match &mut self.phase {
             Phase::Executing(execution) if execution.epoch() == frame.epoch() => execution,
-            _ => {
-                self.seen = frame.without_facts();
-                return;
-            }
+            _ => return self.keep(frame),
         };
         let before = execution.done();
         let request = execution.look(frame);
         let changed = execution.done() != before;
         if let Some(request) = request {
             if !self.is_linked {
-                self.repeat.news(self.now);
+                self.note_news();
             }
             self.write(Entry::Requested { epoch: request.epoch.0, step: request.step.0 + 1 });
             self.outputs.push_back(Payload::Request(self.config.id, request).publish());
         }
         if self.finished() {
-            self.seen = frame.without_facts();
+            self.keep(frame);
             if changed {
                 self.report();
             }
         }
+    }
+
+    fn keep(&mut self, frame: &Frame<'_>) {
+        if let Some(seen) = &mut self.seen {
+            *seen = frame.without_facts();
+        }
+    }
+
+    fn note_news(&mut self) {
+        self.repeat.news(self.now);
+        self.quiet_until = self.now.after_ms(self.repeat_ms);
     }
 
     fn write(&mut self, entry: Entry) {
@@ -284,7 +312,7 @@ impl Robot {
     }
 
     pub(crate) fn report(&mut self) {
-        self.repeat.news(self.now);
+        self.note_news();
         self.say_report();
     }
 
@@ -306,9 +334,10 @@ impl Robot {
     }
 
     fn repeat(&mut self) {
-        if !self.repeat.take(self.now) {
+        if self.now < self.quiet_until || !self.repeat.take(self.now) {
             return;
         }
+        self.quiet_until = self.now.after_ms(self.repeat_ms);
         self.say_report();
         if let Some(request) = self.pending() {
             self.outputs.push_back(Payload::Request(self.config.id, request).publish());
@@ -351,7 +380,7 @@ impl Machine for Robot {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        (!matches!(self.phase, Phase::Left)).then_some(self.repeat.due())
+        (!matches!(self.phase, Phase::Left)).then_some(self.repeat.due().max(self.quiet_until))
     }
 
     fn awaits(&self) -> Awaits {

@@ -163,6 +163,9 @@ pub struct Arbiter {
     progress: Vec<StepIndex>,
     closed: Vec<StepIndex>,
     acks: SaidToEach<Ack>,
+    /// The least time between two rounds of repeated acks, in milliseconds, and when the next may begin.
+    ack_repeat_ms: u64,
+    acks_repeat_at: Tick,
     heard: Vec<Option<Revision>>,
     granted: Option<Revision>,
     requested: u64,
@@ -259,6 +262,8 @@ impl Arbiter {
             progress: vec![StepIndex(0); agents],
             closed: vec![StepIndex(0); agents],
             acks: SaidToEach::nothing(agents),
+            ack_repeat_ms: 0,
+            acks_repeat_at: Tick(0),
             heard: vec![None; agents],
             granted: None,
             requested: 0,
@@ -289,6 +294,13 @@ impl Arbiter {
         arbiter.watch_problem().map_err(invalid)?;
         arbiter.say_vocabulary();
         Ok(arbiter.into_first_version())
+    }
+
+    /// Makes it repeat what it has said to a robot at most once in so many milliseconds.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn repeating_after(self, ack_repeat_ms: u64) -> Self {
+        Arbiter { ack_repeat_ms, ..self }
     }
 
     /// The world as it is, for checkers.
@@ -326,6 +338,10 @@ impl Arbiter {
         if self.frame_repeat.take(self.now) {
             self.say_frame();
         }
+        if self.now < self.acks_repeat_at {
+            return;
+        }
+        self.acks_repeat_at = self.now.after_ms(self.ack_repeat_ms);
         // A robot with an executor learns of its steps' ends from the frames.
         let is_shown = |agent: AgentId, ack: &Ack| {
             self.executors.contains(&agent) && matches!(ack.verdict, Verdict::Applied { .. })

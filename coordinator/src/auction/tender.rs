@@ -47,8 +47,9 @@ struct Tender<'a, 'm> {
     central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
     asked: BTreeSet<RobotId>,
-    /// How many kinds of robot there are.
+    /// How many kinds of robot there are, and how many groups.
     kinds: usize,
+    groups: usize,
     /// Up to so many bids, everybody is asked.
     small: usize,
 }
@@ -178,9 +179,11 @@ pub(super) fn jobs(market: &Market<'_>, analysis: &Analysis<'_>, lots: &[usize])
 
 impl<'a, 'm> Tender<'a, 'm> {
     fn new(market: &'a Market<'m>, analysis: &'a Analysis<'a>, goals: &'a [Goal]) -> Self {
+        let catalogue = Catalogue::new(analysis, goals);
         Tender {
             market,
-            catalogue: Catalogue::new(analysis, goals),
+            groups: BTreeSet::from_iter(analysis.all_robots().map(|robot| catalogue.group(robot))).len(),
+            catalogue,
             bid_records: vec![BidRecord::default(); goals.len()],
             unfit: BTreeMap::new(),
             central: BTreeSet::new(),
@@ -326,11 +329,12 @@ impl<'a, 'm> Tender<'a, 'm> {
         } else {
             (tied.clone(), [&[][..]; 2])
         };
+        let all_classes = if is_by_kind { self.kinds } else { self.groups };
         let mut chosen = Vec::new();
         // A robot that cannot get to the job says nothing about its class.
         for must_reach in [true, false] {
             for &robot in first.iter().chain(others.into_iter().flatten()) {
-                if chosen.len() == most {
+                if chosen.len() == most || classes.len() == all_classes {
                     return chosen;
                 }
                 let own = class(&self.catalogue, robot);

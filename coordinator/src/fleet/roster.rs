@@ -13,6 +13,8 @@ const RETURNS: u32 = 3;
 #[derive(Debug)]
 pub(crate) struct Roster {
     reports: Vec<Option<(Revision, Report)>>,
+    /// How many places have got their first report.
+    first_reports: usize,
     losses: Losses,
     /// Those whose process has ended, as the supervisor has said last.
     dead: BTreeSet<AgentId>,
@@ -62,6 +64,7 @@ impl Roster {
     pub fn new(members: usize) -> Self {
         Roster {
             reports: vec![None; members],
+            first_reports: 0,
             losses: Losses::default(),
             dead: BTreeSet::new(),
             paused: BTreeSet::new(),
@@ -119,6 +122,7 @@ impl Roster {
         if slot.as_ref().is_some_and(|(seen, _)| revision <= *seen) {
             return false;
         }
+        self.first_reports += usize::from(slot.is_none());
         *slot = Some((revision, report));
         if !self.dead.contains(&agent) {
             self.joining.remove(&agent);
@@ -231,6 +235,12 @@ impl Roster {
 
     pub fn report(&self, agent: AgentId) -> Option<&Report> {
         self.reports.get(agent.index())?.as_ref().map(|(_, report)| report)
+    }
+
+    /// True only if some member has not reported yet. Unlike [`Roster::all_joined`], it takes constant time.
+    pub fn lacks_reports(&self) -> bool {
+        let excused = self.losses.lost.len() + self.vacant.len() + self.joining.len();
+        self.first_reports + excused < self.reports.len()
     }
 
     /// Whether everybody who is alive has said that it is here.

@@ -30,7 +30,11 @@ impl Coordinator {
             Phase::Waiting => after(self.options.return_timeout_ms),
             Phase::Granting if self.fleet.standing => None,
             // An executor's step takes as long as it takes, and any other step may be waiting for it.
-            Phase::Granting => after(GRANT_MS).max(Some(self.fleet.active_at.after_ms(GRANT_MS))),
+            Phase::Granting => {
+                // In a large team, the arbiter may have thousands of lost robots to see to.
+                let limit = GRANT_MS + 3 * self.repeat_pause_ms();
+                after(limit).max(Some(self.fleet.active_at.after_ms(limit)))
+            }
             Phase::Bidding(bidding) => self.bid_deadlines(bidding).into_values().min(),
             Phase::Executing(following) => Some(self.stalls_at(following.last_progress)),
             Phase::Dispatching(handed_out) => {
@@ -49,7 +53,7 @@ impl Coordinator {
     fn stalls_at(&self, last_progress: Tick) -> Tick {
         last_progress
             .max(self.fleet.active_at)
-            .after_ms(self.config.patience.stall_ms + 2 * self.config.step_ms)
+            .after_ms(self.config.patience.stall_ms + 2 * self.config.step_ms + self.repeat_pause_ms())
     }
 
     pub(crate) fn timeout(&mut self) {
@@ -90,8 +94,9 @@ impl Coordinator {
         let Some(latest) = stuck.iter().filter_map(|agent| self.fleet.heard_at.get(agent)).max() else {
             return stuck;
         };
+        let silent_ms = SILENT_MS.max(self.repeat_pause_ms() * 5 / 4);
         let is_silent = |agent: &AgentId| {
-            self.fleet.heard_at.get(agent).is_none_or(|heard| heard.after_ms(SILENT_MS) < *latest)
+            self.fleet.heard_at.get(agent).is_none_or(|heard| heard.after_ms(silent_ms) < *latest)
         };
         let silent = Vec::from_iter(stuck.iter().copied().filter(is_silent));
         if self.has_hidden_state() && !silent.is_empty() { silent } else { stuck }

@@ -326,7 +326,9 @@ impl Coordinator {
         // Most inputs of a large team are such reports. Work for each that grows with the team would be quadratic.
         let is_routine = match &input {
             Input::Message(_, Packet { payload: Payload::Report(agent, report), .. }) => {
-                report.refused.is_none() && self.fleet.roster.lost_reason(*agent).is_none()
+                report.refused.is_none()
+                    && report.broken.is_none()
+                    && self.fleet.roster.lost_reason(*agent).is_none()
             }
             _ => false,
         };
@@ -356,8 +358,13 @@ impl Coordinator {
         if !is_routine {
             self.welcome_back();
         }
-        // A plan's progress is read from frames.
-        if !(is_routine && matches!(self.phase, Phase::Executing(_))) {
+        let waits_for_more = match self.phase {
+            // A plan's progress is read from frames.
+            Phase::Executing(_) => true,
+            Phase::Joining => self.fleet.roster.lacks_reports(),
+            _ => false,
+        };
+        if !(is_routine && waits_for_more) {
             self.advance();
         }
         self.tell_return();

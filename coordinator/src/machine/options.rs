@@ -28,6 +28,11 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub choice_ms: Option<u64>,
+    /// The least time between two repetitions of a message to or from a robot, in milliseconds, where that is longer
+    /// than usual.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub repeat_ms: Option<u64>,
     /// The reading that is carried out if the instruction leads to a question.
     #[doc(hidden)]
     #[serde(rename = "reading", skip_serializing_if = "Option::is_none")]
@@ -84,6 +89,7 @@ impl Default for Options {
             recovery: Recovery::Repair,
             robot_slots: None,
             choice_ms: None,
+            repeat_ms: None,
             choice: None,
             confirm: false,
             objective: Objective::Metric,

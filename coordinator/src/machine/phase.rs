@@ -76,6 +76,8 @@ impl Phase {
 /// An auction under way.
 #[derive(Debug)]
 pub(crate) struct Bidding {
+    /// How many of the round's first calls have been seen answered.
+    pub answered: usize,
     pub stage: Stage,
     pub awaited: Awaited,
     pub round: u32,

@@ -33,6 +33,8 @@ pub(crate) struct Outbox {
     /// The outcome topic is out of date.
     pub untold: bool,
     pub repeat_at: Tick,
+    /// When directives may next be repeated.
+    directives_repeat_at: Tick,
     /// For a standing team's scheduler: how the last plan ended, and the last refused step.
     pub ended: Option<(OutcomeKind, Option<String>)>,
     pub refused: Option<(Epoch, AgentId, Refusal)>,
@@ -48,6 +50,7 @@ impl Outbox {
             events_dropped: 0,
             untold: true,
             repeat_at: Tick(0),
+            directives_repeat_at: Tick(0),
             ended: None,
             refused: None,
             next_job: 0,
@@ -178,6 +181,19 @@ impl Coordinator {
         if self.fleet.epoch > Epoch(0) {
             self.say_grant();
         }
+        if self.now >= self.outbox.directives_repeat_at {
+            self.outbox.directives_repeat_at = self.now.after_ms(self.repeat_pause_ms());
+            self.repeat_directives();
+        }
+        self.say_outcome();
+    }
+
+    /// How much later than usual a message to or from a robot may be repeated.
+    pub(crate) fn repeat_pause_ms(&self) -> u64 {
+        self.options.repeat_ms.unwrap_or(0)
+    }
+
+    fn repeat_directives(&mut self) {
         // A robot that lacks its latest dispatched steps gets them when it stands.
         let attempts =
             self.fleet.view.status().attempts.iter().filter(|_| matches!(self.phase, Phase::Dispatching(_)));
@@ -187,6 +203,5 @@ impl Coordinator {
         };
         let due = self.outbox.directives.due_by_ref(self.now).filter(is_needed);
         self.outbox.outputs.extend(due.map(|(agent, d)| Payload::Directive(agent, d.clone()).publish()));
-        self.say_outcome();
     }
 }

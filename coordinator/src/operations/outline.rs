@@ -236,8 +236,8 @@ impl<'v> View<'v> {
         }
     }
 
-    /// What holds of an object, unless it concerns a robot that is not shown.
-    fn atoms(&self, object: &Name) -> BTreeSet<&'v GroundAtom> {
+    /// What is wanted and holds of an object, unless it concerns a robot that is not shown.
+    fn atoms(&self, object: &Name, is_wanted: impl Fn(&GroundAtom) -> bool) -> BTreeSet<&'v GroundAtom> {
         let analysis = self.index.analysis;
         let state = &self.sandbox.state;
         let changed =
@@ -251,12 +251,12 @@ impl<'v> View<'v> {
                 || state.facts.contains(atom)
                 || state.values.contains_key(atom)
         };
-        all.filter(|atom| !atom.args.iter().any(is_foreign) && holds(atom)).collect()
+        all.filter(|atom| is_wanted(atom) && !atom.args.iter().any(is_foreign) && holds(atom)).collect()
     }
 
     /// Shows the objects that share a fact with this one, unless there are many of that predicate.
     fn follow(&mut self, object: &Name) {
-        let atoms = Vec::from_iter(self.atoms(object));
+        let atoms = Vec::from_iter(self.atoms(object, |_| true));
         for same in atoms.chunk_by(|a, b| a.predicate == b.predicate) {
             if same.len() <= self.followed {
                 for arg in same.iter().flat_map(|atom| &atom.args) {
@@ -293,12 +293,11 @@ impl<'v> View<'v> {
                     self.show(arg);
                 }
             }
-            let facts = analysis.map.objects(anchor).flat_map(|object| self.atoms(object));
-            let links: Vec<&GroundAtom> = facts
-                .filter(|fact| {
-                    fact.args.len() > 1 && fact.args.iter().all(|arg| analysis.places.contains(arg))
-                })
-                .collect();
+            let is_link = |fact: &GroundAtom| {
+                fact.args.len() > 1 && fact.args.iter().all(|arg| analysis.places.contains(arg))
+            };
+            let links =
+                Vec::from_iter(analysis.map.objects(anchor).flat_map(|object| self.atoms(object, is_link)));
             if !index.has_carrying && links.len() <= 2 * self.followed {
                 self.shown.extend(links.iter().flat_map(|fact| &fact.args));
             }

@@ -1,5 +1,6 @@
 //! A run from start to end, seen from the outside: start the team, watch, tear down.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -37,6 +38,11 @@ const PULSE: Duration = Duration::from_millis(50);
 /// How long the coordinator has for its last word after an interrupt.
 const LAST_WORD: Duration = Duration::from_millis(500);
 
+/// A team of more robots than this repeats its messages less often, where none gets lost.
+const LARGE_TEAM: u16 = 100;
+/// The pause between two repetitions then, for each robot of the team, in milliseconds.
+const REPEAT_MS_PER_ROBOT: u64 = 2;
+
 /// What a run leaves.
 #[derive(Debug)]
 pub struct Launched {
@@ -62,6 +68,7 @@ pub fn launch(
 ) -> Result<Launched, Failure> {
     let start = Instant::now();
     spec.lm.account = Some(Account::begin(folder));
+    spec.options.repeat_ms = repeat_ms(&spec, bus);
     spec.write(folder, &world)?;
     let limit = limit(&spec);
     let spec = Arc::new(spec);
@@ -85,6 +92,15 @@ pub fn launch(
     Ok(Launched { result, processes, folder: folder.to_path_buf(), elapsed: start.elapsed(), injected })
 }
 
+/// A run lasts longer with each robot, so repetitions at a fixed pace would grow with the square of the team. Shared
+/// memory loses nothing, unless faults are injected.
+fn repeat_ms(spec: &RunSpec, bus: Transport) -> Option<u64> {
+    let is_lossless = bus == Transport::Iceoryx2 && spec.fault_bus.is_none() && spec.inject.is_empty();
+    let robots = spec.team_size();
+    (is_lossless && spec.executors.is_empty() && robots > LARGE_TEAM)
+        .then(|| REPEAT_MS_PER_ROBOT * u64::from(robots))
+}
+
 /// Watches over a run that has been started, to its end, and ends everything whatever comes of it.
 pub fn supervise(
     mut host: Box<dyn Host>,
@@ -92,7 +108,9 @@ pub fn supervise(
     watcher: &mut dyn Watcher,
     chronicle: &Chronicle,
 ) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
-    chronicle.started(&host.processes());
+    let started = host.processes();
+    chronicle.started(&started);
+    watcher.started(&started);
     let watched = Conversation::new(limit).watch(host.as_mut(), watcher, chronicle);
     let processes = host.processes();
     let ended = host.end();
@@ -156,13 +174,17 @@ impl Conversation {
             if let Some(failure) = host.failure() {
                 return Err(failure);
             }
-            for death in deaths {
-                chronicle.died(&death.name, &death.how);
-                self.died(death.node, &death.how)?;
+            // The robots of a worker die and return together, and one message tells of all.
+            for of_process in deaths.chunk_by(|a, b| a.name == b.name) {
+                chronicle.died(&of_process[0].name, &of_process[0].how);
+                of_process.iter().try_for_each(|death| self.died(death.node, &death.how))?;
+            }
+            if !deaths.is_empty() {
                 self.say(host.bus())?;
             }
-            for node in host.returned() {
-                self.liveness.dead.retain(|agent| Node::Robot(*agent) != node);
+            let returned = BTreeSet::from_iter(host.returned());
+            if !returned.is_empty() {
+                self.liveness.dead.retain(|agent| !returned.contains(&Node::Robot(*agent)));
                 self.say(host.bus())?;
             }
             let paused = host.paused();

@@ -2,10 +2,16 @@
 
 use lamma_protocol::message::Event;
 
+use crate::record::ProcessRecord;
+
 /// Sees events as they happen.
 pub trait Watcher {
     /// Something happened.
     fn event(&mut self, event: &Event);
+
+    /// The processes have been started.
+    #[doc(hidden)]
+    fn started(&mut self, _processes: &[ProcessRecord]) {}
 
     /// Time has passed.
     fn pulse(&mut self) {}

@@ -79,6 +79,7 @@ impl Arbiter {
             // Only for publishing, logging and journalling.
             changed_at: _, repeat_at: _, frames: _, frame_repeat: _, vocabulary_repeat: _, vocabulary_free: _,
             vocabulary_owed: _, published_facts: _, outputs: _, since_whole: _, completes_observations: _,
+            ack_repeat_ms: _, acks_repeat_at: _,
         } = self;
         Whole {
             at: *now,

@@ -31,8 +31,15 @@ impl Coordinator {
         let stage_log = auction.stage_log();
         let job = self.hand_out(WorkKind::Resume(auction, Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));
-        let bidding =
-            Bidding { stage, awaited, round: 0, asked: BTreeMap::new(), stage_log, _cancel: cancel };
+        let bidding = Bidding {
+            stage,
+            awaited,
+            round: 0,
+            answered: 0,
+            asked: BTreeMap::new(),
+            stage_log,
+            _cancel: cancel,
+        };
         self.enter(Phase::Bidding(Box::new(bidding)));
     }
 
@@ -73,6 +80,7 @@ impl Coordinator {
     /// Sends a round of calls, and withdraws those of the last round.
     fn call(&mut self, bidding: &mut Bidding, calls: Vec<Addressed>) -> Vec<(AgentId, PackageId)> {
         bidding.round += 1;
+        bidding.answered = 0;
         let asked_before = std::mem::take(&mut bidding.asked).into_keys();
         let mut orders: BTreeMap<AgentId, Vec<Package>> =
             asked_before.map(|agent| (agent, Vec::new())).collect();
@@ -101,8 +109,17 @@ impl Coordinator {
     /// Resumes the auction once all bids of the round are in.
     pub(crate) fn collect_bids(&mut self) {
         let Phase::Bidding(mut bidding) = self.take_phase() else { return };
+        if let Awaited::Bids { calls, .. } = &bidding.awaited {
+            // This is called for each bid, so it goes on where it stopped. But a restarted robot has withdrawn its bids.
+            let answered_from =
+                |first: usize| first + calls[first..].iter().map_while(|call| self.bid(call)).count();
+            bidding.answered = answered_from(bidding.answered);
+            if bidding.answered == calls.len() {
+                bidding.answered = answered_from(0);
+            }
+        }
         bidding.awaited = match bidding.awaited {
-            Awaited::Bids { auction, calls, .. } if calls.iter().all(|call| self.bid(call).is_some()) => {
+            Awaited::Bids { auction, calls, .. } if bidding.answered == calls.len() => {
                 let bids = calls.iter().filter_map(|call| self.bid(call).cloned()).collect();
                 Awaited::Worker(self.hand_out(WorkKind::Resume(auction, bids)))
             }
@@ -113,7 +130,7 @@ impl Coordinator {
 
     /// How long a robot that is there may go without a report.
     pub(crate) fn longest_silence_ms(&self) -> u64 {
-        self.config.patience.stall_ms.saturating_add(3 * REPORT_MS)
+        self.config.patience.stall_ms.saturating_add(3 * REPORT_MS.max(self.repeat_pause_ms()))
     }
 
     /// The robots whose bids are missing, and when each counts as lost: after silence, or after planning too long.

@@ -1,5 +1,6 @@
 //! The processes themselves: `lamma robot`, `lamma coordinator`, `lamma simulator`.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -25,13 +26,22 @@ use crate::cli::{ChildArgs, CoordinatorArgs};
 
 /// A robot, or all that share its process, until the run is over.
 pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
-    let spec = RunSpec::read(&args.run_dir)?.with_robots(args.name.clone().map(|name| (args.agent, name)));
-    let first = AgentId(args.agent);
+    let (first, seat) = (AgentId(args.agent), seat(&args.member()));
+    if seat.len() == 1 {
+        lamma_bus::process::use_one_heap();
+    }
+    let mut spec = RunSpec::read(&args.run_dir)?;
+    if let Some(name) = &args.name {
+        spec = Arc::new(spec.with_robots([(args.agent, name.clone())]));
+    }
     let (mut robots, names) = (Vec::new(), spec.source.names());
-    for agent in seat(&args.member()).map(AgentId) {
+    for agent in seat.clone().map(AgentId) {
         let mut robot = robot_parts(&spec, &args.run_dir, agent)?.machine;
         if let Some(name) = &args.name {
             robot = robot.only_as(name);
+        }
+        if seat.len() > 1 && spec.executors.is_empty() {
+            robot = robot.keeping_no_frame();
         }
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
@@ -41,7 +51,9 @@ pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
         reserve_ledgers(robots.iter().map(|(_, name, _)| name.as_str()), &executors, &args.run_dir);
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
-    let settings = settings(args, &spec, Instant::now());
+    let settings = settings(args, &spec, Instant::now(), seat);
+    // It has the names of the whole team.
+    drop(spec);
     drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)
@@ -64,7 +76,7 @@ pub fn coordinator(args: &CoordinatorArgs) -> Result<u8, Failure> {
     let kept = Kept::open(&spec, &args.child.run_dir, "coordinator")?;
     if let Some(team) = TeamDir::at(&args.child.run_dir) {
         let mut bus = enter(&args.child, &spec, Node::Coordinator)?;
-        let settings = settings(&args.child, &spec, kept.journal.start());
+        let settings = settings(&args.child, &spec, kept.journal.start(), 0..0);
         return coordinate(team, &spec, kept, bus.as_mut(), settings).map(|()| exit::SUCCESS);
     }
     let parts = coordinator_parts(&spec, &args.child.run_dir, Some(&kept), || spec.world().map(Arc::new))?;
@@ -104,8 +116,13 @@ pub fn simulator(args: &ChildArgs) -> Result<u8, Failure> {
 }
 
 /// How the process's machine is driven. What it says counts more than what an earlier start of it has said.
-/// Its tick 0 was at `start`. What happens in it goes into the record of the run.
-fn settings<Done>(args: &ChildArgs, spec: &RunSpec, start: Instant) -> Settings<'static, Done> {
+/// Its tick 0 was at `start`. What happens in it goes into the record of the run, by the names of its `robots`.
+fn settings<Done>(
+    args: &ChildArgs,
+    spec: &RunSpec,
+    start: Instant,
+    robots: Range<u16>,
+) -> Settings<'static, Done> {
     let counted = |incarnation| Revision { incarnation, number: 0 };
     // A host of a standing team may restart, and count from zero again, while the other hosts remember it.
     let outlives_hosts = !spec.away.is_empty() && TeamDir::at(&args.run_dir).is_some();
@@ -114,8 +131,9 @@ fn settings<Done>(args: &ChildArgs, spec: &RunSpec, start: Instant) -> Settings<
         true => counted(args.incarnation.unwrap_or_default()),
         false => args.incarnation.map_or_else(birth_by_clock, counted),
     };
-    let team = spec.source.names().into_iter().map(String::from).collect();
-    let sink = spec.pen(&args.run_dir).map(|pen| pen.sink(start, team));
+    let first = usize::from(robots.start);
+    let names = spec.source.names().into_iter().skip(first).take(robots.len()).map(String::from).collect();
+    let sink = spec.pen(&args.run_dir).map(|pen| pen.sink_from(start, first, names));
     Settings { start, sink, incarnation: birth.incarnation, number: birth.number, ..Settings::default() }
 }
 
@@ -145,7 +163,7 @@ where
     let mut bus = enter(args, spec, node)?;
     let Parts { mut machine, workers } = parts;
     let start = journal.start();
-    let settings = Settings { journal: Some(journal), ..settings(args, spec, start) };
+    let settings = Settings { journal: Some(journal), ..settings(args, spec, start, 0..0) };
     drive(&mut machine, bus.as_mut(), settings, workers).map_err(Failure::fault)?;
     Usage::write(&args.run_dir, bus.as_ref());
     Ok(exit::SUCCESS)

@@ -119,6 +119,12 @@ impl Pen {
     /// What a driver hands the entries of its machines to. `start` is when the driver's tick 0 was, and `team` the
     /// names of the robots.
     pub fn sink(self, start: Instant, team: Vec<String>) -> Sink<'static> {
+        self.sink_from(start, 0, team)
+    }
+
+    /// The same with the names of only some robots, which begin at the place `first` in the team.
+    #[doc(hidden)]
+    pub fn sink_from(self, start: Instant, first: usize, names: Vec<String>) -> Sink<'static> {
         // A standing team's journals are older than its record, so tick 0 may lie before time 0.
         let (time, tick) = (self.now(), u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX));
         let mut text = Vec::new();
@@ -129,7 +135,10 @@ impl Pen {
                     Node::Supervisor => "launcher",
                     Node::Coordinator => "coordinator",
                     Node::Simulator => "simulator",
-                    Node::Robot(agent) => team.get(agent.index()).map_or("robot", String::as_str),
+                    Node::Robot(agent) => {
+                        let name = agent.index().checked_sub(first).and_then(|at| names.get(at));
+                        name.map_or("robot", String::as_str)
+                    }
                 };
                 self.line(&mut text, (time + at.0).saturating_sub(tick), by, entry);
             }

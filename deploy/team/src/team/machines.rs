@@ -63,9 +63,12 @@ pub fn robot_parts(
     folder: &Path,
     agent: AgentId,
 ) -> Result<Parts<Robot, RobotJob, RobotDone>, Failure> {
-    let names = spec.source.names();
-    let name = names.get(agent.index()).ok_or_else(|| {
-        Failure::bad_input(format!("the team of this run has {} robots, not {}", names.len(), agent.0 + 1))
+    let name = spec.source.name(agent.index()).ok_or_else(|| {
+        Failure::bad_input(format!(
+            "the team of this run has {} robots, not {}",
+            spec.team_size(),
+            agent.0 + 1
+        ))
     })?;
     let (domain, share) = match &spec.source {
         WorldSource::Household(_) | WorldSource::Pddl(_) => {
@@ -85,6 +88,7 @@ pub fn robot_parts(
         expansions: EXPANSIONS,
         share,
     });
+    let machine = machine.repeating_after(spec.options.repeat_ms.unwrap_or(0));
     Ok(Parts { machine, workers: vec![planner_of(spec, folder, name)?] })
 }
 
@@ -152,7 +156,8 @@ pub fn arbiter_parts(
         Some(kept) => arbiter.replay(kept.lines()),
         None => Ok(arbiter),
     });
-    let mut machine = Sequencer::new(machine.map_err(Failure::fault)?.with_batched_frames(), timed, folder)?;
+    let machine = machine.map_err(Failure::fault)?.repeating_after(spec.options.repeat_ms.unwrap_or(0));
+    let mut machine = Sequencer::new(machine.with_batched_frames(), timed, folder)?;
     if sequencer::orders_discoveries(spec, folder)? {
         machine.keep_order()?;
     }
