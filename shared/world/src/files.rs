@@ -1,10 +1,13 @@
 //! The files of a world, each parsed and checked by itself.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use lamma_pddl::ast::{Domain, TypedName};
 use lamma_pddl::check::internal::repair_domain;
-use lamma_pddl::internal::{ConstrainedDomain, TaskConstraints, parse_constrained_domain};
+use lamma_pddl::internal::{
+    ConstrainedDomain, TaskConstraints, parse_constrained_domain, parse_constrained_problem,
+};
 use lamma_pddl::{Name, Source, TimedDomain};
 
 use crate::contingent::{Observations, Uncertain};
@@ -106,8 +109,34 @@ fn domain(
     let observations = Observations::read(&source)?;
     let mut read = parse_constrained_domain(&observations.plain)?.value;
     let observed = observations.add_to(&mut read.timed.domain, seen_prefix)?;
-    repair_domain(&mut read.timed, &source, &with_goal(problem));
+    let problem = with_goal(problem);
+    if !observations.is_empty() {
+        declare_types_of_objects(&mut read.timed.domain, &problem);
+    }
+    repair_domain(&mut read.timed, &source, &problem);
     checked(read.check(&source))?;
     let ConstrainedDomain { timed, constraints } = read;
     Ok(DomainFile { owner, source, timed, constraints, observed })
+}
+
+/// Contingent planners need no declaration of a type that has objects, and their benchmarks leave some out. A type that
+/// no action or predicate names stays an error, as a misspelt one does.
+fn declare_types_of_objects(domain: &mut Domain, problem: &Source) {
+    // A problem that cannot be read is reported by whoever reads it next.
+    let objects = parse_constrained_problem(problem).map(|parsed| parsed.value.timed.problem.objects);
+    let objects = objects.unwrap_or_default();
+    let of_objects = BTreeSet::from_iter(objects.iter().chain(&domain.constants).flat_map(|it| &it.types));
+    let params = domain.predicates.iter().flat_map(|predicate| &predicate.params);
+    let params = params.chain(domain.actions.iter().flat_map(|action| &action.params));
+    let is_declared = |name: &Name| {
+        *name == "object" || domain.types.iter().any(|it| it.name == *name || it.types.contains(name))
+    };
+    let used = params.flat_map(|param| &param.types);
+    let missing =
+        BTreeSet::from_iter(used.filter(|name| of_objects.contains(name) && !is_declared(name)).cloned());
+    domain.types.extend(missing.into_iter().map(|name| TypedName {
+        name,
+        types: Vec::new(),
+        private_to: None,
+    }));
 }

@@ -388,6 +388,14 @@ fn each_oneof_of_a_predicate_is_a_group() {
 }
 
 #[test]
+fn clauses_about_the_initial_state_leave_each_fact_to_be_looked_at() {
+    for truth in ["", "(on red blue)", "(on blue red)"] {
+        let (_, result) = run_contingent("clauses", truth, &[]);
+        assert_eq!(result["goal"]["reached"], 2, "{result}");
+    }
+}
+
+#[test]
 fn an_export_says_that_it_reveals_the_truth() {
     let (folder, code, result) = RING.run("export", &["--run-dir", "run"]);
     assert_eq!(code, 0, "{result}");

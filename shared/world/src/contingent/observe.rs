@@ -45,6 +45,11 @@ impl Observations {
         Ok(Observations { plain: blanked(source, &blanks), written: source.clone(), atoms })
     }
 
+    /// Whether no action observes anything.
+    pub fn is_empty(&self) -> bool {
+        self.atoms.is_empty()
+    }
+
     /// A beginning for the names of the new predicates that no name in these domains has.
     pub fn fresh_prefix<'a>(domains: impl IntoIterator<Item = &'a Source>) -> String {
         let texts = Vec::from_iter(domains.into_iter().map(|source| source.text.to_ascii_lowercase()));

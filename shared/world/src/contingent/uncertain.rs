@@ -1,4 +1,4 @@
-//! `(oneof …)` and `(unknown …)` in `:init`.
+//! `(oneof …)`, `(or …)` and `(unknown …)` in `:init`.
 //!
 //! Only their heads and parentheses are blanked: the facts inside are parsed and checked like any other, and are then
 //! taken out of the initial state.
@@ -9,16 +9,10 @@ use std::ops::Range;
 use lamma_pddl::ast::{GroundAtom, Init};
 use lamma_pddl::{Source, Span};
 
+use super::clauses::{NoTruth, further_facts};
+use super::statement::{Kind, Statement, find_groups};
 use super::text::{Item, blanked, unsupported};
 use crate::error::WorldError;
-
-/// One `oneof` or `unknown`.
-#[derive(Clone, Debug)]
-pub(crate) struct Statement {
-    pub is_one_of: bool,
-    pub span: Span,
-    pub facts: BTreeSet<GroundAtom>,
-}
 
 /// What a problem leaves open.
 pub(crate) struct Uncertain {
@@ -26,61 +20,96 @@ pub(crate) struct Uncertain {
     pub plain: Source,
     /// In the order of the text, and as yet without facts.
     statements: Vec<Statement>,
+    /// Their `(not …)`, likewise.
+    negations: Vec<Span>,
 }
 
 impl Uncertain {
     pub fn read(source: &Source) -> Result<Self, WorldError> {
-        let (mut blanks, mut statements) = (Vec::new(), Vec::new());
+        let (mut blanks, mut statements, mut negations) = (Vec::new(), Vec::new(), Vec::new());
         if occurs(&source.text) {
             let (conjunctions, entries) = entries(&source.text);
             blanks.extend(conjunctions.iter().flat_map(frame));
             for entry in entries {
-                check(source, &entry)?;
-                if is_statement(&entry) {
-                    let is_one_of = entry.has_head("oneof");
-                    statements.push(Statement { is_one_of, span: entry.span(), facts: BTreeSet::new() });
-                    blanks.extend(frame(&entry));
+                let Some(kind) = kind(&entry) else { continue };
+                statements.push(Statement {
+                    kind,
+                    span: entry.span(),
+                    literals: BTreeSet::new(),
+                    is_group: false,
+                });
+                blanks.extend(frame(&entry));
+                for literal in entry.items().iter().skip(1) {
+                    if is_negated(source, literal)? {
+                        negations.push(literal.span());
+                        blanks.extend(frame(literal));
+                    }
                 }
             }
         }
-        Ok(Uncertain { plain: blanked(source, &blanks), statements })
+        Ok(Uncertain { plain: blanked(source, &blanks), statements, negations })
     }
 
-    /// Moves the facts of the statements out of the parsed `init`. What stays is the truth, to which one fact is added
-    /// of each `oneof` that has none there.
-    pub fn settle(self, init: &mut Vec<Init>) -> Vec<Statement> {
-        let mut statements = self.statements;
+    /// Moves the facts of the statements out of the parsed `init`. What stays is the truth, to which facts are added
+    /// until each statement holds. `source` is the problem as written.
+    pub fn settle(self, init: &mut Vec<Init>, source: &Source) -> Result<Vec<Statement>, WorldError> {
+        let Uncertain { mut statements, negations, .. } = self;
         if statements.is_empty() {
-            return statements;
+            return Ok(statements);
         }
         let mut stated = BTreeSet::new();
         init.retain(|item| {
             let Init::Fact(fact) = item else { return true };
             let place = fact.predicate.span().start;
-            let next = statements.partition_point(|statement| statement.span.end <= place);
-            let around = statements.get_mut(next).filter(|statement| statement.span.start <= place);
-            let is_stated = around.is_none();
-            around.map_or(&mut stated, |statement| &mut statement.facts).insert(fact.clone());
-            is_stated
+            let Some(at) = around(&statements, |statement| statement.span, place) else {
+                stated.insert(fact.clone());
+                return true;
+            };
+            let holds = around(&negations, |span| *span, place).is_none();
+            statements[at].literals.insert((fact.clone(), holds));
+            false
         });
-        for statement in &statements {
-            if statement.is_one_of && statement.facts.is_disjoint(&stated) {
-                let drawn = draw(&statement.facts).cloned();
+        find_groups(&mut statements);
+        let constraining = statements.iter().filter(|statement| statement.kind != Kind::Unknown);
+        let (groups, clauses): (Vec<_>, Vec<_>) = constraining.partition(|statement| statement.is_group);
+        for group in groups {
+            if !group.facts().any(|fact| stated.contains(fact)) {
+                let drawn = draw(group).cloned();
                 stated.extend(drawn.clone());
                 init.extend(drawn.map(Init::Fact));
             }
         }
-        statements
+        let further = further_facts(&clauses, &stated).map_err(|why| {
+            let (message, help) = match why {
+                NoTruth::Contradiction => (
+                    "no state satisfies the `oneof`s and `or`s from here on, together with the plain facts",
+                    "correct them, or leave out the plain facts that they name",
+                ),
+                NoTruth::TooHard => (
+                    "no state was found that satisfies the `oneof`s and `or`s from here on",
+                    "state the true facts in :init, and write `(unknown ...)` for each fact in place of these",
+                ),
+            };
+            unsupported(source, clauses[0].span, message, help)
+        })?;
+        init.extend(further.into_iter().map(Init::Fact));
+        Ok(statements)
     }
 }
 
+/// The position of the item that contains a place, among items in the order of the text.
+fn around<T>(items: &[T], span: impl Fn(&T) -> Span, place: u32) -> Option<usize> {
+    let next = items.partition_point(|item| span(item).end <= place);
+    items.get(next).filter(|item| span(item).start <= place).map(|_| next)
+}
+
 /// By the FNV-1a hash of the facts' text, so that every process draws the same.
-fn draw(facts: &BTreeSet<GroundAtom>) -> Option<&GroundAtom> {
-    let text = String::from_iter(facts.iter().map(ToString::to_string)).to_ascii_lowercase();
+fn draw(group: &Statement) -> Option<&GroundAtom> {
+    let text = String::from_iter(group.facts().map(ToString::to_string)).to_ascii_lowercase();
     let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);
     // The low bits depend only on the low bits of the text.
-    facts.iter().nth(((hash >> 32) as usize).checked_rem(facts.len())?)
+    group.facts().nth(((hash >> 32) as usize).checked_rem(group.literals.len())?)
 }
 
 /// The `(and …)` that contingent benchmarks put around the entries of `:init`, and the entries.
@@ -98,30 +127,27 @@ fn entries(file: &str) -> (Vec<Item<'_>>, Vec<Item<'_>>) {
     (conjunctions, entries)
 }
 
-/// A predicate may be called `unknown`; its arguments are no lists.
-fn is_statement(entry: &Item<'_>) -> bool {
-    (entry.has_head("oneof") || entry.has_head("unknown")) && has_lists(entry)
+/// What statement an entry is, if any. A predicate may be called `unknown`; its arguments are no lists.
+fn kind(entry: &Item<'_>) -> Option<Kind> {
+    let kinds = [("unknown", Kind::Unknown), ("oneof", Kind::OneOf), ("or", Kind::Or)];
+    let (_, kind) = kinds.into_iter().find(|(head, _)| entry.has_head(head))?;
+    has_lists(entry).then_some(kind)
 }
 
 fn has_lists(item: &Item<'_>) -> bool {
     item.items().iter().any(Item::is_list)
 }
 
-fn check(source: &Source, entry: &Item<'_>) -> Result<(), WorldError> {
-    if entry.has_head("or") && has_lists(entry) {
-        let help = "write `(oneof ...)` if exactly one of the facts holds, or else `(unknown ...)` for each";
-        return Err(unsupported(source, entry.span(), "general clauses are not supported", help));
-    }
-    if !is_statement(entry) {
-        return Ok(());
-    }
+/// Whether a part of a statement is a negated fact rather than a fact. Anything else is an error.
+fn is_negated(source: &Source, literal: &Item<'_>) -> Result<bool, WorldError> {
     let is_fact = |item: &Item<'_>| item.is_list() && !has_lists(item) && !item.has_head("=");
-    match entry.items().iter().skip(1).find(|item| !is_fact(item)) {
-        Some(item) => {
+    match &literal.items()[..] {
+        [head, fact] if head.is("not") && is_fact(fact) => Ok(true),
+        _ if is_fact(literal) => Ok(false),
+        _ => {
             let help = "write `(oneof (at box a) (at box b))` or `(unknown (open door))`";
-            Err(unsupported(source, item.span(), "only plain facts can be unknown", help))
+            Err(unsupported(source, literal.span(), "only facts and negated facts can be unknown", help))
         }
-        None => Ok(()),
     }
 }
 
@@ -134,5 +160,6 @@ fn frame(list: &Item<'_>) -> [Range<usize>; 2] {
 pub(super) fn occurs(file: &str) -> bool {
     // Most problems have neither word, and some are large.
     let lower = file.to_ascii_lowercase();
-    (lower.contains("oneof") || lower.contains("unknown")) && entries(file).1.iter().any(is_statement)
+    (lower.contains("oneof") || lower.contains("unknown"))
+        && entries(file).1.iter().any(|entry| kind(entry).is_some())
 }

@@ -36,34 +36,22 @@ pub(super) fn by_predicate(
         return Ok(BTreeMap::new());
     }
     let mut stated: BTreeMap<&Name, Stated<'_>> = BTreeMap::new();
-    let one_ofs = || statements.iter().filter(|statement| statement.is_one_of);
-    let mut group_of: BTreeMap<&GroundAtom, &BTreeSet<GroundAtom>> = BTreeMap::new();
     let truth = Facts::from_iter(true_facts(task));
-    // The only fact of a `oneof` is known.
-    for statement in one_ofs().filter(|statement| statement.facts.len() > 1) {
-        let facts = &statement.facts;
-        let refusal = |message: String, advice: &str| {
-            let help =
-                format!("{advice}; or write `(unknown ...)` for each fact instead, and state the true one");
-            unsupported(problem, statement.span, message, &help)
-        };
-        let Some(first) = facts.first().filter(|first| group_of.get(first) != Some(&facts)) else { continue };
-        if facts.iter().any(|fact| fact.predicate != first.predicate) {
-            let message = "a `oneof` across predicates is not supported".into();
-            return Err(refusal(message, "use one predicate with an argument for the case"));
-        }
-        if let Some(shared) = facts.iter().find(|fact| group_of.contains_key(fact)) {
-            return Err(refusal(format!("{shared} is in an earlier `oneof` too"), "list each fact once"));
-        }
-        if let [one, other, ..] = Vec::from_iter(facts.iter().filter(|fact| truth.contains(fact)))[..] {
+    let mut in_groups = Facts::new();
+    for statement in statements.iter().filter(|statement| statement.is_group) {
+        let facts = Facts::from_iter(statement.facts());
+        let Some(first) = facts.first().copied().filter(|first| !in_groups.contains(first)) else { continue };
+        in_groups.extend(&facts);
+        if let [one, other, ..] = Vec::from_iter(facts.intersection(&truth))[..] {
             let message = format!("two facts of this `oneof` are stated as true, {one} and {other}");
             return Err(unsupported(problem, statement.span, message, "state at most one of them in :init"));
         }
-        group_of.extend(facts.iter().map(|fact| (fact, facts)));
-        stated.entry(&first.predicate).or_default().groups.push(facts.iter().collect());
+        // The only fact of a `oneof` is known.
+        if facts.len() > 1 {
+            stated.entry(&first.predicate).or_default().groups.push(facts);
+        }
     }
-    let in_groups = BTreeSet::from_iter(one_ofs().flat_map(|statement| &statement.facts));
-    for fact in statements.iter().flat_map(|statement| &statement.facts) {
+    for fact in statements.iter().flat_map(Statement::facts) {
         if !in_groups.contains(fact) {
             stated.entry(&fact.predicate).or_default().independent.insert(fact);
         }

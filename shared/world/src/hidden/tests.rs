@@ -184,6 +184,30 @@ fn a_oneof_is_any_listed_set_of_one_predicate() {
 }
 
 #[test]
+fn statements_that_share_facts_get_a_truth_that_satisfies_all_and_make_no_group() {
+    let statements = "(oneof (tote-at t2 a) (tote-at t2 b)) (oneof (tote-at t2 b) (blocked a b))
+        (or (not (tote-at t2 a)) (blocked b a) (not (blocked a b)))";
+    let actions = format!("{LOOK} {PEEK}");
+    for (stated, totes, blocked) in [
+        ("(tote-at t2 b)", "(tote-at t2 b)", vec![]),
+        ("(blocked a b)", "(tote-at t2 a)", vec!["(blocked a b)", "(blocked b a)"]),
+    ] {
+        let world = world("", &[(";ACTIONS", &actions), (";INIT", &format!("{stated} {statements}"))]);
+        assert_eq!(truth(&world, "tote-at"), ["(tote-at t1 b)", totes]);
+        assert_eq!(truth(&world, "blocked"), blocked);
+        assert_eq!(world.hidden.group(&GroundAtom::new("tote-at", ["t2", "a"])), None);
+    }
+}
+
+#[test]
+fn a_contingent_domain_need_not_declare_a_type_that_has_objects() {
+    let undeclared = ("- thing place)", "- thing)");
+    world("", &[undeclared, (";ACTIONS", LOOK)]);
+    refused("", &[undeclared], "place");
+    refused("", &[(";ACTIONS", &LOOK.replace("- place", "- plaec"))], "plaec");
+}
+
+#[test]
 fn a_section_may_say_when_listed_facts_are_seen() {
     let edits = [
         ("(:init", "(:init (and"),
@@ -202,11 +226,10 @@ fn a_section_may_say_when_listed_facts_are_seen() {
 fn notation_that_is_out_of_scope_is_refused_where_it_stands() {
     let group = "(oneof (tote-at t2 a) (tote-at t2 b))";
     for (init, expected) in [
-        (format!("{group} (or (near a) (near b))"), "general clauses"),
-        (format!("{group} (oneof (tote-at t2 b) (tote-at t2 c))"), "(tote-at t2 b) is in an earlier `oneof`"),
+        (format!("{group} (or (near a) (near b))"), "`near`, unknown in :init, is never seen"),
+        (format!("{group} (or (not (tote-at t2 a))) (or (not (tote-at t2 b)))"), "no state satisfies"),
         (format!("{group} (tote-at t2 a) (tote-at t2 b)"), "two facts of this `oneof`"),
-        ("(oneof (tote-at t2 a) (near a))".into(), "across predicates"),
-        ("(oneof (near a) (not (near b)))".into(), "only plain facts"),
+        ("(oneof (near a) (and (near b) (near c)))".into(), "only facts and negated facts"),
         ("(unknown (near a))".into(), "`near`, unknown in :init, is never seen"),
         ("(unknown (tote-at t2 nowhere))".into(), "problem.pddl:3:24"),
     ] {
