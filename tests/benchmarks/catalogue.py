@@ -99,6 +99,23 @@ BENCHMARKS = {
         higher=("survivors that keep their plans",),
         times=("death to new plan, s",),
     ),
+    "processes": Benchmark(
+        "1,000 and 3,000 robot processes, beside as many starts of the program",
+        f"{TEAMS}/large.py processes",
+        times=("CPU, s",),
+    ),
+    "workers": Benchmark(
+        "1,000 to 10,000 robots in four processes, beside a greedy dispatcher",
+        f"{TEAMS}/large.py workers",
+        lower=("makespan",),
+        times=("CPU, s",),
+    ),
+    "takeover": Benchmark(
+        "10,000 robots of which a quarter is killed, and the report",
+        f"{TEAMS}/large.py takeover",
+        higher=("jobs done",),
+        times=("run, s",),
+    ),
     "household": Benchmark(
         "one instruction for 3 to 100 robots", f"{TEAMS}/measure.py household", lower=("makespan",), times=("CPU, s",)
     ),

@@ -1,5 +1,6 @@
 //! What is measured of a rally from outside: memory, times, and what is left behind.
 
+use std::ops::Range;
 use std::path::Path;
 use std::time::Duration;
 
@@ -72,13 +73,32 @@ pub fn private_kib(pid: u32) -> Result<f64, Failure> {
     Ok(private.filter_map(|l| l.split_whitespace().nth(1)?.parse::<f64>().ok()).sum())
 }
 
+/// A process's proportional set size with its page tables, in KiB; `None` if it has ended.
+pub fn proportional_kib(pid: u32) -> Option<f64> {
+    let field = |file: &str, key: &str| {
+        let text = std::fs::read_to_string(format!("/proc/{pid}/{file}")).ok()?;
+        text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse::<f64>().ok()
+    };
+    Some(field("smaps_rollup", "Pss:")? + field("status", "VmPTE:")?)
+}
+
 /// Processor time that this process's ended children have used, user and system: `proc_pid_stat(5)`, fields
 /// 16 and 17, in ticks of which Linux shows a hundred a second.
 pub fn cpu_of_children() -> Duration {
+    cpu_in_fields(16..18)
+}
+
+/// The same with this process's own, which is in fields 14 and 15.
+pub fn cpu_with_children() -> Duration {
+    cpu_in_fields(14..18)
+}
+
+fn cpu_in_fields(numbers: Range<usize>) -> Duration {
     let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
     // The name before it, in parentheses, may hold anything.
     let fields = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
-    let ticks: u64 = fields.skip(13).take(2).filter_map(|f| f.parse::<u64>().ok()).sum();
+    let ticks: u64 =
+        fields.skip(numbers.start - 3).take(numbers.len()).filter_map(|f| f.parse::<u64>().ok()).sum();
     Duration::from_millis(ticks * 10)
 }
 
@@ -115,6 +135,7 @@ mod tests {
     #[test]
     fn this_process_has_memory_of_its_own() {
         assert!(private_kib(std::process::id()).expect("/proc is there") > 0.0);
+        assert!(proportional_kib(std::process::id()) > Some(0.0) && proportional_kib(0).is_none());
         assert_eq!(alive(&[std::process::id(), 0]), 1);
     }
 }

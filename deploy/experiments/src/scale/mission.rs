@@ -1,15 +1,18 @@
 //! The whole system at growing team sizes: the real coordinator and robots carry out a mission, several times a size.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use lamma_bus::process::thread_time;
 use lamma_coordinator::result::{OutcomeKind, RunResult};
 use lamma_plot::{Axes, Chart, ErrorBar, Series};
 use lamma_protocol::Node;
 use lamma_protocol::message::{Event, EventKind};
 use lamma_team::error::Failure;
 use lamma_team::launch::launch;
+use lamma_team::record::ProcessRecord;
 use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::watch::Watcher;
@@ -17,7 +20,8 @@ use lamma_team::{Transport, exit};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::measure::cpu_of_children;
+use super::MEMORY_SAMPLES;
+use super::measure::{cpu_with_children, proportional_kib};
 use crate::statistics::Mean;
 use crate::table::{self, Table};
 
@@ -39,57 +43,99 @@ pub struct Sample {
     messages: Option<f64>,
     coordinator_mib: Option<f64>,
     cpu_s: f64,
+    #[serde(default)]
+    memory_kib: Option<f64>,
 }
 
 /// What is measured: JSON key, heading, digits shown, and the value.
 type Figure = (&'static str, &'static str, usize, fn(&Sample) -> Option<f64>);
 
-const FIGURES: [Figure; 6] = [
+const FIGURES: [Figure; 8] = [
     ("first_step_s", "first step, s", 2, |run| run.first_step_s),
     ("makespan", "makespan", 1, |run| run.makespan),
     ("messages", "messages", 0, |run| run.messages),
     ("coordinator_mib", "coordinator, MiB", 1, |run| run.coordinator_mib),
     ("start_s", "joining, s", 2, |run| Some(run.start_s)),
     ("cpu_s", "CPU, s", 2, |run| Some(run.cpu_s)),
+    ("cpu_ms_per_robot", "CPU per robot, ms", 2, |run| Some(1e3 * run.cpu_s / f64::from(run.agents))),
+    ("kib_per_robot", "memory per robot, KiB", 0, |run| Some(run.memory_kib? / f64::from(run.agents))),
 ];
 
-/// How many of the figures are plotted.
-const PLOTTED: usize = 4;
+/// The figures that are not plotted.
+const ONLY_IN_TABLES: [&str; 2] = ["start_s", "cpu_s"];
 
-/// Notes when the launcher hears of the first step.
-struct FirstStep(Option<Instant>);
+/// Notes when the launcher hears of the first step, and the memory of the launcher and the robots.
+#[derive(Default)]
+struct Observer {
+    first_step: Option<Instant>,
+    is_half_done: bool,
+    robot_pids: Vec<u32>,
+    /// The most that was seen.
+    memory_kib: Option<f64>,
+    /// What looking has cost.
+    cpu: Duration,
+}
 
-impl Watcher for FirstStep {
+impl Observer {
+    fn look_at_memory(&mut self) {
+        let before = thread_time();
+        let every = self.robot_pids.len().div_ceil(MEMORY_SAMPLES).max(1);
+        let robots = Mean::of(self.robot_pids.iter().step_by(every).filter_map(|pid| proportional_kib(*pid)));
+        let launcher = proportional_kib(std::process::id());
+        self.cpu += thread_time() - before;
+        let Some((launcher, robots)) = launcher.zip(robots) else { return };
+        let kib = launcher + robots.mean * self.robot_pids.len() as f64;
+        self.memory_kib = Some(self.memory_kib.map_or(kib, |most| most.max(kib)));
+    }
+}
+
+impl Watcher for Observer {
+    fn started(&mut self, processes: &[ProcessRecord]) {
+        let robots = processes.iter().filter(|process| process.role == "robot");
+        self.robot_pids = BTreeSet::from_iter(robots.map(|process| process.pid)).into_iter().collect();
+    }
+
     fn event(&mut self, event: &Event) {
-        if matches!(event.kind, EventKind::Step { .. }) {
-            self.0.get_or_insert_with(Instant::now);
+        match event.kind {
+            EventKind::Step { done, total } => {
+                self.first_step.get_or_insert_with(Instant::now);
+                if !self.is_half_done && 2 * done >= total {
+                    self.is_half_done = true;
+                    self.look_at_memory();
+                }
+            }
+            EventKind::Phase => self.look_at_memory(),
+            _ => {}
         }
     }
 }
 
 /// Runs the mission once. Nothing else of this process may run meanwhile, or its CPU time is counted too.
 pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, Failure> {
+    let cpu_before = cpu_with_children();
     let (agents, seed, world) = (spec.team_size(), spec.seed, Arc::new(spec.world()?));
     let spec = RunSpec { id: format!("scale-{}-{agents}-{seed}", std::process::id()), ..spec };
-    let (start, cpu_before, mut first) = (Instant::now(), cpu_of_children(), FirstStep(None));
-    let result = match launch(spec, world, bus, folder, &mut first) {
+    let (start, mut observer) = (Instant::now(), Observer::default());
+    let result = match launch(spec, world, bus, folder, &mut observer) {
         Ok(launched) => RunResult::clone(&launched.result),
         Err(failure) if failure.code == exit::BAD_INPUT => return Err(failure),
         // The size at which the host gives out is a result.
         Err(failure) => RunResult::unfinished(OutcomeKind::Error, failure.text),
     };
     let [coordinator, simulator] = [Node::Coordinator, Node::Simulator].map(|node| Usage::read(folder, node));
+    let peak_kib = |usage: Option<Usage>| Some(usage?.peak_kib? as f64);
     Ok(Sample {
         agents,
         seed,
         outcome: result.outcome,
         run_dir: folder.file_name().unwrap_or_default().to_string_lossy().into_owned(),
         start_s: result.time_ms.start / 1e3,
-        first_step_s: first.0.map(|at| (at - start).as_secs_f64()),
+        first_step_s: observer.first_step.map(|at| (at - start).as_secs_f64()),
         makespan: (result.outcome == OutcomeKind::Success).then_some(result.plan.makespan),
         messages: coordinator.zip(simulator).map(|(a, b)| (a.messages + b.messages) as f64),
-        coordinator_mib: coordinator.and_then(|usage| usage.peak_kib).map(|kib| kib as f64 / 1024.0),
-        cpu_s: cpu_of_children().saturating_sub(cpu_before).as_secs_f64(),
+        coordinator_mib: peak_kib(coordinator).map(|kib| kib / 1024.0),
+        cpu_s: cpu_with_children().saturating_sub(cpu_before + observer.cpu).as_secs_f64(),
+        memory_kib: [observer.memory_kib, peak_kib(coordinator), peak_kib(simulator)].into_iter().sum(),
         reason: result.reason,
     })
 }
@@ -139,6 +185,7 @@ pub fn table(samples: &[Sample], title: String) -> Table {
         notes: vec![
             "means of the successful runs with 95 % intervals; first step: from the launch of the processes".into(),
             "messages: published and received by coordinator and simulator; MiB: peak resident; CPU: all processes".into(),
+            "memory: peak resident of coordinator and simulator, and proportional set size with page tables of the others".into(),
         ],
         ..Table::default()
     }
@@ -163,7 +210,9 @@ pub fn csv(samples: &[Sample], partial: bool) -> String {
 pub fn svg(samples: &[Sample], partial: bool) -> String {
     let name = if partial { "mean, 95 % interval (PARTIAL)" } else { "mean, 95 % interval" };
     let (mut charts, mut bars) = (Vec::new(), Vec::new());
-    for (chart, (_, title, _, of)) in FIGURES.into_iter().take(PLOTTED).enumerate() {
+    for (chart, (_, title, _, of)) in
+        FIGURES.into_iter().filter(|(key, ..)| !ONLY_IN_TABLES.contains(key)).enumerate()
+    {
         let means = || Size::all(samples).filter_map(|size| Some((f64::from(size.agents()), size.mean(of)?)));
         bars.extend(
             means().filter_map(|(x, mean)| Some(ErrorBar { chart, series: 0, x, range: mean.interval? })),

@@ -37,6 +37,20 @@ fn workers_host_many_robots_each() {
     check_scale(&Folder::new("scale-workers"), &["--workers", "3"], 3);
 }
 
+/// Such a team repeats its messages less often, and its robots keep no frame.
+#[test]
+fn a_large_team_in_workers_has_its_costs_for_each_robot_measured() {
+    let folder = Folder::new("scale-large");
+    let sizes = ["--agents=120", "--goals-per-robot=1", "--workers=2", "--repeats=1"];
+    let args =
+        [&["scale", "--example=warehouse", "--format=json"], &sizes[..], &["--", "--effort=quick"]].concat();
+    let (code, result) = json(&output(&folder, &args));
+    assert_eq!(code, 0, "{result:#}");
+    let mean = |key: &str| result["levels"][0][key]["mean"].as_f64().unwrap();
+    assert!((mean("cpu_ms_per_robot") * 120.0 - mean("cpu_s") * 1e3).abs() < 1.0, "{result:#}");
+    assert!(mean("kib_per_robot") * 120.0 > mean("coordinator_mib") * 1024.0, "{result:#}");
+}
+
 /// The same household run with all robots in two processes: the same plan, whoever hosts the robots.
 #[test]
 fn a_run_with_workers_makes_the_same_plan() {
