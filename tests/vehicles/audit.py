@@ -92,13 +92,16 @@ def false_moves(logs: Mapping[str, Log], moves: Mapping[str, Sequence[str]]) -> 
 
 
 def least_distance(logs: Mapping[str, Log]) -> tuple[float, str]:
-    """Between any two vehicles at any time, each at the position that it has logged last; and who they were."""
-    samples = [(entry["t"], vehicle, (entry["x"], entry["y"])) for vehicle, log in logs.items() for entry in log if "x" in entry]
+    """Between any two vehicles on one map at any time, each at the position that it has logged last; and who they were."""
+    samples = [(entry, vehicle) for vehicle, log in logs.items() for entry in log if "x" in entry]
+    maps: dict[str, str | None] = {}
     positions: dict[str, tuple[float, float]] = {}
     least = (math.inf, "")
-    for _, vehicle, position in sorted(samples, key=lambda sample: sample[0]):
-        positions[vehicle] = position
+    for entry, vehicle in sorted(samples, key=lambda sample: sample[0]["t"]):
+        positions[vehicle] = position = (entry["x"], entry["y"])
+        maps[vehicle] = entry.get("map")
         for other, there in positions.items():
-            if other != vehicle and math.dist(position, there) < least[0]:
+            is_apart = None not in (maps[vehicle], maps[other]) and maps[vehicle] != maps[other]
+            if other != vehicle and not is_apart and math.dist(position, there) < least[0]:
                 least = (math.dist(position, there), f"{vehicle} and {other} near {position[0]:.1f} {position[1]:.1f}")
     return least

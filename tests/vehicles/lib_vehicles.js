@@ -2,7 +2,7 @@
 "use strict";
 const fs = require("fs");
 const vda = require("vda-5050-lib");
-const { start } = require("../../deploy/vda5050/virtual/vehicles.js");
+const { Obliging, start } = require("../../deploy/vda5050/virtual/vehicles.js");
 
 const settings = JSON.parse(process.argv[2]);
 
@@ -11,7 +11,7 @@ class Logging extends vda.AgvController {
     const file = `${settings.logs}/${this.agvId.serialNumber}.jsonl`;
     const log = (entry) => fs.appendFileSync(file, JSON.stringify({ t: Date.now() / 1000, ...entry }) + "\n");
     this.statuses ??= new Map();
-    if (changes.agvPosition) log({ x: changes.agvPosition.x, y: changes.agvPosition.y });
+    if (changes.agvPosition) log({ x: changes.agvPosition.x, y: changes.agvPosition.y, map: changes.agvPosition.mapId });
     if (changes.lastNodeId) log({ node: changes.lastNodeId });
     for (const { actionId, actionType, actionStatus } of changes.actionStates ?? []) {
       if (actionType !== "stateRequest" && this.statuses.get(actionId) !== actionStatus) {
@@ -57,4 +57,5 @@ class Braking extends vda.VirtualAgvAdapter {
   }
 }
 
-start(settings, Logging, settings.acceleration ? Braking : settings.loaded ? Loaded : vda.VirtualAgvAdapter);
+const plain = settings.changes_maps ? Obliging : vda.VirtualAgvAdapter;
+start(settings, Logging, settings.acceleration ? Braking : settings.loaded ? Loaded : plain);

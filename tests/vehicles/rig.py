@@ -138,8 +138,9 @@ class Rig(ExitStack):
             raise AssertionError(f"lamma {args} has the exit code {done.returncode}:\n{done.stdout}{done.stderr}")
         return done.stdout + done.stderr
 
-    def up(self, *executors: str) -> Team:
+    def up(self, *executors: str, equipment: str | None = None) -> Team:
         flags = [word for executor in executors or [self.url] for word in ("--executor", executor)]
+        flags += ["--equipment", equipment] if equipment else []
         self.callback(self.end_team)
         self.lamma("up", "--world", self.world, "--run-dir", self.run, *flags)
         return Team(self.run)

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
-use lamma_pddl::{Name, parse_ground_atom};
+use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
 use lamma_planner::timed::{Footprint, Target, TimedAction, TimedInterpreter, Use};
@@ -12,7 +12,7 @@ use lamma_protocol::internal::Stage;
 use lamma_protocol::message::Request;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{Act, AgentId};
+use lamma_protocol::{Act, AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
 
 use crate::observation::Observation;
@@ -48,6 +48,9 @@ pub(crate) struct Begun {
     /// The state has changed outside the plan since it was checked, so its effects may meet observed facts.
     #[serde(default)]
     pub is_disturbed: bool,
+    /// Of a step that encloses others: those that have failed meanwhile and were repeated, once for each time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repetitions: Vec<(AgentId, StepIndex)>,
 }
 
 impl OpenStep {
@@ -93,11 +96,6 @@ impl OpenStep {
     /// Whether a step with this footprint must not run beside it.
     pub fn conflicts_with(&self, other: &Footprint) -> bool {
         lamma_planner::internal::clash(&self.reserved, other)
-    }
-
-    /// Whether one of these robots acts or takes part in it.
-    pub fn involves(&self, robots: &[Name]) -> bool {
-        self.action.act().args.iter().any(|arg| robots.contains(arg))
     }
 }
 

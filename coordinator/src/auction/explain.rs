@@ -1,7 +1,8 @@
 //! Who does what and why, read from the plan that is carried out.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use lamma_planner::GroundAct;
 use lamma_protocol::StepIndex;
 
 use super::market::Market;
@@ -11,7 +12,7 @@ use crate::plan::allocation::{Allocation, PackageSpec};
 use crate::plan::award::Award;
 use crate::plan::lots::Lot;
 use crate::plan::request::Planned;
-use crate::plan::team_plan::{PackageEnd, TeamPlan};
+use crate::plan::team_plan::{PackageEnd, TeamPlan, ground_act};
 
 impl Market<'_> {
     pub fn explain(&self, plan: Plan, declined: Vec<Declined>) -> Planned {
@@ -118,14 +119,23 @@ impl Market<'_> {
         Vec::from_iter(lots.iter().map(|&lot| self.task.lots[lot].subgoal).collect::<BTreeSet<_>>())
     }
 
-    /// A job is a robot's consecutive steps for the same lots.
-    fn ends(&self, Plan { steps, trace, .. }: &Plan) -> Vec<PackageEnd> {
+    /// A job is a robot's consecutive steps for the same lots, or one step of the equipment.
+    fn ends(&self, Plan { steps, trace, schedule, .. }: &Plan) -> Vec<PackageEnd> {
+        let team = &self.model.team;
         let mut own: BTreeMap<usize, Vec<&BTreeSet<usize>>> = BTreeMap::new();
-        steps
-            .iter()
-            .zip(&trace.serves)
-            .for_each(|(step, lots)| own.entry(step.agent).or_default().push(lots));
+        let mut of_equipment: BTreeMap<&GroundAct, VecDeque<&BTreeSet<usize>>> = BTreeMap::new();
+        for (step, lots) in steps.iter().zip(&trace.serves) {
+            match team.is_equipment_action(&step.action.act.action) {
+                true => of_equipment.entry(&step.action.act).or_default().push_back(lots),
+                false => own.entry(step.agent).or_default().push(lots),
+            }
+        }
         let mut ends = Vec::new();
+        for step in schedule.timeline.iter().filter(|step| team.is_channel(step.member)) {
+            let lots = of_equipment.get_mut(&ground_act(&step.act)).and_then(VecDeque::pop_front);
+            let subgoals = lots.map(|lots| self.subgoals_of(lots)).unwrap_or_default();
+            ends.push(PackageEnd { subgoals, member: step.member, done: step.index.next(), idle: false });
+        }
         for (member, served) in own {
             let mut done = StepIndex(0);
             for job in served.chunk_by(|a, b| a == b) {

@@ -16,6 +16,7 @@ use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::site::Site;
 use crate::mission::bans::Ban;
 use crate::operations::{Errand, FULL, Offer, Stage, like};
+use crate::team::equipment::Channels;
 
 /// How often a refill that adds a fixed amount is repeated at most.
 const MOST_REFILLS: usize = 100;
@@ -116,6 +117,15 @@ enum Mode {
 }
 
 impl ProjectedFloor<'_> {
+    /// Where the equipment's steps can go.
+    fn channels(&self) -> Channels {
+        let is_working =
+            |channel: &usize| self.availability.get(*channel).is_some_and(|it| it.duty == Duty::Working);
+        let working = self.semantics.team.channels().filter(is_working);
+        let (busy, idle) = working.partition(|&channel| self.availability[channel].busy_for > 0.0);
+        Channels { idle, busy }
+    }
+
     /// The step with this robot in the place of the empty name, or else as its actor. `None` if the actor lacks the skill.
     fn action(&self, robot: RobotId, act: &GroundAct) -> Option<GroundAction> {
         let mut own = act.clone();
@@ -124,7 +134,8 @@ impl ProjectedFloor<'_> {
         let team = self.semantics.team;
         let actor = if position == 0 { self.site.member(robot) } else { team.member(&own.args[0])? };
         let is_able = team.members.get(actor)?.can(&act.action)
-            && (position == 0 || self.availability.get(actor)?.duty.moves());
+            && (position == 0 || self.availability.get(actor)?.duty.moves())
+            && (!team.is_equipment_action(&act.action) || !self.channels().is_empty());
         is_able.then(|| self.semantics.interpreter.instantiate(&own).ok())?
     }
 
@@ -402,7 +413,11 @@ impl ProjectedFloor<'_> {
         };
         self.outcome.changes_map |= kind == Kind::Work && trial.changed().any(is_of_map);
         let mission = job.and_then(|job| self.jobs.get(&job)).map(|job| job.mission);
-        let committed = self.projection.commit(self.semantics.team, trial, mission, kind);
+        let is_equipment =
+            |(act, ..): &(GroundAct, _, _)| self.semantics.team.is_equipment_action(&act.action);
+        let channels =
+            if trial.steps.iter().any(is_equipment) { self.channels() } else { Channels::default() };
+        let committed = self.projection.commit(self.semantics.team, &channels, trial, mission, kind);
         // A real robot takes its time for an instantaneous action too.
         let time = committed.iter().map(|step| if step.duration > 0.0 { step.duration } else { 1.0 }).sum();
         self.outcome.committed.extend(committed);

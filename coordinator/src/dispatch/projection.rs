@@ -20,6 +20,7 @@ use super::rules::{Restraints, Rules};
 use crate::mission::bans::Ban;
 use crate::plan::team_plan::ground_act;
 use crate::team::Team;
+use crate::team::equipment::Channels;
 
 /// What the actions of a team mean, among its present objects.
 #[derive(Clone, Copy)]
@@ -281,15 +282,27 @@ impl Projection {
         }
     }
 
-    /// Gives the steps of a trial to their robots.
-    pub fn commit(&mut self, team: &Team, trial: Trial, mission: Option<u64>, kind: Kind) -> Vec<Committed> {
+    /// Gives the steps of a trial to their robots, or to channels of the equipment.
+    pub fn commit(
+        &mut self,
+        team: &Team,
+        channels: &Channels,
+        trial: Trial,
+        mission: Option<u64>,
+        kind: Kind,
+    ) -> Vec<Committed> {
         let mut committed = Vec::new();
         for (act, footprint, duration) in trial.steps {
             let mut robots = act.args.iter().filter_map(|arg| team.member(arg)).map(|it| AgentId(it as u16));
-            let Some(agent) = robots.next() else { continue };
+            let Some(robot) = robots.next() else { continue };
+            let channel = team.is_equipment_action(&act.action).then(|| self.freest(channels)).flatten();
+            let agent = channel.unwrap_or(robot);
             let index = StepIndex(self.ends[agent.index()].len() as u32);
             let partners = Vec::from_iter(robots.filter(|&partner| partner != agent));
-            let gates = self.gates(Gate { agent, done: index.next() }, &footprint, &partners);
+            // A door opens, and a lift comes, while the robot takes its last step before it, and no sooner.
+            let done = StepIndex(self.ends[robot.index()].len().saturating_sub(1) as u32);
+            let approach = channel.map(|_| Gate { agent: robot, done });
+            let gates = self.gates(Gate { agent, done: index.next() }, &footprint, &partners, approach);
             let awaited =
                 gates.iter().filter_map(|gate| self.ends[gate.agent.index()].get(gate.done.index() - 1));
             let start = awaited.chain(self.ends[agent.index()].last()).copied().fold(0.0, f64::max);
@@ -308,9 +321,22 @@ impl Projection {
         committed
     }
 
+    /// The channel with the fewest steps that have not ended.
+    fn freest(&self, channels: &Channels) -> Option<AgentId> {
+        let pending = |channel: usize| Some(self.ends[channel].len().saturating_sub(self.done[channel]));
+        channels.choose(0, pending).map(|channel| AgentId(channel as u16))
+    }
+
     /// What a step waits for, which opens the gate `own`.
-    fn gates(&mut self, own: Gate, footprint: &Footprint, partners: &[AgentId]) -> Vec<Gate> {
+    fn gates(
+        &mut self,
+        own: Gate,
+        footprint: &Footprint,
+        partners: &[AgentId],
+        extra: Option<Gate>,
+    ) -> Vec<Gate> {
         let mut gates = self.order.append(footprint, own);
+        gates.extend(extra);
         let occurrences = self.rules.occurrences(written(footprint), &self.state);
         gates.extend(self.rules.append(own, occurrences, &self.state));
         gates.extend(self.joined.remove(&own.agent));

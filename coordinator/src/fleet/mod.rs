@@ -1,6 +1,7 @@
 //! The fleet: members, liveness and the world state. It outlives every mission.
 
 mod fact_table;
+pub(crate) mod members;
 pub(crate) mod patience;
 pub(crate) mod roster;
 pub(crate) mod tempo;
@@ -17,7 +18,7 @@ use lamma_protocol::{AgentId, Epoch, Revision, StepIndex, Tick};
 
 use crate::fleet::world_view::WorldView;
 use crate::team::Team;
-use roster::Roster;
+use members::Members;
 use tempo::Tempo;
 
 /// The coordinator's state that belongs to no mission.
@@ -25,7 +26,7 @@ use tempo::Tempo;
 pub(crate) struct Fleet {
     /// The team stays up between missions.
     pub standing: bool,
-    pub roster: Roster,
+    pub roster: Members,
     /// When each robot last reported.
     pub heard_at: BTreeMap<AgentId, Tick>,
     pub view: WorldView,
@@ -70,7 +71,7 @@ impl Fleet {
     pub fn new(members: usize) -> Self {
         Fleet {
             standing: false,
-            roster: Roster::new(members),
+            roster: Members::new(members),
             heard_at: BTreeMap::new(),
             view: WorldView::default(),
             seen_at: Tick(0),

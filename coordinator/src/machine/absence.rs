@@ -7,8 +7,29 @@ use lamma_protocol::message::EventKind;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
+use crate::plan::team_plan::TeamPlan;
 
 impl Coordinator {
+    /// Tells the robots of its team from the channels of the equipment.
+    pub(crate) fn note_channels(&mut self) {
+        self.fleet.roster.set_channels(self.config.team.channels());
+    }
+
+    /// Why a plan cannot be carried out, if it needs equipment that takes no steps.
+    pub(crate) fn missing_equipment(&self, plan: &TeamPlan) -> Option<String> {
+        let roster = &self.fleet.roster;
+        let used = self
+            .config
+            .team
+            .channels()
+            .filter(|&channel| plan.steps.get(channel).is_some_and(|it| !it.is_empty()));
+        used.map(|channel| AgentId(channel as u16)).find_map(|agent| {
+            let unavailable = || Some(format!("is not available: {}", roster.unavailable.get(&agent)?));
+            let why = roster.lost_reason(agent).map(String::from).or_else(unavailable)?;
+            Some(format!("the plan needs the equipment, which {why}"))
+        })
+    }
+
     /// Call before settling for less than the goal. True if a lost robot may still return: the coordinator then
     /// waits, and plans again when the robot is back or the timeout has passed. Also true if a failing action gets
     /// another try.
@@ -21,7 +42,11 @@ impl Coordinator {
         if absent.is_empty() || timeout == 0 || self.fleet.standing {
             return false;
         }
-        let names: Vec<String> = absent.iter().map(|agent| self.name_of(*agent)).collect();
+        let names: Vec<String> = absent
+            .iter()
+            .filter(|agent| !self.fleet.roster.is_further_channel(**agent))
+            .map(|agent| self.name_of(*agent))
+            .collect();
         self.enter(Phase::Waiting);
         let (names, seconds) = (names.join(", "), timeout as f64 / 1e3);
         self.event(EventKind::Note, format!("no plan without {names}: waiting up to {seconds} s"));
@@ -42,10 +67,14 @@ impl Coordinator {
         }
         for (agent, why) in unavailable.iter().filter(|(agent, _)| !before.contains_key(agent)) {
             self.fleet.roster.awaits_unavailable = true;
-            self.fault(format!("{} is not available: {why}", self.name_of(*agent)));
+            if !self.fleet.roster.is_further_channel(*agent) {
+                self.fault(format!("{} is not available: {why}", self.name_of(*agent)));
+            }
         }
         for agent in before.keys().filter(|agent| !unavailable.contains_key(agent)) {
-            self.recovery(format!("{} is available again", self.name_of(*agent)));
+            if !self.fleet.roster.is_further_channel(*agent) {
+                self.recovery(format!("{} is available again", self.name_of(*agent)));
+            }
         }
         if !self.fleet.standing && (self.phase.has_plan() || matches!(self.phase, Phase::Waiting)) {
             self.begin_epoch();

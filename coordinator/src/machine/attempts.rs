@@ -6,6 +6,7 @@ use lamma_pddl::ast::Condition;
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::attempt::is_obstructed;
 use lamma_protocol::internal::Stage;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
@@ -14,6 +15,7 @@ use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
 use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::ground_act;
+use crate::team::equipment::Channels;
 
 /// After so many failures in a row plans avoid a ground action.
 const FAILURES_TO_AVOID: u32 = 3;
@@ -106,12 +108,30 @@ impl Coordinator {
         self.doubt(|_| true).or_else(|| self.running_attempts().next().map(running))
     }
 
-    pub(crate) fn count_failure(&mut self, act: Act) {
-        let failures = self.mission.failures.entry(act.to_string()).or_default();
-        *failures += 1;
-        if *failures >= FAILURES_TO_AVOID {
-            self.mission.forbidden.insert(act);
+    pub(crate) fn count_failure(&mut self, act: Act, reason: &str) {
+        for act in self.config.team.equivalents(&act) {
+            let failures = self.mission.failures.entry(act.to_string()).or_default();
+            *failures = (*failures + 1).max(if is_obstructed(reason) { FAILURES_TO_AVOID } else { 0 });
+            if *failures >= FAILURES_TO_AVOID {
+                self.mission.forbidden.insert(act);
+            }
         }
+    }
+
+    /// An action has worked, so its failures are no longer in a row.
+    pub(crate) fn note_success(&mut self, act: &Act) {
+        if !self.mission.failures.is_empty() {
+            for act in self.config.team.equivalents(act) {
+                self.mission.failures.remove(&act.to_string());
+            }
+        }
+    }
+
+    /// Where the equipment's next steps can go.
+    pub(crate) fn channels(&self) -> Channels {
+        let is_busy = |channel: &usize| self.running_attempts().any(|it| it.agent.index() == *channel);
+        let (busy, idle) = self.fleet.roster.available_channels().into_iter().partition(is_busy);
+        Channels { idle, busy }
     }
 
     /// No plan avoids the failing actions. True if some have tries left, and planning starts again with them.

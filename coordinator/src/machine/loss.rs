@@ -14,7 +14,7 @@ impl Coordinator {
         }
         let reason = reason.into();
         let new = self.fleet.roster.lose(agent, reason.clone());
-        if new {
+        if new && !self.fleet.roster.is_further_channel(agent) {
             self.write(Entry::Lost { robot: self.name_of(agent), why: reason.clone() });
             self.fault(format!("{} {reason}", self.name_of(agent)));
         }

@@ -77,6 +77,7 @@ impl Coordinator {
         now: Tick,
     ) -> Result<Self, String> {
         let mut coordinator = Coordinator::new(config)?;
+        coordinator.note_channels();
         coordinator.journal.enabled = true;
         if let Some(record) = records.into_iter().last() {
             coordinator.now = now;

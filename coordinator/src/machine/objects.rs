@@ -7,6 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Init, TypedName};
 use lamma_planner::interpreter::InterpretError;
 use lamma_protocol::AgentId;
+use lamma_protocol::internal::is_channel;
 
 use crate::machine::Coordinator;
 use crate::team::{Member, Team};
@@ -35,9 +36,8 @@ impl Coordinator {
         let slots = changes.robots.iter().map(|robot| robot.agent.index() + 1).max().unwrap_or(0);
         team.members.extend((team.members.len()..slots).map(vacant));
         // Added robots take turns in their slots, and a name may come back in another.
-        for (slot, member) in
-            team.members.iter_mut().enumerate().filter(|(_, member)| !own.contains(&member.name))
-        {
+        let is_added = |member: &Member| !own.contains(&member.name) && !is_channel(member.name.as_str());
+        for (slot, member) in team.members.iter_mut().enumerate().filter(|(_, member)| is_added(member)) {
             *member = vacant(slot);
         }
         for robot in &changes.robots {
@@ -48,7 +48,8 @@ impl Coordinator {
             return self.fault(format!("the simulator's objects do not fit the domain: {error}"));
         }
 
-        let places = (0..).map(AgentId).zip(&team.members);
+        let places =
+            (0..).map(AgentId).zip(&team.members).filter(|(agent, _)| !team.is_channel(agent.index()));
         let vacant =
             places.filter(|(_, member)| !self.interpreter.has_object(&member.name)).map(|(agent, _)| agent);
         self.fleet.roster.reseat(team.members.len(), vacant.collect());

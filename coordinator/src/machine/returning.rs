@@ -19,8 +19,9 @@ impl Coordinator {
         }
         for agent in &back {
             self.fleet.heard_at.insert(*agent, self.now);
-            let name = self.name_of(*agent);
-            self.recovery(format!("{name} is back"));
+            if !self.fleet.roster.is_further_channel(*agent) {
+                self.recovery(format!("{} is back", self.name_of(*agent)));
+            }
         }
         // The other phases look at who is there when they end.
         if !back.is_empty() && (waiting || self.phase.has_plan()) {

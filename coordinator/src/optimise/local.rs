@@ -61,7 +61,7 @@ fn search(task: &DecomposedTask<'_>, plan: &Plan, is_scheduled: bool, countdown:
         Limits { time: countdown.left().map(|left| left / 2), memory_bytes: Some(MEMORY), expansions: None };
     let grounding = GroundLimits { instances: INSTANCES, ..limits.for_grounding(task.cancel) };
     JointTask::within(&model.team, &request.available, &request.state.facts, &goal, &grounding).ok()?;
-    let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now).ok()?;
+    let timed = TimedTask::of(task).ok()?;
     let actors = |act: &GroundAct| timed.actors(act);
     let one_at_a_time = Constraints::default().actors(&actors);
     let acts = plan.acts();

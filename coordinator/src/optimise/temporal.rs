@@ -37,8 +37,8 @@ pub(super) fn search(
     countdown: Countdown,
     expansions: Option<u64>,
 ) -> Result<Plan, NoAllocation> {
-    let (model, request) = (task.model, task.request);
-    let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now).map_err(gave_up)?;
+    let model = task.model;
+    let timed = TimedTask::of(task).map_err(gave_up)?;
     let actors = |act: &GroundAct| timed.actors(act);
     let one_at_a_time = Constraints::default().actors(&actors).instant(timed.instant());
     let attempt = |constraints, share: u32| {

@@ -40,10 +40,12 @@ impl Mode {
 
 pub(crate) type Accesses = BTreeSet<(Resource, Mode)>;
 
-/// The robots that a step keeps busy.
+/// The members that a step keeps busy. One of the equipment keeps none until it has its channel.
 pub(crate) fn occupied(model: &Model, step: &TeamStep) -> Accesses {
-    let partners = model.members_in(&step.action.act.args).filter(|_| model.partners_are_busy);
-    partners.chain([step.agent]).map(|member| (Resource::Robot(member), Mode::Exclusive)).collect()
+    let (team, act) = (&model.team, &step.action.act);
+    let partners = model.members_in(team.participants(act)).filter(|_| model.partners_are_busy);
+    let actor = (team.is_channel(step.agent) || !team.is_equipment_action(&act.action)).then_some(step.agent);
+    partners.chain(actor).map(|member| (Resource::Robot(member), Mode::Exclusive)).collect()
 }
 
 /// What a step relies on and really changes when it is done in this state.

@@ -28,7 +28,7 @@ pub(crate) mod timelines;
 pub(crate) mod trace;
 pub(crate) mod uncertainty;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, WorldState};
@@ -39,7 +39,7 @@ use model::Model;
 use order::{Demands, order};
 use task::DecomposedTask;
 use team_plan::{TeamPlan, ground_act, team_plan};
-use timed::ScheduleError;
+use timed::{ScheduleError, TimedTask};
 use trace::Trace;
 
 /// A valid plan for a [`DecomposedTask`].
@@ -80,13 +80,13 @@ impl Plan {
         let schedule = if model.timing.is_empty() {
             let demands =
                 Demands { goal: &goal.ground, orderings: &trace.orderings, relied_on: &trace.relied_on };
-            let order = order(model, &model.start, &draft.steps, &demands);
+            let order = order(model, &model.start, &on_channels(task, &draft.steps), &demands);
             team_plan(&model.team, &order.map_err(|violation| invalid(violation.to_string()))?, Vec::new())
         } else {
             // PDDL 2.1 orders the starts and ends of steps, so the validator's own rules give the times.
             let (team, timing, start) = (&model.team, &model.timing, &request.state);
-            let schedule =
-                timed::schedule(team, timing, start, request.now, &draft.steps, &trace.orderings, &goal.goal);
+            let schedule = TimedTask::of(task)
+                .and_then(|timed| timed::earliest(&timed, &draft.steps, &trace.orderings, &goal.goal));
             let schedule = schedule.map_err(|error| match &error {
                 ScheduleError::Step(fault) => Invalid {
                     why: error.to_string(),
@@ -142,4 +142,19 @@ impl Plan {
     pub fn acts(&self) -> Vec<GroundAct> {
         self.schedule.timeline.iter().map(|step| ground_act(&step.act)).collect()
     }
+}
+
+/// The steps, with those of the equipment dealt out to its channels in turn.
+fn on_channels(task: &DecomposedTask<'_>, steps: &[TeamStep]) -> Vec<TeamStep> {
+    let mut latest = BTreeMap::new();
+    let mut steps = steps.to_vec();
+    for (at, step) in steps.iter_mut().enumerate() {
+        if task.model.team.is_equipment_action(&step.action.act.action)
+            && let Some(channel) = task.request.channels.choose(at, |channel| latest.get(&channel).copied())
+        {
+            latest.insert(channel, at);
+            step.agent = channel;
+        }
+    }
+    steps
 }

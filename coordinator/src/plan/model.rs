@@ -57,7 +57,8 @@ impl Model {
     pub fn new(request: &Request) -> Result<Self, InterpretError> {
         let given = &request.team;
         let plain = given.interpreter()?;
-        let bans = [request.bans.clone(), absent_partners(request, &plain)].concat();
+        let bans =
+            [request.bans.clone(), absent_partners(request, &plain), absent_equipment(request)].concat();
         let mut domain = restrict(&given.domain, &bans);
         let mut required = Vec::new();
         for (action, before) in domain.actions.iter().zip(&given.domain.actions) {
@@ -108,7 +109,7 @@ impl Model {
             moves: moves.map(|action| action.name.clone()).collect(),
             members: team.members.iter().enumerate().map(|(at, m)| (m.name.clone(), at)).collect(),
             partners_are_busy: !request.ma_pddl,
-            has_absent: request.available.len() < team.members.len(),
+            has_absent: request.available.len() < team.robot_count(),
             actions: Mutex::default(),
             unused_metric: objective.as_ref().err().map(ToString::to_string),
             objective: objective.unwrap_or_default(),
@@ -187,10 +188,17 @@ fn negated_only(actions: &[Action]) -> BTreeSet<Name> {
     negated.map(|(predicate, _)| predicate.clone()).collect()
 }
 
+/// Equipment that takes no steps is not planned with.
+fn absent_equipment(request: &Request) -> Vec<Ban> {
+    let actions = request.team.equipment_actions().filter(|_| request.channels.is_empty());
+    actions.map(|action| Ban::matching(action.as_str(), &[None::<Name>])).collect()
+}
+
 /// A robot that is not available takes part in nothing, not as another's parameter either.
 fn absent_partners(request: &Request, interpreter: &Interpreter) -> Vec<Ban> {
     let members = request.team.members.iter().enumerate();
-    let absent = members.filter(|(at, _)| request.available.binary_search(at).is_err());
+    let absent = members
+        .filter(|(at, _)| request.available.binary_search(at).is_err() && !request.team.is_channel(*at));
     let absent: BTreeSet<&Name> = absent.map(|(_, member)| &member.name).collect();
     let mut bans = Vec::new();
     for action in request.team.domain.actions.iter().filter(|_| !absent.is_empty()) {

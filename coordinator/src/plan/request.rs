@@ -22,6 +22,7 @@ use crate::plan::own_methods::OwnAllocator;
 use crate::plan::team_plan::TeamPlan;
 use crate::plan::uncertainty::Uncertainty;
 use crate::team::Team;
+use crate::team::equipment::Channels;
 
 /// What is to be planned.
 #[derive(Clone, Debug)]
@@ -32,6 +33,8 @@ pub(crate) struct Request {
     pub knowledge: Arc<BTreeMap<usize, Part>>,
     /// The members that can be asked.
     pub available: Vec<usize>,
+    /// Where the equipment's steps can go.
+    pub channels: Channels,
     /// Where the plan starts, and at which logical time.
     pub state: WorldState,
     pub now: f64,
@@ -77,7 +80,8 @@ impl Request {
     /// The whole team in this state, with nothing to do yet.
     pub fn new(team: Arc<Team>, state: WorldState) -> Self {
         Request {
-            available: (0..team.members.len()).collect(),
+            available: (0..team.members.len()).filter(|&member| !team.is_channel(member)).collect(),
+            channels: Channels::of(&team),
             team,
             state,
             timing: Arc::default(),

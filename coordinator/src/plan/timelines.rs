@@ -33,6 +33,7 @@ impl DecomposedTask<'_> {
             timing: model.timing.clone(),
             objects: model.team.objects.clone(),
             robots: request.available.iter().map(robot).collect(),
+            equipment_actions: model.team.equipment_actions().cloned().collect(),
             facts: request.state.facts.clone(),
             values: request.state.values.clone(),
             now: request.now,
@@ -138,8 +139,7 @@ impl DecomposedTask<'_> {
             self.orderings(&acts)?;
             return Plan::new(self, draft, origin).map_err(|invalid| invalid.why);
         }
-        let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now)
-            .map_err(|error| error.to_string())?;
+        let timed = TimedTask::of(self).map_err(|error| error.to_string())?;
         let actors = |act: &GroundAct| timed.actors(act);
         let orderings = self.orderings(&acts)?;
         let step = |(step, act): (&PlannedStep, GroundAct)| TimedStep {

@@ -283,6 +283,9 @@ impl Standing {
             all[member].duty = if self.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
             all[member].pace = tempo.pace(agent);
         }
+        for channel in self.core.roster().available_channels() {
+            all[channel].duty = Duty::Working;
+        }
         for attempt in self.core.running_attempts().filter(|attempt| attempt.epoch < self.core.epoch()) {
             all[attempt.agent.index()].busy_for = tempo.time_left(attempt.agent, now).unwrap_or(0.0);
         }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_protocol::attempt::is_obstructed;
 use lamma_protocol::internal::Cause;
 use lamma_protocol::message::{Act, Refusal};
 use lamma_protocol::status::Attempt;
@@ -66,6 +67,13 @@ impl Standing {
             }
             // The present plan has counted on a step that was carried over.
             if attempt.epoch < self.core.epoch() {
+                // A vehicle is off duty before its order is cancelled, so that step has always been carried over.
+                if is_obstructed(&reason) {
+                    self.core.count_failure(&attempt.act, &reason);
+                    owners.iter().for_each(|&key| {
+                        self.store.edit_in_memory(key, |mission| mission.needs_round = true)
+                    });
+                }
                 self.core.interrupt();
             }
             if !attempt.stop {

@@ -258,6 +258,9 @@ impl Standing {
 
     /// Notes that the robot works on the step's missions.
     fn credit(&mut self, step: &PlannedStep, agent: AgentId) {
+        if self.core.team().is_channel(agent.index()) {
+            return;
+        }
         let name = self.core.name_of(agent);
         let now = self.core.now();
         for &key in step.owners.iter().filter(|_| !step.gives_way) {

@@ -236,7 +236,7 @@ impl Standing {
             Some(id) => self.mission(id)?.missions,
             None => self.store.all().cloned().collect(),
         };
-        let robots = self.robot_statuses(&self.agents());
+        let robots = self.robot_statuses(&self.listed_agents());
         let metrics = id.is_none().then(|| self.metrics());
         let rounds = self.why_rounds().filter(|_| id.is_none());
         Ok(Answer { missions, robots, metrics, rounds, ..self.list_rules() })

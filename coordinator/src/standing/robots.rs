@@ -6,6 +6,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, suggest};
 use lamma_planner::WorldState;
 use lamma_protocol::AgentId;
+use lamma_protocol::internal::is_channel;
 
 use super::Standing;
 use super::api::{Answer, Rejection, RobotState, RobotStatus};
@@ -47,8 +48,18 @@ impl Standing {
     pub(super) fn agents(&self) -> Vec<AgentId> {
         let slots = (0..).map(AgentId).zip(&self.core.team().members);
         // Before the first fact table, vacant slots are those without a name.
-        let named = slots.filter(|(_, member)| !member.name.as_str().is_empty());
+        let named =
+            slots.filter(|(_, member)| !member.name.as_str().is_empty() && !is_channel(member.name.as_str()));
         named.map(|(agent, _)| agent).filter(|agent| !self.core.roster().is_vacant(*agent)).collect()
+    }
+
+    /// The robots, and those channels of the equipment that need an operator.
+    pub(super) fn listed_agents(&self) -> Vec<AgentId> {
+        let roster = self.core.roster();
+        let available = roster.available_channels();
+        let out = self.core.team().channels().filter(|channel| !available.contains(channel));
+        let is_news = |agent: &AgentId| roster.in_doubt.contains(agent) || !roster.is_further_channel(*agent);
+        self.agents().into_iter().chain(out.map(|channel| AgentId(channel as u16)).filter(is_news)).collect()
     }
 
     pub(super) fn has_attempt(&self, agent: AgentId) -> bool {

@@ -62,6 +62,7 @@ impl Standing {
                 self.open_plan();
             }
             Activity::Planning => self.enforce_budget(),
+            Activity::Executing if self.core.has_envelopes_left() => self.explain_running(),
             Activity::Executing => {
                 if self.has_new_way() {
                     self.rounds.starts_afresh = true;
@@ -76,7 +77,7 @@ impl Standing {
         if self.core.activity() == Activity::Dispatching {
             self.dispatch();
         }
-        if self.core.activity() != Activity::Executing {
+        if self.core.activity() != Activity::Executing || self.core.has_envelopes_left() {
             self.scheduling.interrupt_at = None;
             return;
         }
@@ -91,7 +92,7 @@ impl Standing {
     }
 
     fn room(&self) -> Room {
-        let capacity = (RUNNING_PER_ROBOT * self.core.team().members.len()).max(MIN_RUNNING);
+        let capacity = (RUNNING_PER_ROBOT * self.core.team().robot_count()).max(MIN_RUNNING);
         // Without any robot, missions are admitted so that they are blocked.
         if !self.core.view().status().has_executors || self.core.roster().available().is_empty() {
             return Room { capacity, free_robots: usize::MAX };
@@ -197,6 +198,7 @@ impl Standing {
         };
         let roster = self.core.roster();
         let out = roster.off_duty.iter().chain(&roster.resting).chain(roster.unavailable.keys());
+        let out = out.filter(|agent| !roster.is_further_channel(**agent));
         let out = Vec::from_iter(BTreeSet::from_iter(out).into_iter().map(|agent| self.core.name_of(*agent)));
         let why =
             if out.is_empty() { why } else { format!("{why} (off duty or resting: {})", out.join(", ")) };
@@ -257,7 +259,7 @@ impl Standing {
         let now = self.core.now();
         let present = Circumstances {
             disturbances: self.core.view().status().disturbances,
-            available: roster.available(),
+            available: [roster.available(), roster.available_channels()].concat(),
             in_doubt: roster.in_doubt.clone(),
             is_short_handed: self.is_short_handed(),
         };

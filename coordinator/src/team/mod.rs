@@ -1,6 +1,7 @@
 //! The team as planning sees it: ⟨agents, domain, objects⟩, each agent with its own domain.
 
 pub(crate) mod costs;
+pub(crate) mod equipment;
 pub(crate) mod problem;
 mod tasks;
 

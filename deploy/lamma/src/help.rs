@@ -28,7 +28,7 @@ const GROUPS: [(&str, &[&str]); 8] = [
 const COMMON_OPTIONS: [(&str, &str); 5] = [
     ("run", "world goal scene team pddl lm effort executor fault time-limit report format"),
     ("solve", "world goal scene team pddl lm effort time-limit plan-file format"),
-    ("up", "world scene team run-dir executor http foreground step-ms lm format"),
+    ("up", "world scene team run-dir executor equipment http foreground step-ms lm format"),
     ("fault", "world goal scene team pddl tasks fault recovery jobs out format"),
     ("bench", "tasks mat-thor robots codmap only method lm jobs out format"),
 ];

@@ -100,6 +100,7 @@ fn dispatch(command: Command) -> Result<u8, Failure> {
         Command::Router(args) => commands::router::router(&args),
         #[cfg(not(feature = "zenoh"))]
         Command::Host(_) | Command::Bridge(_) | Command::Router(_) => Err(network::hand_over()),
+        Command::Robot(args) if commands::equipment::is_meant(&args) => commands::equipment::serve(&args),
         Command::Robot(args) => commands::member::robot(&args),
         Command::Coordinator(args) => commands::member::coordinator(&args),
         Command::Simulator(args) => commands::member::simulator(&args),

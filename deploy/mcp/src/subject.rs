@@ -125,7 +125,7 @@ fn differences(status: &Answer, spec: &RunSpec) -> Vec<String> {
     if open > 0 {
         notes.push(format!("The team's open missions ({open}) are left out, and will change this state."));
     }
-    let planned = spec.source.names();
+    let planned = spec.source.robot_names();
     let (mut unavailable, mut unused) = (Vec::new(), Vec::new());
     for robot in &status.robots {
         if !planned.iter().any(|name| name.eq_ignore_ascii_case(&robot.name)) {

@@ -162,10 +162,11 @@ class Team:
         *,
         run_dir: str | os.PathLike[str] | None = None,
         executor: str | None = None,
+        equipment: str | None = None,
         options: Sequence[str] = (),
     ) -> Team:
         """Start a team, or resume the one in `run_dir`. `options` are further arguments of `lamma up`."""
-        flags = {"--world": world, "--run-dir": run_dir, "--executor": executor}
+        flags = {"--world": world, "--run-dir": run_dir, "--executor": executor, "--equipment": equipment}
         given = [f"{flag}={os.fspath(value)}" for flag, value in flags.items() if value is not None]
         return cls(json.loads(command("up", "--format=json", *given, *options))["run_dir"])
 

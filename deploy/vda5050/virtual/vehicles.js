@@ -43,7 +43,7 @@ async function start(settings, Controller = vda.AgvController, Adapter = Obligin
   process.stdin.on("end", () => process.exit()).resume();
 }
 
-module.exports = { start };
+module.exports = { Obliging, start };
 
 if (require.main === module) {
   start(JSON.parse(process.argv[2]));

@@ -63,6 +63,7 @@ impl Rebid {
             goals: Vec::new(),
             prices: Prices::default(),
             partners_are_busy: false,
+            equipment_actions: Vec::new(),
         };
         let options = Options { seed: 0, share: 1.0, limit: None, keeps_reserve: false };
         let mut rebid = Rebid { task, start: Start::Empty, options, time: Duration::MAX };
@@ -91,6 +92,7 @@ impl Rebid {
             "seconds" => *time = Duration::try_from_secs_f64(number()?).unwrap_or(Duration::MAX),
             "now" => task.now = number()?,
             "partners-are-busy" => task.partners_are_busy = true,
+            "equipment" => task.equipment_actions.push(Name::new(rest)),
             "time-price" => task.prices.time = number()?,
             "function-price" => task.prices.functions.extend([(parse_ground_atom(others).ok()?, number()?)]),
             "goal" => task.goals.push(Goal::required(parse_condition(rest).ok()?)),
@@ -120,6 +122,7 @@ impl Rebid {
         let Rebid { task, start, options, time } = self;
         writeln!(f, "; seed {}\n; share {}\n; seconds {}", options.seed, options.share, time.as_secs_f64())?;
         options.limit.iter().try_for_each(|limit| writeln!(f, "; effort {limit}"))?;
+        task.equipment_actions.iter().try_for_each(|action| writeln!(f, "; equipment {action}"))?;
         for (term, is_set) in
             [("reserve", options.keeps_reserve), ("partners-are-busy", task.partners_are_busy)]
         {
@@ -248,6 +251,7 @@ mod tests {
             goals: vec![Goal::required(parsed.problem.goal), optional, again],
             prices: Prices { time: 0.25, functions: [(used, 3.0)].into() },
             partners_are_busy: true,
+            equipment_actions: vec![Name::new("bake")],
             invariants: Vec::new(),
         };
         let step =

@@ -55,6 +55,13 @@ impl Exclusion {
         let mut zones = UnionFind::new(site.nodes.len());
         let mut crossings = UnionFind::new(site.lanes.len());
         add_blocks(site, &mut zones, &mut crossings);
+        // A cabin is one room on all its levels.
+        let mut cabins = BTreeMap::new();
+        for (node, lift) in
+            site.nodes.iter().enumerate().filter_map(|(index, node)| Some((index, node.cabin?)))
+        {
+            zones.join(*cabins.entry(lift).or_insert(node), node);
+        }
         grid.for_each_pair(nodes.clone(), nodes.clone(), |a, b| {
             if is_close(a, b) {
                 zones.join(a, b);

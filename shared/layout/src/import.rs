@@ -13,7 +13,7 @@ use crate::formats;
 use crate::placement::{DEFAULT_ROBOTS, Placement, Request};
 use crate::site::Site;
 use crate::stations::Stations;
-use crate::summary::summary;
+use crate::summary::{NOTHING_TO_CONTROL, summary};
 use crate::text::list;
 use crate::write::Draft;
 
@@ -33,6 +33,8 @@ pub struct Options {
     pub robot_size: Option<f64>,
     /// The fleets or vehicle types that become kinds of robot, or `all`; the largest if it is empty.
     pub fleets: Vec<String>,
+    /// Doors and lifts get actions without a robot.
+    pub is_controlled: bool,
     /// What to do if some place cannot be reached from another.
     pub disconnected: Disconnected,
 }
@@ -66,7 +68,9 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
             let robots = options.robots.unwrap_or(DEFAULT_ROBOTS);
             Deliveries { robots, jobs: options.jobs.unwrap_or(robots), seed: options.seed }
                 .write(&map, folder)?;
-            Ok(Imported { places: map.places(), lanes: map.lanes(), summary: Vec::new() })
+            let summary =
+                Vec::from_iter(options.is_controlled.then(|| format!("missing {NOTHING_TO_CONTROL}")));
+            Ok(Imported { places: map.places(), lanes: map.lanes(), summary })
         }
         Content::Site(site) => {
             let draft = draft(*site, options).map_err(invalid)?;
@@ -84,7 +88,7 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
 }
 
 fn read(text: &str, options: &Options) -> Result<Content> {
-    let content = match formats::read(text, &options.fleets)? {
+    let content = match formats::read(text, &options.fleets, options.is_controlled)? {
         Some(site) => Content::Site(Box::new(site)),
         None => {
             match (parse_map(text, options.disconnected).map_err(LayoutError::Map)?, options.robot_size) {
@@ -100,6 +104,7 @@ fn read(text: &str, options: &Options) -> Result<Content> {
 }
 
 fn draft(mut site: Site, options: &Options) -> Result<Draft> {
+    site.is_controlled = options.is_controlled;
     site.merge_parallel_lanes();
     keep_connected(&mut site, options.disconnected)?;
     site.vehicle_size = options.robot_size.or(site.vehicle_size);

@@ -11,6 +11,8 @@ pub(crate) const DEFAULT_SPEED: f64 = 1.0;
 /// Assumed for every lift: the time for its doors, and its speed.
 const LIFT_DOORS: f64 = 10.0;
 const LIFT_SPEED: f64 = 1.0;
+/// For a vehicle in a cabin to take up the map of the level at which it has arrived.
+const CHANGE_OF_MAP: f64 = 1.0;
 
 #[derive(Debug, Default)]
 pub(crate) struct Site {
@@ -23,6 +25,8 @@ pub(crate) struct Site {
     pub lanes: Vec<Lane>,
     pub doors: Vec<String>,
     pub lifts: Vec<Lift>,
+    /// Doors and lifts get actions without a robot, and cabins are places.
+    pub is_controlled: bool,
     pub vehicles: Vec<Vehicle>,
     /// The diameter of the largest vehicle, if the file or the user gives it.
     pub vehicle_size: Option<f64>,
@@ -59,6 +63,8 @@ pub(crate) struct Node {
     /// What people call it or its stations.
     pub labels: Vec<String>,
     pub is_parking: bool,
+    /// The controlled lift whose cabin it is in.
+    pub cabin: Option<usize>,
     /// For each fleet, with the parameters of its action.
     pub services: BTreeMap<(Service, usize), Parameters>,
     /// The sets of nodes and lanes for one vehicle at a time that it belongs to.
@@ -88,7 +94,7 @@ impl Service {
     }
 }
 
-/// A directed lane, or a ride in a lift from one lobby to another.
+/// A directed lane, or a ride in a lift from one lobby to another, or from its cabin on one level to that on another.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lane {
     /// For each fleet that may use it.
@@ -263,7 +269,13 @@ impl Site {
         self.lanes.iter().flat_map(|lane| &lane.doors).copied().collect()
     }
 
-    /// For each lift that has rides: its lobbies.
+    /// The lift and the level, if a lane leads into a cabin or out of it.
+    pub fn landing(&self, lane: &Lane) -> Option<(usize, usize)> {
+        let ends = [lane.from, lane.to].map(|node| &self.nodes[node]);
+        ends.iter().find_map(|node| Some((node.cabin?, node.level))).filter(|_| lane.lift.is_none())
+    }
+
+    /// For each lift that has rides: their ends.
     pub fn lobbies(&self) -> BTreeMap<usize, BTreeSet<usize>> {
         let mut lobbies: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
         for lane in &self.lanes {
@@ -276,8 +288,10 @@ impl Site {
 
     pub fn travel_time(&self, lane: &Lane, terms: &Terms) -> f64 {
         let speed = self.vehicle_speed.unwrap_or(DEFAULT_SPEED).min(terms.max_speed.unwrap_or(f64::INFINITY));
-        let riding =
-            lane.lift.map(|_| self.lift_time(self.nodes[lane.from].level, self.nodes[lane.to].level));
+        let riding = lane.lift.map(|_| match self.is_controlled {
+            true => CHANGE_OF_MAP,
+            false => self.lift_time(self.nodes[lane.from].level, self.nodes[lane.to].level),
+        });
         terms.length.unwrap_or(lane.length) / speed + riding.unwrap_or(0.0)
     }
 

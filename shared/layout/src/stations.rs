@@ -44,7 +44,7 @@ fn landmarks(site: &Site, fleet: usize) -> Vec<usize> {
         !node.labels.is_empty() && !node.offers(Service::Charge)
     };
     let is_own = site.nodes_of(fleet);
-    let all = (0..site.nodes.len()).filter(|&node| is_own[node]);
+    let all = (0..site.nodes.len()).filter(|&node| is_own[node] && site.nodes[node].cabin.is_none());
     let named = Vec::from_iter(all.clone().filter(is_landmark));
     if named.len() > 1 { named } else { all.collect() }
 }

@@ -8,6 +8,8 @@ use crate::site::{DEFAULT_SPEED, Load, Service, Site};
 use crate::text::list;
 use crate::write::Draft;
 
+pub(crate) const NOTHING_TO_CONTROL: &str = "doors and lifts, so --controlled changes nothing";
+
 /// A heading, and then a topic and a text on each line.
 pub(crate) fn summary(draft: &Draft) -> Vec<String> {
     let site = &draft.site;
@@ -48,14 +50,18 @@ fn equipment(draft: &Draft) -> Vec<(&'static str, String)> {
         true => "idle robots go there",
         false => "too few for all robots, so they go there only when they are told to park",
     };
+    let (opened, moved) = match site.is_controlled {
+        true => ("opened by the equipment for each passage", ", moved and opened by the equipment"),
+        false => ("open until `lamma observe` reports one closed", ""),
+    };
     let rows = [
         (true, "places", format!("{} on {}", site.nodes.len(), counted(levels, "level"))),
         (true, "lanes", lanes(site)),
         (picks + drops > 0, "stations", format!("{picks} to pick at, {drops} to drop at")),
         (chargers > 0, "chargers", format!("{chargers}; problem.pddl has assumed rates for the batteries")),
         (parking > 0, "parking", format!("{}; {parks}", counted(parking, "place"))),
-        (doors > 0, "doors", format!("{doors}, open until `lamma observe` reports one closed")),
-        (lifts > 0, "lifts", format!("{lifts}, each for one robot at a time")),
+        (doors > 0, "doors", format!("{doors}, {opened}")),
+        (lifts > 0, "lifts", format!("{lifts}, each for one robot at a time{moved}")),
         (true, "robots", format!("{robots}; {} m across, at {speed} m/s", draft.robot_size)),
         (
             largest > 0,
@@ -102,6 +108,8 @@ fn missing(draft: &Draft) -> Vec<String> {
         (Some(_), Some(_)) => None,
     });
     missing.extend((!draft.site.has_chargers()).then_some("chargers, so robots have no batteries"));
+    let has_equipment = !draft.names.doors.is_empty() || !draft.names.lifts.is_empty();
+    missing.extend((draft.site.is_controlled && !has_equipment).then_some(NOTHING_TO_CONTROL));
     let mut missing = Vec::from_iter(missing.into_iter().map(String::from));
     for (fleet, kind) in draft.names.kinds.iter().enumerate() {
         if draft.site.has_chargers() && draft.site.offering_to(fleet, Service::Charge).is_empty() {

@@ -7,6 +7,16 @@ use crate::status::Session;
 /// How the reason of a refusal begins when the step was tried and failed.
 pub const FAILED: &str = "the action has failed";
 
+/// How the vehicles' driver begins the reason of a failure that it has waited out already. Plans avoid that step at once.
+#[doc(hidden)]
+pub const OBSTRUCTED: &str = "it cannot go on";
+
+/// Whether the reason of a refusal is such a failure.
+#[doc(hidden)]
+pub fn is_obstructed(reason: &str) -> bool {
+    reason.split(": ").nth(1) == Some(OBSTRUCTED)
+}
+
 /// The robot's whole view of its executor; like every message, an idempotent snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExecutorReport {

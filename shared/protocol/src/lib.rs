@@ -21,6 +21,7 @@ mod cause;
 pub mod codec;
 mod compat;
 pub mod control;
+mod equipment;
 pub mod frame;
 pub mod id;
 pub mod journal;
@@ -56,6 +57,7 @@ pub use topic::Topic;
 pub mod internal {
     pub use crate::cause::Cause;
     pub use crate::codec::packets::{decode, encode};
+    pub use crate::equipment::{EQUIPMENT, channel_name, encloses_steps, is_channel};
     pub use crate::look_ahead::{MAX_AHEAD, Readiness, Stage};
     pub use crate::monitor::{InstanceRecord, MonitorRecord};
     pub use crate::pace::Pace;

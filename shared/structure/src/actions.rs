@@ -5,6 +5,11 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Domain, Effect, FunctionTerm, NumericExpr, Term};
 
+/// Whether a world's common domain has this action without an actor. Loading the world has added one under this name.
+pub fn needs_no_robot(action: &Action) -> bool {
+    action.params.first().is_some_and(|actor| actor.name == "lamma-actor")
+}
+
 /// The parts of nested conjunctions.
 pub fn conjuncts(condition: &Condition) -> Vec<&Condition> {
     match condition {

@@ -20,6 +20,8 @@ pub struct Task {
     pub objects: Vec<TypedName>,
     /// The robots that can act. Each does one step at a time.
     pub robots: Vec<Robot>,
+    /// The actions that do not occupy their actor.
+    pub equipment_actions: Vec<Name>,
     /// What holds at the start.
     pub facts: BTreeSet<GroundAtom>,
     /// The numbers at the start.

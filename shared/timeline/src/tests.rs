@@ -195,6 +195,7 @@ impl Site {
             goals: vec![Goal::required(problem.goal.clone())],
             prices: Prices::default(),
             partners_are_busy: true,
+            equipment_actions: Vec::new(),
         };
         for item in &problem.init {
             match item {

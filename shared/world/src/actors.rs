@@ -28,6 +28,8 @@ pub(crate) struct Skill {
     pub durative: Option<DurativeAction>,
     /// The position of the actor; `None` if the action does not name one.
     pub actor: Option<usize>,
+    /// The domain of all robots has it, and not only some robots' own.
+    is_common: bool,
 }
 
 impl<'a> Roster<'a> {
@@ -82,8 +84,9 @@ impl<'a> Roster<'a> {
                         renamed.push((skill, variant_name(&action.name, owner)));
                     }
                     known.push(skill);
-                    skills.push(Skill { action: action.clone(), durative, actor });
+                    skills.push(Skill { action: action.clone(), durative, actor, is_common: false });
                 }
+                skills[skill].is_common |= file.owner.is_none();
                 if on_lost.is_some_and(|name| action.name == name) && action.params.len() == 1 {
                     continue;
                 }
@@ -173,8 +176,9 @@ impl Skill {
     /// The parameters with the actor in front; one of `robot_types` is added where there is none.
     pub fn actor_first(&self, robot_types: &[Name]) -> Vec<TypedName> {
         let mut params = self.action.params.clone();
-        let implied =
-            || TypedName { name: Name::new("lamma-actor"), types: robot_types.to_vec(), private_to: None };
+        // The name tells the equipment's actions from those that a robot's own file makes that robot's.
+        let name = if self.is_common { "lamma-actor" } else { "lamma-owner" };
+        let implied = || TypedName { name: Name::new(name), types: robot_types.to_vec(), private_to: None };
         let actor = self.actor.map_or_else(implied, |at| params.remove(at));
         params.insert(0, actor);
         params

@@ -100,6 +100,8 @@ pub(super) struct Link {
     ended: VecDeque<String>,
     observations: Vec<(u64, Vec<String>)>,
     observed: u64,
+    /// Another member has the same connection, and records what happens to it.
+    pub shares_executor: bool,
     /// Why the robot cannot work.
     pub broken: Option<String>,
     pub commands: VecDeque<ToExecutor>,
@@ -122,6 +124,7 @@ impl Link {
             ended: VecDeque::new(),
             observations: Vec::new(),
             observed: 0,
+            shares_executor: false,
             broken: None,
             commands: VecDeque::new(),
             entries: Vec::new(),
@@ -323,7 +326,9 @@ impl Link {
 
     fn doubt(&mut self, why: String) {
         self.open.iter_mut().for_each(|open| open.update(AttemptState::InDoubt(why.clone())));
-        self.entries.push(Entry::Fault { text: why });
+        if !self.shares_executor || self.has_open_attempts() {
+            self.entries.push(Entry::Fault { text: why });
+        }
     }
 
     fn message(&mut self, now: Tick, message: FromExecutor) {

@@ -68,6 +68,14 @@ impl LinkedRobot {
         LinkedRobot { asks_with_end, ..self }
     }
 
+    /// Says whether another member has the same connection to the executor, and records what happens to it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn sharing_executor(mut self, is_shared: bool) -> Self {
+        self.link.iter_mut().for_each(|link| link.shares_executor = is_shared);
+        self
+    }
+
     /// Its executor gets the facts of these predicates that name the robot. The robot joins the team only when the
     /// executor has corrected them, so that nothing is planned or judged on the problem's word.
     #[doc(hidden)]

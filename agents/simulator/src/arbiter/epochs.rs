@@ -38,7 +38,8 @@ impl Arbiter {
         for index in (0..self.open.len()).rev() {
             let begun = &self.open[index].begun;
             let real = self.executors.contains(&begun.agent);
-            let robots = if real { vec![begun.agent] } else { self.robots_in(&begun.request.act) };
+            let robots =
+                if real { vec![begun.agent] } else { self.members_in(begun.agent, &begun.request.act) };
             let Some(lost) = robots.iter().find(|robot| grant.lost.contains(robot)) else { continue };
             let reason = format!("{} was lost during the step", self.agents[lost.index()].name);
             if real { self.doubt(index, reason) } else { self.abort(index, Cause::Precondition, &reason) }
@@ -125,7 +126,7 @@ impl Arbiter {
     /// What a lost simulated robot held is put down, if the domain says how. A dead process opens no real gripper.
     fn let_go(&mut self, recording: &Recording, agent: AgentId) {
         let (Some(action), Some(spec)) = (&self.on_lost, self.agents.get(agent.index())) else { return };
-        if !self.executors.contains(&agent) {
+        if !self.executors.contains(&agent) && !self.is_channel(agent) {
             self.befall(recording, &GroundAct::new(action.clone(), [spec.name.clone()]), None);
         }
     }

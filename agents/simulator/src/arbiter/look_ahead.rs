@@ -109,8 +109,8 @@ impl Arbiter {
             return None;
         }
         let reserved = footprint(&self.timed, trial.state(), &action);
-        let robots = self.robot_names_in(&request.act);
-        let clashes = |open: &OpenStep| open.involves(&robots) || open.conflicts_with(&reserved);
+        let members = self.members_in(agent, &request.act);
+        let clashes = |open: &OpenStep| self.occupies(open, &members) || open.conflicts_with(&reserved);
         if self.open.iter().filter(|open| open.begun.agent != agent).any(clashes) {
             return None;
         }
@@ -131,6 +131,7 @@ impl Arbiter {
             observed: Vec::new(),
             stage: Stage::Queued,
             is_disturbed: false,
+            repetitions: Vec::new(),
         };
         Some(OpenStep { begun, action, reserved })
     }

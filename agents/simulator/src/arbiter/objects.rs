@@ -8,7 +8,7 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::{Change, InterpretError, Interpreter};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::codec::MAX_MESSAGE_BYTES;
-use lamma_protocol::internal::{AddedRobot, Object, ObjectChanges};
+use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Object, ObjectChanges, is_channel};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::{AgentId, StepIndex};
 use thiserror::Error;
@@ -222,7 +222,8 @@ impl Arbiter {
         if let Some((agent, name)) = declared.owners.iter().find(|(_, name)| **name == object.name.as_str()) {
             return Ok(AddedRobot { agent: *agent, name: name.to_string(), skills });
         }
-        if is_name_of_process(&object.name) {
+        let has_equipment = declared.owners.values().any(|name| is_channel(name.as_str()));
+        if is_name_of_process(&object.name) || has_equipment && object.name.eq_ignore_ascii_case(EQUIPMENT) {
             return Err(ObjectError::Reserved(object.name.clone()));
         }
         let shared =

@@ -1,6 +1,7 @@
 //! From a robot's request to the begin of its step: fencing, ordering, reservations and permissions.
 
-use lamma_pddl::Name;
+mod equipment;
+
 use lamma_protocol::attempt::ExecutorReport;
 use lamma_protocol::internal::{Cause, Payload, Readiness, Stage};
 use lamma_protocol::message::{Ack, Act, Gate, Refusal, Request, Verdict};
@@ -136,8 +137,8 @@ impl Arbiter {
         if others.is_empty() {
             return false;
         }
-        let robots = self.robot_names_in(&request.act);
-        if others.iter().any(|open| open.involves(&robots)) {
+        let members = self.members_in(agent, &request.act);
+        if others.iter().any(|open| self.occupies(open, &members)) {
             return true;
         }
         self.timed.action(&ground_act(&request.act)).is_ok_and(|action| {
@@ -146,13 +147,18 @@ impl Arbiter {
         })
     }
 
-    /// The robots among the arguments: the actor and those that take part.
-    pub(super) fn robots_in(&self, act: &Act) -> Vec<AgentId> {
-        ground_act(act).args.iter().filter_map(|arg| self.ids.get(arg).copied()).collect()
+    /// The members that a step occupies: the one that takes it, and the robots among its further arguments.
+    pub(super) fn members_in(&self, agent: AgentId, act: &Act) -> Vec<AgentId> {
+        let partners = ground_act(act).args.into_iter().skip(1).filter_map(|arg| self.ids.get(&arg).copied());
+        std::iter::once(agent).chain(partners).collect()
     }
 
-    pub(super) fn robot_names_in(&self, act: &Act) -> Vec<Name> {
-        ground_act(act).args.into_iter().filter(|arg| self.ids.contains_key(arg)).collect()
+    /// Whether an open step occupies one of these members.
+    pub(super) fn occupies(&self, open: &OpenStep, members: &[AgentId]) -> bool {
+        let is_named = |member: &AgentId| {
+            open.action.act().args.iter().skip(1).any(|arg| *arg == self.agents[member.index()].name)
+        };
+        members.contains(&open.begun.agent) || members.iter().any(is_named)
     }
 
     /// Judges a request: the step begins, or is refused.
@@ -178,7 +184,11 @@ impl Arbiter {
         self.requested += 1;
         let failed = self.happen(recording, agent);
         self.events.judged(agent);
-        if failed {
+        if failed && self.grants_repetition(agent, request) {
+            // Without an answer the robot asks again.
+            let refusal = Cause::Failed.refusal(request, "by no fault of the plan; it is repeated");
+            self.write(record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal));
+        } else if failed {
             self.refuse(agent, request, Cause::Failed, "by no fault of the plan");
         } else if let Some(reason) = self.objection(agent, request, session) {
             self.refuse(agent, request, Cause::NotAllowed, &reason);
@@ -201,12 +211,14 @@ impl Arbiter {
         session: Option<Session>,
     ) -> Option<String> {
         let (spec, act, slot) = (&self.agents[agent.index()], ground_act(&request.act), request.act.slot());
-        let mut robots = std::iter::once(agent).chain(self.robots_in(&request.act));
-        if let Some(lost) = robots.find(|robot| self.lost.contains(robot)) {
+        let is_equipment = self.is_channel(agent) && self.needs_no_robot(&act.action);
+        if let Some(lost) =
+            self.members_in(agent, &request.act).into_iter().find(|robot| self.lost.contains(robot))
+        {
             Some(format!("{} is counted as lost", self.agents[lost.index()].name))
-        } else if !spec.skills.contains(&act.action) {
+        } else if !is_equipment && !spec.skills.contains(&act.action) {
             Some(format!("{} has no skill {}", spec.name, act.action))
-        } else if act.args.first() != Some(&spec.name) {
+        } else if !is_equipment && act.args.first() != Some(&spec.name) {
             Some(format!("{} cannot act for somebody else", spec.name))
         } else if let Some(rule) = self.rule_against(&request.act) {
             Some(format!("the rule {rule} forbids it"))

@@ -91,6 +91,7 @@ impl Arbiter {
             observed: Vec::new(),
             stage: Stage::Running,
             is_disturbed: false,
+            repetitions: Vec::new(),
         };
         trial::apply(&mut self.state, &change);
         self.paces.note(agent, request, start, end);
@@ -257,12 +258,21 @@ impl Arbiter {
     /// Ends an open step without its end effects. Its start effects are undone; continuous effects so far stay.
     pub(super) fn abort(&mut self, index: usize, cause: Cause, details: &str) {
         let begun = self.open.remove(index).begun;
+        // An executor's failure that has changed nothing leaves the plan as valid as it was.
+        let is_repeated = cause == Cause::Failed
+            && begun.observed.is_empty()
+            && !begun.on_clock
+            && self.steps_of(begun.agent).next().is_none()
+            && self.grants_repetition(begun.agent, &begun.request);
         let (agent, times) = (begun.agent, (begun.start.units(), begun.reached.units()));
         let change = begun.undo.in_state(&self.state).apply(&mut self.state);
         let step = record::step(&self.agents[agent.index()].name, &begun.request, times, &change);
         self.write_step(&StepEntry::Aborted { step, reason: cause.reason(details) });
         self.excuse(begun.reached, &change);
         self.follow(begun.reached, begun.reached, &change);
+        if is_repeated {
+            return;
+        }
         if begun.request.epoch == self.epoch {
             self.steps.halted = true;
             let own = self.open.iter_mut().filter(|open| open.begun.agent == agent);

@@ -56,6 +56,12 @@ impl Coordinator {
     /// Hands the plan out, or ends with it where that is all that is wanted. `end` holds when it is done; no plan
     /// from here is shorter than `bound`.
     pub(crate) fn carry_out(&mut self, plan: TeamPlan, allocation: &Allocation, end: WorldState, bound: f64) {
+        if let Some(why) = self.missing_equipment(&plan) {
+            if !self.wait_for_absent() {
+                self.finish(OutcomeKind::GaveUp, Some(why));
+            }
+            return;
+        }
         // A plan on assumptions may be late where the run is not.
         let is_foreseeable = self.fleet.view.unknown().is_empty();
         if self.mission.first_plan.is_none() && is_foreseeable && !self.keeps_deadlines(&plan, bound) {

@@ -136,7 +136,7 @@ impl Coordinator {
         let before: u32 = following.told.iter().map(|t| t.0).sum();
         for (told, step) in (before + 1..).zip(&new) {
             following.told[step.member] = following.told[step.member].next();
-            self.mission.failures.remove(&step.act.to_string());
+            self.note_success(&step.act);
             let args: Vec<&str> = step.act.args.iter().skip(1).map(String::as_str).collect();
             let name = self.name_of(AgentId(step.member as u16));
             let text = format!("{name} {} {}", step.act.action, args.join(" "));

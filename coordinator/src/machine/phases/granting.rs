@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_pddl::Name;
 use lamma_planner::timed::SEPARATION;
 use lamma_protocol::internal::Cause;
 use lamma_protocol::record::Entry;
@@ -57,7 +58,10 @@ impl Coordinator {
             for (agent, refusal) in refused.iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed)
             {
                 let is_it = |step: &&TimedStep| (step.member, step.index) == (agent.index(), refusal.step);
-                plan.timeline.iter().filter(is_it).for_each(|step| self.count_failure(step.act.clone()));
+                plan.timeline
+                    .iter()
+                    .filter(is_it)
+                    .for_each(|step| self.count_failure(step.act.clone(), &refusal.reason));
             }
             self.mission.kept = self.steps_left(&plan, &done);
             if let Some(written) = &mut self.mission.written {
@@ -66,7 +70,7 @@ impl Coordinator {
         } else if self.fleet.standing {
             let refused = self.fleet.view.status().refused.clone();
             let failed = refused.into_iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed);
-            failed.for_each(|(_, refusal)| self.count_failure(refusal.act));
+            failed.for_each(|(_, refusal)| self.count_failure(refusal.act, &refusal.reason));
         }
         self.mission.plan_start = self.fleet.view.time();
         if !self.fleet.carried_over.is_empty() {
@@ -127,6 +131,13 @@ impl Coordinator {
                 && refused
                 && job_of(member, done[member]) == Some(job);
             let subgoals = plan.ends[job].subgoals.clone();
+            // A step of the equipment stays with the robot that it was planned for.
+            let team = &self.config.team;
+            let member = if team.is_channel(member) {
+                team.member(&Name::new(step.act.args.first()?))?
+            } else {
+                member
+            };
             (!running && !given_up).then(|| KeptStep { member, act: step.act.clone(), job, subgoals })
         });
         left.collect()

@@ -17,6 +17,7 @@ use crate::team::Team;
 
 impl Coordinator {
     pub(crate) fn try_leave_joining(&mut self) {
+        self.note_channels();
         for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
             if let Some(why) = self.fleet.roster.report(agent).and_then(|r| r.broken.clone()) {
                 self.lose(agent, format!("cannot work: {why}"));
@@ -109,7 +110,7 @@ impl Coordinator {
     }
 
     pub(crate) fn nobody_left(&mut self) -> bool {
-        let nobody = !self.fleet.standing && self.fleet.roster.alive().next().is_none();
+        let nobody = !self.fleet.standing && self.fleet.roster.living_robots().next().is_none();
         if nobody && (matches!(self.phase, Phase::Joining) || !self.wait_for_absent()) {
             let why = (0..self.outbox.directives.agents() as u16)
                 .map(AgentId)

@@ -149,10 +149,13 @@ impl Service {
         self.core.mission.forbidden.contains(act)
     }
 
+    /// Counts the failure of a step that was carried over, which no refusal tells of.
+    pub fn count_failure(&mut self, act: &Act, reason: &str) {
+        self.core.count_failure(act.clone(), reason);
+    }
+
     /// An action has worked, so its failures are no longer in a row.
     pub fn note_success(&mut self, act: &Act) {
-        if !self.core.mission.failures.is_empty() {
-            self.core.mission.failures.remove(&act.to_string());
-        }
+        self.core.note_success(act);
     }
 }

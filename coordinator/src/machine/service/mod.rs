@@ -64,6 +64,7 @@ impl Service {
     /// `core` is new. Its mission is ignored, and its time limit bounds each round.
     pub fn new(mut core: Coordinator, now: Tick) -> Self {
         core.fleet.standing = true;
+        core.note_channels();
         core.mission.understanding = None;
         core.now = now;
         Service {

@@ -7,14 +7,14 @@ use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::WorldState;
 use lamma_planner::internal::compares;
 use lamma_planner::interpreter::{Interpreter, Outcome};
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::internal::{OperatorInput, encloses_steps};
 use lamma_protocol::message::Step;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 
 use super::Service;
 use crate::auction::{KeptStep, Request};
-use crate::fleet::roster::Roster;
+use crate::fleet::members::Members;
 use crate::fleet::tempo::Tempo;
 use crate::fleet::world_view::WorldView;
 use crate::machine::phase::Phase;
@@ -75,7 +75,7 @@ impl Service {
         self.core.name_of(agent)
     }
 
-    pub fn roster(&self) -> &Roster {
+    pub fn roster(&self) -> &Members {
         &self.core.fleet.roster
     }
 
@@ -199,6 +199,16 @@ impl Service {
         Some(&following.plan)
     }
 
+    /// Whether the running plan has a step of the equipment left that encloses others. A new epoch would end it without them.
+    pub fn has_envelopes_left(&self) -> bool {
+        let Phase::Executing(following) = &self.core.phase else { return false };
+        self.team().channels().any(|channel| {
+            let own = following.plan.steps.get(channel).into_iter().flatten();
+            own.skip(following.told.get(channel).map_or(0, |done| done.index()))
+                .any(|step| encloses_steps(&step.act))
+        })
+    }
+
     /// The first step of a robot that has not ended.
     pub fn next_step(&self, agent: AgentId) -> Option<&Step> {
         let steps = match &self.core.phase {
@@ -254,6 +264,7 @@ impl Service {
             timing: core.timing.clone(),
             uncertainty: core.uncertainty(),
             available: self.roster().available(),
+            channels: core.channels(),
             now: status.time + since_frame.unwrap_or(0.0),
             subgoals,
             bans: [task.bans.clone(), self.rule_bans()].concat(),

@@ -31,12 +31,21 @@ pub fn schedule(
     keep: &[(usize, usize)],
     goal: &Condition,
 ) -> Result<TeamPlan, ScheduleError> {
-    let task = TimedTask::new(team, timing, start, now)?;
+    earliest(&TimedTask::new(team, timing, start, now)?, steps, keep, goal)
+}
+
+/// As [`schedule`], at the start of a task.
+pub(crate) fn earliest(
+    task: &TimedTask<'_>,
+    steps: &[TeamStep],
+    keep: &[(usize, usize)],
+    goal: &Condition,
+) -> Result<TeamPlan, ScheduleError> {
     let actors = |act: &GroundAct| task.actors(act);
     let constraints = Constraints::default().actors(&actors).orderings(keep).instant(task.instant());
     let acts: Vec<_> = steps.iter().map(|step| (step.action.act.clone(), None)).collect();
-    let steps = task.timed.schedule(&task.start, now, &acts, &constraints)?;
-    Ok(dispatch(&task, &steps, &constraints, goal)?.0)
+    let steps = task.timed.schedule(&task.start, task.now, &acts, &constraints)?;
+    Ok(dispatch(task, &steps, &constraints, goal)?.0)
 }
 
 /// Validates a timed plan and divides it among the robots. Also gives the state at its end.
@@ -94,9 +103,12 @@ fn place<'a>(
     for (at, happening) in happenings.iter().enumerate() {
         if let Event::Start(number) = happening.event {
             let step @ TimedStep { start, act, duration } = &steps[number];
-            let member = act.args.first().and_then(|name| task.team.member(name));
-            let member = member.ok_or_else(|| ScheduleError::NoActor(act.clone()))?;
             let start = Time::from_units(*start);
+            let member = match task.team.is_equipment_action(&act.action) {
+                true => task.channels.choose(start, |channel| latest.get(&channel).map(|&(_, free)| free)),
+                false => act.args.first().and_then(|name| task.team.member(name)),
+            };
+            let member = member.ok_or_else(|| ScheduleError::NoActor(act.clone()))?;
             let end = start + Time::from_units(duration.unwrap_or(task.instant()));
             let (index, free) = latest.get(&member).map_or((StepIndex(0), end), |&(rank, free)| {
                 placed[rank].overlapped = free > start;

@@ -3,7 +3,7 @@
 mod dispatch;
 mod task;
 
-pub(crate) use dispatch::dispatch;
 pub use dispatch::schedule;
+pub(crate) use dispatch::{dispatch, earliest};
 pub(crate) use task::TimedTask;
 pub use task::{ScheduleError, end_state};

@@ -10,8 +10,10 @@ use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, Event, Happening, StepFault, TimedInterpreter};
 use thiserror::Error;
 
+use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::{TeamPlan, ground_act};
 use crate::team::Team;
+use crate::team::equipment::Channels;
 
 /// Why steps make no valid timed plan.
 #[derive(Debug, Error)]
@@ -44,6 +46,7 @@ pub(crate) struct TimedTask<'a> {
     pub temporal: bool,
     pub start: WorldState,
     pub now: f64,
+    pub channels: Channels,
 }
 
 impl<'a> TimedTask<'a> {
@@ -53,12 +56,19 @@ impl<'a> TimedTask<'a> {
         let mut values = timed.interpreter().initial(&[])?.values;
         values.extend(start.values.clone());
         let start = WorldState { facts: start.facts.clone(), values };
-        Ok(TimedTask { team, timed, temporal: !timing.is_empty(), start, now })
+        Ok(TimedTask { team, timed, temporal: !timing.is_empty(), start, now, channels: Channels::of(team) })
+    }
+
+    /// At the start of the plan that is asked for.
+    pub fn of(task: &DecomposedTask<'a>) -> Result<Self, ScheduleError> {
+        let (model, request) = (task.model, task.request);
+        let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now)?;
+        Ok(TimedTask { channels: request.channels.clone(), ..timed })
     }
 
     /// The robots that an action occupies.
     pub fn actors(&self, act: &GroundAct) -> Vec<Name> {
-        act.args.iter().filter(|arg| self.team.member(arg).is_some()).cloned().collect()
+        self.team.participants(act).iter().filter(|arg| self.team.member(arg).is_some()).cloned().collect()
     }
 
     /// How long an instantaneous action takes.

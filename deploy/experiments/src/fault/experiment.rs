@@ -173,7 +173,7 @@ impl Plan {
                 eprintln!("warning: `{}` applies to none of the tasks", arm.join(" + "));
             }
             for (subject, lines) in subjects {
-                let team = Course::unknown(subject.spec.source.names());
+                let team = Course::unknown(subject.spec.source.robot_names());
                 let mut inject = Vec::new();
                 for line in lines {
                     // Lists are expanded by now; the other choices differ only in robots and moments that exist.

@@ -119,7 +119,7 @@ impl Output<'_> {
         });
         let subjects = subjects.iter().map(|subject| {
             let instruction = subject.spec.instruction().map(|instruction| instruction.text);
-            let team = subject.spec.source.names();
+            let team = subject.spec.source.robot_names();
             let mut task = json!({ "task": subject.name, "instruction": instruction, "team": team });
             let own_methods = &subject.spec.options.own_methods;
             if !own_methods.is_empty() {

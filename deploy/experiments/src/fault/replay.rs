@@ -11,9 +11,11 @@ use lamma_pddl::multi_agent::TeamTask;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::internal::is_channel;
 use lamma_protocol::record::{Applied, Change, Entry, Happened, Line, StepEntry};
 use lamma_team::inject::disturbance;
 use lamma_team::inject::gaps::Unrecorded;
+use lamma_team::run::equipment::recorded_act;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
@@ -93,7 +95,7 @@ impl<'a> Replay<'a> {
         gone: impl IntoIterator<Item = &'n String>,
     ) -> Result<(), String> {
         let Some(action) = &self.on_lost else { return Ok(()) };
-        for robot in gone.into_iter().filter(|robot| !self.lost.contains(*robot)) {
+        for robot in gone.into_iter().filter(|robot| !self.lost.contains(*robot) && !is_channel(robot)) {
             match self.interpreter.instantiate_in(state, &GroundAct::new(action.clone(), [robot.as_str()])) {
                 // The action's precondition says whether there is anything to release.
                 Ok(act) => drop(self.interpreter.apply(state, &act)),
@@ -172,7 +174,7 @@ impl<'a> Replay<'a> {
         let unrecorded = self.unrecorded.contains(&(robot.clone(), *epoch, *step));
         let before = std::mem::replace(done, *step);
         // A step is recorded in the words of its robot's own domain.
-        let act = match self.task.map(|task| task.compiled_act(robot, action, args)) {
+        let act = match self.task.map(|task| recorded_act(task, robot, action, args)) {
             Some((action, args)) => GroundAct { action, args },
             None => GroundAct::new(action.as_str(), std::iter::once(robot).chain(args).map(String::as_str)),
         };

@@ -100,7 +100,7 @@ pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twi
     let Trial { result, story, took_ms, mission, audit, .. } = trial;
     Ok(Ok(Twin {
         makespan: result.plan.makespan,
-        course: story.course(spec.source.names()),
+        course: story.course(spec.source.robot_names()),
         handled: story.handled(),
         first_changes: story.first_changes(),
         repeated: story.repeated(),
@@ -153,7 +153,7 @@ impl Trial {
 
     /// Whether something is left of the mission, and all of that is about lost robots and no others.
     pub fn only_lost_goals_open(&self) -> bool {
-        let team = self.spec.source.names();
+        let team = self.spec.source.robot_names();
         let is_own = |unmet: &String| {
             let words = unmet.split([' ', '(', ')']);
             let robots: Vec<&&str> =

@@ -166,6 +166,9 @@ pub struct NewArgs {
     /// Keep only the largest connected part of a disconnected map.
     #[arg(long, requires = "map")]
     pub largest_part: bool,
+    /// Write the layout's doors and lifts as actions without a robot, which `--equipment` carries out.
+    #[arg(long, requires = "map")]
+    pub controlled: bool,
     /// Diameter of a robot in metres: places and lanes that are closer exclude each other [default: that of the
     /// layout's vehicles, or 1; none for a Nav2 route graph].
     #[arg(long, value_name = "METRES", requires = "map", value_parser = robot_size)]

@@ -23,7 +23,9 @@ pub struct SolveArgs {
 /// The options of execution are accepted, so that one command line serves both `run` and `solve`.
 fn for_solve(arg: Arg) -> Arg {
     match arg.get_id().as_str() {
-        "executor" | "step_ms" | "events" | "random_events" | "recovery" | "stall_limit" => arg.hide(true),
+        "executor" | "equipment" | "step_ms" | "events" | "random_events" | "recovery" | "stall_limit" => {
+            arg.hide(true)
+        }
         _ => arg,
     }
 }
@@ -194,6 +196,10 @@ pub struct CommonArgs {
     /// `ROBOT[,ROBOT]=` in front limits it to these robots. Repeatable.
     #[arg(long, value_name = "[ROBOT=]COMMAND", help_heading = "Execution")]
     pub executor: Vec<String>,
+    /// Program that executes the actions without a robot, such as those of doors, lifts and ovens: a shell command,
+    /// started once, or `unix:PATH`.
+    #[arg(long, value_name = "COMMAND", help_heading = "Execution")]
+    pub equipment: Option<String>,
     /// Wall-clock milliseconds per simulated time step.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=60_000))]
     #[arg(help_heading = "Execution")]

@@ -11,6 +11,7 @@ pub mod client;
 pub mod codmap;
 pub mod compare;
 pub mod doctor;
+pub mod equipment;
 pub mod explain;
 pub mod export;
 pub mod fault;

@@ -40,6 +40,7 @@ fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
         seed: args.seed,
         robot_size: args.robot_size,
         fleets: args.fleet.clone(),
+        is_controlled: args.controlled,
         disconnected: if args.largest_part { Disconnected::KeepLargestPart } else { Disconnected::Refuse },
     };
     let imported = import(file, folder, &options)?;

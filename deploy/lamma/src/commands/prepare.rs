@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::internal::{is_channel, shell_word};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::{HUB, RunSpec};
@@ -16,6 +16,10 @@ use crate::request::run::{new_folder, spec_of};
 pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     let mut spec = spec_of(&args.run)?;
     spec.away = away(&args.away, &spec)?;
+    if spec.away.is_empty() && !spec.executors.has_equipment() {
+        // Scripts that start each process by hand start none for equipment that they have not asked for.
+        spec = spec.without_equipment();
+    }
     let world = spec.world()?;
     if let World::Household(setup) = &world {
         lamma_team::run::events::resolve(&spec.events, setup)?;
@@ -42,8 +46,11 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     ));
     say("  lamma router --listen tcp/0.0.0.0:7447          on the host HUB");
     say(format_args!("  lamma simulator {run}"));
-    for (agent, name) in spec.source.names().into_iter().enumerate() {
+    for (agent, name) in spec.source.robot_names().into_iter().enumerate() {
         say(format_args!("  lamma robot {run} --agent {agent}    # {name}"));
+    }
+    if let Some((_, first)) = spec.channels().next() {
+        say(format_args!("  lamma robot {run} --name {first}    # the equipment"));
     }
     say(format_args!("  lamma coordinator {run}    # prints the outcome and ends the others"));
     Ok(exit::SUCCESS)
@@ -60,7 +67,11 @@ pub(super) fn away(given: &[String], spec: &RunSpec) -> Result<BTreeMap<String, 
             return Err(fail(format!("{host:?} cannot be the name of a remote host")));
         }
         for robot in robots.split('+') {
-            let agent = spec.source.names().into_iter().position(|name| name == robot && !name.is_empty());
+            let agent = spec
+                .source
+                .names()
+                .into_iter()
+                .position(|name| name == robot && !name.is_empty() && !is_channel(name));
             let agent = agent.ok_or_else(|| fail(format!("no {robot:?} in the team")))? as u16;
             if away.values().flatten().any(|a| *a == agent) {
                 return Err(fail(format!("{robot} is already assigned to another host")));

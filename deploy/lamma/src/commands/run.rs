@@ -15,7 +15,7 @@ use lamma_team::run::events;
 use lamma_team::run::plan_file::plan_text;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::vehicles::check_vehicles;
-use lamma_team::run::world::{World, WorldSource};
+use lamma_team::run::world::World;
 
 use super::answer;
 use crate::cli::{CommonArgs, Format, RunArgs};
@@ -34,7 +34,7 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         events::resolve(&spec.events, setup)?;
     }
     check(&spec, &world)?;
-    introduce(&spec.source, &world)?;
+    introduce(&spec, &world)?;
     if let Some(note) = lamma_team::standing::internal::clock_note(&spec) {
         eprintln!("note: {note}");
     }
@@ -44,10 +44,11 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         World::Team(task) => task.goal.conjuncts().len(),
         World::Household(_) => 1,
     };
+    let robots = spec.source.robot_names().len();
     // The household and factored tasks are never scheduled, and a team of one has nothing to allocate.
-    let may_be_scheduled = args.scene.is_none() && args.codmap.is_none() && spec.team_size() > 1;
+    let may_be_scheduled = args.scene.is_none() && args.codmap.is_none() && robots > 1;
     let launch = |spec: RunSpec| {
-        let mut progress = Progress::new(args.common.format, spec.team_size().into(), goals);
+        let mut progress = Progress::new(args.common.format, robots, goals);
         let launched = in_folder(spec, world.clone(), &args.common, &mut progress)?;
         let is_brief = progress.is_brief(launched.result.plan.actions.len());
         Ok((launched, is_brief && args.common.format == Format::Text))
@@ -75,7 +76,8 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
 }
 
 /// Says who the robots of a PDDL task are where the user has not, and refuses a world without a goal.
-fn introduce(source: &WorldSource, world: &World) -> Result<(), Failure> {
+fn introduce(spec: &RunSpec, world: &World) -> Result<(), Failure> {
+    let source = &spec.source;
     let World::Team(task) = world else { return Ok(()) };
     match source.user_world()? {
         Some(_) if source.task().is_none() && task.goal == Condition::TRUE => {
@@ -84,10 +86,13 @@ fn introduce(source: &WorldSource, world: &World) -> Result<(), Failure> {
         Some(world) if world.settings.agent_types.is_empty() => {
             let types = Vec::from_iter(world.agent_types.iter().map(ToString::to_string));
             eprintln!("agent types: {} (inferred; --agent-type names others)", types.join(", "));
-            let is_common = |action: &&Name| task.agents.iter().all(|agent| agent.actions.contains(action));
+            let is_common =
+                |action: &&Name| world.task.agents.iter().all(|agent| agent.actions.contains(action));
             let unowned = Vec::from_iter(task.agentless.iter().filter(is_common).map(Name::as_str));
             if !unowned.is_empty() {
-                eprintln!("without an actor, so any robot may do them: {}", unowned.join(", "));
+                let who =
+                    if spec.channels().next().is_some() { "the equipment does" } else { "any robot may do" };
+                eprintln!("without an actor, so {who} them: {}", unowned.join(", "));
             }
         }
         None if task.agentless.len() == task.domain.actions.len() => {

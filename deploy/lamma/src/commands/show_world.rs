@@ -105,7 +105,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
             ("need others for", cut(needs)),
         ]);
     }
-    table([("nobody can achieve", nobody), ("any robot may do", texts(&task.agentless))]);
+    table([("nobody can achieve", nobody), ("without a robot", texts(&task.agentless))]);
     structure(inspection);
     table(hidden.iter().map(|row| ("hidden", row.words())));
     table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);

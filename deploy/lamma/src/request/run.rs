@@ -29,7 +29,7 @@ use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 /// The run that the arguments ask for, checked as far as that needs no world.
 pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let started = Instant::now();
-    let mut spec = spec_from(&args.common, source(args)?);
+    let mut spec = spec_from(&args.common, source(args)?).with_equipment()?;
     spec.options.confirm = args.confirm;
     if spec.source.has_preferences() {
         spec.options.choice_ms = u64::try_from(started.elapsed().as_millis()).ok();
@@ -133,7 +133,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
         makespan_ms: common.makespan_limit.map(|s| (s * 1e3) as u64),
         time_limit_ms: (common.time_limit * 1e3) as u64,
         step_ms: common.step_ms,
-        executors: Executors::new(common.executor.clone()),
+        executors: Executors::new(common.executor.clone()).with_equipment(common.equipment.clone()),
         random_events: common.random_events,
         back_ms: common.back.map(|s| (s * 1e3) as u64),
         workers: common.workers,

@@ -9,6 +9,7 @@ use lamma_pddl::Timing;
 use lamma_pddl::ast::{Condition, Effect, Term, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_team::run::equipment::recorded_act;
 
 use super::course::{Course, Deed};
 
@@ -75,7 +76,7 @@ impl Uses {
 
 /// What the start of a step uses, and what all of it does.
 fn uses_of(course: &Course, step: &Deed, task: &TeamTask, timing: &Timing) -> Option<(Uses, Uses)> {
-    let (name, args) = task.compiled_act(course.name(step), &step.action, &step.args);
+    let (name, args) = recorded_act(task, course.name(step), &step.action, &step.args);
     let Some(action) = timing.durative.iter().find(|action| action.name == name) else {
         let action = task.domain.actions.iter().find(|action| action.name == name)?;
         let all = || Uses::new(&action.params, &args, &[&action.precondition], &[&action.effect]);

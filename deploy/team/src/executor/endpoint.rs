@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::os::unix::net::SocketAddr;
 use std::path::PathBuf;
 
+use lamma_protocol::internal::is_channel;
 use lamma_vda5050::{Broker, UrlError};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -52,6 +53,9 @@ pub enum EndpointError {
     /// The broker's URL is unusable.
     #[error("--executor: {0}")]
     Broker(UrlError),
+    /// The equipment's executor is none that equipment can have.
+    #[error("--equipment needs a command, or unix:PATH with a path of at most 107 bytes")]
+    Equipment,
 }
 
 /// The two sides of `ROBOT[,ROBOT]=REST`, if a value has that form.
@@ -64,6 +68,9 @@ pub(crate) fn split_robots(value: &str) -> Option<(&str, &str)> {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Executors {
     values: Vec<String>,
+    /// The value of `--equipment`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    equipment: Option<String>,
     directory: PathBuf,
 }
 
@@ -71,17 +78,40 @@ impl Executors {
     /// Each value is `COMMAND`, `unix:PATH` or `vda5050:URL`, optionally after `ROBOT[,ROBOT]=`. Paths are relative to the
     /// current directory.
     pub fn new(values: Vec<String>) -> Self {
-        Executors { values, directory: std::env::current_dir().unwrap_or_default() }
+        Executors { values, equipment: None, directory: std::env::current_dir().unwrap_or_default() }
     }
 
-    /// Whether all robots are simulated.
+    /// With the executor of the actions without a robot: `COMMAND` or `unix:PATH`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_equipment(self, equipment: Option<String>) -> Self {
+        Executors { equipment, ..self }
+    }
+
+    /// Whether the equipment has an executor.
+    #[doc(hidden)]
+    pub fn has_equipment(&self) -> bool {
+        self.equipment.is_some()
+    }
+
+    pub(crate) fn equipment(&self) -> Result<Option<Endpoint>, EndpointError> {
+        match self.equipment.as_deref().map(|value| self.endpoint(value)) {
+            Some(Ok(Endpoint::Vehicle { .. }) | Err(_)) => Err(EndpointError::Equipment),
+            other => other.transpose(),
+        }
+    }
+
+    /// Whether all steps are simulated.
     pub fn is_empty(&self) -> bool {
-        self.values.is_empty()
+        self.values.is_empty() && !self.has_equipment()
     }
 
     /// The endpoint of each robot that has one. `ROBOT[,ROBOT]=…` takes precedence over a value for all robots.
     pub fn assign(&self, team: &[&str]) -> Result<BTreeMap<String, Endpoint>, EndpointError> {
-        let (mut named, mut default) = (BTreeMap::new(), None);
+        let (channels, team): (Vec<&str>, Vec<&str>) = team.iter().partition(|name| is_channel(name));
+        let equipment = self.equipment()?;
+        let channels = channels.into_iter().filter_map(|name| Some((name.to_owned(), equipment.clone()?)));
+        let (mut named, mut default) = (BTreeMap::from_iter(channels), None);
         for value in &self.values {
             let Some((robots, rest)) = split_robots(value) else {
                 if default.replace(self.endpoint(value)?).is_some() {

@@ -2,6 +2,7 @@
 
 mod connection;
 mod endpoint;
+mod equipment;
 mod group;
 mod ledger;
 mod port;
@@ -9,6 +10,8 @@ mod vehicles;
 
 pub(crate) use endpoint::split_robots;
 pub use endpoint::{Endpoint, EndpointError, Executors};
+#[doc(hidden)]
+pub use equipment::EquipmentChannel;
 pub(crate) use group::Group;
 #[doc(hidden)]
 pub use ledger::reserve_ledgers;

@@ -23,13 +23,19 @@ use super::vehicles::Site;
 use crate::manifest::is_standing;
 
 /// The robot's end of a [`Connection`].
-struct Channel {
+pub(super) struct Channel {
     notices: mpsc::Receiver<Notice>,
     commands: Option<mpsc::Sender<ToExecutor>>,
     congested: bool,
 }
 
-struct Channels(BTreeMap<Node, Channel>);
+impl Channel {
+    pub fn new(notices: mpsc::Receiver<Notice>) -> Self {
+        Channel { notices, commands: None, congested: false }
+    }
+}
+
+pub(super) struct Channels(pub BTreeMap<Node, Channel>);
 
 impl Port<LinkedRobot> for Channels {
     fn connect(&mut self, _: Waker) {}
@@ -77,7 +83,7 @@ pub fn drive_robots(
         };
         let session = executors.get(&name).map(|endpoint| {
             let (sender, notices) = mpsc::channel(QUEUE);
-            channels.0.insert(node, Channel { notices, commands: None, congested: false });
+            channels.0.insert(node, Channel::new(notices));
             let ledger = super::ledger::path(folder, &name);
             let connection = Connection { robot: name, ledger, notices: sender, waker: bus.waker() };
             connections.push(connection.maintain(endpoint.clone(), site.clone()));

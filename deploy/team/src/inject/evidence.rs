@@ -106,7 +106,7 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
 
 /// A slowdown has landed if one of its robots began a step while it lasted. It has no moment to recover from.
 fn slowed(spec: &RunSpec, story: &Story, slowdown: &Slowdown) -> Evidence {
-    let robots = slowdown.robots(&spec.source.names(), spec.seed);
+    let robots = slowdown.robots(&spec.source.robot_names(), spec.seed);
     let mut steps = BTreeSet::new();
     for line in &story.lines {
         let step = match (&line.entry, line.entry.as_extension()) {

@@ -72,7 +72,7 @@ pub fn configure(
     timed.sort_by(|a, b| a.time.total_cmp(&b.time));
     let mut all: Vec<TimedFault> = timed.into_iter().map(Timed::Once).map(TimedFault).collect();
     for slowdown in slowdowns(&spec.inject).map_err(Failure::bad_input)? {
-        let robots = slowdown.robots(&spec.source.names(), spec.seed);
+        let robots = slowdown.robots(&spec.source.robot_names(), spec.seed);
         let slow = spec.agents().filter(|(_, name)| robots.contains(name));
         all.extend(slow.map(|(agent, _)| TimedFault(Timed::Slowdown(agent, slowdown.clone()))));
     }

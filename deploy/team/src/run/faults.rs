@@ -6,7 +6,7 @@ use crate::fault::sweep::Course;
 
 /// The faults of `--fault`, settled: who `any` is, the seed says.
 pub fn single_faults(lines: &[String], spec: &RunSpec) -> Result<Vec<String>, Failure> {
-    let team = Course::unknown(spec.source.names());
+    let team = Course::unknown(spec.source.robot_names());
     let mut earlier = Vec::new();
     let one = |line: &String| {
         let faults = team.injections(line, spec.seed, &earlier).map_err(Failure::bad_input)?;

@@ -3,6 +3,8 @@
 pub mod account;
 pub mod artefacts;
 mod constraints;
+#[doc(hidden)]
+pub mod equipment;
 pub mod events;
 pub mod faults;
 pub mod folder;

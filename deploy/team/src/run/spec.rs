@@ -14,6 +14,7 @@ use lamma_coordinator::{Method, Options, Patience};
 use lamma_lm::Wording;
 use lamma_pddl::internal::Hidden;
 use lamma_protocol::AgentId;
+use lamma_protocol::internal::is_channel;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
@@ -255,9 +256,12 @@ impl RunSpec {
         self.workers.map_or(1, |workers| self.first_slots().div_ceil(workers.max(1)).max(1))
     }
 
-    /// The slots before the first that a standing team's added robots take turns in. Those have no name here.
+    /// The slots before the first that a standing team's added robots take turns in. Those have no name here. The
+    /// equipment's channels share no process with robots, so they end these slots too.
     pub(crate) fn first_slots(&self) -> u16 {
-        self.agents().find(|(_, name)| name.is_empty()).map_or(self.team_size(), |(agent, _)| agent.0)
+        self.agents()
+            .find(|(_, name)| name.is_empty() || is_channel(name))
+            .map_or(self.team_size(), |(agent, _)| agent.0)
     }
 
     /// The spec with the names of added robots in their slots.
@@ -300,7 +304,7 @@ impl RunSpec {
     /// Writes the spec and each robot's own domain into the folder of the run.
     pub fn write(&self, folder: &Path, world: &World) -> Result<(), Failure> {
         self.endpoints()?;
-        own_methods::check(&self.options.own_methods, self.method, &self.source.names())?;
+        own_methods::check(&self.options.own_methods, self.method, &self.source.robot_names())?;
         let robots = folder.join("robots");
         fs::create_dir_all(&robots).map_err(|e| Failure::io("create", &robots, &e))?;
         let write =
@@ -317,7 +321,7 @@ impl RunSpec {
             // Each agent has its own files.
             (WorldSource::Factored(_), World::Team(_)) => {}
             (_, World::Team(task)) => {
-                for agent in &task.agents {
+                for agent in task.agents.iter().filter(|agent| !is_channel(agent.name.as_str())) {
                     write(domain_file(folder, agent.name.as_str()), task.domain_of(agent).to_string())?;
                 }
             }

@@ -8,7 +8,7 @@ use lamma_bus::process::raise_open_files_limit;
 use lamma_pddl::Name;
 use lamma_pddl::internal::released::is_monitor_fact;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
-use lamma_protocol::internal::AddedRobot;
+use lamma_protocol::internal::{AddedRobot, is_channel};
 use lamma_simulator::Arbiter;
 use lamma_simulator::internal::{EditError, apply_edits, slots};
 
@@ -125,7 +125,7 @@ pub(super) fn adopt_world(
         kept.journal.append([edited.before]).map_err(Failure::fault)?;
         snapshot = Some(edited.record);
     }
-    robots.retain(|_, robot| !robot.name.as_str().is_empty());
+    robots.retain(|_, robot| !robot.name.as_str().is_empty() && !is_channel(robot.name.as_str()));
     // In this order, a crash at any point leaves a team from which the same edits lead to the same state.
     write_spec(folder, &spec)?;
     kept.journal.append(snapshot).map_err(Failure::fault)?;

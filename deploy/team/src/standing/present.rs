@@ -19,6 +19,7 @@ use lamma_world::World;
 use super::edits::arbiter;
 use super::folder::TeamDir;
 use crate::error::Failure;
+use crate::run::equipment::recorded_act;
 use crate::run::spec::{RunSpec, stored_world};
 use crate::run::user_world::UserWorld;
 use crate::run::world::WorldSource;
@@ -68,7 +69,7 @@ impl PresentWorld {
         let is_of_type =
             |object: &str, kind: &str| interpreter.objects_of(&Name::new(kind)).any(|it| it == object);
         let with_rule = |step: &'a ActionResult| {
-            let (action, args) = task.compiled_act(&step.robot, &step.action, &step.args);
+            let (action, args) = recorded_act(&task, &step.robot, &step.action, &step.args);
             let act = Act::new(action.as_str(), args.iter().map(Name::as_str));
             let forbids =
                 |rule: &&MonitorRecord| rule.prohibitions.iter().any(|it| it.forbids(&act, is_of_type));

@@ -8,10 +8,11 @@ use std::time::Instant;
 use lamma_bus::Bus;
 use lamma_bus::driver::{DriverError, End, Settings, Stop, drive};
 use lamma_bus::inproc::{Hub, Inproc};
+use lamma_protocol::internal::{EQUIPMENT, is_channel};
 use lamma_protocol::{Machine, Node};
 
 use crate::error::Failure;
-use crate::executor::drive_robots;
+use crate::executor::{EquipmentChannel, drive_robots};
 use crate::record::{Pen, ProcessRecord};
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
@@ -51,7 +52,7 @@ impl InprocHost {
         let parts = Parts { machine: AnyResult::new(machine, folder), workers };
         host.run(Node::Coordinator, "coordinator", endpoint(Node::Coordinator)?, parts)?;
         let executors = spec.endpoints()?;
-        for (agent, name) in spec.agents() {
+        for (agent, name) in spec.agents().filter(|(_, name)| !is_channel(name)) {
             let node = Node::Robot(agent);
             let robots = vec![(node, name.to_string(), robot_parts(spec, folder, agent)?.machine)];
             let planner = planner_of(spec, folder, name)?;
@@ -60,6 +61,13 @@ impl InprocHost {
                 drive_robots(robots, &executors, &folder, bus.as_mut(), settings, planner)
             })?;
         }
+        let robots = host.records.len();
+        for channel in EquipmentChannel::all(spec, folder)? {
+            let node = channel.node();
+            let mut bus = endpoint(node)?;
+            host.spawn(node, EQUIPMENT, move |settings| channel.drive(bus.as_mut(), settings))?;
+        }
+        host.records.truncate(robots + 1);
         Ok(host)
     }
 
@@ -94,6 +102,9 @@ impl InprocHost {
             .map_err(|e| Failure::fault(format!("no thread for {name}: {e}")))?;
         self.threads.push((node, thread));
         let role = match node {
+            Node::Robot(agent) if self.team.get(agent.index()).is_some_and(|name| is_channel(name)) => {
+                EQUIPMENT
+            }
             Node::Robot(_) => "robot",
             Node::Coordinator => "coordinator",
             Node::Simulator | Node::Supervisor => "simulator",

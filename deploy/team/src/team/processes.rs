@@ -11,6 +11,7 @@ use std::sync::mpsc::Receiver;
 use std::time::Duration;
 
 use lamma_bus::Bus;
+use lamma_protocol::internal::EQUIPMENT;
 use lamma_protocol::{AgentId, Node};
 use rustix::process::Signal;
 use tracing::Level;
@@ -143,6 +144,19 @@ impl ProcessHost {
             let pid = self.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
             self.seated(process, pid, seat);
         }
+        self.start_equipment()
+    }
+
+    /// One process for all channels. No other can take over its work, so it is always started again.
+    fn start_equipment(&mut self) -> Result<(), Failure> {
+        let Some((_, first)) = self.spec.channels().next() else { return Ok(()) };
+        let mut process = self.process("robot", EQUIPMENT, None);
+        process.args.push(format!("--name={first}").into());
+        let pid = self.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
+        self.nodes
+            .insert(EQUIPMENT.into(), self.spec.channels().map(|(agent, _)| Node::Robot(agent)).collect());
+        self.comebacks.started(process, pid, self.robots_back.or(Some(Duration::ZERO)));
+        self.records.push(ProcessRecord { role: EQUIPMENT, name: EQUIPMENT.into(), pid, restarts: 0 });
         Ok(())
     }
 

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use lamma_protocol::internal::is_channel;
+
 use crate::run::spec::RunSpec;
 
 /// The names of the robots that exist, by their slots.
@@ -19,6 +21,6 @@ pub(crate) fn read(folder: &Path) -> Option<Roster> {
 
 /// The robots that have slots of their own.
 pub(crate) fn declared(spec: &RunSpec) -> Roster {
-    let named = spec.agents().filter(|(_, name)| !name.is_empty());
+    let named = spec.agents().filter(|(_, name)| !name.is_empty() && !is_channel(name));
     named.map(|(agent, name)| (agent.0, name.to_owned())).collect()
 }

@@ -18,7 +18,7 @@ use crate::site::{Node, Site};
 use field::Field;
 
 /// Reads a layout by its content. `None` if it is in none of the formats.
-pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
+pub(crate) fn read(text: &str, fleets: &[String], is_controlled: bool) -> Result<Option<Site>> {
     refusals::check_text(text)?;
     let text = &*spacing::with_plain_spacing(text);
     let start = text.trim_start();
@@ -29,7 +29,7 @@ pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
         let is_levels = |line: &str| {
             line.split(':').next().unwrap_or_default().trim_matches([' ', '"', '\'']) == "levels"
         };
-        return text.lines().any(is_levels).then(|| rmf::read(text, fleets)).transpose();
+        return text.lines().any(is_levels).then(|| rmf::read(text, fleets, is_controlled)).transpose();
     }
     // The reader of route graphs reports broken JSON.
     let Ok(json) = serde_json::from_str::<Value>(text) else { return Ok(None) };
@@ -43,7 +43,7 @@ pub(crate) fn read(text: &str, fleets: &[String]) -> Result<Option<Site>> {
         let has_levels = root.get("levels").is_present();
         // The other reader parses the text again.
         drop(json);
-        has_levels.then(|| rmf::read(text, fleets)).transpose()
+        has_levels.then(|| rmf::read(text, fleets, is_controlled)).transpose()
     }
 }
 

@@ -14,6 +14,7 @@ pub const CORRIDOR: &str = include_str!("../../tests/data/corridor.yaml");
 
 pub fn options() -> Options {
     Options {
+        is_controlled: false,
         robots: None,
         jobs: None,
         seed: 0,

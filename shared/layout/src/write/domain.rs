@@ -9,6 +9,8 @@ use crate::site::{Load, Service};
 
 /// Assumed for picking and for dropping, in seconds.
 const HANDLING_TIME: u32 = 5;
+/// Assumed for the door of a room or a lift to open, in seconds.
+const OPENING_TIME: u32 = 3;
 const HEAD: &str =
     "; Robots deliver totes on a site. A place holds one robot, and a robot holds both places while it moves.
 ; Times are seconds.
@@ -34,6 +36,7 @@ struct Domain<'a> {
     parking: bool,
     doors: bool,
     lifts: bool,
+    controlled: bool,
     zones: bool,
     crossings: bool,
     guards: bool,
@@ -45,7 +48,7 @@ impl Draft {
     /// Each file's name and text.
     pub fn domains(&self) -> Vec<(String, String)> {
         let domains = Vec::from_iter((0..self.site.fleet_count()).map(|fleet| Domain::of(self, fleet)));
-        let common = format!("{}{}", domains[0].parked(), domains[0].clear_away());
+        let common = format!("{}{}{}", domains[0].equipment(), domains[0].parked(), domains[0].clear_away());
         if let [only] = &domains[..] {
             return vec![(
                 "domain.pddl".to_owned(),
@@ -99,6 +102,7 @@ impl<'a> Domain<'a> {
             parking: !draft.parking_places().is_empty(),
             doors: !names.doors.is_empty(),
             lifts: !names.lifts.is_empty(),
+            controlled: site.is_controlled,
             zones: !names.zones.is_empty(),
             crossings: !names.crossings.is_empty(),
             guards: moves.iter().any(|kind| kind.is_guarded()),
@@ -115,7 +119,10 @@ impl<'a> Domain<'a> {
     fn requirements(&self) -> Vec<String> {
         those([
             (true, ":typing :durative-actions :numeric-fluents :conditional-effects"),
-            (self.guards || self.loaded_only, ":negative-preconditions"),
+            (
+                self.guards || self.loaded_only || self.controlled && (self.doors || self.lifts),
+                ":negative-preconditions",
+            ),
             (self.empty_only || self.loaded_only, ":disjunctive-preconditions"),
             (self.parking, ":derived-predicates :existential-preconditions"),
         ])
@@ -135,7 +142,7 @@ impl<'a> Domain<'a> {
 
     fn actions(&self) -> String {
         let mut actions = Vec::from_iter(self.moves.iter().map(|&kind| self.movement(kind)));
-        actions.extend(self.moves.iter().any(|kind| kind.is_ride).then(call_lift));
+        actions.extend((!self.controlled && self.moves.iter().any(|kind| kind.is_ride)).then(call_lift));
         // A fleet whose lanes lead to no station handles no totes.
         let has = |service: Service| {
             !self.draft.stations.restricts(service)
@@ -145,6 +152,26 @@ impl<'a> Domain<'a> {
         actions.extend(has(Service::Drop).then(|| self.unload()));
         actions.extend(self.batteries.then(|| self.recharge()));
         Vec::from_iter(actions.iter().map(Action::text)).join("\n")
+    }
+
+    /// The actions without a robot.
+    fn equipment(&self) -> String {
+        let mut actions = Vec::new();
+        if self.controlled && self.doors {
+            actions.push(Action::opening("open-door", "?d - door", "(open ?d)"));
+        }
+        if self.controlled && self.lifts {
+            let mut call =
+                Action::without_robot("call-lift", "?l - lift ?from ?to - level", "(call-time ?from ?to)");
+            call.needs("(stops-at ?l ?to)");
+            call.takes("(lift-at ?l ?from)");
+            call.at_start("(not (lift-open ?l ?from))");
+            call.at_end("(lift-at ?l ?to)");
+            let mut open = Action::opening("open-lift", "?l - lift ?v - level", "(lift-open ?l ?v)");
+            open.keeps("(lift-at ?l ?v)");
+            actions.extend([call, open]);
+        }
+        String::from_iter(actions.iter().map(|action| action.text() + "\n"))
     }
 
     fn parked(&self) -> &'static str {
@@ -169,9 +196,18 @@ impl<'a> Domain<'a> {
             (self.batteries, &format!("({} ?p - place)", self.own("charger"))),
             (self.parking, "(parking ?p - place)"),
             (self.parking, "(parked ?r - robot)"),
-            (self.doors, "(open ?d - door)                   ; only an observation changes it"),
+            (
+                self.doors && !self.controlled,
+                "(open ?d - door)                   ; only an observation changes it",
+            ),
+            (self.doors && self.controlled, "(open ?d - door)                   ; until a robot has passed"),
             (self.lifts, "(lift-at ?l - lift ?v - level)"),
-            (self.lifts, "(lobby ?p - place ?l - lift)"),
+            (self.lifts && !self.controlled, "(lobby ?p - place ?l - lift)"),
+            (
+                self.lifts && self.controlled,
+                "(lift-open ?l - lift ?v - level)   ; until a robot has entered or left",
+            ),
+            (self.lifts && self.controlled, "(stops-at ?l - lift ?v - level)"),
             (self.lifts, "(on-level ?p - place ?v - level)"),
             (self.zones, "(in-zone ?p - place ?z - zone)     ; places that hold one robot together"),
             (self.zones, "(clear ?z - zone)                  ; no robot is in it"),
@@ -224,15 +260,27 @@ impl<'a> Domain<'a> {
         action.takes("(free ?to)");
         action.at_end("(robot-at ?r ?to)");
         action.at_end("(free ?from)");
-        if kind.is_ride {
+        if kind.is_ride && self.controlled {
+            // The equipment has moved the cabin, and the vehicle in it only changes its map.
+            action.parameters += " ?there - level";
+            action.needs("(on-level ?to ?there)");
+            action.keeps("(lift-at ?l ?there)");
+        } else if kind.is_ride {
             action.parameters += " ?here ?there - level";
             action.needs("(on-level ?from ?here)");
             action.needs("(on-level ?to ?there)");
             action.takes("(lift-at ?l ?here)");
             action.at_end("(lift-at ?l ?there)");
         }
+        if kind.is_landing {
+            action.keeps("(lift-at ?l ?v)");
+            action.passes("(lift-open ?l ?v)");
+        }
         for door in kind.door_variables() {
-            action.needs(&format!("(open {door})"));
+            match self.controlled {
+                true => action.passes(&format!("(open {door})")),
+                false => action.needs(&format!("(open {door})")),
+            }
         }
         if kind.crosses {
             action.takes("(unused ?x)");
@@ -332,7 +380,7 @@ fn call_lift() -> Action {
     action
 }
 
-/// A durative action of the robot `?r`.
+/// A durative action.
 struct Action {
     name: String,
     parameters: String,
@@ -343,10 +391,15 @@ struct Action {
 }
 
 impl Action {
+    /// One of the robot `?r`.
     fn new(name: &str, parameters: &str, duration: &str) -> Action {
+        Action::without_robot(name, &format!("?r - robot {parameters}"), duration)
+    }
+
+    fn without_robot(name: &str, parameters: &str, duration: &str) -> Action {
         Action {
             name: name.to_owned(),
-            parameters: format!("?r - robot {parameters}"),
+            parameters: parameters.to_owned(),
             duration: duration.to_owned(),
             conditions: Vec::new(),
             start_effects: Vec::new(),
@@ -357,7 +410,14 @@ impl Action {
     /// One during which the robot stays at `?p`.
     fn at_place(name: &str, parameters: &str, duration: &str) -> Action {
         let mut action = Action::new(name, parameters, duration);
-        action.conditions.push("(over all (robot-at ?r ?p))".to_owned());
+        action.keeps("(robot-at ?r ?p)");
+        action
+    }
+
+    fn opening(name: &str, parameters: &str, fact: &str) -> Action {
+        let mut action = Action::without_robot(name, parameters, &OPENING_TIME.to_string());
+        action.needs(&format!("(not {fact})"));
+        action.at_end(fact);
         action
     }
 
@@ -367,6 +427,17 @@ impl Action {
 
     fn needs(&mut self, condition: &str) {
         self.conditions.push(format!("(at start {condition})"));
+    }
+
+    fn keeps(&mut self, condition: &str) {
+        self.conditions.push(format!("(over all {condition})"));
+    }
+
+    /// Needs a door open throughout. It may close behind the robot, so the next one needs the equipment's word again.
+    fn passes(&mut self, fact: &str) {
+        self.needs(fact);
+        self.keeps(fact);
+        self.at_end(&format!("(not {fact})"));
     }
 
     /// Needs a fact, and deletes it at the start.

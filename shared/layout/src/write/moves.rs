@@ -9,6 +9,8 @@ use crate::site::Lane;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Move {
     pub is_ride: bool,
+    /// It leads into the cabin of a controlled lift, or out of it.
+    pub is_landing: bool,
     pub doors: usize,
     pub crosses: bool,
     pub leaves_zone: bool,
@@ -23,11 +25,16 @@ impl Move {
         let crossing = draft.exclusion.crossings.of[index];
         let [old, new] = [zones[*from], zones[*to]].map(|zone| zone.filter(|_| zones[*from] != zones[*to]));
         let mut objects = Vec::from_iter(lift.map(|lift| &names.lifts[&lift]));
+        let landing = draft.site.landing(&draft.site.lanes[index]);
+        objects.extend(
+            landing.into_iter().flat_map(|(lift, level)| [&names.lifts[&lift], &names.levels[&level]]),
+        );
         objects.extend(doors.iter().map(|door| &names.doors[door]));
         objects.extend(crossing.map(|crossing| &names.crossings[crossing]));
         objects.extend(old.into_iter().chain(new).map(|zone| &names.zones[zone]));
         let kind = Move {
             is_ride: lift.is_some(),
+            is_landing: landing.is_some(),
             doors: doors.len(),
             crosses: crossing.is_some(),
             leaves_zone: old.is_some(),
@@ -60,6 +67,9 @@ impl Move {
     /// The variables that follow `?from ?to`, with their types.
     pub fn equipment(self) -> Vec<(String, &'static str)> {
         let mut variables = Vec::from_iter(self.is_ride.then(|| ("?l".to_owned(), "lift")));
+        if self.is_landing {
+            variables.extend([("?l".to_owned(), "lift"), ("?v".to_owned(), "level")]);
+        }
         variables.extend(self.door_variables().map(|door| (door, "door")));
         variables.extend(self.crosses.then(|| ("?x".to_owned(), "crossing")));
         variables.extend(self.leaves_zone.then(|| ("?old".to_owned(), "zone")));
@@ -85,6 +95,7 @@ impl Move {
             (true, false) => "-out-of-zone",
             (true, true) => "-between-zones",
         };
-        format!("{doors}{crossing}{zones}")
+        let landing = if self.is_landing { "-at-lift" } else { "" };
+        format!("{landing}{doors}{crossing}{zones}")
     }
 }

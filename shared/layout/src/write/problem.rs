@@ -39,7 +39,7 @@ impl Draft {
             problem.goal.push(format!("(tote-at {tote} {})", names.places[destination]));
         }
         problem.init.extend(self.station_facts());
-        problem.init.extend(facts("open", names.doors.values()));
+        problem.init.extend(facts("open", names.doors.values().filter(|_| !self.site.is_controlled)));
         problem.init.extend(self.lift_facts());
         problem.init.extend(self.exclusion_facts());
         problem.init.extend((0..self.site.lanes.len()).map(|lane| self.lane_facts(lane)));
@@ -90,8 +90,12 @@ impl Draft {
             let start =
                 site.lifts[*index].level.filter(|level| levels.contains(level)).or(levels.first().copied());
             lines.extend(start.map(|level| format!("(lift-at {lift} {})", names.levels[&level])));
-            lines
-                .extend(facts("lobby", lobbies.iter().map(|&node| format!("{} {lift}", names.places[node]))));
+            lines.extend(match site.is_controlled {
+                true => {
+                    facts("stops-at", levels.iter().map(|level| format!("{lift} {}", names.levels[level])))
+                }
+                false => facts("lobby", lobbies.iter().map(|&node| format!("{} {lift}", names.places[node]))),
+            });
             trips.extend(levels.iter().flat_map(|&from| levels.iter().map(move |&to| (from, to))));
         }
         let on_level =

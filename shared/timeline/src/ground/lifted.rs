@@ -87,6 +87,8 @@ pub(crate) struct Schema {
     pub duration: Option<Expression>,
     pub effects: Vec<Effect>,
     pub is_skill_of: Table<RobotId, bool>,
+    /// It does not occupy its actor.
+    pub is_equipment: bool,
 }
 
 impl Term {

@@ -30,7 +30,8 @@ pub(crate) struct Write {
 pub(crate) struct Operator {
     pub schema: SchemaId,
     pub binding: Binding,
-    /// The robots that it occupies, the actor first.
+    actor: RobotId,
+    /// The robots that it occupies. The equipment does not occupy its actor.
     pub robots: SmallVec<[RobotId; 2]>,
     pub needs: Vec<Need>,
     /// At most one for each fluent and moment.
@@ -60,7 +61,11 @@ pub(crate) type Valuation<'a> = &'a dyn Fn(Fluent, Phase) -> f64;
 
 impl Operator {
     pub fn actor(&self) -> RobotId {
-        self.robots[0]
+        self.actor
+    }
+
+    pub fn is_equipment(&self) -> bool {
+        self.robots.first() != Some(&self.actor)
     }
 
     pub fn offset(&self, at: Moment) -> Ticks {
@@ -134,9 +139,11 @@ impl Grounder {
     ) -> Option<Operator> {
         let schemas = self.schemas.clone();
         let schema = &schemas[id];
+        let actor = self.robot_of[binding[0]].filter(|&robot| schema.is_skill_of[robot])?;
         let mut operator = Operator {
             schema: id,
-            robots: self.occupied(schema, &binding)?,
+            actor,
+            robots: self.occupied(schema, actor, &binding),
             binding: Binding::new(),
             needs: Vec::new(),
             writes: Vec::new(),
@@ -171,16 +178,15 @@ impl Grounder {
         operator.price.is_finite().then_some(operator)
     }
 
-    fn occupied(&self, schema: &Schema, binding: &Binding) -> Option<SmallVec<[RobotId; 2]>> {
-        let actor = self.robot_of[binding[0]].filter(|&robot| schema.is_skill_of[robot])?;
-        let mut robots = SmallVec::from_elem(actor, 1);
+    fn occupied(&self, schema: &Schema, actor: RobotId, binding: &Binding) -> SmallVec<[RobotId; 2]> {
+        let mut robots = SmallVec::from_elem(actor, usize::from(!schema.is_equipment));
         let others = &binding[1..if self.partners_are_busy { schema.parameters.len() } else { 1 }];
         for partner in others.iter().filter_map(|&object| self.robot_of[object]) {
             if !robots.contains(&partner) {
                 robots.push(partner);
             }
         }
-        Some(robots)
+        robots
     }
 
     fn set_duration(&self, operator: &mut Operator, time: f64) {

@@ -102,6 +102,7 @@ impl<'a> Translator<'a> {
             duration: None,
             effects: Vec::new(),
             is_skill_of: self.task.robots.iter().map(|robot| robot.skills.contains(&action.name)).collect(),
+            is_equipment: self.task.equipment_actions.contains(&action.name),
         };
         let plain = Effect { variables: Vec::new(), conditions: Vec::new(), outcomes: Vec::new() };
         if let Some(durative) = durative {

@@ -67,7 +67,10 @@ impl Editor<'_> {
     fn critical_job(&mut self) -> Option<JobId> {
         let timelines = &self.plan.timelines;
         let last = timelines.robots.ids().max_by_key(|&robot| timelines.free_from(robot))?;
-        let mut job = self.late_job(last)?;
+        let mut job = match timelines.equipment_ends.last() {
+            Some(&(end, job)) if end >= timelines.free_from(last) => job,
+            _ => self.late_job(last)?,
+        };
         while self.model.random.one_in(2)
             && let Some(blocker) = self.blocker(job)
         {

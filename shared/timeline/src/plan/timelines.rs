@@ -50,6 +50,8 @@ pub(crate) struct Timelines {
     /// When each variable takes which value.
     values: Table<VariableId, Vec<(Ticks, Fluent)>>,
     pub robots: Table<RobotId, Vec<Busy>>,
+    /// When each of the equipment's steps ends, ascending, with its job.
+    pub equipment_ends: Vec<(Ticks, JobId)>,
     steps: usize,
 }
 
@@ -60,6 +62,7 @@ impl Timelines {
             fluents: ground.fluents.values().map(|fluent| Timeline::new(fluent.initial)).collect(),
             values: Table::default(),
             robots: ground.robots.ids().map(|_| Vec::new()).collect(),
+            equipment_ends: Vec::new(),
             steps: 0,
         };
         for (fluent, _) in ground.fluents.iter().filter(|(_, info)| info.initial == 1.0) {
@@ -159,6 +162,10 @@ impl Timelines {
             let busy = Busy { start: step.start, end: step.end(), step: step.id, job: step.job };
             steps.insert(steps.partition_point(|other| other.start < step.start), busy);
         }
+        if operator.is_equipment() {
+            let ends = &mut self.equipment_ends;
+            ends.insert(ends.partition_point(|(end, _)| *end <= step.end()), (step.end(), step.job));
+        }
     }
 
     pub fn remove(&mut self, ground: &Grounder, step: &Step) {
@@ -184,6 +191,11 @@ impl Timelines {
             if let Some(index) = steps.iter().rposition(|busy| busy.step == step.id) {
                 steps.remove(index);
             }
+        }
+        if operator.is_equipment()
+            && let Some(index) = self.equipment_ends.iter().rposition(|end| *end == (step.end(), step.job))
+        {
+            self.equipment_ends.remove(index);
         }
     }
 

@@ -150,7 +150,13 @@ impl Search<'_> {
             is_passing(operator, want.fluent) && (is_final || operator.robots.contains(&want.agent))
         };
         let at_hand = [Some(want.agent), Some(self.terms.lead), self.terms.helper];
-        let usable = changers.iter().filter(|operator| !is_for_others(operator));
+        // The equipment does the same whoever asks for it.
+        let is_twin = |operator: &Operator| {
+            operator.is_equipment()
+                && operator.actor() != want.agent
+                && self.model.ground.schemas[operator.schema].is_skill_of[want.agent]
+        };
+        let usable = changers.iter().filter(|operator| !is_for_others(operator) && !is_twin(operator));
         // A step that asks nothing of its robot, such as running a machine, is for whoever has time.
         let is_for_anybody = |operator: &Operator| {
             !is_final && operator.needs.iter().all(|need| self.model.ground.robot_in(need.fluent).is_none())

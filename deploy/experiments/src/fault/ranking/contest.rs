@@ -39,7 +39,7 @@ impl Contest {
     pub fn check(&self) -> Result<(), Failure> {
         self.plan.check()?;
         for subject in &self.plan.subjects {
-            let team = Course::unknown(subject.spec.source.names());
+            let team = Course::unknown(subject.spec.source.robot_names());
             for line in self.plan.arms.iter().filter_map(|arm| subject.lines(arm)).flatten() {
                 let choices = team.injections(line, 0, &[]).map_err(Failure::bad_input)?;
                 if choices.iter().any(|choice| choice.time().is_none()) {
@@ -120,7 +120,7 @@ impl Contest {
             }
             Ok::<_, Failure>(mark)
         };
-        let known = foreseen(faults, slowdowns, &subject.spec.source.names(), pair.seed);
+        let known = foreseen(faults, slowdowns, &subject.spec.source.robot_names(), pair.seed);
         let avoiding = reference(&subject.spec, "avoiding", &known, &[])?;
         let repairing = reference(&subject.spec, "repairing", faults, slowdowns)?;
         let mut marks = Vec::new();

@@ -3,8 +3,9 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use lamma_protocol::attempt::OBSTRUCTED;
 use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor};
-use lamma_vda5050::{Broker, Command, Driver, Login, Report, Step};
+use lamma_vda5050::{Broker, Command, Driver, Failure, Login, Report, Step};
 
 use super::site::Site;
 
@@ -73,7 +74,10 @@ impl VehicleLink {
             Report::Ended { id, failure, reading } => FromExecutor::End {
                 id,
                 ok: failure.is_none(),
-                reason: failure.map(|failure| failure.to_string()),
+                reason: failure.map(|failure| match failure {
+                    Failure::Blocked(_) => format!("{OBSTRUCTED}: {failure}"),
+                    _ => failure.to_string(),
+                }),
                 observations: self.site.observations(&self.robot, &reading),
             },
             Report::Running(id) => FromExecutor::Progress { id, text: None, fraction: None },

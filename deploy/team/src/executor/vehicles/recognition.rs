@@ -106,7 +106,14 @@ impl<'a> Recogniser<'a> {
                 .filter_map(|edge| Some(format!("{} {}", place(edge.from)?, place(edge.to)?)))
                 .collect()
         });
+        let is_shared = |at: &lamma_structure::Place| {
+            let there = map.starts.iter().filter(|start| **start == Some(*at)).count() as u32;
+            let mut zones = map.zones.iter().filter(|zone| zone.places.contains(at));
+            map.room.get(at).is_none_or(|(_, room)| room.saturating_add(there) > 1)
+                && zones.all(|zone| zone.room.saturating_add(map.robots_in(zone)) > 1)
+        };
         Ok(Site {
+            shared: map.all_places().filter(is_shared).filter_map(place).collect(),
             places,
             tolerance: layout.tolerance.unwrap_or(Node::TOLERANCE),
             graphs: graphs.collect(),
@@ -335,8 +342,23 @@ mod tests {
         let own = ["(holds North c1)".to_owned(), "(on b1 c1)".to_owned()];
         let belief = site.belief("c1", Vec::new(), &own, &["(holds dock c2)".to_owned()]);
         assert_eq!((belief.places, belief.loads), (vec!["north".to_owned()], Some(1)));
-        assert_eq!(belief.occupied, ["dock"]);
+        assert!(belief.occupied.is_empty(), "any number of carts fit into the dock");
         assert!(site.unused_lanes().is_empty() && !vehicle.lanes.is_empty());
+    }
+
+    #[test]
+    fn another_robot_occupies_only_a_place_without_room_for_both() {
+        let domain = DOMAIN
+            .replace("(:functions (used ?c - cart))", "(:functions (used ?c - cart) (room ?s - spot))")
+            .replace("(<= (used ?c) 190))", "(<= (used ?c) 190) (>= (room ?b) 1))")
+            .replace(
+                "(increase (used ?c) 10)",
+                "(increase (used ?c) 10) (decrease (room ?b) 1) (increase (room ?a) 1)",
+            );
+        let rooms = "(lies b1 south) (= (room north) 0) (= (room south) 1) (= (room dock) 1)";
+        let site = load(&domain, &PROBLEM.replace("(lies b1 south)", rooms), SETTINGS).unwrap();
+        let others = ["(holds dock c2)".to_owned(), "(holds south c3)".to_owned()];
+        assert_eq!(site.belief("c1", Vec::new(), &[], &others).occupied, ["south"]);
     }
 
     #[test]

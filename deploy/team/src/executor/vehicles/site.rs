@@ -18,6 +18,9 @@ pub(crate) struct Site {
     pub(super) tolerance: f64,
     /// For each kind of robot: its moves, as `FROM TO`.
     pub(super) graphs: Vec<BTreeSet<String>>,
+    /// The places that hold several robots.
+    #[serde(default)]
+    pub(super) shared: BTreeSet<String>,
     /// The predicates that say that a robot carries something.
     pub(super) carrying: BTreeSet<String>,
     /// By `FROM TO` or `FROM TO TYPE`.
@@ -223,6 +226,7 @@ impl Site {
                 }
             }
         }
+        belief.occupied.retain(|place| !self.shared.contains(place));
         let skills = self
             .robots
             .iter()

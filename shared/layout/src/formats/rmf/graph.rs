@@ -36,7 +36,7 @@ struct Reader {
     names: Vec<Option<String>>,
 }
 
-pub(in crate::formats) fn read(text: &str, fleets: &[String]) -> Result<Site> {
+pub(in crate::formats) fn read(text: &str, fleets: &[String], is_controlled: bool) -> Result<Site> {
     let file = File::parse(text)?;
     let is_building = file.is_building();
     let format = if is_building { "an Open-RMF building" } else { "an Open-RMF nav graph" };
@@ -65,7 +65,10 @@ pub(in crate::formats) fn read(text: &str, fleets: &[String]) -> Result<Site> {
         }
     }
     reader.use_names_as_ids();
-    reader.lifts.connect(&mut reader.site)?;
+    match is_controlled {
+        true => reader.lifts.connect_cabins(&mut reader.site)?,
+        false => reader.lifts.connect(&mut reader.site)?,
+    }
     Ok(reader.site)
 }
 

@@ -1,6 +1,7 @@
-//! No lane joins two levels. A ride leads from a waypoint in front of a lift's cabin to one on another level.
+//! No lane joins two levels. A ride leads from a waypoint in front of a lift's cabin to one on another level. If lifts
+//! are controlled, the waypoints in the cabin stay, and a ride leads from one of those to another.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_world::internal::MAX_LANES;
 
@@ -9,6 +10,8 @@ use super::frames::Frame;
 use crate::error::{LayoutError, Result};
 use crate::geometry::Point;
 use crate::site::{Lane, Lift, Site, Terms};
+
+const UNUSED: &str = "lifts that the imported lanes do not enter on two levels";
 
 /// The floor of a cabin.
 struct Outline {
@@ -116,10 +119,53 @@ impl Lifts {
             unused.extend((rides.len() == before).then(|| site.lifts[lift].name.clone()));
         }
         for name in unused {
-            site.leave_out_link("lifts that the imported lanes do not enter on two levels", name);
+            site.leave_out_link(UNUSED, name);
         }
         site.lanes.extend(rides);
         site.keep_nodes(&Vec::from_iter((0..site.nodes.len()).map(|node| !self.cabins.contains_key(&node))));
+        Ok(())
+    }
+
+    /// Joins each cabin's nodes on different levels by rides, for the fleets that enter at the one and leave at the other.
+    pub fn connect_cabins(&self, site: &mut Site) -> Result<()> {
+        let mut entrances = vec![BTreeMap::<usize, BTreeSet<usize>>::new(); site.lifts.len()];
+        let mut exits = entrances.clone();
+        for lane in &site.lanes {
+            let (node, lift, fleets) = match (self.cabins.get(&lane.from), self.cabins.get(&lane.to)) {
+                (None, Some(&lift)) => (lane.to, lift, &mut entrances[lift]),
+                (Some(&lift), None) => (lane.from, lift, &mut exits[lift]),
+                _ => continue,
+            };
+            if self.stops_at(lift, node, site) {
+                fleets.entry(node).or_default().extend(lane.terms.keys());
+            }
+        }
+        if entrances.iter().zip(&exits).map(|(a, b)| a.len() * b.len()).sum::<usize>() > MAX_LANES {
+            return Err(LayoutError::TooManyRides { most: MAX_LANES });
+        }
+        site.lanes
+            .retain(|lane| !self.cabins.contains_key(&lane.from) || !self.cabins.contains_key(&lane.to));
+        for (lift, (entrances, exits)) in entrances.iter().zip(&exits).enumerate() {
+            let before = site.lanes.len();
+            for (&from, entering) in entrances {
+                for (&to, leaving) in exits {
+                    let terms = BTreeMap::from_iter(
+                        entering.intersection(leaving).map(|&fleet| (fleet, Terms::default())),
+                    );
+                    if !terms.is_empty() && site.nodes[from].level != site.nodes[to].level {
+                        site.lanes.push(Lane { terms, from, to, lift: Some(lift), ..Lane::default() });
+                        site.nodes[from].cabin = Some(lift);
+                        site.nodes[to].cabin = Some(lift);
+                    }
+                }
+            }
+            if site.lanes.len() == before {
+                site.leave_out_link(UNUSED, site.lifts[lift].name.clone());
+            }
+        }
+        let is_kept = |node: usize| !self.cabins.contains_key(&node) || site.nodes[node].cabin.is_some();
+        site.keep_nodes(&Vec::from_iter((0..site.nodes.len()).map(is_kept)));
+        site.nodes.iter_mut().for_each(|node| node.is_parking &= node.cabin.is_none());
         Ok(())
     }
 

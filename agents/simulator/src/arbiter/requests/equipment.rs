@@ -1,0 +1,45 @@
+//! Steps of the equipment: who may ask for them, and what a failure inside one of them does.
+
+use lamma_pddl::Name;
+use lamma_protocol::AgentId;
+use lamma_protocol::internal::{encloses_steps, is_channel};
+use lamma_protocol::message::Request;
+use lamma_structure::actions::needs_no_robot;
+
+use crate::arbiter::Arbiter;
+use crate::open_step::Begun;
+
+/// How often one step is repeated without a new epoch.
+const MOST_REPETITIONS: usize = 2;
+
+impl Arbiter {
+    pub(in crate::arbiter) fn is_channel(&self, agent: AgentId) -> bool {
+        self.agents.get(agent.index()).is_some_and(|spec| is_channel(spec.name.as_str()))
+    }
+
+    pub(super) fn needs_no_robot(&self, action: &Name) -> bool {
+        self.domain.actions.iter().any(|own| own.name == *action && needs_no_robot(own))
+    }
+
+    /// Whether a step that has failed may be asked for again in this epoch, which is then counted. That is so while the
+    /// equipment encloses steps, as a cooling surface does: a change of epoch would let its time run out.
+    pub(in crate::arbiter) fn grants_repetition(&mut self, agent: AgentId, request: &Request) -> bool {
+        let is_envelope = |begun: &Begun| {
+            begun.request.epoch == request.epoch
+                && begun.agent != agent
+                && self.is_channel(begun.agent)
+                && encloses_steps(&begun.request.act)
+        };
+        let envelopes =
+            Vec::from_iter((0..self.open.len()).filter(|&index| is_envelope(&self.open[index].begun)));
+        let step = (agent, request.step);
+        let repetitions =
+            |&index: &usize| self.open[index].begun.repetitions.iter().filter(|it| **it == step).count();
+        let most = envelopes.iter().map(repetitions).max();
+        let is_granted = request.epoch == self.epoch && most.is_some_and(|most| most < MOST_REPETITIONS);
+        if is_granted {
+            envelopes.into_iter().for_each(|index| self.open[index].begun.repetitions.push(step));
+        }
+        is_granted
+    }
+}
