@@ -48,7 +48,7 @@ class Shift:
         self.team = rig.up(equipment=shlex.join(map(str, ["env", f"PYTHONPATH={ROOT / 'deploy/python'}", *program])))
         self.done: dict[str, float] = {}
         self.kills: Counter[str] = Counter()
-        self.has_planned_rounds = False
+        self.rounds: set[str] = set()
 
     def building(self) -> list[dict[str, Any]]:
         return [json.loads(line) for line in self.log.read_text().split("\n")[:-1]]
@@ -76,7 +76,7 @@ class Shift:
                 self.team.submit(goal=f"(tote-at {tote} {self.goals[tote]})", id=tote)
             time.sleep(0.1)
             status = self.team.status()
-            self.has_planned_rounds |= bool(status.rounds)
+            self.rounds |= {status.rounds} if status.rounds else set()
             for mission in status.missions:
                 if mission.state == "done" and mission.id in self.goals:
                     self.done.setdefault(mission.id, time.time())
@@ -106,7 +106,7 @@ class Shift:
             "missions done": len(self.done),
             "seconds": round(seconds, 1),
             "kills": self.kills,
-            "planned in rounds": self.has_planned_rounds,
+            "reasons for rounds": sorted(self.rounds),
             "moves": Counter(self.site.types[passage.vehicle] for passage in driven),
             **counts,
             "moves off the fleet's lanes": len(foreign),

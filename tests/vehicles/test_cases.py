@@ -25,6 +25,28 @@ def mocks(rig, charge=100):
     return Mock(rig, "maker/C1", "siding1", -3, 2, charge), Mock(rig, "maker/0042", "siding2", -3, -2)
 
 
+class Obstructed(Mock):
+    """It takes an order for the main lane, and then finds a pallet there."""
+
+    def drive(self, order):
+        if [edge["edgeId"] for edge in order["edges"]] != ["Main lane"]:
+            super().drive(order)
+            return
+        first, last = order["nodes"]
+        self.state |= {
+            "orderId": order["orderId"],
+            "orderUpdateId": order["orderUpdateId"],
+            "lastNodeSequenceId": first["sequenceId"],
+            "nodeStates": [{key: last[key] for key in ("nodeId", "sequenceId", "released")}],
+            "errors": [{"errorType": "pathBlocked", "errorLevel": "WARNING"}],
+        }
+
+    def act(self, action, states):
+        if action["actionType"] == "cancelOrder":
+            self.state |= {"nodeStates": [], "errors": []}
+        super().act(action, states)
+
+
 def put(mock, node, x, y, **more):
     mock.update(lastNodeId=node, mobileRobotPosition=mock.state["mobileRobotPosition"] | {"x": x, "y": y}, **more)
 
@@ -89,6 +111,31 @@ class Teams(Case):
         team.observe("(lies crate1 bay)")
         self.assertEqual(team.submit(goal="(lies crate1 dock)").wait(120).state, "done")
         self.assertEqual(c1.did[3:], ["N-bay", "pick", "bay-dock", "drop"])
+
+    def test_a_mission_is_blocked_while_its_vehicle_does_not_confirm_the_goal(self):
+        rig = self.rig()
+        c1, _ = mocks(rig)
+        team = rig.up()
+        position = c1.state["mobileRobotPosition"]
+        c1.update(mobileRobotPosition=position | {"localized": False})
+        eventually("a lost position", lambda: team.status().robots[0].state == "off_duty")
+        mission = team.submit(goal="(stands c1 siding1)")
+        eventually("a verdict", lambda: team.mission(mission.id).state not in ("queued", "running"))
+        self.assertEqual(team.mission(mission.id).state, "blocked")
+        self.assertIn("not localised", team.mission(mission.id).reason)
+        c1.update(mobileRobotPosition=position)
+        eventually("the end", lambda: team.mission(mission.id).state == "done")
+
+    def test_a_lane_on_which_an_order_was_cancelled_is_avoided_at_once(self):
+        rig = self.rig()
+        problem = rig.world / "problem.pddl"
+        problem.write_text(problem.read_text().replace("(way gate north)", "(way gate north) (way gate south) (way south north)"))
+        c1 = Obstructed(rig, "maker/C1", "siding1", -3, 2)
+        Mock(rig, "maker/0042", "siding2", -3, -2)
+        team = rig.up(f"{rig.url}?ahead=1")
+        mission = team.submit(goal="(has c1 crate1)")
+        eventually("the pick", lambda: team.mission(mission.id).state == "done")
+        self.assertEqual(c1.did, ["siding1-Gate 1", "cancelOrder", "Gate 1-south", "south-N", "pick"])
 
     def test_a_loaded_vehicle_gets_the_edge_for_loaded_ones(self):
         rig = self.rig()

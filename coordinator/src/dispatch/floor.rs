@@ -419,7 +419,14 @@ impl ProjectedFloor<'_> {
             if trial.steps.iter().any(is_equipment) { self.channels() } else { Channels::default() };
         let committed = self.projection.commit(self.semantics.team, &channels, trial, mission, kind);
         // A real robot takes its time for an instantaneous action too.
-        let time = committed.iter().map(|step| if step.duration > 0.0 { step.duration } else { 1.0 }).sum();
+        // It waits for the door or the lift of a move, but not for the equipment's work.
+        let is_awaited =
+            |step: &&Committed| kind != Kind::Work || !self.semantics.team.is_channel(step.agent.index());
+        let time = committed
+            .iter()
+            .filter(is_awaited)
+            .map(|step| if step.duration > 0.0 { step.duration } else { 1.0 })
+            .sum();
         self.outcome.committed.extend(committed);
         Ok(time)
     }

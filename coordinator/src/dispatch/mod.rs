@@ -5,6 +5,7 @@
 //! committed steps are always a valid plan, whatever the dispatcher has got wrong.
 
 mod floor;
+mod interludes;
 mod order;
 mod probe;
 mod projection;

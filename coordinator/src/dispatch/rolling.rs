@@ -13,12 +13,14 @@ use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 
 use super::floor::{Availability, Begun, Job, Outcome, Partner, ProjectedFloor};
+use super::interludes;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::rules::Restraints;
 use super::site::Site;
 use crate::mission::bans::Ban;
 use crate::operations::{Offer, Survey};
 use crate::plan::team_plan::ground_act;
+use crate::team::Team;
 
 /// Numbers that differ by less are the same.
 const TOLERANCE: f64 = 1e-6;
@@ -128,10 +130,17 @@ impl RollingPlan {
     }
 
     /// Says whether the map has the places and robots of its jobs.
-    pub fn add(&mut self, mission: MissionKey, offers: Vec<Offer>, bans: &[Ban], urgency: Urgency) -> bool {
+    pub fn add(
+        &mut self,
+        team: &Team,
+        mission: MissionKey,
+        offers: Vec<Offer>,
+        bans: &[Ban],
+        urgency: Urgency,
+    ) -> bool {
         self.urgencies.insert(mission, urgency);
         let first = self.next_job;
-        for offer in offers {
+        for offer in interludes::split(team, offers) {
             let id = JobId(self.next_job);
             self.next_job += 1;
             let begun = offer.carrier.map(|member| Begun { member, recipe: 0, stages: 0 });
@@ -171,10 +180,22 @@ impl RollingPlan {
         true
     }
 
-    /// Hands over the jobs whose predecessors are all committed. Says whether there are any.
-    fn release_jobs(&mut self) -> bool {
-        let is_released =
-            |job: &Job| !job.after.is_empty() && job.after.iter().all(|it| !self.jobs.contains_key(it));
+    /// The missions for which the equipment has work left.
+    pub fn awaiting_equipment(&self, team: &Team) -> BTreeSet<MissionKey> {
+        let work =
+            self.pending().filter(|step| step.kind == Kind::Work && team.is_channel(step.agent.index()));
+        work.filter_map(|step| step.mission).collect()
+    }
+
+    /// Hands over the jobs whose predecessors are all committed, and done as far as they are the equipment's. Says whether
+    /// there are any.
+    fn release_jobs(&mut self, team: &Team) -> bool {
+        let awaiting = self.awaiting_equipment(team);
+        let is_released = |job: &Job| {
+            !job.after.is_empty()
+                && job.after.iter().all(|it| !self.jobs.contains_key(it))
+                && !awaiting.contains(&job.mission)
+        };
         let released =
             Vec::from_iter(self.jobs.iter().filter(|(_, job)| is_released(job)).map(|(&id, _)| id));
         for &id in &released {
@@ -342,7 +363,7 @@ impl RollingPlan {
             committed.extend(steps);
             self.is_outdated |= changes_map;
             interrupted.into_iter().for_each(|mission| self.withdraw(mission));
-            if !self.release_jobs() && self.waiters() == waiters {
+            if !self.release_jobs(semantics.team) && self.waiters() == waiters {
                 return committed;
             }
         }

@@ -73,12 +73,17 @@ impl Standing {
         mission.is_some_and(|(mission, plan)| self.reaches_stage(mission, plan.state()))
     }
 
-    /// Withdraws a mission's jobs, which have come to nothing.
-    pub(super) fn bid_again(&mut self, key: Key) {
+    /// Withdraws a mission's jobs, so that it is bid for from the present state.
+    pub(super) fn renew_bids(&mut self, key: Key) {
         if let Some(plan) = &mut self.dispatching.plan {
             plan.withdraw(key);
         }
         self.dispatching.has_news = true;
+    }
+
+    /// The same for jobs that have come to nothing.
+    pub(super) fn bid_again(&mut self, key: Key) {
+        self.renew_bids(key);
         self.store.edit_in_memory(key, |mission| mission.failed_bids += 1);
         if self.store.get(key).is_some_and(|mission| mission.failed_bids >= MOST_FAILED_BIDS) {
             self.escalate(key);

@@ -316,7 +316,7 @@ impl Standing {
             mission.is_dispatched = true;
             mission.prepared.clear();
         });
-        let is_placed = plan.add(key, jobs, &bans, urgency);
+        let is_placed = plan.add(self.core.team(), key, jobs, &bans, urgency);
         self.dispatching.plan = Some(plan);
         if !is_placed {
             self.bid_again(key);

@@ -58,6 +58,7 @@ impl Standing {
         let has_all_jobs = !self.dispatching.enquiries.is_running()
             && self.dispatching.eligible.iter().all(|&key| plan.has(key) || self.store.get(key).is_none());
         let has_overdue_step = self.core.tempo().overdue(now).next().is_some();
+        let is_equipment_taken = !plan.awaiting_equipment(self.core.team()).is_empty();
         let mut stalled = if has_overdue_step { BTreeMap::new() } else { plan.stalled(has_all_jobs) };
         let moving = plan.moving();
         let begun = plan.begun();
@@ -69,6 +70,8 @@ impl Standing {
             let has_begun = begun.contains(&key);
             match (outlook, &stuck) {
                 (Outlook::Impossible, _) | (Outlook::Closed, None) => self.bid_again(key),
+                // Its bid may name an oven that another job has taken since. That says nothing against its bids.
+                _ if stalled.contains_key(&key) && is_equipment_taken => self.renew_bids(key),
                 _ if stalled.contains_key(&key) => {
                     if let Some(obstruction) = stalled.remove(&key).flatten() {
                         self.store.edit_in_memory(key, |mission| mission.obstruction = Some(obstruction));

@@ -3,7 +3,7 @@
 //! Such a cabin is a place whose exits each need it to be somewhere else, which the robot inside brings about. Boarding,
 //! riding and leaving become one move, so that the scheduler sees the vehicle as the resource that it is.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::Literal;
@@ -59,5 +59,10 @@ pub(crate) fn trips(gated: &[Gated], places: &[GroundAtom], enablers: &Enablers)
             }
         }
     }
+    // A cabin that is a place of its own on each level has its rides as moves already.
+    let cabins = BTreeSet::from_iter(trips.iter().map(|trip| trip.cabin));
+    let leads_on = |trip: &&Trip| cabins.contains(&trip.edge.0.from) || cabins.contains(&trip.edge.0.to);
+    let linked = BTreeSet::from_iter(trips.iter().filter(leads_on).map(|trip| trip.cabin));
+    trips.retain(|trip| !linked.contains(&trip.cabin));
     trips
 }

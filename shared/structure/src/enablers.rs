@@ -1,7 +1,7 @@
 //! Steps that make a move possible: opening a door, calling a lift.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, GroundAction, Literal, WorldState};
@@ -86,7 +86,11 @@ impl Enablers {
     ) -> Option<Vec<GroundAct>> {
         let holds = |literal: &Literal| state.facts.contains(&literal.atom) == literal.holds;
         let mut acts = Vec::new();
-        for missing in requirements(&action.precondition).into_iter().filter(|literal| !holds(literal)) {
+        // A durative action may ask for one fact at its start and over all.
+        let mut seen = BTreeSet::new();
+        for missing in
+            requirements(&action.precondition).into_iter().filter(|it| !holds(it) && seen.insert(*it))
+        {
             acts.extend(self.steps(place, missing, holds)?.0);
         }
         Some(acts)

@@ -44,6 +44,16 @@ fn missions_survive_kills_of_the_team_the_broker_and_a_vehicle() {
 }
 
 #[test]
+fn all_fleets_of_the_hotel_use_its_doors_and_lifts_through_kills() {
+    let Some(data) = workspace_data() else { return eprintln!("skipped: there is no shared data") };
+    let map = data.join("layouts/hotel.building.yaml");
+    let short = ["--missions", "6", "--kills", "2", "--time-lapse", "200"];
+    if let Some(printed) = script(&[&["hotel.py", "--map", map.to_str().unwrap()], &short[..]].concat()) {
+        assert!(printed.contains("missions done: 6\n"), "{printed}");
+    }
+}
+
+#[test]
 fn the_python_tests_of_vehicles() {
     script(&["-m", "unittest", "discover"]);
 }

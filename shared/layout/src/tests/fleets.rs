@@ -68,3 +68,13 @@ fn idle_robots_park_if_each_has_a_place() {
     assert_eq!(goal(&alone), "(and (parked r1) (>= (charge r1) 30))");
     written(RACK).lacks(&["park"]);
 }
+
+#[test]
+fn controlled_doors_and_lifts_are_actions_without_a_robot_and_start_closed() {
+    let controlled = Options { is_controlled: true, fleets: vec!["all".into()], ..options() };
+    let written = try_import(TOWER, &controlled).unwrap();
+    let task = &written.world.task;
+    assert_eq!(task.agentless, ["open-door", "call-lift", "open-lift"].map(lamma_pddl::Name::new));
+    assert!(task.facts().all(|fact| fact.predicate != "open" && fact.predicate != "lift-open"));
+    assert!(with_all(TOWER).world.task.agentless.is_empty());
+}

@@ -435,7 +435,6 @@ impl Action {
 
     /// Needs a door open throughout. It may close behind the robot, so the next one needs the equipment's word again.
     fn passes(&mut self, fact: &str) {
-        self.needs(fact);
         self.keeps(fact);
         self.at_end(&format!("(not {fact})"));
     }

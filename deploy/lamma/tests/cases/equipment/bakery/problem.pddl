@@ -1,0 +1,6 @@
+(define (problem morning) (:domain bakery)
+  (:objects r1 - robot l1 l2 l3 - loaf bench shop - place o1 o2 o3 - oven)
+  (:init (at r1 bench) (empty r1) (table bench) (table shop) (way bench shop) (way shop bench)
+    (way bench o1) (way o1 bench) (way bench o2) (way o2 bench) (way bench o3) (way o3 bench)
+    (vacant o1) (vacant o2) (vacant o3) (lies l1 bench) (lies l2 bench) (lies l3 bench))
+  (:goal (and (baked l1) (lies l1 shop) (baked l2) (lies l2 shop) (baked l3) (lies l3 shop))))
