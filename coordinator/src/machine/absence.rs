@@ -25,7 +25,10 @@ impl Coordinator {
             .filter(|&channel| plan.steps.get(channel).is_some_and(|it| !it.is_empty()));
         used.map(|channel| AgentId(channel as u16)).find_map(|agent| {
             let unavailable = || Some(format!("is not available: {}", roster.unavailable.get(&agent)?));
-            let why = roster.lost_reason(agent).map(String::from).or_else(unavailable)?;
+            let broken = roster
+                .report(agent)
+                .and_then(|report| Some(format!("cannot work: {}", report.broken.as_ref()?)));
+            let why = broken.or(roster.lost_reason(agent).map(String::from)).or_else(unavailable)?;
             Some(format!("the plan needs the equipment, which {why}"))
         })
     }

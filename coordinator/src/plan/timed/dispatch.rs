@@ -105,7 +105,18 @@ fn place<'a>(
             let step @ TimedStep { start, act, duration } = &steps[number];
             let start = Time::from_units(*start);
             let member = match task.team.is_equipment_action(&act.action) {
-                true => task.channels.choose(start, |channel| latest.get(&channel).map(|&(_, free)| free)),
+                true => {
+                    // The steps of one door or oven follow each other anyway, and read best in one row.
+                    let is_its_own = |&(&member, &(rank, free)): &(&usize, &(usize, Time))| {
+                        task.team.is_channel(member)
+                            && free <= start
+                            && placed[rank].step.act.args.get(1) == act.args.get(1)
+                    };
+                    let own = latest.iter().find(is_its_own).map(|(&channel, _)| channel);
+                    own.or_else(|| {
+                        task.channels.choose(start, |channel| latest.get(&channel).map(|&(_, free)| free))
+                    })
+                }
                 false => act.args.first().and_then(|name| task.team.member(name)),
             };
             let member = member.ok_or_else(|| ScheduleError::NoActor(act.clone()))?;

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use lamma_protocol::internal::is_channel;
+
 use super::resources::Resource;
 use super::run::Run;
 use super::steps::{Delay, Kind, SIMULTANEOUS, Step};
@@ -190,7 +192,9 @@ impl Analysis {
 
     fn critical_robot(&self, run: &Run) -> Option<Bottleneck> {
         let mut on_path: BTreeMap<usize, f64> = BTreeMap::new();
-        for step in self.path.iter().map(|index| &run.steps.all[*index]) {
+        let names = run.robot_names.all();
+        let path = self.path.iter().map(|index| &run.steps.all[*index]);
+        for step in path.filter(|step| !is_channel(&names[step.id.robot])) {
             *on_path.entry(step.id.robot).or_default() += step.duration();
         }
         let (robot, _) = on_path.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))?;
@@ -198,7 +202,8 @@ impl Analysis {
         Some(Bottleneck::Robot {
             name: run.robot_names.all()[robot].clone(),
             busy: busy(&self.robots[robot]),
-            team_busy: self.robots.iter().map(busy).sum::<f64>() / self.robots.len() as f64,
+            team_busy: self.robots.iter().map(busy).sum::<f64>()
+                / names.iter().filter(|name| !is_channel(name)).count() as f64,
         })
     }
 }
@@ -213,6 +218,9 @@ fn robot_times(run: &Run, delays: &[Delay]) -> Vec<RobotTime> {
     let mut helped = vec![0.0; run.robots.len()];
     for (index, step) in ended(run) {
         let actor = step.id.robot;
+        if is_channel(&run.robot_names.all()[actor]) {
+            continue;
+        }
         times[actor].waiting += (delays[index].waited - std::mem::take(&mut helped[actor])).max(0.0);
         let partners = step.applied.args.iter().filter_map(|arg| run.robot_names.find(arg));
         for robot in partners.chain([actor]).collect::<BTreeSet<usize>>() {

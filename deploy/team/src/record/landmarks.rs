@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term};
-use lamma_structure::actions::{atoms, conjuncts, effects, has_actor, own_changes};
+use lamma_structure::actions::{atoms, conjuncts, effects, has_actor, needs_no_robot, own_changes};
 use lamma_structure::{DomainStructure, Layout, Roles, Structure, World};
 
 /// The indices of places.
@@ -64,12 +64,28 @@ pub(super) fn of_places(world: &World<'_>, layout: &Layout) -> Places {
     places
 }
 
+/// For a move that needs the equipment's work: `lift` if that has brought one object to another and lasts, and else `door`.
+fn equipment_mark(world: &World<'_>, action: &Action) -> Option<&'static str> {
+    let made = world.domain.actions.iter().filter(|it| needs_no_robot(it)).flat_map(|it| effects(&it.effect));
+    let made = BTreeSet::from_iter(made.filter_map(|effect| match effect {
+        Effect::Add(atom) => Some(&atom.predicate),
+        _ => None,
+    }));
+    let needed = Vec::from_iter(atoms(&action.precondition).filter(|atom| made.contains(&atom.predicate)));
+    let is_used_up = |effect: &&Effect| matches!(effect, Effect::Delete(atom) if needed.contains(&atom));
+    let is_ride =
+        needed.iter().any(|atom| atom.args.len() > 1) && !effects(&action.effect).iter().any(is_used_up);
+    (!needed.is_empty()).then_some(if is_ride { "lift" } else { "door" })
+}
+
 /// `lift` for a move in a shared vehicle, and `door` for one that needs something of an object that is no place.
 pub(super) fn of_lanes(world: &World<'_>, layout: &Layout) -> Lanes {
     let mut lanes = Lanes::new();
     let moves = layout.moves.iter().filter_map(|name| world.action(name));
+    let controlled = moves.clone().filter_map(|action| Some((&action.name, equipment_mark(world, action)?)));
+    let controlled = BTreeMap::from_iter(controlled);
     // Recognising the map again takes long on a large one, and most have neither.
-    if layout.resources.is_empty() && moves.flat_map(properties).next().is_none() {
+    if controlled.is_empty() && layout.resources.is_empty() && moves.flat_map(properties).next().is_none() {
         return lanes;
     }
     let map = Structure::at_start(world).unwrap_or_default().map;
@@ -84,7 +100,7 @@ pub(super) fn of_lanes(world: &World<'_>, layout: &Layout) -> Lanes {
         let mark = if edge.ride.is_some() {
             Some("lift")
         } else {
-            properties(action).any(is_door).then_some("door")
+            controlled.get(&action.name).copied().or(properties(action).any(is_door).then_some("door"))
         };
         let [from, to] = [edge.from, edge.to].map(|end| indices.get(map.objects(end).next()?).copied());
         if let (Some(mark), Some(from), Some(to)) = (mark, from, to) {

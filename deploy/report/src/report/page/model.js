@@ -21,6 +21,8 @@ function understand(data) {
   run.team = data.team.map((robot, i) => ({ ...robot, colour: `var(--r${i % COLOURS})`, steps: [], planned: [], faults: [],
     battery: robot.battery && data.numbers[robot.battery], batteryName: robot.battery && atom(robot.battery)[0] }));
   run.robots = run.team.map(robot => robot.name);
+  // The equipment's channels have rows in the timeline, but are not counted as robots.
+  run.isRobot = name => !/^equipment\.\d+$/.test(name);
   const byName = new Map(run.team.map(robot => [robot.name, robot]));
   const acts = data.acts.map(([action, ...args]) => ({ action, args }));
   run.steps = data.steps.map(([robot, start, end, act, ms, kind, waited, back], index) => {

@@ -59,7 +59,7 @@ function activityText(run, { state, step, fault }) {
 const isOpen = (goal, time) => goal.open.some(span => within(time, span));
 
 function summaryAt(run, states, time) {
-  const count = state => states.filter(activity => activity.state === state).length;
+  const count = state => states.filter((activity, i) => activity.state === state && run.isRobot(run.robots[i])).length;
   const robots = ['working', 'driving', 'waiting', 'idle', 'failed', 'lost'].filter(count).map(state => `${count(state)} ${state}`);
   const open = run.goals.filter(goal => isOpen(goal, time)).length;
   return `Robots: ${robots.join(', ')}.${run.goals.length ? ` Open goals: ${open} of ${run.goals.length}.` : ''}`;

@@ -32,7 +32,7 @@ function verdict(run) {
     reason && h('p', { class: 'reason' }, own(reason)),
     detail && h('p', {}, detail + '.'),
     run.from > 0 && h('p', {}, `The map, the timeline and the shares begin at time ${run.duration(run.from)}: earlier steps are no longer kept.`),
-    h('p', { class: 'facts' }, [run.task.scene, plural(run.robots.length, 'robot'), plural(run.count('applied'), 'step'), `seed ${run.task.seed ?? 0}`,
+    h('p', { class: 'facts' }, [run.task.scene, plural(run.robots.filter(run.isRobot).length, 'robot'), plural(run.count('applied'), 'step'), `seed ${run.task.seed ?? 0}`,
       run.task.bus, end && time(end.t), run.begin.clock && new Date(run.begin.clock.unix_us / 1e3).toISOString()
         .replace('T', ' ').slice(0, 16) + ' UTC'].filter(Boolean).join(' · ')));
 }

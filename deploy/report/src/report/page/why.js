@@ -11,8 +11,9 @@ function why(run) {
     h('span', { class: 'uses', role: 'img', 'aria-label': times.map((time, i) => `${share(time)} ${USES[i]}`).join(', ') },
       times.map((time, i) => time > 0 && h('span', { class: USES[i], style: `flex-grow:${time / run.analysis.span}`, title: `${USES[i]} ${share(time)}` },
         time > run.analysis.span / 9 && share(time)))));
-  const team = USES.map((_, i) => robots.reduce((sum, times) => sum + times[i], 0) / robots.length);
-  const bars = robots.map((times, i) => ({ times, name: run.robots[i] }))
+  const rows = robots.map((times, i) => ({ times, name: run.robots[i] })).filter(({ name }) => run.isRobot(name));
+  const team = USES.map((_, i) => rows.reduce((sum, { times }) => sum + times[i], 0) / rows.length);
+  const bars = rows
     .sort((a, b) => robots.length > ROBOTS_IN_VIEW ? a.times[3] - b.times[3] : 0).map(({ name, times }) => bar(name, times));
   const busiest = (title, what, rows) => rows.length > 0 && h('div', {}, h('h3', {}, title),
     table(title, [what, 'Busy', 'Time waited for it'], rows.map(row => [own(row.name), share(row.busy), run.duration(row.waited)])));
