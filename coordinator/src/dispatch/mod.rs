@@ -6,6 +6,7 @@
 //! same way.
 
 mod floor;
+mod interludes;
 mod order;
 mod probe;
 mod projection;

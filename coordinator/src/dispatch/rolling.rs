@@ -14,6 +14,7 @@ use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 
 use super::floor::{Availability, Begun, Job, Outcome, Partner, ProjectedFloor};
+use super::interludes;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::rules::Restraints;
 use super::site::Site;
@@ -21,6 +22,7 @@ use super::whole_plan::{Misfit, WholePlan};
 use crate::mission::bans::Ban;
 use crate::operations::{Errand, Offer, Survey};
 use crate::plan::team_plan::ground_act;
+use crate::team::Team;
 
 /// Numbers that differ by less are the same.
 const TOLERANCE: f64 = 1e-6;
@@ -141,10 +143,17 @@ impl RollingPlan {
     }
 
     /// Says whether the map has the places and robots of its jobs.
-    pub fn add(&mut self, mission: MissionKey, offers: Vec<Offer>, bans: &[Ban], urgency: Urgency) -> bool {
+    pub fn add(
+        &mut self,
+        team: &Team,
+        mission: MissionKey,
+        offers: Vec<Offer>,
+        bans: &[Ban],
+        urgency: Urgency,
+    ) -> bool {
         self.urgencies.insert(mission, urgency);
         let first = self.next_job;
-        for offer in offers {
+        for offer in interludes::split(team, offers) {
             let id = JobId(self.next_job);
             self.next_job += 1;
             let begun = offer.carrier.map(|member| Begun { member, recipe: 0, stages: 0 });
@@ -184,10 +193,22 @@ impl RollingPlan {
         true
     }
 
-    /// Hands over the jobs whose predecessors are all committed. Says whether there are any.
-    fn release_jobs(&mut self) -> bool {
-        let is_released =
-            |job: &Job| !job.after.is_empty() && job.after.iter().all(|it| !self.jobs.contains_key(it));
+    /// The missions for which the equipment has work left.
+    pub fn awaiting_equipment(&self, team: &Team) -> BTreeSet<MissionKey> {
+        let work =
+            self.pending().filter(|step| step.kind == Kind::Work && team.is_channel(step.agent.index()));
+        work.filter_map(|step| step.mission).collect()
+    }
+
+    /// Hands over the jobs whose predecessors are all committed, and done as far as they are the equipment's. Says whether
+    /// there are any.
+    fn release_jobs(&mut self, team: &Team) -> bool {
+        let awaiting = self.awaiting_equipment(team);
+        let is_released = |job: &Job| {
+            !job.after.is_empty()
+                && job.after.iter().all(|it| !self.jobs.contains_key(it))
+                && !awaiting.contains(&job.mission)
+        };
         let released =
             Vec::from_iter(self.jobs.iter().filter(|(_, job)| is_released(job)).map(|(&id, _)| id));
         for &id in &released {
@@ -404,7 +425,7 @@ impl RollingPlan {
             committed.extend(steps);
             self.is_outdated |= changes_map;
             interrupted.into_iter().for_each(|mission| self.withdraw(mission));
-            if !self.release_jobs() && self.waiters() == waiters {
+            if !self.release_jobs(semantics.team) && self.waiters() == waiters {
                 return committed;
             }
         }
@@ -508,10 +529,11 @@ impl RollingPlan {
         let (_, floor) = self.floor(semantics, busy);
         let bans =
             members.iter().filter_map(|&it| Some((it, floor.bans(floor.site.robot(it)?, None)))).collect();
+        let channels = floor.channels();
         let before = self.projection.state.clone();
         let trial = plan.apply(semantics, &mut self.projection, &bans)?;
         let kind_of = plan.kinds(semantics.team, &self.site.map().roles);
-        let committed = self.projection.commit(semantics.team, trial, Some(plan.mission), kind_of);
+        let committed = self.projection.commit(semantics.team, &channels, trial, Some(plan.mission), kind_of);
         self.urgencies.insert(plan.mission, Urgency::default());
         self.whole.insert(plan.mission, plan.named.clone());
         self.forget_steps();

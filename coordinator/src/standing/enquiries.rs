@@ -299,7 +299,7 @@ impl Standing {
         let Some(mut plan) = self.dispatching.plan.take() else { return };
         self.note_placed(key, &plan.state().facts);
         self.store.edit_in_memory(key, |mission| mission.is_dispatched = true);
-        let is_placed = plan.add(key, jobs, &bans, urgency);
+        let is_placed = plan.add(self.core.team(), key, jobs, &bans, urgency);
         self.dispatching.plan = Some(plan);
         if !is_placed {
             self.bid_again(key);

@@ -52,12 +52,17 @@ impl Escalation {
 }
 
 impl Standing {
-    /// Withdraws a mission's jobs, which have come to nothing.
-    pub(super) fn bid_again(&mut self, key: Key) {
+    /// Withdraws a mission's jobs, so that it is bid for from the present state.
+    pub(super) fn renew_bids(&mut self, key: Key) {
         if let Some(plan) = &mut self.dispatching.plan {
             plan.withdraw(key);
         }
         self.dispatching.has_news = true;
+    }
+
+    /// The same for jobs that have come to nothing.
+    pub(super) fn bid_again(&mut self, key: Key) {
+        self.renew_bids(key);
         self.store.edit_in_memory(key, |mission| mission.escalation.failures += 1);
         if self.store.get(key).is_some_and(|mission| mission.escalation.failures >= MOST_FAILURES) {
             self.escalate(key);
@@ -82,6 +87,13 @@ impl Standing {
         let needs_check = next == Approach::PlannedWork && mission.prepared.is_none();
         self.set_approach(key, next);
         self.store.edit(key, |mission| mission.needs_check = needs_check);
+    }
+
+    pub(super) fn require_whole_plan(&mut self, key: Key) {
+        let approach = self.store.get(key).map(|mission| mission.escalation.approach);
+        if !matches!(approach, Some(Approach::WholePlan | Approach::Round)) {
+            self.set_approach(key, Approach::WholePlan);
+        }
     }
 
     pub(super) fn set_approach(&mut self, key: Key, approach: Approach) {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_protocol::attempt::is_obstructed;
 use lamma_protocol::internal::Cause;
 use lamma_protocol::message::{Act, Refusal};
 use lamma_protocol::status::Attempt;
@@ -9,7 +10,6 @@ use lamma_protocol::{AgentId, Epoch, Tick};
 
 use super::Standing;
 use super::api::State;
-use super::escalation::Approach;
 use super::store::{Hold, Key};
 use crate::mission::result::OutcomeKind;
 
@@ -67,6 +67,11 @@ impl Standing {
             }
             // The present plan has counted on a step that was carried over.
             if attempt.epoch < self.core.epoch() {
+                // A vehicle is off duty before its order is cancelled, so that step has always been carried over.
+                if is_obstructed(&reason) {
+                    self.core.count_failure(&attempt.act, &reason);
+                    owners.iter().for_each(|&key| self.require_whole_plan(key));
+                }
                 self.core.interrupt();
             }
             if !attempt.stop {
@@ -128,10 +133,7 @@ impl Standing {
         let refused = self.core.view().status().refused.iter().filter(|(_, refusal)| needs_planner(refusal));
         let owners = refused.flat_map(|(agent, refusal)| self.progress.owners(closed, *agent, refusal.step));
         for key in Vec::from_iter(owners) {
-            let approach = self.store.get(key).map(|mission| mission.escalation.approach);
-            if !matches!(approach, Some(Approach::WholePlan | Approach::Round)) {
-                self.set_approach(key, Approach::WholePlan);
-            }
+            self.require_whole_plan(key);
         }
     }
 
