@@ -58,6 +58,9 @@ pub(crate) struct MissionState {
     /// The epoch of the last plan.
     #[serde(default)]
     pub plan_epoch: Epoch,
+    /// The last epoch whose plan only finishes the work inside open envelopes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub envelopes_epoch: Option<Epoch>,
     #[serde(default)]
     pub allowance: Allowance,
     pub faults: Vec<FaultResult>,
@@ -134,6 +137,7 @@ impl MissionState {
             written: None,
             replans: 0,
             plan_start: 0.0,
+            envelopes_epoch: None,
             plan_epoch: Epoch(0),
             allowance: Allowance::default(),
             failures: BTreeMap::new(),

@@ -11,7 +11,15 @@ import threading
 from pathlib import Path
 
 from lamma import Executor, Failed, Team, Unknown
-from support import HANG, PACKAGE, InFolder, crash_and_resume, eventually, kill, processes
+from support import (
+    HANG,
+    PACKAGE,
+    InFolder,
+    crash_and_resume,
+    eventually,
+    kill,
+    processes,
+)
 
 CASES = PACKAGE.parent / "lamma/tests/cases/equipment"
 BAKERY, PAVING = CASES / "bakery", CASES / "paving"
@@ -66,6 +74,12 @@ class Runs(Case):
         self.assertIn("it is repeated", Path("run/record.jsonl").read_text())
         for step in result["plan"]["actions"]:
             self.assertEqual(step["action"] == "cool-down", step["robot"].startswith("equipment."), step)
+
+    def test_the_others_finish_their_envelopes_when_a_robot_is_lost(self):
+        fault = ["--fault", "kill paver1 at time 10", "--no-improve", "--effort", "quick"]
+        result = lamma("run", "--world", PAVING, *fault, "--format=json", code=10)
+        # The section that paver1 was laying cools before another paver can reach it.
+        self.assertEqual(len(result["goal"]["missing"]), 1)
 
     def test_several_steps_run_at_once_on_every_bus(self):
         together = threading.Barrier(3, timeout=HANG)

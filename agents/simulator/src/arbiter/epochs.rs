@@ -46,7 +46,11 @@ impl Arbiter {
         }
         self.steps.draining = Some(grant);
         self.end_finished();
-        if carry_over {
+        if self.has_open_envelope() {
+            // Running the clock to the last end would use up the time in which the enclosed steps can be done.
+            self.open_epoch(recording);
+            self.steps.horizon = Some(self.steps.time);
+        } else if carry_over {
             // Reservations protect an executor's step from here on, not the clock. Simulated steps end now.
             let running = self.open.iter_mut().filter(|open| open.begun.attempt.is_some());
             running.for_each(|open| open.begun.on_clock = false);
@@ -92,7 +96,8 @@ impl Arbiter {
         self.steps.carried_over = carried_over.map(|open| open.begun.agent).collect();
         self.open.iter_mut().for_each(|open| open.begun.awaited = false);
         let ahead = self.time_ahead();
-        if self.temporal && (self.closed.iter().any(|done| done.0 > 0) || ahead.is_some()) {
+        let keeps_time = self.open.iter().any(|open| open.begun.on_clock);
+        if self.temporal && !keeps_time && (self.closed.iter().any(|done| done.0 > 0) || ahead.is_some()) {
             // The next plan may depend on the last happening, so it may not share its time.
             self.run_until(Some(self.time().max(ahead.unwrap_or_default()) + Time::from_units(SEPARATION)));
         }

@@ -19,7 +19,8 @@ impl Arbiter {
 
     /// Whether everything before the slot has happened.
     pub(super) fn is_turn_of(&self, slot: Slot) -> bool {
-        let ended = self.next_end().is_none_or(|(end, _)| end > slot.start);
+        // The first step of an epoch runs the clock itself, past the ends of steps that were carried over.
+        let ended = slot.rank == 0 || self.next_end().is_none_or(|(end, _)| end > slot.start);
         ended && slot.rank == self.steps.next_rank && !self.steps.halted && !self.is_early(slot)
     }
 

@@ -150,6 +150,9 @@ impl Coordinator {
         if self.running_attempts().next().is_some() {
             return;
         }
+        if self.mission.envelopes_epoch == Some(self.fleet.epoch) {
+            return self.begin_epoch();
+        }
         let Some(state) = self.fleet.view.world_state(&self.config.team) else { return };
         let reached = self.reaches(&state, &self.final_goal())
             && (self.fleet.standing || self.constraint_outcome().unmet.is_none());

@@ -43,13 +43,17 @@ impl Coordinator {
         if self.fleet.view.epoch() != self.fleet.epoch || self.fleet.view.state().is_none() {
             return;
         }
+        let has_open_envelopes = self.has_open_envelopes();
+        let mut closed = None;
         if let Some(plan) = self.mission.closing.take() {
             let mut done: Vec<StepIndex> = (0..self.outbox.directives.agents() as u16)
                 .map(|a| self.fleet.view.frame().map_or(StepIndex(0), |f| f.closed(AgentId(a))))
                 .collect();
             if !self.fleet.standing {
                 for &agent in &self.fleet.view.status().carried_over {
-                    self.fleet.carried_over.insert((agent, self.mission.plan_epoch, done[agent.index()]));
+                    // Only an executor's step has an outcome that is still unknown.
+                    let step = (agent, self.mission.plan_epoch, done[agent.index()]);
+                    self.fleet.carried_over.extend((!has_open_envelopes).then_some(step));
                     done[agent.index()] = done[agent.index()].next();
                 }
             }
@@ -67,6 +71,7 @@ impl Coordinator {
             if let Some(written) = &mut self.mission.written {
                 written.advance(&done);
             }
+            closed = Some((plan, done));
         } else if self.fleet.standing {
             let refused = self.fleet.view.status().refused.clone();
             let failed = refused.into_iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed);
@@ -85,6 +90,9 @@ impl Coordinator {
             return self.enter(Phase::Idle);
         }
 
+        if has_open_envelopes {
+            return self.finish_envelopes(closed);
+        }
         if self.mission.written.is_some() {
             return self.carry_on_written();
         }

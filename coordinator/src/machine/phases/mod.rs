@@ -6,6 +6,7 @@ mod bidding;
 mod combining;
 mod decomposing;
 mod dispatching;
+mod envelopes;
 mod executing;
 mod finished;
 mod granting;

@@ -21,6 +21,21 @@ impl Arbiter {
         self.domain.actions.iter().any(|own| own.name == *action && needs_no_robot(own))
     }
 
+    /// Whether simulated steps go on into the next epoch at their planned times, since the equipment encloses further ones.
+    /// A standing team, a slowdown and hidden state each have their own way through a change of epoch.
+    pub(in crate::arbiter) fn has_open_envelope(&self) -> bool {
+        let is_envelope = |begun: &Begun| {
+            begun.request.epoch == self.epoch
+                && self.is_channel(begun.agent)
+                && !begun.request.act.waits().end.is_empty()
+        };
+        self.executors.is_empty()
+            && self.declared.is_none()
+            && self.paces.changes.is_empty()
+            && !self.hides()
+            && self.open.iter().any(|open| is_envelope(&open.begun))
+    }
+
     /// Whether a step that has failed may be asked for again in this epoch, which is then counted. That is so while the
     /// equipment encloses steps, as a cooling surface does: a change of epoch would let its time run out.
     pub(in crate::arbiter) fn grants_repetition(&mut self, agent: AgentId, request: &Request) -> bool {
