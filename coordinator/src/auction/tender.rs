@@ -106,6 +106,10 @@ pub(super) async fn hold(
     Ok(())
 }
 
+fn count_groups(catalogue: &Catalogue<'_>) -> usize {
+    BTreeSet::from_iter(catalogue.analysis.all_robots().map(|robot| catalogue.group(robot))).len()
+}
+
 /// The share of the effort that the repair of a plan for so many jobs gets.
 fn repair_share(uncertainty: Option<&Uncertainty>, jobs: usize) -> f64 {
     if uncertainty.is_none_or(|uncertainty| uncertainty.unknown.is_empty()) {
@@ -182,7 +186,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         let catalogue = Catalogue::new(analysis, goals);
         Tender {
             market,
-            groups: BTreeSet::from_iter(analysis.all_robots().map(|robot| catalogue.group(robot))).len(),
+            groups: count_groups(&catalogue),
             catalogue,
             bid_records: vec![BidRecord::default(); goals.len()],
             unfit: BTreeMap::new(),
@@ -270,6 +274,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             }
             self.plan_centrally(&jobs, true);
             self.catalogue.unload();
+            self.groups = count_groups(&self.catalogue);
         }
         self.check_fit()?;
         // In traffic, the router is of use for the final places alone.

@@ -27,7 +27,7 @@ impl Coordinator {
         let after = |ms| Some(self.mission.stopwatch.since().after_ms(ms));
         match &self.phase {
             Phase::Joining => after(self.config.patience.join_ms),
-            Phase::Waiting => after(self.options.return_timeout_ms),
+            Phase::Waiting => after(self.options.return_timeout_ms.saturating_add(self.repeat_pause_ms())),
             Phase::Granting if self.fleet.standing => None,
             // An executor's step takes as long as it takes, and any other step may be waiting for it.
             Phase::Granting => {
@@ -53,7 +53,7 @@ impl Coordinator {
     fn stalls_at(&self, last_progress: Tick) -> Tick {
         last_progress
             .max(self.fleet.active_at)
-            .after_ms(self.config.patience.stall_ms + 2 * self.config.step_ms + self.repeat_pause_ms())
+            .after_ms(self.config.patience.stall_ms + 2 * (self.config.step_ms + self.repeat_pause_ms()))
     }
 
     pub(crate) fn timeout(&mut self) {

@@ -1,7 +1,7 @@
 //! Which queued missions join the team's plan next.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_protocol::Tick;
 
@@ -82,9 +82,7 @@ impl<'a> Claims<'a> {
 
     /// Adds a mission, and says why it has to wait if an earlier one is in its way.
     fn enter(&mut self, mission: &'a Open) -> Option<String> {
-        let mut rivals = mission.subjects.iter().filter_map(|subject| Some((subject, *self.0.get(subject)?)));
-        // Two missions must not wait for each other.
-        let rival = rivals.find(|(_, rival)| !(rival.behind.contains(&mission.key) && mission.is_planned));
+        let rival = mission.subjects.iter().find_map(|subject| Some((subject, *self.0.get(subject)?)));
         self.0.extend(mission.subjects.iter().map(|subject| (subject, mission)));
         rival.map(|(subject, rival)| format!("waits for {}: both concern {subject}", rival.id()))
     }
@@ -96,10 +94,13 @@ pub(super) fn independent(store: &Store) -> (Vec<Key>, Vec<(Key, String)>) {
     let mut eligible = Vec::new();
     let mut held = Vec::new();
     let mut is_behind_unread = false;
+    // A mission that another waits behind must not wait for that one, or for those that queue after it.
+    let competing = store.submitted().filter(|mission| mission.competes());
+    let awaited = BTreeSet::from_iter(competing.flat_map(|mission| &mission.behind));
     for mission in in_order(store) {
         let ahead =
             || Some(format!("waits for {}: no plan was found for both", store.ahead_of(mission)?.id()));
-        let rival = claims.enter(mission).or_else(ahead);
+        let rival = claims.enter(mission).filter(|_| !awaited.contains(&mission.key)).or_else(ahead);
         is_behind_unread |= mission.understanding.is_none();
         match rival {
             _ if mission.understanding.is_none() || mission.hold.is_some() => {}

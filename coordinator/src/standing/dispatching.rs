@@ -232,6 +232,8 @@ impl Standing {
         self.dispatching.eligible = eligible;
         self.dispatching.has_news = true;
         for (key, why) in held {
+            // The mission that it waits for may need them.
+            self.store.edit_in_memory(key, |mission| mission.escalation.reserved.clear());
             self.store.set(key, State::Queued, Some(why), now);
         }
         let Some(plan) = &mut self.dispatching.plan else { return false };

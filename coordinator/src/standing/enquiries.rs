@@ -313,13 +313,17 @@ impl Standing {
         self.dispatching.has_new_goals = true;
         self.dispatching.reviewed_at = Tick(0);
         self.note_origins(key, facts);
+        if self.store.get(key).is_some_and(|mission| !mission.behind.is_empty()) {
+            self.store.edit(key, |mission| mission.behind.clear());
+        }
         self.store.edit_in_memory(key, |mission| {
             mission.later_time = mission.time_after_stage().unwrap_or(0.0);
             let is_search = mission.prepared.take().is_some_and(|prepared| prepared.is_search());
-            // A search is not expected to reach the goal, and plans that were only outdated have not failed.
-            if is_search || !mission.escalation.reserved.is_empty() {
+            // A search is not expected to reach the goal.
+            if is_search {
                 mission.escalation.failures = 0;
             }
+            mission.escalation.outdated = 0;
             mission.escalation.reserved.clear();
         });
     }

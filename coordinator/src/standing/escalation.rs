@@ -41,7 +41,9 @@ pub(super) struct Escalation {
     pub approach: Approach,
     /// How often this approach has come to nothing.
     pub failures: u32,
-    /// The objects of its whole plans that were outdated when they were ready. The dispatcher leaves these robots and places alone.
+    /// How many whole plans in a row were outdated when they were ready.
+    pub outdated: u32,
+    /// Their objects. The dispatcher leaves these robots and places alone.
     pub reserved: BTreeSet<Name>,
 }
 
@@ -92,6 +94,8 @@ impl Standing {
     pub(super) fn require_whole_plan(&mut self, key: Key) {
         let approach = self.store.get(key).map(|mission| mission.escalation.approach);
         if !matches!(approach, Some(Approach::WholePlan | Approach::Round)) {
+            self.renew_bids(key);
+            self.store.edit_in_memory(key, |mission| mission.prepared = None);
             self.set_approach(key, Approach::WholePlan);
         }
     }

@@ -10,11 +10,13 @@ use lamma_protocol::{JobId, Tick};
 
 use super::Standing;
 use super::api::State;
+use super::escalation::Approach;
 use super::jobs::{SIDE_JOB, StandingJob};
 use super::store::{Hold, Key, Open, Prepared};
 use crate::auction::{Planned, Request};
 use crate::machine::service::Activity;
 use crate::machine::work::{Work, WorkKind};
+use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;
 use crate::plan::allocation::NoAllocation;
 
@@ -42,7 +44,10 @@ struct LongPlan {
     generation: u64,
     state: WorldState,
     available: Vec<usize>,
+    avoided: Vec<Ban>,
     is_restricted: bool,
+    /// Other robots were in the middle of their jobs.
+    is_in_company: bool,
 }
 
 impl Standing {
@@ -64,14 +69,20 @@ impl Standing {
             // The search may be long only for want of a robot that is back now.
             let has_all = self.core.roster().available().iter().all(|member| available.contains(member));
             if let Some(own) = self.store.get(key).filter(is_waiting).filter(|_| has_all) {
-                let is_next = |other: &Open| other.key != key && other.overruns <= own.overruns;
+                let is_next = |other: &Open| {
+                    other.key != key
+                        && (other.overruns <= own.overruns || !other.escalation.reserved.is_empty())
+                };
                 let turn_ms = TURN_MS << own.overruns.min(MOST_DOUBLINGS);
                 if self.core.now() < began.after_ms(turn_ms)
                     || !self.store.open().filter(is_waiting).any(is_next)
                 {
                     return;
                 }
-                self.store.edit(key, |mission| mission.overruns += 1);
+                self.store.edit(key, |mission| {
+                    mission.overruns += 1;
+                    mission.escalation.reserved.clear();
+                });
             }
             self.long_plans.running = None;
             self.outputs.push_back(Output::Cancel(job));
@@ -81,7 +92,7 @@ impl Standing {
             .store
             .open()
             .filter(is_waiting)
-            .min_by_key(|it| (it.overruns, it.escalation.reserved.is_empty()));
+            .min_by_key(|it| (it.escalation.reserved.is_empty(), it.overruns));
         let Some(key) = next.map(|mission| mission.key) else { return };
         let Some(request) = self.long_request(key) else { return };
         self.long_plans.count += 1;
@@ -93,7 +104,9 @@ impl Standing {
             generation: self.scheduling.generation,
             state: request.state.clone(),
             available: request.available.clone(),
+            avoided: self.core.avoided().collect(),
             is_restricted: self.is_restricted(),
+            is_in_company: self.dispatching.eligible.iter().any(|other| *other != key),
         });
         self.outputs
             .push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Alone(Box::new(request))))));
@@ -137,7 +150,7 @@ impl Standing {
 
     /// The plan is dispatched, or is kept by the next round as far as it still works then.
     pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
-        let Some(LongPlan { key, generation, state, is_restricted, .. }) =
+        let Some(LongPlan { key, generation, state, avoided, is_restricted, is_in_company, .. }) =
             self.long_plans.running.take_if(|long| long.job == job)
         else {
             return;
@@ -163,8 +176,14 @@ impl Standing {
             self.store.edit_in_memory(key, |mission| mission.escalation.reserved.clear());
             return self.count_outdated_plan(key);
         }
-        if self.core.retry_avoided() {
+        let may_need_round = mission.escalation.approach == Approach::WholePlan
+            && is_in_company
+            && mission.obstruction.is_none();
+        let is_lifted = avoided.iter().any(|ban| self.core.avoided().all(|other| other != *ban));
+        if is_lifted || self.core.retry_avoided() {
             return self.plan_aside(key);
+        } else if kind == OutcomeKind::GaveUp && may_need_round {
+            return self.escalate(key);
         }
         let (kind, why) = self.core.qualify(kind, why);
         if kind == OutcomeKind::GaveUp && self.reallocate(key, &why) {

@@ -125,7 +125,12 @@ impl Standing {
         }
         self.stop_dispatching();
         let now = self.core.now();
-        for key in self.store.keys(|mission| mission.is(State::Running) && mission.awaits_own_step()) {
+        // A round has one set of prohibitions, where the dispatcher has one for each mission.
+        let running = self.store.submitted().filter(|mission| mission.is(State::Running));
+        let bans = running.map(Open::bans).find(|bans| !bans.is_empty()).unwrap_or_default().to_vec();
+        let waits =
+            |mission: &Open| mission.awaits_own_step() || !mission.is_idle_job() && mission.bans() != bans;
+        for key in self.store.keys(|mission| mission.is(State::Running) && waits(mission)) {
             self.store.set(key, State::Queued, None, now);
         }
         // With a further mission in that round, its failure would never single one out.

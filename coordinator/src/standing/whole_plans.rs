@@ -94,8 +94,8 @@ impl Standing {
     }
 
     pub(super) fn count_outdated_plan(&mut self, key: Key) {
-        self.store.edit_in_memory(key, |mission| mission.escalation.failures += 1);
-        if self.store.get(key).is_some_and(|mission| mission.escalation.failures >= MOST_OUTDATED) {
+        self.store.edit_in_memory(key, |mission| mission.escalation.outdated += 1);
+        if self.store.get(key).is_some_and(|mission| mission.escalation.outdated >= MOST_OUTDATED) {
             self.escalate(key);
         }
         self.scheduling.stale = true;

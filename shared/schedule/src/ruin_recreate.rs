@@ -69,7 +69,7 @@ const PARAMETERS: Parameters = Parameters {
     many_jobs: 200,
     nearest: 16,
     far_share: 0.05,
-    many_robots: 1_000,
+    many_robots: 999,
     hot: 0.5,
     cold: 0.01,
     norm: 16,

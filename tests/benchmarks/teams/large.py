@@ -107,6 +107,8 @@ def kill_worker_at_first_step(run: subprocess.Popen[bytes], record: Path) -> Non
     while run.poll() is None and not record.exists():
         time.sleep(0.01)
     worker, line = None, ""
+    if not record.exists():
+        return
     with record.open() as lines:
         while run.poll() is None:
             line += lines.readline()
@@ -139,11 +141,11 @@ def takeover(lamma: program.Lamma, sizes: list[int]) -> Iterator[Row]:
     for robots in sizes or [10_000]:
         folder = Path(f"run{robots}").resolve()
         options = [warehouse(lamma, robots), f"--workers={WORKERS}", f"--run-dir={folder}", "--format=json", *LIMITS]
-        with subprocess.Popen([lamma.path, "run", *options], stdout=subprocess.PIPE) as run:
+        with open("result.json", "wb") as out, subprocess.Popen([lamma.path, "run", *options], stdout=out) as run:
             kill_worker_at_first_step(run, folder / "record.jsonl")
-            result = succeeded(json.loads(run.communicate()[0]))
+        result = succeeded(json.loads(Path("result.json").read_text()))
         killed = sum(fault["text"].endswith("has died") for fault in result["faults"])
-        if killed == 0:
+        if killed == 0 or not result["recoveries"]:
             raise SystemExit("the run has ended before the worker was killed: take more robots")
         lamma.output("report", folder)
         page = folder / "report.html"

@@ -276,12 +276,20 @@ fn fault_summaries(results: &Value) -> Vec<Summary> {
 
 /// `lamma scale` with a task.
 fn missions(results: &Value, reports: &Reports) -> Suite {
-    let keys = ["first_step_s", "makespan", "messages", "coordinator_mib"];
-    let heads = ["First step, s", "Makespan", "Messages", "Coordinator, MiB"];
+    let keys =
+        ["first_step_s", "makespan", "messages", "coordinator_mib", "cpu_ms_per_robot", "kib_per_robot"];
+    let heads = [
+        "First step, s",
+        "Makespan",
+        "Messages",
+        "Coordinator, MiB",
+        "CPU per robot, ms",
+        "Memory per robot, KiB",
+    ];
     let columns = [&["Run", "Robots", "Outcome"], heads.as_slice(), &["Why not"]].concat();
     let cells = [&["run_dir", "agents", "outcome"], keys.as_slice(), &["reason"]].concat();
     let level = |level: &Value| {
-        let means = keys.iter().zip([2, 1, 0, 1]).map(|(key, digits)| mean(&level[key], digits, false));
+        let means = keys.iter().zip([2, 1, 0, 1, 2, 0]).map(|(key, digits)| mean(&level[key], digits, false));
         [level["agents"].clone(), json!(format!("{}/{}", level["succeeded"], level["runs"]))]
             .into_iter()
             .chain(means)

@@ -106,8 +106,11 @@ impl<'a, M: Machine> Crowd<'a, M> {
     /// so a machine of many need not keep a frame for the time when it has something to do again.
     pub(super) fn handle(&mut self, machine: usize, input: Input<'_, M::Done>) {
         let was_watching = self.seats[machine].is_watching;
+        // An order may be the first of an epoch whose frame has come before it.
+        let is_order = matches!(input, Input::Message(Topic::Directive(_), _));
         self.feed(machine, input);
-        let is_news = self.seats[machine].shown < self.frames || !was_watching && self.frames > 0;
+        let is_news =
+            self.seats[machine].shown < self.frames || (is_order || !was_watching) && self.frames > 0;
         if is_news && self.wants(machine) {
             self.show(machine);
         }

@@ -24,6 +24,13 @@ pub(super) fn further_facts(
     statements: &[&Statement],
     stated: &BTreeSet<GroundAtom>,
 ) -> Result<Vec<GroundAtom>, NoTruth> {
+    let holds = |statement: &&Statement| {
+        let count = statement.literals.iter().filter(|(fact, holds)| stated.contains(fact) == *holds).count();
+        count == 1 || count > 1 && statement.kind != Kind::OneOf
+    };
+    if statements.iter().all(holds) {
+        return Ok(Vec::new());
+    }
     let facts = BTreeSet::from_iter(statements.iter().flat_map(|statement| statement.facts()));
     let numbers: BTreeMap<&GroundAtom, usize> = facts.into_iter().zip(0..).collect();
     let clause = |statement: &&Statement| Clause {
