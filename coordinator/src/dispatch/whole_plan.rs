@@ -8,13 +8,12 @@ use lamma_protocol::message::Act;
 use lamma_structure::Roles;
 
 use super::projection::{Kind, Projection, Semantics, Trial};
-use super::rolling::MissionKey;
 use super::rules::Restraints;
 use crate::mission::bans::Ban;
 use crate::team::Team;
 
 pub(crate) struct WholePlan {
-    pub mission: MissionKey,
+    pub mission: u64,
     /// In the order of their starts.
     pub acts: Vec<GroundAct>,
     /// The members that its goal names.

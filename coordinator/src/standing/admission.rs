@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_protocol::Tick;
 
 use super::api::State;
-use super::escalation::Approach;
+use super::approach::Approach;
 use super::store::{Key, Open, Store};
 
 /// After so many more urgent missions have finished, the oldest one behind them outranks all priorities.

@@ -4,7 +4,7 @@ use lamma_planner::WorldState;
 
 use super::Standing;
 use super::api::State;
-use super::escalation::{Approach, Escalation};
+use super::approach::{Approach, Escalation};
 use super::store::{Key, Open};
 
 impl Standing {

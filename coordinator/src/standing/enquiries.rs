@@ -12,7 +12,7 @@ use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 use super::Standing;
 use super::admission::rank;
 use super::api::State;
-use super::escalation::Approach;
+use super::approach::Approach;
 use super::jobs::StandingJob;
 use super::store::{Key, Open};
 use crate::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchable};

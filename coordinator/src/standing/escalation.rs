@@ -1,57 +1,11 @@
 //! The planners that a dispatched mission goes through while it does not get on.
 
-use std::collections::BTreeSet;
-
-use lamma_pddl::Name;
-
 use super::Standing;
+use super::approach::{Approach, Escalation};
 use super::store::{Hold, Key};
 
 /// A mission whose jobs have come to nothing so often goes to the next stronger planner.
 const MOST_FAILURES: u32 = 2;
-
-/// Where a mission's steps come from.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Approach {
-    /// The robots' bids become jobs.
-    #[default]
-    Bids,
-    /// It has several parts and the team to itself, so the scheduler's whole plan is shorter. This ends with the next mission.
-    Scheduled,
-    /// The work steps of a plan become jobs, and its travel is left to the dispatcher.
-    PlannedWork,
-    /// A plan is committed as it is.
-    WholePlan,
-    /// The whole team stops to plan.
-    Round,
-}
-
-impl Approach {
-    pub fn makes_jobs(self) -> bool {
-        matches!(self, Approach::Bids | Approach::PlannedWork)
-    }
-
-    pub fn is_whole(self) -> bool {
-        matches!(self, Approach::Scheduled | Approach::WholePlan)
-    }
-}
-
-#[derive(Clone, Debug, Default)]
-pub(super) struct Escalation {
-    pub approach: Approach,
-    /// How often this approach has come to nothing.
-    pub failures: u32,
-    /// How many whole plans in a row were outdated when they were ready.
-    pub outdated: u32,
-    /// Their objects. The dispatcher leaves these robots and places alone.
-    pub reserved: BTreeSet<Name>,
-}
-
-impl Escalation {
-    pub fn to(approach: Approach) -> Escalation {
-        Escalation { approach, ..Escalation::default() }
-    }
-}
 
 impl Standing {
     /// Withdraws a mission's jobs, so that it is bid for from the present state.

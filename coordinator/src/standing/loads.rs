@@ -11,7 +11,7 @@ use lamma_protocol::AgentId;
 use super::Standing;
 use super::admission::rank;
 use super::api::{Objective, State, Submission};
-use super::escalation::Escalation;
+use super::approach::Escalation;
 use super::store::{Key, Open};
 use crate::mission::bans::Ban;
 use crate::mission::constraints::MissionConstraint;

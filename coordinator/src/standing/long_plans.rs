@@ -10,7 +10,7 @@ use lamma_protocol::{JobId, Tick};
 
 use super::Standing;
 use super::api::State;
-use super::escalation::Approach;
+use super::approach::Approach;
 use super::jobs::{SIDE_JOB, StandingJob};
 use super::store::{Hold, Key, Open, Prepared};
 use crate::auction::{Planned, Request};

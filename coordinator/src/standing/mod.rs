@@ -6,6 +6,7 @@
 
 mod admission;
 mod api;
+mod approach;
 mod conversation;
 mod deadlines;
 mod dialogue;

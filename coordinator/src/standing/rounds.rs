@@ -6,7 +6,7 @@ use lamma_protocol::{AgentId, Tick};
 
 use super::Standing;
 use super::api::State;
-use super::escalation::{Approach, Escalation};
+use super::approach::{Approach, Escalation};
 use super::lineup::Lineup;
 use super::openings::Ways;
 use super::store::{Key, Open, idle_key};

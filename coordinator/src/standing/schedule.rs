@@ -8,7 +8,7 @@ use lamma_protocol::{AgentId, Tick};
 use super::Standing;
 use super::admission::{Admission, Room, admit};
 use super::api::State;
-use super::escalation::{Approach, Escalation};
+use super::approach::{Approach, Escalation};
 use super::lineup::Lineup;
 use super::loads::NO_PLACE;
 use super::store::{Key, Open};

@@ -11,7 +11,7 @@ use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::api::{MissionStatus, State, Submission};
-use super::escalation::Escalation;
+use super::approach::Escalation;
 use super::events::EventLog;
 use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;

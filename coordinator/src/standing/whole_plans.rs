@@ -10,7 +10,7 @@ use lamma_pddl::Name;
 use lamma_planner::GroundCondition;
 
 use super::Standing;
-use super::escalation::Approach;
+use super::approach::Approach;
 use super::store::{Key, Open};
 use crate::dispatch::{Misfit, WholePlan};
 use crate::operations::conjuncts;
