@@ -5,7 +5,7 @@
 
 use crate::dispatcher::Dispatcher;
 use crate::job::{Purpose, Tier};
-use crate::roadmap::{Roadmap, Time};
+use crate::roadmap::Time;
 use crate::robot::Robot;
 
 /// The limit begins with one robot for so many places, and is never below this.
@@ -17,19 +17,6 @@ const TARGET: f64 = 0.4;
 const GAIN: f64 = 0.03;
 /// In typical moves: a robot whose committed steps take longer is no part of the traffic.
 const LONG: Time = 12.0;
-
-#[derive(Debug)]
-pub(crate) struct Admission {
-    limit: f64,
-    adjusted_at: Time,
-}
-
-impl Admission {
-    pub fn new(roadmap: &Roadmap) -> Admission {
-        let room: f64 = (0..roadmap.places()).map(|place| roadmap.capacity(place) as f64).sum();
-        Admission { limit: (room / PLACES_PER_ROBOT).max(LEAST), adjusted_at: 0.0 }
-    }
-}
 
 impl Dispatcher {
     fn is_under_way(&self, robot: &Robot) -> bool {
@@ -51,18 +38,19 @@ impl Dispatcher {
         };
         let shares = Vec::from_iter(self.robots.iter().filter(|it| self.is_under_way(it)).map(lost_share));
         let lost = shares.iter().sum::<f64>() / shares.len().max(1) as f64;
-        let Admission { limit, adjusted_at } = &mut self.admission;
-        let moves = (self.traffic.now - std::mem::replace(adjusted_at, self.traffic.now)) / self.roadmap.step;
-        let factor = 1.0 + GAIN * moves.min(LONG) * (TARGET - lost);
-        *limit = (*limit * factor).min(self.robots.len() as f64).max(LEAST);
+        let now = self.traffic.now;
+        let (limit, since) = self.admitted.unwrap_or_else(|| {
+            let room: f64 = (0..self.roadmap.places()).map(|place| self.roadmap.capacity(place) as f64).sum();
+            (room / PLACES_PER_ROBOT, now)
+        });
+        let factor = 1.0 + GAIN * ((now - since) / self.roadmap.step).min(LONG) * (TARGET - lost);
+        self.admitted = Some(((limit * factor).min(self.robots.len() as f64).max(LEAST), now));
     }
 
     /// How many more robots may set out for jobs of a tier. Less urgent ones do not count against it.
     pub(crate) fn vacancies(&self, tier: Tier) -> usize {
-        if !self.has_traffic {
-            return usize::MAX;
-        }
+        let Some((limit, _)) = self.admitted.filter(|_| self.has_traffic) else { return usize::MAX };
         let rivals = self.robots.iter().filter(|it| self.is_under_way(it) && self.tier_of(it) >= Some(tier));
-        (self.admission.limit.ceil() as usize).saturating_sub(rivals.count())
+        (limit.ceil() as usize).saturating_sub(rivals.count())
     }
 }

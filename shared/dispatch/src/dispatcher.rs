@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_schedule::Random;
 
-use crate::admission::Admission;
 use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
@@ -44,7 +43,8 @@ pub struct Dispatcher {
     pub(crate) robots: Vec<Robot>,
     pub(crate) jobs: BTreeMap<JobId, Entry>,
     pub(crate) traffic: Traffic,
-    pub(crate) admission: Admission,
+    /// How many robots may be at work, and when that was last adjusted.
+    pub(crate) admitted: Option<(f64, Time)>,
     /// Whether robots can be in each other's way.
     pub(crate) has_traffic: bool,
     pub(crate) random: Random,
@@ -63,7 +63,7 @@ impl Dispatcher {
         Dispatcher {
             has_traffic: roadmap.has_traffic(graphs.len()),
             traffic: Traffic::new(&roadmap),
-            admission: Admission::new(&roadmap),
+            admitted: None,
             roadmap,
             robots: graphs
                 .iter()
