@@ -74,7 +74,10 @@ fn controlled_doors_and_lifts_are_actions_without_a_robot_and_start_closed() {
     let controlled = Options { is_controlled: true, fleets: vec!["all".into()], ..options() };
     let written = try_import(TOWER, &controlled).unwrap();
     let task = &written.world.task;
-    assert_eq!(task.agentless, ["open-door", "call-lift", "open-lift"].map(lamma_pddl::Name::new));
+    assert_eq!(
+        Vec::from_iter(task.agentless.iter().map(ToString::to_string)),
+        ["open-door", "call-lift", "open-lift"]
+    );
     assert!(task.facts().all(|fact| fact.predicate != "open" && fact.predicate != "lift-open"));
     assert!(with_all(TOWER).world.task.agentless.is_empty());
 }
