@@ -23,6 +23,8 @@ pub struct JointTask {
     /// Whose each operator is: an index into the team.
     pub member_of: Vec<u32>,
     members: u32,
+    /// Whether some steps occupy no robot. The robots' work then bounds nothing.
+    has_equipment: bool,
 }
 
 impl JointTask {
@@ -56,7 +58,8 @@ impl JointTask {
                 member.map(|m| m as u32).ok_or_else(|| format!("nobody of the team does {act}"))
             })
             .collect::<Result<_, _>>()?;
-        Ok(JointTask { task, member_of, members: available.len() as u32 })
+        let has_equipment = team.equipment_actions().next().is_some();
+        Ok(JointTask { task, member_of, members: available.len() as u32, has_equipment })
     }
 
     /// The cheap lower bound: the larger of two admissible ones.
@@ -70,6 +73,9 @@ impl JointTask {
     /// `None` if the goal is out of reach.
     pub fn floor(&self) -> Option<u32> {
         let depth = lamma_planner::hmax_unit(&self.task)?;
+        if self.has_equipment {
+            return Some(depth);
+        }
         let work = match LandmarkCut::new(&self.task, Costs::Unit).estimate(&self.task.init, &mut Vec::new())
         {
             Estimate::Cost(actions) => actions,
@@ -90,12 +96,19 @@ impl JointTask {
     ) -> Option<Makespan> {
         let scheduler = Scheduler::new(&self.task, &self.member_of)?;
         // A bound above a plan that is known would be a fault of the proof; never print one.
-        let floor = floor.max(self.work(&scheduler)).min(makespan);
-        if floor == makespan {
-            return Some(Makespan { lower_bound: Some(floor), schedule: None });
+        let from = floor.max(self.work(&scheduler)).min(makespan);
+        if from == makespan {
+            return Some(self.proved(Makespan { lower_bound: Some(from), schedule: None }, floor));
         }
         let operators = self.task.trace(plan).unwrap_or_default();
-        Some(scheduler.improve(&operators, makespan, floor, limits, cancel))
+        Some(self.proved(scheduler.improve(&operators, makespan, from, limits, cancel), floor))
+    }
+
+    /// The scheduler gives every step to a robot, so with equipment it proves no more than the `known` bound.
+    fn proved(&self, found: Makespan, known: u32) -> Makespan {
+        let lower_bound =
+            found.lower_bound.map(|bound| if self.has_equipment { bound.min(known) } else { bound });
+        Makespan { lower_bound, ..found }
     }
 
     /// The bound from the work of some of the team.
@@ -134,8 +147,8 @@ impl JointTask {
     ) -> Option<Makespan> {
         let mut scheduler = Scheduler::in_order(&self.task, &self.member_of, milestones)?;
         scheduler.leave_out(|operator| left_out.get(operator.index()).is_some_and(|out| *out));
-        let from = from.max(self.work(&scheduler)).min(below.unwrap_or(u32::MAX));
-        Some(scheduler.shortest(from, below, limits, cancel))
+        let least = from.max(self.work(&scheduler)).min(below.unwrap_or(u32::MAX));
+        Some(self.proved(scheduler.shortest(least, below, limits, cancel), from))
     }
 }
 

@@ -81,6 +81,21 @@ class Runs(Case):
         # The section that paver1 was laying cools before another paver can reach it.
         self.assertEqual(len(result["goal"]["missing"]), 1)
 
+    def test_the_robots_work_does_not_bound_the_equipments(self):
+        lamps = [f"l{number}" for number in range(40)]
+        Path("world").mkdir()
+        shutil.copy(BAKERY / "world.toml", "world")
+        Path("world/domain.pddl").write_text("""
+            (define (domain lamps) (:requirements :typing) (:types robot lamp) (:predicates (lit ?l - lamp) (up ?r - robot))
+              (:action light :parameters (?l - lamp) :effect (lit ?l))
+              (:action rise :parameters (?r - robot) :effect (up ?r)))""")
+        Path("world/problem.pddl").write_text(f"""
+            (define (problem all) (:domain lamps) (:objects r1 - robot {" ".join(lamps)} - lamp) (:init)
+              (:goal (and (up r1) {" ".join(f"(lit {lamp})" for lamp in lamps)})))""")
+        plan = lamma("run", "--world", "world", "--format=json")["plan"]
+        # The limit of 32 channels is no proof.
+        self.assertEqual((plan["makespan"], plan["makespan_lower_bound"]), (2, 1))
+
     def test_several_steps_run_at_once_on_every_bus(self):
         together = threading.Barrier(3, timeout=HANG)
         equipment = self.equipment(ovens(lambda step, *_: together.wait() >= 0 and step.robot == "equipment"))

@@ -219,10 +219,11 @@ impl Remaining {
             let steps = |due: f64| {
                 left.iter().map(|member| (due + TOLERANCE - free_at(member)).floor().max(0.0)).sum::<f64>()
             };
-            (
-                Some(within(&|due| (due - latest).floor())),
-                within(&|due| steps(due) + milestones(mission).count() as f64),
-            )
+            // Steps of the equipment occupy no robot, so there may be more.
+            let has_equipment = matches!(world, World::Team(task) if !task.agentless.is_empty());
+            let necessary =
+                (!has_equipment).then(|| within(&|due| steps(due) + milestones(mission).count() as f64));
+            (Some(within(&|due| (due - latest).floor())), necessary.unwrap_or_default())
         } else {
             (deadlines.is_empty().then(Vec::new), Vec::new())
         };
