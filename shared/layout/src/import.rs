@@ -1,5 +1,6 @@
 //! From a map's file to a world's folder.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_world::WorldError;
@@ -107,6 +108,9 @@ fn draft(mut site: Site, options: &Options) -> Result<Draft> {
     site.is_controlled = options.is_controlled;
     site.merge_parallel_lanes();
     keep_connected(&mut site, options.disconnected)?;
+    while remove_cabins_without_rides(&mut site) {
+        keep_connected(&mut site, options.disconnected)?;
+    }
     site.vehicle_size = options.robot_size.or(site.vehicle_size);
     let robot_size = site.vehicle_size.unwrap_or(DEFAULT_ROBOT_SIZE);
     let exclusion = Exclusion::of(&site, robot_size)?;
@@ -139,6 +143,18 @@ fn keep_connected(site: &mut Site, disconnected: Disconnected) -> Result<()> {
     let lanes = site.lanes.iter().map(|lane| (lane.from, lane.to)).collect();
     map(site, &all, lanes).connected_places(Disconnected::KeepLargestPart).map_err(LayoutError::Map)?;
     Ok(())
+}
+
+/// No equipment would open such a cabin. Says whether there was one.
+fn remove_cabins_without_rides(site: &mut Site) -> bool {
+    let ends = BTreeSet::from_iter(site.lobbies().into_values().flatten());
+    let nodes = site.nodes.iter().enumerate();
+    let is_kept = Vec::from_iter(nodes.map(|(index, node)| node.cabin.is_none() || ends.contains(&index)));
+    for node in (0..site.nodes.len()).filter(|&node| !is_kept[node]) {
+        site.leave_out_link("nodes in a cabin without a ride", site.nodes[node].id.clone());
+    }
+    site.keep_nodes(&is_kept);
+    is_kept.contains(&false)
 }
 
 /// For each node of the site: whether it is in the largest connected part of the fleet's lanes.

@@ -1,6 +1,6 @@
 //! Several fleets in one world, and parking.
 
-use lamma_world::internal::{idle, layout};
+use lamma_world::internal::{Disconnected, idle, layout};
 
 use super::tools::{HALL, RACK, TOWER, Written, edited, options, try_import, written};
 use crate::import::Options;
@@ -80,4 +80,14 @@ fn controlled_doors_and_lifts_are_actions_without_a_robot_and_start_closed() {
     );
     assert!(task.facts().all(|fact| fact.predicate != "open" && fact.predicate != "lift-open"));
     assert!(with_all(TOWER).world.task.agentless.is_empty());
+}
+
+#[test]
+fn a_cabin_whose_rides_are_outside_the_largest_part_is_left_out() {
+    let one_way = edited(TOWER, &[("[0, 1, {bidirectional: [4, true]", "[0, 1, {bidirectional: [4, false]")]);
+    let options = Options { is_controlled: true, disconnected: Disconnected::KeepLargestPart, ..options() };
+    try_import(one_way, &options)
+        .unwrap()
+        .has(&["nodes in a cabin without a ride", "(lane l1-3 hall)"])
+        .lacks(&["(lane l1-3 l1-2)", "at-lift"]);
 }

@@ -166,6 +166,8 @@ impl<'a> Domain<'a> {
             call.needs("(stops-at ?l ?to)");
             call.takes("(lift-at ?l ?from)");
             call.at_start("(not (lift-open ?l ?from))");
+            // An unused opening is left there if someone else has taken the cabin away.
+            call.at_start("(not (lift-open ?l ?to))");
             call.at_end("(lift-at ?l ?to)");
             let mut open = Action::opening("open-lift", "?l - lift ?v - level", "(lift-open ?l ?v)");
             open.keeps("(lift-at ?l ?v)");
