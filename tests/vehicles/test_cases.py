@@ -26,10 +26,10 @@ def mocks(rig, charge=100):
 
 
 class Obstructed(Mock):
-    """It takes an order for the main lane, and then finds a pallet there."""
+    """It takes its first order for the main lane, and then finds a pallet there."""
 
     def drive(self, order):
-        if [edge["edgeId"] for edge in order["edges"]] != ["Main lane"]:
+        if [edge["edgeId"] for edge in order["edges"]] != ["Main lane"] or "cancelOrder" in self.did:
             super().drive(order)
             return
         first, last = order["nodes"]
@@ -136,6 +136,18 @@ class Teams(Case):
         mission = team.submit(goal="(has c1 crate1)")
         eventually("the pick", lambda: team.mission(mission.id).state == "done")
         self.assertEqual(c1.did, ["siding1-Gate 1", "cancelOrder", "Gate 1-south", "south-N", "pick"])
+
+    def test_a_door_is_opened_again_after_a_move_through_it_has_failed(self):
+        rig = self.rig()
+        domain = rig.world / "domain.pddl"
+        text = domain.read_text().replace("(socket ?s - spot)", "(socket ?s - spot) (raised)")
+        text = text.replace("(way ?a ?b) ", "(way ?a ?b) (raised) ").replace(":effect (and", ":effect (and (not (raised))", 1)
+        domain.write_text(text.replace("(:action take", "(:action raise :parameters () :effect (raised)) (:action take"))
+        c1 = Obstructed(rig, "maker/c1", "Gate 1", 0, 0)
+        Mock(rig, "maker/0042", "siding2", -3, -2)
+        printed = rig.lamma("run", "--world", rig.world, "--goal", "(stands c1 north)", "--executor", f"{rig.url}?ahead=1")
+        self.assertEqual(c1.did, ["raise", "cancelOrder", "raise", "Main lane"])
+        self.assertIn("the vehicles get the actions without a robot (raise)", printed)
 
     def test_a_loaded_vehicle_gets_the_edge_for_loaded_ones(self):
         rig = self.rig()

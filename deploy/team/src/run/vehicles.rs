@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_structure::actions::needs_no_robot;
 use lamma_vda5050::{Broker, Login, Trouble, survey};
 
 use super::spec::RunSpec;
@@ -30,6 +31,7 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
     let mut notes = Vec::from_iter(unused.map(|lane| {
         format!("[layout.lanes] \"{lane}\" is a lane of no robot; if it should be, check its places")
     }));
+    notes.extend(equipment_note(spec)?);
     let mut mistakes = Vec::new();
     for ((url, directory), robots) in fleets {
         let broker: Broker = url.parse().map_err(Failure::bad_input)?;
@@ -51,4 +53,17 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
         mistakes.push(format!("and so for {more} more"));
     }
     if mistakes.is_empty() { Ok(notes) } else { Err(Failure::bad_input(mistakes.join("\n"))) }
+}
+
+/// A vehicle may call any action finished, and then drive through a door that nobody has opened.
+fn equipment_note(spec: &RunSpec) -> Result<Option<String>, Failure> {
+    if spec.executors.has_equipment() {
+        return Ok(None);
+    }
+    let Some(world) = spec.source.user_world()? else { return Ok(None) };
+    let actions = world.task.domain.actions.iter().filter(|action| needs_no_robot(action));
+    let names = Vec::from_iter(actions.map(|action| action.name.as_str())).join(", ");
+    Ok((!names.is_empty()).then(|| {
+        format!("the vehicles get the actions without a robot ({names}); give --equipment if doors or lifts carry them out")
+    }))
 }

@@ -1,5 +1,6 @@
 //! The executor protocol in terms of one vehicle.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -16,6 +17,8 @@ pub(in crate::executor) struct VehicleLink {
     site: Arc<Site>,
     driver: Driver,
     ahead: u8,
+    /// By the id of each open step: what to observe if it fails.
+    closings: BTreeMap<String, Vec<String>>,
 }
 
 impl VehicleLink {
@@ -24,7 +27,13 @@ impl VehicleLink {
         let broker = url.parse::<Broker>().map_err(|error| error.to_string())?;
         let login = Login::from_environment(&broker, directory).map_err(|error| error.to_string())?;
         let driver = Driver::new(login, &site.vehicle(robot));
-        Ok(VehicleLink { robot: robot.into(), site, driver, ahead: broker.ahead() })
+        Ok(VehicleLink {
+            robot: robot.into(),
+            site,
+            driver,
+            ahead: broker.ahead(),
+            closings: BTreeMap::new(),
+        })
     }
 
     pub fn hello(&self) -> FromExecutor {
@@ -50,6 +59,7 @@ impl VehicleLink {
                 Err(id) => return Some(FromExecutor::Unknown { id, reason: reason() }),
             },
             ToExecutor::Watched { attempts, facts, others } => {
+                self.closings.retain(|id, _| attempts.contains(id));
                 Command::World(self.site.belief(&self.robot, attempts, &facts, &others))
             }
             ToExecutor::Stop { id } => Command::Stop(id),
@@ -60,26 +70,26 @@ impl VehicleLink {
     }
 
     /// The step, or else its id.
-    fn step(&self, Assignment { id, action, args, after, .. }: Assignment) -> Result<Step, String> {
-        match self.site.step_kind(&self.robot, &action, &args) {
-            Some(kind) => Ok(Step { id, after, kind }),
-            None => Err(id),
-        }
+    fn step(&mut self, Assignment { id, action, args, after, .. }: Assignment) -> Result<Step, String> {
+        let Some(kind) = self.site.step_kind(&self.robot, &action, &args) else { return Err(id) };
+        self.closings.insert(id.clone(), self.site.closings(&self.robot, &action, &args));
+        Ok(Step { id, after, kind })
     }
 
     /// It may be cancelled without loss.
     pub async fn event(&mut self) -> LinkEvent {
         let message = match self.driver.report().await {
             Report::Surveyed => return LinkEvent::Surveyed,
-            Report::Ended { id, failure, reading } => FromExecutor::End {
-                id,
-                ok: failure.is_none(),
-                reason: failure.map(|failure| match failure {
+            Report::Ended { id, failure, reading } => {
+                let mut observations = self.site.observations(&self.robot, &reading);
+                observations
+                    .extend(self.closings.remove(&id).filter(|_| failure.is_some()).unwrap_or_default());
+                let reason = failure.map(|failure| match failure {
                     Failure::Blocked(_) => format!("{OBSTRUCTED}: {failure}"),
                     _ => failure.to_string(),
-                }),
-                observations: self.site.observations(&self.robot, &reading),
-            },
+                });
+                FromExecutor::End { id, ok: reason.is_none(), reason, observations }
+            }
             Report::Running(id) => FromExecutor::Progress { id, text: None, fraction: None },
             Report::Unknown(id, trouble) => {
                 tracing::warn!("{id} is in doubt: {trouble}");

@@ -6,14 +6,14 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term};
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::Interpreter;
-use lamma_structure::actions::{conjuncts, destinations, effects, has_actor, own_changes};
+use lamma_structure::actions::{conjuncts, destinations, effects, has_actor, needs_no_robot, own_changes};
 use lamma_structure::{Battery, DomainStructure, Roles, Structure, World, fillers, written};
 use lamma_vda5050::{Action as VehicleAction, Node, Refill};
 use lamma_world::Settings;
 use lamma_world::internal::{layout, positions, vehicles};
 use thiserror::Error;
 
-use super::site::{Argument, Gauge, Place, Robot, Site, Skill};
+use super::site::{Argument, Gauge, Opening, Place, Robot, Site, Skill};
 use crate::pddl_task::domain_of_robots;
 
 /// Why vehicles cannot carry out the steps of a world.
@@ -176,6 +176,24 @@ impl<'a> Recogniser<'a> {
         })
     }
 
+    fn is_added_only_by_equipment(&self, predicate: &Name) -> bool {
+        let adds = |effect: &Effect| matches!(effect, Effect::Add(atom) if atom.predicate == *predicate);
+        let actions = self.world.domain.actions.iter();
+        let adders = Vec::from_iter(actions.filter(|action| effects(&action.effect).into_iter().any(adds)));
+        !adders.is_empty() && adders.into_iter().all(needs_no_robot)
+    }
+
+    fn openings(&self, action: &Action) -> Vec<Opening> {
+        let opening = |effect: &Effect| match effect {
+            Effect::Delete(atom) if self.is_added_only_by_equipment(&atom.predicate) => Some(Opening {
+                predicate: atom.predicate.to_string(),
+                args: atom.args.iter().map(|term| argument_of(action, term)).collect::<Option<_>>()?,
+            }),
+            _ => None,
+        };
+        effects(&action.effect).into_iter().filter_map(opening).collect()
+    }
+
     fn skill(&self, action: &Action, battery: Option<&Battery>) -> Result<Skill, Unfit> {
         let name = written(&action.name).to_owned();
         if self.moves_another_robot(action) {
@@ -190,17 +208,14 @@ impl<'a> Recogniser<'a> {
         let places = |atoms: &[&Atom]| -> BTreeSet<Term> {
             atoms.iter().filter_map(|atom| self.own_place(action, atom)).cloned().collect()
         };
-        let argument = |terms: &BTreeSet<Term>| match terms.first().filter(|_| terms.len() == 1)? {
-            Term::Constant(place) => Some(Argument::Constant(place.to_string())),
-            Term::Variable(name) => {
-                action.params.iter().skip(1).position(|it| it.name == *name).map(Argument::Position)
-            }
-        };
+        let argument =
+            |terms: &BTreeSet<Term>| argument_of(action, terms.first().filter(|_| terms.len() == 1)?);
         // A durative action may take its robot's place at its start, and give it back at its end.
         let targets = &places(&added) - &places(&required);
         if !targets.is_empty() {
             let way = argument(&(&places(&deleted) - &targets)).zip(argument(&targets));
-            return way.map(|(from, to)| Skill::Move { from, to }).ok_or(Unfit::VagueMove(name));
+            let (from, to) = way.ok_or(Unfit::VagueMove(name))?;
+            return Ok(Skill::Move { from, to, openings: self.openings(action) });
         }
         let loads =
             |atoms: &[&Atom]| atoms.iter().filter(|atom| self.carrying.contains(&atom.predicate)).count();
@@ -213,6 +228,16 @@ impl<'a> Recogniser<'a> {
         };
         let refill = battery.and_then(|battery| refill(battery, &action.name)).unwrap_or(Refill::FULL);
         Ok(Skill::Work { at: argument(&places(&required)), action_type, refill, load_change })
+    }
+}
+
+/// `None` for the actor, and for a quantified variable.
+fn argument_of(action: &Action, term: &Term) -> Option<Argument> {
+    match term {
+        Term::Constant(object) => Some(Argument::Constant(object.to_string())),
+        Term::Variable(name) => {
+            action.params.iter().skip(1).position(|it| it.name == *name).map(Argument::Position)
+        }
     }
 }
 
@@ -359,6 +384,26 @@ mod tests {
         let site = load(&domain, &PROBLEM.replace("(lies b1 south)", rooms), SETTINGS).unwrap();
         let others = ["(holds dock c2)".to_owned(), "(holds south c3)".to_owned()];
         assert_eq!(site.belief("c1", Vec::new(), &[], &others).occupied, ["south"]);
+    }
+
+    #[test]
+    fn a_move_that_uses_up_an_opening_has_no_way_back_and_withdraws_it_when_it_fails() {
+        let gated = DOMAIN
+            .replace("(seen ?s - spot)", "(seen ?s - spot) (raised ?s - spot)")
+            .replace("(and (holds ?a ?c) (<=", "(and (holds ?a ?c) (raised ?b) (<=")
+            .replace("(increase (used ?c) 10)", "(increase (used ?c) 10) (not (raised ?b))");
+        let args = ["south".to_owned(), "north".to_owned()];
+        let raised_by = |parameters: &str| {
+            let raise =
+                format!("(:action raise :parameters ({parameters}) :effect (raised ?s)) (:action look");
+            site(&gated.replace("(:action look", &raise)).unwrap()
+        };
+        let may_return = |site: &Site| matches!(site.step_kind("c1", "roll", &args), Some(StepKind::Drive(it)) if it.way_back.is_some());
+        let controlled = raised_by("?s - spot");
+        assert_eq!(controlled.closings("c1", "Roll", &args), ["(not (raised south))"]);
+        assert!(!may_return(&controlled));
+        assert!(may_return(&site(DOMAIN).unwrap()));
+        assert!(raised_by("?c - cart ?s - spot").closings("c1", "roll", &args).is_empty());
     }
 
     #[test]

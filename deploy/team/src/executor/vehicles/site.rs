@@ -68,8 +68,25 @@ pub(super) struct Gauge {
 /// What an action is to a vehicle.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) enum Skill {
-    Move { from: Argument, to: Argument },
-    Work { at: Option<Argument>, action_type: String, refill: Refill, load_change: i64 },
+    Move {
+        from: Argument,
+        to: Argument,
+        #[serde(default)]
+        openings: Vec<Opening>,
+    },
+    Work {
+        at: Option<Argument>,
+        action_type: String,
+        refill: Refill,
+        load_change: i64,
+    },
+}
+
+/// A fact that only equipment adds, and that a move uses up: a door that closes behind the vehicle.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct Opening {
+    pub predicate: String,
+    pub args: Vec<Argument>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -77,6 +94,15 @@ pub(super) enum Argument {
     /// Counted without the robot.
     Position(usize),
     Constant(String),
+}
+
+impl Argument {
+    fn object<'a>(&'a self, args: &'a [String]) -> Option<&'a str> {
+        match self {
+            Argument::Position(at) => args.get(*at).map(String::as_str),
+            Argument::Constant(object) => Some(object),
+        }
+    }
 }
 
 impl Site {
@@ -155,17 +181,14 @@ impl Site {
     /// `None` if it cannot be told what the action means for this robot.
     pub(super) fn step_kind(&self, robot: &str, action: &str, args: &[String]) -> Option<StepKind> {
         let action = action.to_lowercase();
-        let node = |argument: &Argument| match argument {
-            Argument::Position(at) => args.get(*at).map(|place| self.node(place)),
-            Argument::Constant(place) => Some(self.node(place)),
-        };
+        let node = |argument: &Argument| argument.object(args).map(|place| self.node(place));
         Some(match self.own(robot, |robot| robot.skills.get(&action))? {
-            Skill::Move { from, to } => {
+            Skill::Move { from, to, openings } => {
                 let (from, to) = (node(from)?, node(to)?);
                 let moves = self.own(robot, |robot| robot.graph.as_ref()).and_then(|at| self.graphs.get(*at));
                 let is_two_way =
                     moves.is_some_and(|moves| moves.contains(&format!("{} {}", to.place, from.place)));
-                let may_return = is_two_way && from.map == to.map;
+                let may_return = is_two_way && from.map == to.map && openings.is_empty();
                 StepKind::Drive(Drive {
                     action: self.listed_action(robot, &action, Some(&from)),
                     way_back: may_return.then(|| Box::new(self.drive(robot, to.clone(), from.clone()))),
@@ -183,6 +206,19 @@ impl Site {
                 StepKind::Work(Work { at, action, refill: *refill, load_change: *load_change })
             }
         })
+    }
+
+    /// What to observe if this step fails. The vehicle may have passed its doors, so none of them is known to be open.
+    pub(super) fn closings(&self, robot: &str, action: &str, args: &[String]) -> Vec<String> {
+        let skill = self.own(robot, |robot| robot.skills.get(&action.to_lowercase()));
+        let Some(Skill::Move { openings, .. }) = skill else { return Vec::new() };
+        let closing = |opening: &Opening| {
+            let objects = opening.args.iter().map(|argument| argument.object(args));
+            let words: Option<Vec<_>> =
+                [Some(opening.predicate.as_str())].into_iter().chain(objects).collect();
+            Some(format!("(not ({}))", words?.join(" ")))
+        };
+        openings.iter().filter_map(closing).collect()
     }
 
     fn drive(&self, robot: &str, from: Node, to: Node) -> Drive {
