@@ -3,14 +3,15 @@
 
     lamma up --world site --executor vda5050:mqtt://127.0.0.1:1883 --equipment "python3 building.py"
 
-This building is simulated. For a real one, rewrite the three methods of `Building` for its controllers. Each must return
-only when the equipment is ready, since a vehicle is then released. A door must stay open until that vehicle has passed.
-If one closes sooner, say so: `equipment.observe("(not (open main-door))")`.
+This building is simulated. For a real one, rewrite `open_door`, `call_lift` and `open_lift` for its controllers. Each must
+return only when the equipment is ready, since a vehicle is then released. A door must stay open until that vehicle has
+passed. If one can close sooner, write `watch` too.
 """
 
 import argparse
 import json
 import os
+import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -26,6 +27,7 @@ TRIP_SECONDS = 12
 class Building:
     """Its methods may run at the same time, for different doors and lifts. Calling one again does no harm."""
 
+    equipment: Executor
     time_lapse: float
     log: Path | None
 
@@ -43,6 +45,13 @@ class Building:
         time.sleep(DOOR_SECONDS / self.time_lapse)
         self.note("open", lift=lift, level=level)
 
+    def watch(self) -> None:
+        """Runs on a thread from the start. A simulated door stays open for its vehicle, so there is nothing to report.
+
+        lamma believes an unused opening, also after a restart. So observe each real door that is closed now, and then
+        each that closes early: `self.equipment.observe("(not (open main-door))", "(not (lift-open lift1 l2))")`.
+        """
+
     def note(self, event: str, **details: object) -> None:
         if self.log:
             with self.log.open("a") as log:
@@ -56,16 +65,23 @@ def main() -> None:
     args = parser.parse_args()
     if not args.time_lapse > 0:
         parser.error("the time lapse is positive")
-    building = Building(args.time_lapse, args.log)
+    equipment = Executor()
+    building = Building(equipment, args.time_lapse, args.log)
     actions: dict[str, Callable[..., None]] = {
         "open-door": building.open_door,
         "call-lift": building.call_lift,
         "open-lift": building.open_lift,
     }
-    equipment = Executor()
 
     def perform(step: Step, *objects: str) -> None:
-        actions[step.action](*objects)
+        try:
+            actions[step.action](*objects)
+        except Exception:
+            if step.action == "call-lift":
+                # A failure undoes the step's start, and so would restore an opening on the level that the cabin has left.
+                lift, origin, level = objects
+                step.observe(f"(not (lift-open {lift} {origin}))", f"(not (lift-open {lift} {level}))")
+            raise
 
     for name in actions:
         equipment.action(name)(perform)
@@ -77,6 +93,7 @@ def main() -> None:
         return True
 
     building.note("started", pid=os.getpid())
+    threading.Thread(target=building.watch, daemon=True).start()
     equipment.run()
 
 

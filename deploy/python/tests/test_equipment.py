@@ -24,6 +24,7 @@ from support import (
 CASES = PACKAGE.parent / "lamma/tests/cases/equipment"
 BAKERY, PAVING = CASES / "bakery", CASES / "paving"
 TOWER = PACKAGE.parents[1] / "shared/layout/tests/data/tower.building.yaml"
+BUILDING = ("open-door", "call-lift", "open-lift")
 # Ends each step at once, and notes it.
 NOTING = """
 import json, sys
@@ -119,6 +120,34 @@ class Runs(Case):
         result = lamma("run", "--world", BAKERY, "--goal", loaf(1), equipment, "--format=json")
         self.assertEqual([step["args"] for step in result["plan"]["actions"] if step["action"] == "bake"], [["l1", "o3"]])
 
+    def test_no_robot_passes_what_the_equipment_has_not_opened(self):
+        lamma("new", "--world", "site", "--map", TOWER, "--controlled", "--robots", "1", "--goals", "1")
+        executor = Executor()
+        for action in BUILDING:
+            executor.action(action)(lambda step, *_: step.action != jammed)
+        equipment = self.equipment(executor)
+        for jammed, move in (("open-door", "door"), ("open-lift", "at-lift")):
+            Path("robots").write_text("")
+            self.assertIn(jammed, lamma("run", "--world", "site", equipment, "--executor", noting("robots"), code=11))
+            self.assertEqual([step for step in noted("robots") if move in step[1]], [])
+
+    def test_an_opening_does_not_outlast_a_trip_that_lamma_has_not_ordered(self):
+        lamma("new", "--world", "site", "--map", TOWER, "--controlled")
+        problem = Path("site/problem.pddl")
+        problem.write_text(problem.read_text().replace("(:init", "(:init (lift-open lift-a l1)"))
+        plan = lamma("solve", "--world", "site", "--goal", "(robot-at porter-1 l1-2)", "--no-improve", "--format=json")["plan"]
+        self.assertIn("open-lift", [step["action"] for step in plan["actions"]])
+
+    def test_the_example_withdraws_the_openings_of_a_lift_whose_trip_fails(self):
+        broken = "import building; building.Building.call_lift = None; building.main()"
+        environment = os.environ | {"LAMMA_LEDGER": "ledger", "PYTHONPATH": f"{PACKAGE}:{PACKAGE / 'examples'}"}
+        pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
+        with subprocess.Popen([sys.executable, "-B", "-c", broken], env=environment, text=True, **pipes) as program:
+            start = {"type": "start", "id": "1", "robot": "equipment", "action": "call-lift", "args": ["a", "l1", "l2"]}
+            print(json.dumps(start), file=program.stdin, flush=True)
+            end = next(json.loads(line) for line in program.stdout if '"end"' in line)
+        self.assertEqual((end["ok"], end["observations"]), (False, ["(not (lift-open a l1))", "(not (lift-open a l2))"]))
+
     def test_equipment_that_does_not_start_is_named(self):
         printed = lamma("run", "--world", BAKERY, "--equipment", "no-such-program", "--return-limit", "0.1", code=11)
         self.assertIn("command not found", printed)
@@ -137,10 +166,23 @@ class StandingTeams(Case):
         self.assertEqual([robot.name for robot in team.status().robots], ["r1"])
 
     def test_a_further_mission_does_not_end_the_envelopes(self):
-        team = self.up(PAVING, "--step-ms", "20")
+        laying, submitted = threading.Event(), threading.Event()
+        executor = Executor()
+        executor.action("lay")(lambda *_: laying.set() or submitted.wait(HANG))
+        for action in ("move", "compact"):
+            executor.action(action)(lambda *_: None)
+
+        def is_compacted(section):
+            lines = (team.run_dir / "record.jsonl").read_text().splitlines()
+            return any(all(f'"{word}"' in line for word in ("applied", "compact", section)) for line in lines)
+
+        executor.action("cool-down")(lambda _, section: eventually(lambda: is_compacted(section)))
+        robots = self.serve(executor)
+        team = self.up(PAVING, robots, robots.replace("--executor", "--equipment"))
         first = team.submit(goal="(and (compacted s1) (compacted s2) (compacted s3))")
-        eventually(lambda: "cool-down" in (team.run_dir / "record.jsonl").read_text())
+        self.assertTrue(laying.wait(HANG))
         others = [team.submit(goal=f"(compacted s{number})") for number in (4, 5)]
+        submitted.set()
         self.assertEqual([mission.wait(HANG).state for mission in (first, *others)], ["done"] * 3)
 
     def test_a_step_in_doubt_is_shown_and_can_be_resolved(self):
@@ -192,7 +234,7 @@ class StandingTeams(Case):
             if step.action == "open-lift" and failures:
                 raise failures.pop()
 
-        for action in ("open-door", "call-lift", "open-lift"):
+        for action in BUILDING:
             executor.action(action)(perform)
         team = self.up("site", self.equipment(executor), "--executor", noting("robots"))
         goals = re.findall(r"\(tote-at \S+ [^)]+\)", Path("site/problem.pddl").read_text())[6:]
