@@ -27,6 +27,8 @@ EXAMPLE = ROOT / "deploy/python/examples/building.py"
 VICTIMS = ("the equipment's program", "lamma")
 # The run is given up after so long without a finished mission.
 STALL_S = 90
+# The building is no faster, or a door would be open before an order that was sent too early has reached its vehicle.
+BUILDING_LAPSE = 40
 
 
 class Shift:
@@ -44,7 +46,7 @@ class Shift:
         rig.start_vehicles(self.vehicles, time_lapse=args.time_lapse, changes_maps=True)
         self.log = rig.folder / "building.jsonl"
         self.log.touch()
-        program = [sys.executable, EXAMPLE, "--time-lapse", args.time_lapse, "--log", self.log]
+        program = [sys.executable, EXAMPLE, "--time-lapse", min(args.time_lapse, BUILDING_LAPSE), "--log", self.log]
         self.team = rig.up(equipment=shlex.join(map(str, ["env", f"PYTHONPATH={ROOT / 'deploy/python'}", *program])))
         self.done: dict[str, float] = {}
         self.kills: Counter[str] = Counter()
@@ -57,21 +59,29 @@ class Shift:
         """While a lift moves, if one soon does."""
         with suppress(TimeoutError):
             eventually("a trip", lambda: any(it["event"] == "moving" for it in self.building()[-1:]), 2 * self.random.random())
-        self.kills[victim] += 1
         if victim == "lamma":
             self.rig.kill_team()
             self.rig.lamma("up", "--run-dir", self.rig.run)
-            return
-        pid = eventually("the program", lambda: [it["pid"] for it in self.building() if it["event"] == "started"])[-1]
-        with suppress(OSError):
-            if bytes(self.log) in Path(f"/proc/{pid}/cmdline").read_bytes():
-                os.kill(pid, signal.SIGKILL)
+        else:
+            eventually("a program to kill", self.kill_program)
+        self.kills[victim] += 1
+
+    def kill_program(self) -> bool:
+        """Says whether one was running."""
+        for pid in [it["pid"] for it in self.building() if it["event"] == "started"][-1:]:
+            with suppress(OSError):
+                if bytes(self.log) in Path(f"/proc/{pid}/cmdline").read_bytes():
+                    os.kill(pid, signal.SIGKILL)
+                    return True
+        return False
 
     def work(self, start: float) -> None:
         waiting = list(self.goals)
         kills_at = [self.args.missions * (kill + 1) // (self.args.kills + 1) for kill in range(self.args.kills)]
         while len(self.done) < len(self.goals):
-            while waiting and len(self.goals) - len(waiting) - len(self.done) < 2 * len(self.vehicles):
+            # So a mission follows the last kill.
+            held_back = 1 if kills_at else 0
+            while len(waiting) > held_back and len(self.goals) - len(waiting) - len(self.done) < 2 * len(self.vehicles):
                 tote = waiting.pop(0)
                 self.team.submit(goal=f"(tote-at {tote} {self.goals[tote]})", id=tote)
             time.sleep(0.1)
@@ -124,7 +134,7 @@ class Shift:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--map", type=Path, default=HOTEL, help="an Open-RMF building (default: its demos' hotel)")
+    parser.add_argument("--map", type=Path, default=HOTEL, help="an Open-RMF building with several fleets (default: its demos' hotel)")
     parser.add_argument("--vehicles", type=int, help="in place of the file's")
     parser.add_argument("--missions", type=int, default=100)
     parser.add_argument("--kills", type=int, default=10, help="of the equipment's program and of lamma in turn")

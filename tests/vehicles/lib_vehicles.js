@@ -6,10 +6,11 @@ const { Obliging, start } = require("../../deploy/vda5050/virtual/vehicles.js");
 
 const settings = JSON.parse(process.argv[2]);
 
+const append = (agvId, entry) => fs.appendFileSync(`${settings.logs}/${agvId.serialNumber}.jsonl`, JSON.stringify(entry) + "\n");
+
 class Logging extends vda.AgvController {
   onStateChanged(changes) {
-    const file = `${settings.logs}/${this.agvId.serialNumber}.jsonl`;
-    const log = (entry) => fs.appendFileSync(file, JSON.stringify({ t: Date.now() / 1000, ...entry }) + "\n");
+    const log = (entry) => append(this.agvId, { t: Date.now() / 1000, ...entry });
     this.statuses ??= new Map();
     if (changes.agvPosition) log({ x: changes.agvPosition.x, y: changes.agvPosition.y, map: changes.agvPosition.mapId });
     if (changes.lastNodeId) log({ node: changes.lastNodeId });
@@ -19,6 +20,14 @@ class Logging extends vda.AgvController {
         log({ action: actionId, type: actionType, status: actionStatus });
       }
     }
+  }
+}
+
+// Its position changes only two ticks after it has set out. The time is rounded up, to compare with finer clocks.
+class Departing extends Obliging {
+  traverseEdge(context) {
+    append(this.controller.agvId, { t: (Date.now() + 1) / 1000, leaves: context.startNode.nodeId });
+    super.traverseEdge(context);
   }
 }
 
@@ -57,5 +66,5 @@ class Braking extends vda.VirtualAgvAdapter {
   }
 }
 
-const plain = settings.changes_maps ? Obliging : vda.VirtualAgvAdapter;
+const plain = settings.changes_maps ? Departing : vda.VirtualAgvAdapter;
 start(settings, Logging, settings.acceleration ? Braking : settings.loaded ? Loaded : plain);

@@ -1,6 +1,5 @@
-"""Compares where vehicles have driven, by their own logs, with their fleets' lanes and with the building's log."""
+"""Compares where vehicles have driven, by their own logs, with the imported world's lanes and with the building's log."""
 
-import math
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -9,9 +8,6 @@ from pathlib import Path
 
 import tomllib
 from audit import Log
-
-# A vehicle that is further from where it has arrived is under way, in metres.
-UNDER_WAY = 0.05
 
 
 @dataclass(frozen=True)
@@ -36,6 +32,7 @@ class Site:
         self.nodes: dict[str, str] = {place: node["id"] for place, node in places.items()}
         self.places = {node: place for place, node in self.nodes.items()}
         self.levels = {fact[1]: fact[2] for fact in self.facts if fact[0] == "on-level"}
+        self.first_levels = {fact[1]: fact[2] for fact in self.facts if fact[0] == "lift-at"}
         self.equipment = {(fact[1], fact[2]): fact[3:] for fact in self.facts if fact[0].startswith(("lane-", "shaft"))}
 
     def on(self, passage: Passage, kind: str) -> list[str]:
@@ -43,18 +40,15 @@ class Site:
         return [name for name in self.equipment.get(passage.lane, []) if self.types[name] == kind]
 
     def passages(self, vehicle: str, log: Log) -> Iterator[Passage]:
-        place, stand, left = "", None, None
-        position = None
+        place = ""
+        left: dict[str, float] = {}
         for entry in log:
-            if "x" in entry:
-                position = (entry["x"], entry["y"])
-                stand = stand or position
-                if left is None and math.dist(position, stand) > UNDER_WAY:
-                    left = entry["t"]
+            if "leaves" in entry:
+                left[self.places[entry["leaves"]]] = entry["t"]
             elif "node" in entry and self.places[entry["node"]] != place:
                 if place:
-                    yield Passage(vehicle, (place, self.places[entry["node"]]), left or entry["t"], entry["t"])
-                place, stand, left = self.places[entry["node"]], position, None
+                    yield Passage(vehicle, (place, self.places[entry["node"]]), left.pop(place), entry["t"])
+                place = self.places[entry["node"]]
 
 
 def foreign_lanes(site: Site, passages: Sequence[Passage]) -> list[str]:
@@ -78,14 +72,18 @@ def closed_doors(site: Site, passages: Sequence[Passage], building: Log) -> tupl
             closed_at[door] = passage.arrived
         for lift in site.on(passage, "lift"):
             events = [it for it in building if it.get("lift") == lift and it["t"] <= passage.arrived]
-            last = events[-1] if events else {"t": math.inf}
-            if landing := site.on(passage, "level"):
+            start = {"t": 0, "event": "arrived", "level": site.first_levels[lift]}
+            trip = [start, *(it for it in events if it["event"] != "open")][-1]
+            landing = site.on(passage, "level")
+            level = landing[0] if landing else site.levels[passage.lane[1]]
+            is_ready = trip.get("level") == level and trip["t"] <= passage.left
+            if landing:
                 counts["cabins entered or left"] += 1
-                is_ready = last.get("event") == "open" and last["level"] == landing[0]
+                last = [start, *events][-1]
+                is_ready &= last["event"] == "open" and last["level"] == level
                 is_ready &= closed_at.get(lift, 0) < last["t"] <= passage.left
                 closed_at[lift] = passage.arrived
             else:
                 counts["rides"] += 1
-                is_ready = last.get("level") == site.levels[passage.lane[1]]
             wrong += [] if is_ready else [f"{lift} was not ready for {passage}"]
     return counts, wrong

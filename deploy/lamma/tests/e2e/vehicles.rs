@@ -50,6 +50,7 @@ fn all_fleets_of_the_hotel_use_its_doors_and_lifts_through_kills() {
     let short = ["--missions", "6", "--kills", "2", "--time-lapse", "200"];
     if let Some(printed) = script(&[&["hotel.py", "--map", map.to_str().unwrap()], &short[..]].concat()) {
         assert!(printed.contains("missions done: 6\n"), "{printed}");
+        assert!(printed.contains(r#"kills: {"the equipment's program": 1, "lamma": 1}"#), "{printed}");
     }
 }
 
