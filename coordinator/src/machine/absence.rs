@@ -15,6 +15,12 @@ impl Coordinator {
         self.fleet.roster.set_channels(self.config.team.channels());
     }
 
+    /// What has become of the equipment, if it is lost.
+    pub(crate) fn lost_equipment(&self) -> Option<String> {
+        let first = AgentId(self.config.team.channels().next()? as u16);
+        Some(format!("the equipment {}", self.fleet.roster.lost_reason(first)?))
+    }
+
     /// Why a plan cannot be carried out, if it needs equipment that takes no steps.
     pub(crate) fn missing_equipment(&self, plan: &TeamPlan) -> Option<String> {
         let roster = &self.fleet.roster;

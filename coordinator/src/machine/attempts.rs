@@ -178,6 +178,13 @@ impl Coordinator {
             let (agent, why) = self.fleet.roster.unavailable.first_key_value()?;
             Some(format!("{} is not available: {why}", self.name_of(*agent)))
         };
+        let is_unplanned = matches!(kind, OutcomeKind::Infeasible | OutcomeKind::GaveUp);
+        if let Some(cause) = self.lost_equipment().filter(|_| is_unplanned && !self.fleet.standing) {
+            return (
+                OutcomeKind::GaveUp,
+                Some(format!("{cause}; without it: {}", reason.unwrap_or_default())),
+            );
+        }
         match self.doubt(|_| true).or_else(failing).or_else(unavailable) {
             Some(cause) if kind == OutcomeKind::Infeasible => {
                 (OutcomeKind::GaveUp, Some(format!("{cause}; without it: {}", reason.unwrap_or_default())))

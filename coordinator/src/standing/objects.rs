@@ -131,7 +131,7 @@ impl Standing {
         if let Some(mission) = self.store.submitted().find(|mission| mission.names(&name)) {
             return refuse(format!("the mission {} names it; wait for it, or cancel it", mission.id()));
         }
-        let mut steps = self.agents().into_iter().flat_map(|agent| self.steps_ahead(agent));
+        let mut steps = (0..team.members.len() as u16).map(AgentId).flat_map(|agent| self.steps_ahead(agent));
         if let Some(step) = steps.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
             return refuse(format!(
                 "the step {step} is planned; wait for it, after `lamma leave` for a robot"

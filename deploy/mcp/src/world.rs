@@ -34,7 +34,9 @@ impl Contents {
     fn of(spec: &RunSpec) -> Result<Contents, Refusal> {
         let mut contents = match spec.world()? {
             World::Team(task) => {
-                let robots = task.agents.into_iter().map(|agent| (agent.name.to_string(), agent.actions));
+                let channels = BTreeSet::from_iter(spec.channels().map(|(_, name)| name));
+                let robots = task.agents.into_iter().filter(|agent| !channels.contains(agent.name.as_str()));
+                let robots = robots.map(|agent| (agent.name.to_string(), agent.actions));
                 Contents {
                     domain: task.domain,
                     objects: task.objects,

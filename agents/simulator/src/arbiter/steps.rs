@@ -100,7 +100,10 @@ impl Arbiter {
         }
         self.follow(start, start, &change);
         self.learn_effects(action.half(Moment::Start).filter(|_| action.is_durative()));
-        self.steps.failed.retain(|(failed, _)| failed.agent != agent);
+        // A simulated robot may go on before the coordinator has seen a frame with its failure.
+        if !self.executors.is_empty() {
+            self.steps.failed.retain(|(failed, _)| failed.agent != agent);
+        }
         if !begun.awaited {
             self.complete(agent, start.units());
         }
@@ -281,6 +284,13 @@ impl Arbiter {
             self.refuse(agent, &current, cause, details);
         } else {
             self.steps.disturbances += 1;
+            if self.executors.is_empty() && self.declared.is_none() {
+                // It was carried over with an open envelope, and the coordinator counts it as done until it hears of this.
+                let attempt =
+                    self.new_attempt(agent, &begun.request, Session(0), (begun.end - begun.start).units());
+                self.steps.failed.retain(|(failed, _)| failed.agent != agent);
+                self.steps.failed.push((attempt, cause.reason(details)));
+            }
         }
         self.void_queue(agent);
         if begun.is_disturbed {

@@ -267,6 +267,7 @@ impl Coordinator {
             .roster
             .lost()
             .into_iter()
+            .filter(|&agent| !self.fleet.roster.is_further_channel(agent))
             .filter_map(|a| self.fleet.roster.lost_reason(a).map(|r| format!("{} {r}", self.name_of(a))))
             .collect();
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };

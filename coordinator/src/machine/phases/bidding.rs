@@ -21,6 +21,7 @@ impl Coordinator {
         let metric = self.metric.clone().filter(|_| self.options.objective == Objective::Metric);
         let request = Request {
             metric,
+            channels: self.channels(),
             delays: self.allow_for_delays(),
             allocator: self.allocator.clone(),
             has_own_planner: !self.options.own_methods.planners.is_empty(),

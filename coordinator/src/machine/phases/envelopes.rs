@@ -42,7 +42,11 @@ impl Coordinator {
     /// Goes on with the closed plan, of which each member has `begun` so many steps, or else asks for the next epoch.
     pub(crate) fn finish_envelopes(&mut self, closed: Option<(TeamPlan, Vec<StepIndex>)>) {
         let may_replan = matches!(self.options.recovery, Recovery::Repair | Recovery::Replan);
-        let plan = closed.filter(|_| may_replan).and_then(|(plan, begun)| self.rest_of(&plan, &begun));
+        // What is left of a plan is checked against the steps' conditions, which say nothing of a mission's order.
+        let mut subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
+        let is_ordered = subgoals.any(|subgoal| !subgoal.after.is_empty() || !subgoal.lasting);
+        let closed = closed.filter(|_| may_replan && !is_ordered);
+        let plan = closed.and_then(|(plan, begun)| self.rest_of(&plan, &begun));
         let Some(plan) = plan.filter(|plan| !plan.timeline.is_empty()) else { return self.begin_epoch() };
         let text = format!("{} steps go on first, since the equipment cannot wait", plan.timeline.len());
         self.event(EventKind::Note, text);

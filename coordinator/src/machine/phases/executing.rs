@@ -190,6 +190,10 @@ impl Coordinator {
     /// Steps that were applied go into the history, later than everything there.
     pub(crate) fn record(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
         self.note_reached_on_the_way(plan, done);
+        self.add_to_history(plan, done);
+    }
+
+    pub(crate) fn add_to_history(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
         let base = self.mission.plan_start;
         for step in self.as_carried_out(plan).iter().filter(|s| s.index < done[s.member]) {
             let robot = self.config.team.members[step.member].name.to_string();

@@ -1,6 +1,8 @@
 //! The outcome, put together.
 
+use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::internal::is_channel;
 use lamma_protocol::message::Order;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::Objective;
@@ -110,7 +112,12 @@ impl Coordinator {
     /// Why a deadline is not kept.
     fn missed_deadline(&self) -> Option<String> {
         let ended = |step: &ActionResult| {
-            (GroundAct::new(&step.action, std::iter::once(&step.robot).chain(&step.args)), step.end())
+            // A channel is no object, so its step is spelt with any robot that has the action.
+            let (action, mut members) = (Name::new(&step.action), self.config.team.members.iter());
+            let able = members.find(|member| is_channel(&step.robot) && member.can(&action));
+            let actor = able.map_or(step.robot.as_str(), |member| member.name.as_str());
+            let args = std::iter::once(actor).chain(step.args.iter().map(String::as_str));
+            (GroundAct::new(&step.action, args), step.end())
         };
         let steps = Vec::from_iter(self.mission.history.iter().map(ended));
         late(self.mission.understanding.as_ref()?, &self.interpreter, &steps).first().map(ToString::to_string)

@@ -49,15 +49,16 @@ impl Coordinator {
             let mut done: Vec<StepIndex> = (0..self.outbox.directives.agents() as u16)
                 .map(|a| self.fleet.view.frame().map_or(StepIndex(0), |f| f.closed(AgentId(a))))
                 .collect();
+            let ended = done.clone();
             if !self.fleet.standing {
                 for &agent in &self.fleet.view.status().carried_over {
-                    // Only an executor's step has an outcome that is still unknown.
-                    let step = (agent, self.mission.plan_epoch, done[agent.index()]);
-                    self.fleet.carried_over.extend((!has_open_envelopes).then_some(step));
+                    self.fleet.carried_over.insert((agent, self.mission.plan_epoch, done[agent.index()]));
                     done[agent.index()] = done[agent.index()].next();
                 }
             }
-            self.record(&plan, &done);
+            // A simulated step is over before the repair is planned, which then sees what it has reached.
+            self.note_reached_on_the_way(&plan, if has_open_envelopes { &ended } else { &done });
+            self.add_to_history(&plan, &done);
             let refused = self.fleet.view.status().refused.clone();
             for (agent, refusal) in refused.iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed)
             {
@@ -78,7 +79,7 @@ impl Coordinator {
             failed.for_each(|(_, refusal)| self.count_failure(refusal.act, &refusal.reason));
         }
         self.mission.plan_start = self.fleet.view.time();
-        if !self.fleet.carried_over.is_empty() {
+        if self.fleet.view.status().has_executors && !self.fleet.carried_over.is_empty() {
             let separation = if self.timing.is_empty() { 0.0 } else { SEPARATION };
             self.mission.plan_start = self.mission.plan_start.max(self.plan_makespan() + separation);
         }

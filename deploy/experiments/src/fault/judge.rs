@@ -206,7 +206,7 @@ impl Outlook {
         let why =
             if only_lost_goals_open { format!("only lost robots' own goals are open; {why}") } else { why };
         let (total, reached) = (audit.parts.len(), audit.parts.iter().filter(|part| part.reached).count());
-        let steps = story.course(trial.spec.source.names()).of("the team");
+        let steps = story.course(trial.spec.source.robot_names()).of("the team");
         let first = evidence.iter().filter_map(|one| one.at_ms).min_by(f64::total_cmp);
         let tried = Tried {
             score: Score {

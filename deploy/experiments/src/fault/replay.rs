@@ -13,6 +13,7 @@ use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::internal::is_channel;
 use lamma_protocol::record::{Applied, Change, Entry, Happened, Line, StepEntry};
+use lamma_team::fault::capability;
 use lamma_team::inject::disturbance;
 use lamma_team::inject::gaps::Unrecorded;
 use lamma_team::run::equipment::recorded_act;
@@ -35,6 +36,8 @@ pub struct Replay<'a> {
     lost: BTreeSet<String>,
     /// Steps of the open epoch, by robot.
     steps: BTreeMap<String, u32>,
+    /// Steps that were aborted and may begin again, by robot, epoch and number.
+    aborted: BTreeSet<(String, u64, u32)>,
     /// The simulator died before it could write these into the record.
     unrecorded: Unrecorded,
 }
@@ -68,6 +71,7 @@ impl<'a> Replay<'a> {
             epoch: 0,
             lost: BTreeSet::new(),
             steps: BTreeMap::new(),
+            aborted: BTreeSet::new(),
             unrecorded: unrecorded.clone(),
         })
     }
@@ -138,7 +142,10 @@ impl<'a> Replay<'a> {
                 Some(StepEntry::Begun { step, attempt }) => {
                     self.step(&step, Some(attempt.map_or(CarriedOut::Simulated, |_| CarriedOut::ByExecutor)))
                 }
-                Some(StepEntry::Aborted { step, .. }) => self.running.abort(&mut self.state, &step),
+                Some(StepEntry::Aborted { step, .. }) => {
+                    self.aborted.insert((step.robot.clone(), step.epoch, step.step));
+                    self.running.abort(&mut self.state, &step)
+                }
                 Some(StepEntry::Observed { change, .. }) => impose(&mut self.state, &change),
                 Some(StepEntry::Numbers { time, values }) => {
                     self.running.sample(&mut self.state, time, &values)
@@ -168,13 +175,15 @@ impl<'a> Replay<'a> {
             return Err(format!("FENCE: {what} was applied though {lost} is counted as lost"));
         }
         let done = self.steps.entry(robot.clone()).or_default();
-        if *step != *done + 1 {
+        let key = (robot.clone(), *epoch, *step);
+        let is_repeated = *step == *done && self.aborted.remove(&key);
+        if *step != *done + 1 && !is_repeated {
             return Err(format!("GAPLESS-ONCE: {what} is step {step} after step {done} of {robot}"));
         }
-        let unrecorded = self.unrecorded.contains(&(robot.clone(), *epoch, *step));
+        let unrecorded = self.unrecorded.contains(&key);
         let before = std::mem::replace(done, *step);
         // A step is recorded in the words of its robot's own domain.
-        let act = match self.task.map(|task| recorded_act(task, robot, action, args)) {
+        let act = match self.task.map(|task| recorded_act(task, self.actor(task, applied), action, args)) {
             Some((action, args)) => GroundAct { action, args },
             None => GroundAct::new(action.as_str(), std::iter::once(robot).chain(args).map(String::as_str)),
         };
@@ -192,6 +201,15 @@ impl<'a> Replay<'a> {
             }
             done => done.map_err(|why| format!("PRE-HOLDS: {what}: {why}")),
         }
+    }
+
+    /// The member of a step. For the equipment, a robot that still has the action, if an `unable` fault names it.
+    fn actor<'s>(&self, task: &'s TeamTask, step: &'s Applied) -> &'s str {
+        let is_able = |robot: &&Name| {
+            let able = GroundAtom::new(capability::predicate(&step.action), [Name::clone(robot)]);
+            is_channel(&step.robot) && self.state.facts.contains(&able)
+        };
+        task.agents.iter().map(|agent| &agent.name).find(is_able).map_or(step.robot.as_str(), Name::as_str)
     }
 
     fn act(&mut self, act: &GroundAct) -> Result<(), String> {

@@ -8,6 +8,7 @@ use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{self, WorldState};
 use lamma_planner::timed::{TimedAction, TimedInterpreter};
+use lamma_protocol::internal::is_channel;
 use lamma_protocol::record::{Applied, Change};
 
 /// A state in which no step runs.
@@ -192,7 +193,10 @@ impl Running {
         let mut end =
             Snapshot { state: state.clone(), time: self.now, asked_at: self.now, flipped: Vec::new() };
         let needs_gone = |step: &&Step| {
-            step.action.act().args.iter().any(|arg| gone.iter().any(|robot| *arg == robot.as_str()))
+            // The robot with which a step of the equipment is spelt takes no part in it.
+            let mut args = step.action.act().args.iter().skip(usize::from(is_channel(&step.recorded.robot)));
+            gone.contains(&step.recorded.robot)
+                || args.any(|arg| gone.iter().any(|robot| *arg == robot.as_str()))
         };
         let (aborted, mut going): (Vec<&Step>, Vec<&Step>) = self.steps.iter().partition(needs_gone);
         aborted.iter().rev().for_each(|step| step.undo(&mut end.state));

@@ -123,29 +123,40 @@ fn settings<Done>(
     start: Instant,
     robots: Range<u16>,
 ) -> Settings<'static, Done> {
-    let counted = |incarnation| Revision { incarnation, number: 0 };
-    // A host of a standing team may restart, and count from zero again, while the other hosts remember it.
-    let outlives_hosts = !spec.away.is_empty() && TeamDir::at(&args.run_dir).is_some();
-    let birth = match args.launched {
-        true if outlives_hosts => birth_by_clock(),
-        true => counted(args.incarnation.unwrap_or_default()),
-        false => args.incarnation.map_or_else(birth_by_clock, counted),
-    };
+    let birth = birth(args, spec);
     let first = usize::from(robots.start);
     let names = spec.source.names().into_iter().skip(first).take(robots.len()).map(String::from).collect();
     let sink = spec.pen(&args.run_dir).map(|pen| pen.sink_from(start, first, names));
     Settings { start, sink, incarnation: birth.incarnation, number: birth.number, ..Settings::default() }
 }
 
-/// Joins the run, tied to the launcher if there is one.
+/// The first revision of this start of the process.
+pub(super) fn birth(args: &ChildArgs, spec: &RunSpec) -> Revision {
+    let counted = |incarnation| Revision { incarnation, number: 0 };
+    // A host of a standing team may restart, and count from zero again, while the other hosts remember it.
+    let outlives_hosts = !spec.away.is_empty() && TeamDir::at(&args.run_dir).is_some();
+    match args.launched {
+        true if outlives_hosts => birth_by_clock(),
+        true => counted(args.incarnation.unwrap_or_default()),
+        false => args.incarnation.map_or_else(birth_by_clock, counted),
+    }
+}
+
+/// Joins the run.
 fn enter(args: &ChildArgs, spec: &RunSpec, node: Node) -> Result<Box<dyn Bus>, Failure> {
+    set_up_process(args)?;
+    join(&args.member(), spec, node)
+}
+
+/// Ties the process to the launcher if there is one, and lets it open enough files.
+pub(super) fn set_up_process(args: &ChildArgs) -> Result<(), Failure> {
     if args.launched {
         lamma_bus::process::tie_self_to_parent().map_err(Failure::fault)?;
         // The second line of defence, should the parent die without the kernel telling us.
         lamma_bus::process::exit_when_stdin_closes().map_err(Failure::fault)?;
     }
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
-    join(&args.member(), spec, node)
+    Ok(())
 }
 
 fn serve<M>(

@@ -10,6 +10,7 @@ mod comebacks;
 mod constraints;
 mod dialogue;
 mod endpoint;
+mod equipment;
 mod executors;
 mod experiments;
 mod export;

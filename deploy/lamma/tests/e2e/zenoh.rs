@@ -333,16 +333,27 @@ fn systemd_restarts_a_process_that_finds_no_router() {
 #[test]
 fn down_ends_a_standing_team_that_was_started_by_hand() {
     let folder = Folder::new("standing-by-hand");
-    for args in [&["new", "--world=w", "--robots=1"][..], &["up", "--world=w", "--run-dir=run"], &["down"]] {
-        assert!(output(&folder, args).status.success(), "{args:?}");
+    assert!(output(&folder, &["new", "--world=w", "--robots=1"]).status.success());
+    achieve_by_hand(&folder, "(tote-at tote1 bay1)");
+}
+
+#[test]
+fn a_standing_team_that_is_started_by_hand_has_its_equipment() {
+    achieve_by_hand(&crate::equipment::lamps(), "(lit l1)");
+}
+
+/// Starts a team of the world `w`, which has one robot, by hand, and takes it down once it has reached the goal.
+fn achieve_by_hand(folder: &Folder, goal: &str) {
+    for args in [&["up", "--world=w", "--run-dir=run"][..], &["down"]] {
+        assert!(output(folder, args).status.success(), "{args:?}");
     }
-    let mut hosts = Hosts::with_router(&folder, false);
+    let mut hosts = Hosts::with_router(folder, false);
     for role in ["simulator", "robot", "coordinator"] {
         hosts.start(role, 0);
     }
-    eventually(SOON, "the team is up", || output(&folder, &["status"]).status.success().then_some(()));
-    for args in [&["submit", "--goal=(tote-at tote1 bay1)", "--wait"][..], &["down"]] {
-        assert!(finish(start(&folder, args), SOON).status.success(), "{args:?}");
+    eventually(SOON, "the team is up", || output(folder, &["status"]).status.success().then_some(()));
+    for args in [&["submit", "--goal", goal, "--wait"][..], &["down"]] {
+        assert!(finish(start(folder, args), SOON).status.success(), "{args:?}");
     }
     for (name, child) in &mut hosts.children[1..] {
         assert!(eventually(SOON, &format!("{name} ends"), || child.try_wait().unwrap()).success(), "{name}");

@@ -11,6 +11,7 @@ use lamma_pddl::ast::{
 use lamma_pddl::internal::{Constraint, Formula, released};
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Source, parse_problem};
+use lamma_protocol::internal::is_channel;
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::run::artefacts;
@@ -110,7 +111,7 @@ fn deadline(constraint: &Constraint, clock: Clock) -> Option<String> {
         Clock::Actions { robots, confirmations } => {
             let actions =
                 Constraint::Within(time.floor() * robots as f64 + confirmations as f64, goal.clone());
-            format!("{actions} ; by time {time}, with {robots} robots acting side by side")
+            format!("{actions} ; by time {time}, with up to {robots} steps side by side")
         }
         Clock::Unknown => format!("; not stated, since this task has no time: {constraint}"),
     })
@@ -144,6 +145,7 @@ fn require(domain: &mut Domain, requirement: &str) {
 
 /// In one shared domain only a static precondition can say which agents have an action.
 fn restrict_to_skills(task: &mut TeamTask) {
+    task.agents.retain(|agent| !is_channel(agent.name.as_str()));
     task.domain.actions.retain(|action| task.agents.iter().any(|agent| agent.actions.contains(&action.name)));
     for action in &mut task.domain.actions {
         let able: Vec<_> = task.agents.iter().filter(|agent| agent.actions.contains(&action.name)).collect();

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
+use lamma_protocol::internal::is_channel;
 use lamma_protocol::record::{Entry, Line};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
@@ -87,6 +88,9 @@ impl Journal {
                 }
                 Entry::End { .. } => self.over = true,
                 _ => {}
+            }
+            if is_channel(&line.by) && !self.names.contains(&line.by) {
+                self.names.push(line.by.clone());
             }
             if let Some((level, text)) = event.sentence() {
                 said.push(Said {

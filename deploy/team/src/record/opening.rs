@@ -15,7 +15,7 @@ pub fn task(spec: &RunSpec, bus: &str) -> Entry {
         command: std::env::args().skip(1).collect(),
         seed: spec.seed,
         bus: Some(bus.into()),
-        team: spec.source.names().into_iter().filter(|name| !name.is_empty()).map(plain).collect(),
+        team: spec.source.robot_names().into_iter().filter(|name| !name.is_empty()).map(plain).collect(),
         ..Task::default()
     };
     let path = |path: &std::path::Path| path.display().to_string();

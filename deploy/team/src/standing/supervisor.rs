@@ -77,7 +77,25 @@ pub fn coordinate_by_hand(team: &TeamDir, member: &Member, lost_after: Duration)
     let host = RemoteHost::beside(member, lost_after, &spec, kept.journal.start(), move |bus, settings| {
         super::coordinator::coordinate(own_team, &own_spec, kept, bus, settings)
     })?;
+    if spec.channels().next().is_some() {
+        start_equipment(member.clone())?;
+    }
     watch(team, Box::new(host), &chronicle)
+}
+
+/// Drives the equipment in this process, since whoever starts a team by hand starts only its robots.
+#[cfg(feature = "zenoh")]
+fn start_equipment(mut member: Member) -> Result<(), Failure> {
+    // Each channel has the certificate of its own node.
+    member.network.identity_name = None;
+    let drive = move || {
+        let birth = lamma_bus::driver::birth_by_clock();
+        if let Err(failure) = crate::executor::EquipmentChannel::drive_all(&member, birth) {
+            eprintln!("warning: the equipment has stopped: {failure}");
+        }
+    };
+    lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
+    std::thread::Builder::new().name("equipment".into()).spawn(drive).map(drop).map_err(Failure::fault)
 }
 
 fn watch(team: &TeamDir, host: Box<dyn Host>, chronicle: &Chronicle) -> Result<(), Failure> {
