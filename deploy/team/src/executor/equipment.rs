@@ -6,14 +6,13 @@ use std::path::Path;
 use std::sync::{Arc, OnceLock};
 use std::task::Waker;
 use std::thread::JoinHandle;
-use std::time::Instant;
 
 use lamma_bus::Bus;
 use lamma_bus::driver::{DriverError, End, Settings, drive_with_port};
 use lamma_coordinator::Team;
 use lamma_protocol::internal::EQUIPMENT;
 use lamma_protocol::status::Session;
-use lamma_protocol::{AgentId, Node, Revision};
+use lamma_protocol::{AgentId, Node};
 use lamma_robot::executor::wire::{FromExecutor, LinkEvent, ToExecutor};
 use lamma_robot::executor::{LinkedDone, LinkedRobot};
 use lamma_robot::{Robot, RobotConfig};
@@ -25,8 +24,6 @@ use super::ledger::{self, reserve_ledgers};
 use super::port::{Channel, Channels};
 use crate::error::Failure;
 use crate::manifest::is_standing;
-use crate::run::spec::RunSpec;
-use crate::team::join::{Member, join};
 
 /// One channel, ready for a thread of its own.
 pub struct EquipmentChannel {
@@ -48,11 +45,14 @@ impl Drop for ConnectionThread {
 }
 
 impl EquipmentChannel {
-    /// The channels of a run. This starts their executor, if they have one.
-    pub fn all(spec: &RunSpec, folder: &Path) -> Result<Vec<EquipmentChannel>, Failure> {
-        let endpoint = spec.executors.equipment().map_err(Failure::bad_input)?.filter(|_| !spec.solve_only);
+    /// The channels with these ids and names. This starts their executor, if they have one.
+    pub(crate) fn start<'a>(
+        members: impl Iterator<Item = (AgentId, &'a str)>,
+        endpoint: Option<Endpoint>,
+        folder: &Path,
+    ) -> Result<Vec<EquipmentChannel>, Failure> {
         let (mut channels, mut routes) = (Vec::new(), Vec::new());
-        for (agent, name) in spec.channels() {
+        for (agent, name) in members {
             // It is never asked to plan.
             let domain = Ok(Team::of_names([]).domain);
             let config =
@@ -71,26 +71,6 @@ impl EquipmentChannel {
             channels.iter_mut().for_each(|channel| channel.connection = Some(thread.clone()));
         }
         Ok(channels)
-    }
-
-    /// Drives each channel of a run on a thread, until the run is over or one fails. `birth` is their first revision.
-    pub fn drive_all(member: &Member, birth: Revision) -> Result<(), Failure> {
-        let (spec, start) = (RunSpec::read(&member.run_dir)?, Instant::now());
-        let (ends, ended) = std::sync::mpsc::channel();
-        for channel in EquipmentChannel::all(&spec, &member.run_dir)? {
-            let (member, spec, ends) = (member.clone(), Arc::clone(&spec), ends.clone());
-            let Revision { incarnation, number } = birth;
-            let drive = move || {
-                let mut bus = join(&member, &spec, channel.node())?;
-                let team = spec.source.names().into_iter().map(String::from).collect();
-                let sink = spec.pen(&member.run_dir).map(|pen| pen.sink(start, team));
-                let settings = Settings { start, sink, incarnation, number, ..Settings::default() };
-                channel.drive(bus.as_mut(), settings).map_err(Failure::fault)
-            };
-            std::thread::Builder::new().spawn(move || drop(ends.send(drive()))).map_err(Failure::fault)?;
-        }
-        drop(ends);
-        ended.into_iter().try_for_each(|end| end.map(drop))
     }
 
     /// Its name on the bus.

@@ -1,6 +1,7 @@
 //! The members of a run: their machines, the processes or threads that these live in, and where they meet.
 
 pub mod comeback;
+mod equipment;
 pub mod host;
 pub mod inproc;
 pub(crate) mod integrity;
