@@ -3,6 +3,7 @@
 import shlex
 import shutil
 import subprocess
+import threading
 import unittest
 import urllib.request
 from collections import Counter
@@ -47,6 +48,22 @@ class Obstructed(Mock):
         super().act(action, states)
 
 
+class Trickling(Mock):
+    """Its level keeps rising, and never gets far."""
+
+    def act(self, action, states):
+        super().act(action, states)
+        if action["actionType"] == "startCharging":
+            self.state["powerSupply"]["stateOfCharge"] = 41
+            threading.Thread(target=self.trickle, daemon=True).start()
+
+    def trickle(self):
+        while not threading.Event().wait(0.2) and self.state["powerSupply"]["charging"]:
+            with self.lock:
+                self.state["powerSupply"]["stateOfCharge"] += 0.01
+                self.update()
+
+
 def put(mock, node, x, y, **more):
     mock.update(lastNodeId=node, mobileRobotPosition=mock.state["mobileRobotPosition"] | {"x": x, "y": y}, **more)
 
@@ -56,6 +73,26 @@ def observed(rig, key):
 
 
 class Teams(Case):
+    def charging_by_the_idle_rule(self):
+        rig = self.rig()
+        with (rig.world / "world.toml").open("a") as settings:
+            settings.write('\n[idle]\nwhen = "(< (energy ?r) 250)"\ngoal = "(>= (energy ?r) 450)"\n')
+        c1, _ = Trickling(rig, "maker/C1", "siding1", -3, 2, 40), Mock(rig, "maker/0042", "siding2", -3, -2)
+        team = rig.up()
+        eventually("a charge", lambda: "startCharging" in c1.did)
+        return team, c1
+
+    def test_a_mission_ends_a_charge(self):
+        team, c1 = self.charging_by_the_idle_rule()
+        self.assertEqual(team.submit(goal="(stands c1 north)").wait(120).state, "done")
+        self.assertEqual(c1.did[:4], ["startCharging", "stopCharging", "siding1-Gate 1", "Main lane"])
+
+    def test_leaving_ends_a_charge(self):
+        team, c1 = self.charging_by_the_idle_rule()
+        team.leave("c1")
+        eventually("the end of its duty", lambda: team.status().robots[0].state == "off_duty")
+        self.assertEqual(c1.did, ["startCharging", "stopCharging"])
+
     def test_a_vehicle_of_3_0_delivers_charges_and_is_moved_by_hand(self):
         rig = self.rig()
         c1, c2 = mocks(rig, charge=40)
