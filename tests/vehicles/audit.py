@@ -52,12 +52,13 @@ def repeated_picks(logs: Mapping[str, Log], stock: Counter[str]) -> list[str]:
 def denied_actions(logs: Mapping[str, Log], record: Log) -> list[str]:
     """Picks and drops that a vehicle has finished, and that lamma's record has as failed."""
     finished = {handling.action for item in logs.items() for handling in handlings(*item)}
-    attempts: dict[str, str] = {}
+    # By step, since a kill may have cost the record the begin of a robot's next one.
+    attempts: dict[tuple[str, int, int], str] = {}
     wrong = []
     for entry in record:
         if entry["kind"] == "begun":
-            attempts[entry["robot"]] = entry["attempt"]
-        elif entry["kind"] == "aborted" and attempts.pop(entry["robot"], None) in finished:
+            attempts[entry["robot"], entry["epoch"], entry["step"]] = entry["attempt"]
+        elif entry["kind"] == "aborted" and attempts.get((entry["robot"], entry["epoch"], entry["step"])) in finished:
             wrong.append(f"{entry} was carried out")
     return wrong
 
