@@ -260,8 +260,10 @@ class Audit(unittest.TestCase):
             "b": [{"t": 0, "x": 3, "y": 0}, {"t": 1, "x": 0.5, "y": 0}, {"t": 2, "x": 3, "y": 0}],
         }
         self.assertEqual(len(audit.repeated_picks(logs, Counter(A=2))), 1)
-        record = [{"kind": "begun", "robot": "a", "attempt": "one"}, {"kind": "aborted", "robot": "a"}]
+        step = {"robot": "a", "epoch": 1, "step": 1}
+        record = [step | {"kind": "begun", "attempt": "one"}, step | {"kind": "aborted"}]
         self.assertEqual(len(audit.denied_actions(logs, record)), 1)
+        self.assertEqual(audit.denied_actions(logs, [record[0], record[1] | {"step": 2}]), [])
         self.assertEqual(len(audit.false_missions(logs, [(3, "A")])), 1)
         claimed = Counter({("a", "pick"): 2, ("b", "pick"): 1})
         self.assertEqual(audit.false_handlings(logs, claimed), ["b has not made 1 of its picks"])
