@@ -1,14 +1,20 @@
 //! Recharging on the way, and the reserve that no move may touch.
 
 use crate::dispatcher::Dispatcher;
-use crate::ids::{JobId, Place};
+use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Purpose, Stop, Visit};
 use crate::roadmap::{Battery, Link, Time};
 use crate::robot::{Duty, Robot};
+use crate::route::Action;
 
 /// What traffic may add to the energy for a way: a share of it, and so many typical moves.
 const DETOURS: f64 = 0.2;
 const SPARE_MOVES: f64 = 6.0;
+/// The share of a battery that is kept for getting out of a jam, and the most typical moves in that margin.
+const MARGIN: f64 = 0.15;
+const MOST_MARGIN_MOVES: f64 = 30.0;
+/// With more than this share of a full battery, a robot is not sent to recharge only so that it can make way.
+const LOW: f64 = 0.5;
 /// Absorbs rounding in sums of energies.
 const TOLERANCE: f64 = 1e-6;
 
@@ -22,6 +28,39 @@ impl Dispatcher {
         let Some(battery) = self.battery(robot) else { return true };
         let needed = link.energy + battery.reserves[link.to];
         needed <= charge.max(battery.reserves[link.from]) + TOLERANCE
+    }
+
+    /// What a robot keeps beyond its reserve when it makes way. Without it, it could only move towards a charger, and so
+    /// could never let out a robot that stands there in a dead end.
+    pub(crate) fn margin(&self, robot: &Robot) -> f64 {
+        let most = MOST_MARGIN_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
+        self.battery(robot).filter(|_| self.has_traffic).map_or(0.0, |it| (MARGIN * it.range).min(most))
+    }
+
+    /// Sends the robots to recharge that some moves after their routes would leave without their margin. Says whether
+    /// there are any that have not been sent before.
+    pub(crate) fn recharge_before(&mut self, moves: &[(RobotId, Link)]) -> bool {
+        let mut is_any_sent = false;
+        for id in self.all_robots() {
+            let robot = &self.robots[id.0];
+            let own = Vec::from_iter(moves.iter().filter(|(mover, _)| *mover == id).map(|(_, link)| link));
+            let Some((battery, last)) = self.battery(robot).zip(own.last()) else { continue };
+            let charge = self.charge_after_route(robot);
+            let left = charge - own.iter().map(|link| link.energy).sum::<f64>();
+            let is_short = left < battery.reserves[last.to] + self.margin(robot);
+            if is_short && charge < LOW * battery.range && !robot.must_recharge && !robot.is_recharging() {
+                self.robots[id.0].must_recharge = true;
+                is_any_sent = true;
+            }
+        }
+        is_any_sent
+    }
+
+    pub(crate) fn charge_after_route(&self, robot: &Robot) -> f64 {
+        robot.route.steps.iter().fold(robot.charge, |charge, step| match &step.action {
+            Action::Move(link) => charge - link.energy,
+            Action::Work(visit) => self.charge_after(robot, charge, visit),
+        })
     }
 
     /// What a robot has left after a visit's work.
@@ -70,7 +109,7 @@ impl Dispatcher {
     ) -> f64 {
         let (way, reserve) = self.energies(robot, from, stops);
         let spare = DETOURS * way + SPARE_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
-        way + reserve + if self.has_traffic { spare } else { 0.0 }
+        way + reserve + if self.has_traffic { spare + self.margin(robot) } else { 0.0 }
     }
 
     /// How long a robot has to recharge before a job, if it sets out from a place with this charge.
@@ -96,13 +135,14 @@ impl Dispatcher {
             };
             let job = match robot.agenda.first() {
                 Some(first) if first.purpose != Purpose::Recharge => first.job,
-                None if robot.makes_way_for.is_some() && robot.duty == Duty::Working => JobId::NONE,
+                None if robot.duty != Duty::Working => continue,
+                None if robot.makes_way_for.is_some() || robot.must_recharge => JobId::NONE,
                 _ => continue,
             };
             let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
             let needed = |from| self.energy_for(robot, from, robot.agenda[..count].iter().map(|it| &it.stop));
             let shortfall = needed(robot.place) - robot.charge;
-            if shortfall <= 0.0 {
+            if shortfall <= 0.0 && !robot.must_recharge {
                 continue;
             }
             // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.

@@ -99,7 +99,7 @@ impl Dispatcher {
         is_surprise
     }
 
-    fn note_change(&mut self) {
+    pub(crate) fn note_change(&mut self) {
         self.has_changes = true;
         self.traffic.routed_at = None;
     }
@@ -365,6 +365,7 @@ impl Dispatcher {
                 self.remove(visit.job);
             }
             Purpose::Recharge => {
+                robot.must_recharge = false;
                 robot.recharged_to.insert(visit.stop.place, floor.charge(id));
             }
         }

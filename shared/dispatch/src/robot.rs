@@ -77,6 +77,8 @@ pub(crate) struct Robot {
     pub refusals: usize,
     /// What it has left after its committed steps.
     pub charge: f64,
+    /// It has too little left to make way for another robot.
+    pub must_recharge: bool,
     /// The level that each charger has given it since its last job ended. That may be less than a full battery.
     pub recharged_to: BTreeMap<Option<Place>, f64>,
 }
@@ -89,6 +91,11 @@ impl Robot {
     /// Where it has to go next.
     pub fn target(&self) -> Option<Place> {
         self.agenda.first()?.stop.place
+    }
+
+    /// Whether its next visit is a recharge.
+    pub fn is_recharging(&self) -> bool {
+        self.agenda.first().is_some_and(|visit| visit.purpose == Purpose::Recharge)
     }
 
     pub fn lacks_route(&self) -> bool {

@@ -6,13 +6,18 @@ use lamma_schedule::Random;
 
 use super::simulation::{Deed, Simulation, grid};
 use super::{ORDINARY, count, serve};
-use crate::{Duty, Graph, Job, JobId, Link, Place, Roadmap, RobotId, Stop, Time, Zone};
+use crate::{Battery, Duty, Graph, Job, JobId, Link, Place, Roadmap, RobotId, Stop, Time, Zone};
 
 /// A map whose lanes go both ways, each given with its duration.
 fn two_way(places: usize, lanes: &[(Place, Place, Time)]) -> Roadmap {
+    two_way_with(places, lanes, None)
+}
+
+fn two_way_with(places: usize, lanes: &[(Place, Place, Time)], battery: Option<Battery>) -> Roadmap {
     let both = lanes.iter().flat_map(|&(a, b, duration)| [(a, b, duration), (b, a, duration)]);
-    let link = |(id, (from, to, duration))| Link { from, to, duration, energy: 0.0, lane: None, id };
-    Roadmap::new(vec![1; places], vec![Graph::new(places, &Vec::from_iter(both.enumerate().map(link)), None)])
+    let link = |(id, (from, to, duration))| Link { from, to, duration, energy: 1.0, lane: None, id };
+    let links = Vec::from_iter(both.enumerate().map(link));
+    Roadmap::new(vec![1; places], vec![Graph::new(places, &links, battery)])
 }
 
 /// Branching corridors, with so many further lanes.
@@ -124,5 +129,53 @@ fn a_rule_that_has_refused_a_step_is_kept_from_then_on() {
             Ok(()),
             "seed {seed}"
         );
+    }
+}
+
+/// Whether all orders are delivered on branching corridors with chargers in dead ends. Every third battery is low.
+fn delivers(seed: u64, has_batteries: bool) -> bool {
+    let mut random = Random::new(seed);
+    let robots = 4 + random.below(5);
+    let count = 8 + robots * (2 + random.below(4));
+    let loops = random.below(4) / 2;
+    let mut lanes = random_tree(&mut random, count, loops);
+    let longest = 1 + 4 * random.below(2);
+    lanes.iter_mut().for_each(|lane| lane.2 = (1 + random.below(longest)) as Time);
+    let mut places = Vec::from_iter(0..count);
+    random.shuffle(&mut places);
+
+    let is_bay = |place: &Place| lanes.iter().filter(|it| it.0 == *place || it.1 == *place).count() == 1;
+    let chargers = Vec::from_iter(places.iter().copied().filter(is_bay).chain([0]).take(1 + robots / 4));
+    let level = two_way(count, &Vec::from_iter(lanes.iter().map(|&(a, b, _)| (a, b, 1.0))));
+    let reserve = |place| chargers.iter().map(|&to| level.distances(0, to)[place]).fold(f64::MAX, f64::min);
+    let range = 4.0 * count as f64;
+    let battery = has_batteries.then(|| Battery {
+        chargers: chargers.iter().copied().map(Some).collect(),
+        reserves: (0..count).map(reserve).collect(),
+        range,
+        duration: if seed.is_multiple_of(3) { 1_000.0 } else { 10.0 },
+    });
+
+    let mut simulation = Simulation::new(two_way_with(count, &lanes, battery), &places[..robots]);
+    simulation.site.full_charge = range;
+    for (number, robot) in simulation.site.robots.iter_mut().enumerate().filter(|_| has_batteries) {
+        robot.charge = if number % 3 == 0 { range / 3.0 } else { range };
+    }
+    // Few orders at a time leave robots without work, which are pushed around.
+    let stations = Vec::from_iter(places.iter().copied().filter(|it| seed.is_multiple_of(2) || is_bay(it)));
+    (0..16).step_by(4).all(|first| {
+        for job in first..first + 4 {
+            let [from, to] = [(); 2].map(|()| stations[random.below(stations.len())]);
+            simulation.order(job, from, to, ORDINARY);
+        }
+        while simulation.site.log.len() < 5_000 && (0..8).any(|_| simulation.tick()) {}
+        (first..first + 4).all(|job| simulation.delivered(job).is_some())
+    })
+}
+
+#[test]
+fn batteries_stall_no_team_that_gets_through_without_them() {
+    for seed in 0..300 {
+        assert!(delivers(seed, true) || !delivers(seed, false), "seed {seed}");
     }
 }

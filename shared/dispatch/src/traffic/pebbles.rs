@@ -13,7 +13,6 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use crate::dispatcher::Dispatcher;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Time};
-use crate::route::Action;
 
 /// The places that one search may look at, counted with repetitions.
 const EFFORT: usize = 4_000_000;
@@ -74,12 +73,7 @@ impl Dispatcher {
                 others[resource] += 1;
             }
         }
-        let charges = self.robots.iter().map(|robot| {
-            robot.route.steps.iter().fold(robot.charge, |charge, step| match &step.action {
-                Action::Move(link) => charge - link.energy,
-                Action::Work(visit) => self.charge_after(robot, charge, visit),
-            })
-        });
+        let charges = self.robots.iter().map(|robot| self.charge_after_route(robot));
         Configuration { places, charges: charges.collect(), others, moves: Vec::new() }
     }
 }

@@ -50,7 +50,8 @@ impl Dispatcher {
         }
         order.sort_by_cached_key(|id| {
             let robot = &self.robots[id.0];
-            (Reverse(self.tier_of(robot)), robot.since.to_bits())
+            // One that needs charge may be unable to make way for the others.
+            (!robot.is_recharging(), Reverse(self.tier_of(robot)), robot.since.to_bits())
         });
         self.traffic.routed_at = Some(self.traffic.now);
         let is_quiet = self.is_quiet();
@@ -160,6 +161,10 @@ impl Dispatcher {
             self.robots[id.0].barred.clear();
             return false;
         };
+        if self.recharge_before(&moves) {
+            self.note_change();
+            return false;
+        }
         let ends = self.robots.iter().map(|robot| robot.route.steps.last().map_or(robot.ready, |it| it.end));
         let mut time = ends.fold(0.0, Time::max);
         let actions = moves.into_iter().map(|(robot, link)| (robot, Action::Move(link)));

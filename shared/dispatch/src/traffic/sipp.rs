@@ -222,8 +222,9 @@ impl Search<'_> {
             None if self.intervals[node.interval].1.is_infinite() => self.rest(index),
             _ => {}
         }
+        let margin = if node.stage < self.query.goals.len() { 0.0 } else { dispatcher.margin(robot) };
         for link in dispatcher.roadmap.moves(robot.open_graph, node.place) {
-            if robot.may_take(link) && dispatcher.keeps_reserve(robot, node.charge, link) {
+            if robot.may_take(link) && dispatcher.keeps_reserve(robot, node.charge - margin, link) {
                 self.drive(index, link);
             }
         }
