@@ -15,6 +15,7 @@ mod rolling;
 mod rules;
 mod scope;
 mod site;
+mod timed_plan;
 mod whole_plan;
 
 pub(crate) use floor::Availability;
@@ -22,4 +23,4 @@ pub(crate) use lamma_dispatch::{Duty, Urgency};
 pub(crate) use projection::{Committed, Kind, Semantics};
 pub(crate) use rolling::{Outlook, RollingPlan};
 pub(crate) use rules::Restraints;
-pub(crate) use whole_plan::{Misfit, WholePlan};
+pub(crate) use whole_plan::{Misfit, Ordering, WholePlan};

@@ -11,11 +11,13 @@ use lamma_planner::internal::{Monitors, Snapshot, UndoLog, clash};
 use lamma_planner::interpreter::{Change, Outcome};
 use lamma_planner::timed::{Footprint, Target, TimedInterpreter};
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
+use lamma_protocol::internal::Waits;
 use lamma_protocol::message::{Act, Gate, Step};
+use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
 
-use super::order::Order;
+use super::order::{Order, latest};
 use super::rules::{Obligations, Restraints, Rules};
 use crate::mission::bans::Ban;
 use crate::plan::team_plan::ground_act;
@@ -47,12 +49,22 @@ pub(crate) struct Committed {
     pub agent: AgentId,
     pub index: StepIndex,
     pub step: Step,
+    /// If it belongs to a plan that relies on its times.
+    pub timing: Option<(Slot, Waits)>,
     /// In logical time since the epoch began.
     pub start: f64,
     pub duration: f64,
     /// The mission that it serves.
     pub mission: Option<u64>,
     pub kind: Kind,
+}
+
+impl Committed {
+    /// As its robot is told it.
+    pub fn order(&self) -> Step {
+        let Some((slot, waits)) = &self.timing else { return self.step.clone() };
+        Step { act: self.step.act.clone().in_slot(*slot).with_waits(waits), gates: self.step.gates.clone() }
+    }
 }
 
 /// How a step serves its mission.
@@ -94,6 +106,11 @@ impl Trial {
 pub(super) struct Projection {
     pub state: WorldState,
     pub rules: Rules,
+    /// The logical time at which the epoch began.
+    pub began: f64,
+    /// How many steps keep to the clock, and when the last of them ends.
+    clocked: u32,
+    pub clocked_until: f64,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
     /// The predicates and functions that actions change.
@@ -130,7 +147,8 @@ impl Projection {
         let members = semantics.team.members.len();
         let ends = vec![Vec::new(); members];
         let rules = Rules::new(restraints, domain, &changing);
-        Projection { state, rules, changing, expiries, ends, done: vec![0; members], ..Projection::default() }
+        let (began, done) = (semantics.now, vec![0; members]);
+        Projection { state, rules, began, changing, expiries, ends, done, ..Projection::default() }
     }
 
     /// When the next timed literal happens.
@@ -176,6 +194,15 @@ impl Projection {
         }
         for committed in self.pending.iter().filter(|step| !begun(step)) {
             let action = semantics.interpreter.instantiate(&ground_act(&committed.step.act)).ok()?;
+            if committed.timing.is_some() {
+                // It may rely on a step that it overlaps with, so only the arbiter can tell whether it still works.
+                let timed = semantics.timed.action(&action.act).ok()?;
+                for at in [Moment::Start, Moment::End] {
+                    let change = semantics.timed.force(&mut state, &timed, at, committed.duration).ok()?;
+                    restraints.monitors.advance_excused(semantics.snapshot(&state), &change);
+                }
+                continue;
+            }
             let change = semantics.interpreter.apply(&mut state, &action).ok()?;
             if !restraints.monitors.advance(semantics.snapshot(&state), &change).is_empty() {
                 return None;
@@ -215,6 +242,11 @@ impl Projection {
         Some(footprint)
     }
 
+    /// The same, unless it clashes with a step that hangs or is in doubt.
+    pub fn free_footprint(&self, semantics: Semantics<'_>, act: &GroundAct) -> Option<Footprint> {
+        self.footprint(semantics, act).filter(|footprint| !clash(footprint, &self.reserved))
+    }
+
     /// Applies a step that may be committed afterwards, unless it is impossible.
     pub fn attempt(
         &mut self,
@@ -222,7 +254,7 @@ impl Projection {
         trial: &mut Trial,
         action: &GroundAction,
     ) -> Option<()> {
-        let footprint = self.footprint(semantics, &action.act).filter(|it| !clash(it, &self.reserved))?;
+        let footprint = self.free_footprint(semantics, &action.act)?;
         let duration = semantics.interpreter.duration(&self.state, action).ok()?;
         if let Some(expiry) = self.expiry(&footprint) {
             // It may have to wait for every step before it.
@@ -357,14 +389,13 @@ impl Projection {
             let done = StepIndex(self.ends[robot.index()].len().saturating_sub(1) as u32);
             let approach = channel.map(|_| Gate { agent: robot, done });
             let gates = self.gates(Gate { agent, done: index.next() }, &footprint, &partners, approach);
-            let awaited =
-                gates.iter().filter_map(|gate| self.ends[gate.agent.index()].get(gate.done.index() - 1));
-            let start = awaited.chain(self.ends[agent.index()].last()).copied().fold(0.0, f64::max);
+            let start = self.last_end(gates.iter().copied().chain([self.last_step(agent)]));
             self.ends[agent.index()].push(start + duration);
             committed.push(Committed {
                 agent,
                 index,
                 step: Step { act: Act::new(&act.action, &act.args), gates },
+                timing: None,
                 start,
                 duration,
                 mission,
@@ -376,7 +407,7 @@ impl Projection {
     }
 
     /// The channel with the fewest steps that have not ended.
-    fn freest(&self, channels: &Channels) -> Option<AgentId> {
+    pub fn freest(&self, channels: &Channels) -> Option<AgentId> {
         let pending = |channel: usize| Some(self.ends[channel].len().saturating_sub(self.done[channel]));
         channels.choose(0, pending).map(|channel| AgentId(channel as u16))
     }
@@ -392,17 +423,79 @@ impl Projection {
         let mut gates = self.order.append(footprint, own);
         gates.extend(extra);
         let occurrences = self.rules.occurrences(written(footprint), &self.state);
-        gates.extend(self.rules.append(own, occurrences, &self.state));
+        gates.extend(self.rules.related(&occurrences, &self.state));
+        self.rules.note(own, occurrences);
         gates.extend(self.joined.remove(&own.agent));
         // A robot that takes part in a step does nothing else meanwhile.
         for &agent in partners {
-            let done = StepIndex(self.ends[agent.index()].len() as u32);
-            gates.extend(self.joined.insert(agent, own).into_iter().chain([Gate { agent, done }]));
+            gates.extend(self.joined.insert(agent, own).into_iter().chain([self.last_step(agent)]));
         }
-        gates.retain(|gate| gate.agent != own.agent && gate.done.index() > 0);
-        gates.sort_by_key(|gate| (gate.agent, std::cmp::Reverse(gate.done)));
-        gates.dedup_by_key(|gate| gate.agent);
-        gates
+        latest(gates.into_iter().filter(|gate| gate.agent != own.agent))
+    }
+
+    /// The gate that opens once a member has done all its steps so far.
+    pub fn last_step(&self, agent: AgentId) -> Gate {
+        Gate { agent, done: StepIndex(self.ends[agent.index()].len() as u32) }
+    }
+
+    /// When these gates are open, since the epoch began.
+    fn last_end(&self, gates: impl Iterator<Item = Gate>) -> f64 {
+        let ends = gates.filter_map(|it| self.ends[it.agent.index()].get(it.done.index().checked_sub(1)?));
+        ends.copied().fold(0.0, f64::max)
+    }
+}
+
+/// Plans that rely on their times.
+impl Projection {
+    /// The committed steps that have to end before these members take steps with these footprints.
+    pub fn predecessors<'a>(
+        &self,
+        members: &BTreeSet<AgentId>,
+        footprints: impl Iterator<Item = &'a Footprint>,
+    ) -> Vec<Gate> {
+        let mut gates = Vec::from_iter(members.iter().map(|&member| self.last_step(member)));
+        gates.extend(members.iter().filter_map(|member| self.joined.get(member)));
+        for footprint in footprints {
+            gates.extend(self.order.clashing(footprint));
+            gates.extend(
+                self.rules.related(&self.rules.occurrences(written(footprint), &self.state), &self.state),
+            );
+        }
+        latest(gates)
+    }
+
+    /// The logical time at which these gates are open.
+    pub fn end_of(&self, gates: &[Gate]) -> f64 {
+        self.began + self.last_end(gates.iter().copied())
+    }
+
+    /// Takes the state after such a plan. The timed literals on its way have not happened for the other steps.
+    pub fn go_on_from(&mut self, mut state: WorldState, monitors: Monitors) {
+        state.facts.retain(|fact| !self.expiries.contains_key(fact));
+        state.facts.extend(self.expiries.keys().filter(|fact| self.state.facts.contains(fact)).cloned());
+        self.state = state;
+        self.rules.restraints.monitors = monitors;
+    }
+
+    /// The rank of the next step that keeps to the clock, which ends at this time.
+    pub fn take_rank(&mut self, end: Time) -> u32 {
+        self.clocked_until = self.clocked_until.max(end.units());
+        self.clocked += 1;
+        self.clocked - 1
+    }
+
+    /// Takes note of a step whose gates are settled already.
+    pub fn commit_timed(&mut self, team: &Team, step: &Committed, act: &GroundAct, footprint: &Footprint) {
+        let own = Gate { agent: step.agent, done: step.index.next() };
+        self.order.note(footprint, own);
+        self.rules.note(own, self.rules.occurrences(written(footprint), &self.state));
+        for partner in act.args.iter().skip(1).filter_map(|arg| team.member(arg)) {
+            self.joined.insert(AgentId(partner as u16), own);
+        }
+        // With overlapping steps, a member is not free before its longest has ended.
+        let ends = &mut self.ends[step.agent.index()];
+        ends.push(ends.last().copied().unwrap_or(0.0).max(step.start + step.duration));
+        self.pending.push_back(step.clone());
     }
 }
 

@@ -18,7 +18,8 @@ use super::interludes;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::rules::Restraints;
 use super::site::Site;
-use super::whole_plan::{Misfit, WholePlan};
+use super::timed_plan::TimedPlan;
+use super::whole_plan::{Misfit, Ordering, WholePlan};
 use crate::mission::bans::Ban;
 use crate::operations::{Errand, Offer, Survey};
 use crate::plan::team_plan::ground_act;
@@ -62,6 +63,13 @@ impl Outlook {
     }
 }
 
+/// A whole plan that is committed.
+struct Appended {
+    /// The members that have to stay as they are until it ends.
+    staying: BTreeSet<usize>,
+    ordering: Ordering,
+}
+
 pub(crate) struct RollingPlan {
     site: Site,
     dispatcher: Dispatcher,
@@ -70,8 +78,8 @@ pub(crate) struct RollingPlan {
     /// Of the missions that have been given jobs, even if those are all committed.
     urgencies: BTreeMap<MissionKey, Urgency>,
     next_job: u64,
-    /// The missions whose plans are committed whole, each with the members that have to stay as they are until it ends.
-    whole: BTreeMap<MissionKey, BTreeSet<usize>>,
+    /// The missions whose plans are committed whole.
+    whole: BTreeMap<MissionKey, Appended>,
     /// The members that are given no steps while a whole plan is made for them.
     reserved: BTreeSet<usize>,
     /// By member.
@@ -500,15 +508,33 @@ impl RollingPlan {
 impl RollingPlan {
     /// Whether robots or places are kept from the dispatcher for one, so that other jobs may have to wait.
     pub fn has_reservations(&self) -> bool {
-        !self.reserved.is_empty() || self.whole.values().any(|members| !members.is_empty())
+        !self.reserved.is_empty() || self.whole.values().any(|plan| !plan.staying.is_empty())
     }
 
     pub fn has_whole_plan(&self) -> bool {
         !self.whole.is_empty()
     }
 
+    pub fn has_timed_plan(&self, mission: MissionKey) -> bool {
+        self.whole.get(&mission).is_some_and(|plan| plan.ordering == Ordering::ByTime)
+    }
+
+    /// The most steps that a member has been given in this epoch.
+    pub fn most_steps(&self) -> usize {
+        (0..self.availability.len())
+            .map(|member| self.projection.progress(member).committed)
+            .max()
+            .unwrap_or(0)
+    }
+
+    /// When a plan that relies on its times should be made again, if it would stand still for long.
+    pub fn due(&mut self, semantics: Semantics<'_>, plan: &WholePlan) -> Option<f64> {
+        let channels = self.floor(semantics, &BTreeSet::new()).1.channels();
+        TimedPlan::new(plan, semantics, &self.projection, &channels).ok()?.due()
+    }
+
     fn stays(&self, member: usize) -> bool {
-        self.whole.values().any(|members| members.contains(&member))
+        self.whole.values().any(|plan| plan.staying.contains(&member))
     }
 
     /// Commits all its steps behind the others. Gives them, and the objects that they change. Missions with jobs about those
@@ -518,6 +544,7 @@ impl RollingPlan {
         semantics: Semantics<'_>,
         busy: &BTreeSet<usize>,
         plan: &WholePlan,
+        ordering: Ordering,
     ) -> Result<(Vec<Committed>, BTreeSet<Name>), Misfit> {
         let members = plan.members(semantics.team);
         let waiters = self.waiters();
@@ -531,11 +558,21 @@ impl RollingPlan {
             members.iter().filter_map(|&it| Some((it, floor.bans(floor.site.robot(it)?, None)))).collect();
         let channels = floor.channels();
         let before = self.projection.state.clone();
-        let trial = plan.apply(semantics, &mut self.projection, &bans)?;
         let kind_of = plan.kinds(semantics.team, &self.site.map().roles);
-        let committed = self.projection.commit(semantics.team, &channels, trial, Some(plan.mission), kind_of);
+        let projection = &mut self.projection;
+        let committed = match ordering {
+            Ordering::ByFootprint => {
+                let trial = plan.apply(semantics, projection, &bans)?;
+                projection.commit(semantics.team, &channels, trial, Some(plan.mission), kind_of)
+            }
+            Ordering::ByTime => {
+                let timed = TimedPlan::new(plan, semantics, projection, &channels)?;
+                timed.apply(semantics, projection, &bans)?;
+                timed.commit(semantics, projection, plan.mission, kind_of)
+            }
+        };
         self.urgencies.insert(plan.mission, Urgency::default());
-        self.whole.insert(plan.mission, plan.named.clone());
+        self.whole.insert(plan.mission, Appended { staying: plan.named.clone(), ordering });
         self.forget_steps();
         self.relocate(semantics);
         let is_outdated = self.is_outdated;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom};
-use lamma_pddl::internal::{Formula, Phase};
+use lamma_pddl::internal::{Constraint, Formula, Phase};
 use lamma_planner::internal::{Monitor, Monitors, Snapshot};
 use lamma_planner::interpreter::Change;
 use lamma_planner::{GroundAct, WorldState};
@@ -54,16 +54,27 @@ pub(super) struct Rules {
     pub restraints: Restraints,
     /// A constraint may ask for something to be done.
     pub may_oblige: bool,
+    /// A constraint speaks of times, so that it needs one clock for all robots.
+    pub has_time_bound: bool,
     scope: Scope,
     /// The steps that have not ended and that change what a rule reads, each as the gate that it opens.
     pending: Vec<(Gate, Vec<Occurrence>)>,
+}
+
+fn has_time_bound(formula: &Formula) -> bool {
+    match formula {
+        Formula::Is(one) => !matches!(one, Constraint::SometimeAfter(..)) && !only_forbids(formula),
+        Formula::And(parts) => parts.iter().any(has_time_bound),
+        Formula::Forall(_, inner) | Formula::Preference(_, inner) => has_time_bound(inner),
+    }
 }
 
 impl Rules {
     pub fn new(restraints: Restraints, domain: &Domain, changing: &BTreeSet<Name>) -> Rules {
         let scope = Scope::new(restraints.monitors.iter().flat_map(Monitor::formulas), domain, changing);
         let may_oblige = !restraints.monitors.iter().flat_map(Monitor::formulas).all(only_forbids);
-        Rules { restraints, may_oblige, scope, pending: Vec::new() }
+        let has_time_bound = restraints.monitors.iter().flat_map(Monitor::formulas).any(has_time_bound);
+        Rules { restraints, may_oblige, has_time_bound, scope, pending: Vec::new() }
     }
 
     pub fn obligations(&self) -> Obligations {
@@ -111,20 +122,24 @@ impl Rules {
         self.restraints.monitors.would_break(now, &change).is_some()
     }
 
-    /// Appends a step, which opens this gate. Gives the gates of the other robots' steps that it must not overlap with.
-    pub fn append(&mut self, own: Gate, occurrences: Vec<Occurrence>, state: &WorldState) -> Vec<Gate> {
+    /// For each member, the gate of its last step that one with these occurrences must not overlap with.
+    pub fn related(&self, occurrences: &[Occurrence], state: &WorldState) -> Vec<Gate> {
         let mut gates: Vec<Gate> = Vec::new();
         for (gate, earlier) in self.pending.iter().rev().filter(|_| !occurrences.is_empty()) {
-            let is_covered = gate.agent == own.agent || gates.iter().any(|later| later.agent == gate.agent);
+            let is_covered = gates.iter().any(|later| later.agent == gate.agent);
             let is_related = |a: &Occurrence| occurrences.iter().any(|b| self.scope.are_related(a, b, state));
             if !is_covered && earlier.iter().any(is_related) {
                 gates.push(*gate);
             }
         }
+        gates
+    }
+
+    /// Appends a step, which opens this gate.
+    pub fn note(&mut self, own: Gate, occurrences: Vec<Occurrence>) {
         if !occurrences.is_empty() {
             self.pending.push((own, occurrences));
         }
-        gates
     }
 
     /// Forgets the steps that have ended, given how many each member has done.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::message::Act;
+use lamma_protocol::message::{Act, Step};
 use lamma_structure::Roles;
 
 use super::projection::{Kind, Projection, Semantics, Trial};
@@ -16,8 +16,19 @@ pub(crate) struct WholePlan {
     pub mission: u64,
     /// In the order of their starts.
     pub acts: Vec<GroundAct>,
+    /// The same as the planner has scheduled them, each with its member.
+    pub steps: Vec<(usize, Step)>,
     /// The members that its goal names.
     pub named: BTreeSet<usize>,
+}
+
+/// How the steps of a whole plan are ordered when it is committed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Ordering {
+    /// Each waits for the ends of the earlier ones that it clashes with, like any dispatched step.
+    ByFootprint,
+    /// As the planner has scheduled them.
+    ByTime,
 }
 
 /// Why a whole plan is not committed.
@@ -29,10 +40,20 @@ pub(crate) enum Misfit {
     Breach,
     /// A step is impossible in the projection.
     Outdated,
+    /// A constraint with a time bound needs one schedule for the whole team.
+    TimeBound,
 }
 
 fn members_in(team: &Team, act: &GroundAct) -> Vec<usize> {
     act.args.iter().filter_map(|arg| team.member(arg)).collect()
+}
+
+/// What is forbidden to each member.
+pub(super) type Bans = BTreeMap<usize, Vec<Ban>>;
+
+pub(super) fn is_banned(team: &Team, bans: &Bans, act: &GroundAct) -> bool {
+    let mut own = members_in(team, act).into_iter().filter_map(|member| bans.get(&member)).flatten();
+    own.any(|ban| ban.forbids(&Act::new(&act.action, &act.args)))
 }
 
 impl WholePlan {
@@ -50,14 +71,14 @@ impl WholePlan {
         self.apply(semantics, &mut Projection::new(semantics, state, restraints), &BTreeMap::new()).is_err()
     }
 
-    /// Applies all steps or none. `bans` has what is forbidden to each member.
+    /// Applies all steps or none.
     ///
     /// The projection takes each step as a whole. So one that needs the end of a step which starts later is put off.
     pub(super) fn apply(
         &self,
         semantics: Semantics<'_>,
         projection: &mut Projection,
-        bans: &BTreeMap<usize, Vec<Ban>>,
+        bans: &Bans,
     ) -> Result<Trial, Misfit> {
         if projection.rules.obligations().is_timed {
             return Err(Misfit::Breach);
@@ -69,9 +90,8 @@ impl WholePlan {
             let applied = left.iter().position(|act| {
                 let members = members_in(semantics.team, act);
                 let is_next = members.iter().all(|member| !waiting.contains(member));
-                let mut own_bans = members.iter().filter_map(|member| bans.get(member)).flatten();
                 let is_applied = is_next
-                    && !own_bans.any(|ban| ban.forbids(&Act::new(&act.action, &act.args)))
+                    && !is_banned(semantics.team, bans, act)
                     && semantics
                         .interpreter
                         .instantiate(act)

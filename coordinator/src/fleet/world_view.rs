@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Decimal, GroundAtom, Init};
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::WorldState;
-use lamma_protocol::internal::{Awaited, ObjectChanges};
+use lamma_protocol::internal::{Awaited, ObjectChanges, UNRANKED};
 use lamma_protocol::message::Step;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Slot;
@@ -159,7 +159,7 @@ impl WorldView {
             }
             Awaited::Literal(_) => true,
         };
-        let is_due = |slot: Slot| match slot.flexible && self.status.has_executors {
+        let is_due = |slot: Slot| match slot.flexible && self.status.has_executors || slot.rank == UNRANKED {
             true => step.act.waits().begin.iter().all(has_happened),
             false => slot.rank == self.status.next_rank,
         };

@@ -174,17 +174,22 @@ fn with_domain(team: &Team, domain: Domain) -> Team {
     Team { members, domain: Arc::new(domain), ..team.clone() }
 }
 
-/// Validates a team's plan on the states of the task as written. Its sub-goals are not looked at.
-pub(crate) fn judge(request: &Request, plan: &TeamPlan) -> Result<Judgement, InterpretError> {
-    let Request { team, timing, state, now, constraints, metric, .. } = request.written();
-    let problem = Problem {
+/// A problem of the team's objects, whose first state is given to the validator.
+pub(crate) fn without_goal(team: &Team) -> Problem {
+    Problem {
         name: Name::new("for-the-team"),
         domain: team.domain.name.clone(),
         objects: team.objects.clone(),
         init: Vec::new(),
         goal: Condition::TRUE,
-        metric: metric.clone(),
-    };
+        metric: None,
+    }
+}
+
+/// Validates a team's plan on the states of the task as written. Its sub-goals are not looked at.
+pub(crate) fn judge(request: &Request, plan: &TeamPlan) -> Result<Judgement, InterpretError> {
+    let Request { team, timing, state, now, constraints, metric, .. } = request.written();
+    let problem = Problem { metric: metric.clone(), ..without_goal(team) };
     // The monitors have the formulas already.
     let task = TaskConstraints {
         formulas: Vec::new(),

@@ -16,7 +16,7 @@ pub(super) enum Approach {
     PlannedWork,
     /// A plan is committed as it is.
     WholePlan,
-    /// The whole team stops to plan.
+    /// The whole team stops to plan, since a constraint with a time bound needs one schedule for all.
     Round,
 }
 
@@ -37,7 +37,9 @@ pub(super) struct Escalation {
     pub failures: u32,
     /// How many whole plans in a row were outdated when they were ready.
     pub outdated: u32,
-    /// Their objects. The dispatcher leaves these robots and places alone.
+    /// How often the strongest planner has begun anew.
+    pub restarts: u32,
+    /// The objects of the outdated plans. The dispatcher leaves these robots and places alone.
     pub reserved: BTreeSet<Name>,
 }
 

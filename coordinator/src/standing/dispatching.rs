@@ -24,9 +24,9 @@ use crate::machine::service::Activity;
 const HORIZON_US: f64 = 250_000.0;
 const HORIZON: (usize, usize) = (4, 8);
 /// A robot is always told all its steps of the epoch. With this many, the next epoch is opened.
-const STEPS_PER_EPOCH: u32 = 128;
+const STEPS_PER_EPOCH: usize = 128;
 /// The same while a whole plan runs, which would have to be made again.
-const STEPS_BESIDE_WHOLE_PLAN: u32 = 1024;
+const STEPS_BESIDE_WHOLE_PLAN: usize = 1024;
 /// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
 /// microseconds for each fact, but of no more than this share of a step.
 const INTERVAL_PER_FACT_US: u64 = 15;
@@ -110,6 +110,9 @@ impl Standing {
         for key in self.store.keys(Open::is_planned_while_running) {
             self.plan_aside(key);
         }
+        for key in self.store.keys(|mission| mission.not_before.is_some()) {
+            self.end_deferral(key);
+        }
         if let Some(plan) = &mut self.dispatching.plan {
             for key in Vec::from_iter(plan.missions()) {
                 plan.withdraw(key);
@@ -127,13 +130,14 @@ impl Standing {
         self.dispatching.free_at = self.core.now().after_us(self.interval_us());
         // A whole plan would keep to its detour.
         let has_whole_plan = self.dispatching.plan.as_ref().is_some_and(RollingPlan::has_whole_plan);
-        if has_whole_plan && self.has_new_way() || !self.follow_world() {
+        if has_whole_plan && !self.core.has_envelopes_left() && self.has_new_way() || !self.follow_world() {
             return self.core.interrupt();
         }
         if self.is_catching_up() {
             return;
         }
         self.end_spent_missions();
+        self.defer_early_missions();
         if std::mem::take(&mut self.scheduling.stale) || self.store.has_changes() {
             let is_revoked = self.choose_missions();
             let is_over = !self.store.open().any(Open::competes) || !self.wants_dispatching();
@@ -147,14 +151,14 @@ impl Standing {
         }
         self.commit_whole_plans();
         self.record_goals();
-        let is_full = self.commit_steps();
+        self.commit_steps();
         self.end_spent_missions();
         self.review();
         self.choose_approaches();
         if self.core.activity() == Activity::Dispatching {
             self.enquire();
         }
-        if is_full {
+        if self.is_epoch_full() && !self.core.has_envelopes_left() {
             self.core.interrupt();
         }
     }
@@ -245,22 +249,27 @@ impl Standing {
         !plan.moving().is_disjoint(&unwanted)
     }
 
-    /// Gives further steps to the robots that run short of them. Says whether one has all that an epoch holds.
-    fn commit_steps(&mut self) -> bool {
+    /// Whether a robot has all the steps that an epoch holds.
+    pub(super) fn is_epoch_full(&self) -> bool {
+        self.dispatching.plan.as_ref().is_some_and(|plan| {
+            plan.most_steps() > if plan.has_whole_plan() { STEPS_BESIDE_WHOLE_PLAN } else { STEPS_PER_EPOCH }
+        })
+    }
+
+    /// Gives further steps to the robots that run short of them.
+    fn commit_steps(&mut self) {
         let version = self.core.view().frame().map(|frame| frame.version());
         if version == std::mem::replace(&mut self.dispatching.advanced_at, version) {
-            return false;
+            return;
         }
         self.set_duties();
         let horizon = self.horizon();
         let bidders = self.dispatching.enquiries.bidders();
         let (Some(plan), Some(semantics)) = (&mut self.dispatching.plan, self.core.semantics()) else {
-            return false;
+            return;
         };
         let committed = plan.advance(semantics, &bidders, horizon);
-        let most = if plan.has_whole_plan() { STEPS_BESIDE_WHOLE_PLAN } else { STEPS_PER_EPOCH };
         self.hand_out_steps(&committed);
-        committed.iter().any(|step| step.index.0 >= most)
     }
 
     pub(super) fn set_duties(&mut self) {

@@ -39,7 +39,11 @@ impl Standing {
     /// Notes that an ordered mission has reached its stage, if so. Says whether it goes on with another.
     fn begins_next_stage(&mut self, key: Key) -> bool {
         let Some(mission) = self.store.get(key).filter(|mission| mission.is_ordered()) else { return false };
-        if !self.core.world_state().is_some_and(|state| self.reaches_stage(mission, &state)) {
+        // Steps that overlap with the stage's own may have undone its goal again.
+        let was_on_the_way = self.dispatching.plan.as_ref().is_some_and(|plan| plan.has_timed_plan(key));
+        if !was_on_the_way
+            && !self.core.world_state().is_some_and(|state| self.reaches_stage(mission, &state))
+        {
             return false;
         }
         let stage = Vec::from_iter(mission.stage().map(|(index, subgoal)| (index, subgoal.lasting)));

@@ -303,7 +303,7 @@ impl Standing {
         self.dispatching.plan = Some(plan);
         if !is_placed {
             self.bid_again(key);
-        } else if preempts {
+        } else if preempts && !self.core.has_envelopes_left() {
             self.core.interrupt();
         }
     }

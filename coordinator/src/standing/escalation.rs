@@ -3,9 +3,12 @@
 use super::Standing;
 use super::approach::{Approach, Escalation};
 use super::store::{Hold, Key};
+use crate::mission::result::OutcomeKind;
 
 /// A mission whose jobs have come to nothing so often goes to the next stronger planner.
 const MOST_FAILURES: u32 = 2;
+/// The strongest planner begins anew at most so often.
+const MOST_RESTARTS: u32 = 3;
 
 impl Standing {
     /// Withdraws a mission's jobs, so that it is bid for from the present state.
@@ -38,11 +41,31 @@ impl Standing {
         let next = match mission.escalation.approach {
             Approach::Bids if has_others && !mission.is_idle_job() => Approach::PlannedWork,
             Approach::Bids | Approach::Scheduled | Approach::PlannedWork => Approach::WholePlan,
-            Approach::WholePlan | Approach::Round => Approach::Round,
+            Approach::WholePlan | Approach::Round => {
+                if !self.plan_after_others(key) {
+                    self.give_up(key, OutcomeKind::GaveUp, "its plans keep coming to nothing".into());
+                }
+                return;
+            }
         };
         let needs_check = next == Approach::PlannedWork && mission.prepared.is_none();
         self.set_approach(key, next);
         self.store.edit(key, |mission| mission.needs_check = needs_check);
+    }
+
+    /// Has a mission whose whole plans have come to nothing planned anew, once the missions that are under way have ended.
+    /// False if that has been tried often enough.
+    pub(super) fn plan_after_others(&mut self, key: Key) -> bool {
+        let restarts = self.store.get(key).filter(|it| !it.is_idle_job()).map(|it| it.escalation.restarts);
+        let Some(restarts) = restarts.filter(|restarts| *restarts < MOST_RESTARTS) else { return false };
+        let others = self.dispatching.eligible.iter().filter_map(|other| self.store.get(*other));
+        let others = others.filter(|it| it.key != key && !it.is_idle_job()).map(|it| it.key).collect();
+        self.set_approach(key, Approach::WholePlan);
+        self.store.edit(key, |mission| {
+            mission.escalation.restarts = restarts + 1;
+            mission.behind = others;
+        });
+        true
     }
 
     pub(super) fn require_whole_plan(&mut self, key: Key) {
@@ -62,24 +85,32 @@ impl Standing {
         self.scheduling.stale = true;
     }
 
-    /// Sends the missions without jobs that bids cannot serve to a planner at once, and has the plans made.
     pub(super) fn choose_approaches(&mut self) {
         if !self.dispatching.has_news {
             return;
         }
-        let competing = Vec::from_iter(self.store.submitted().filter(|mission| mission.competes()));
-        let is_alone = competing.len() == 1;
-        let scheduled =
-            competing.iter().filter(|it| !is_alone && it.escalation.approach == Approach::Scheduled);
-        for key in Vec::from_iter(scheduled.map(|mission| mission.key)) {
+        let is_alone = self.store.submitted().filter(|mission| mission.competes()).count() == 1;
+        if !is_alone && !self.core.has_envelopes_left() && self.end_scheduled_plans() {
+            return self.core.interrupt();
+        }
+        self.skip_useless_bids(is_alone);
+        self.meet_obligations();
+        self.request_plans(is_alone);
+    }
+
+    /// Hands the missions that have had the team to themselves to the dispatcher. Says whether steps have to be taken back.
+    fn end_scheduled_plans(&mut self) -> bool {
+        let scheduled = self.store.keys(|it| it.competes() && it.escalation.approach == Approach::Scheduled);
+        for &key in &scheduled {
             self.set_approach(key, Approach::Bids);
             self.store.edit_in_memory(key, |mission| mission.prepared = None);
-            // The next epoch takes the rest of its plan back.
-            if self.dispatching.plan.as_ref().is_some_and(|plan| plan.moving().contains(&key)) {
-                return self.core.interrupt();
-            }
         }
+        let plan = self.dispatching.plan.as_ref();
+        scheduled.iter().any(|key| plan.is_some_and(|plan| plan.moving().contains(key)))
+    }
 
+    /// Sends the missions without jobs that bids cannot serve to a planner at once.
+    fn skip_useless_bids(&mut self, is_alone: bool) {
         let first =
             self.without_jobs().filter(|it| it.escalation.approach == Approach::Bids).filter_map(|it| {
                 if is_alone && !it.is_idle_job() && !it.is_dispatched && self.parts_of(it) > 1 {
@@ -94,8 +125,9 @@ impl Standing {
         for (key, approach) in Vec::from_iter(first) {
             self.set_approach(key, approach);
         }
-        self.meet_obligations();
+    }
 
+    fn request_plans(&mut self, is_alone: bool) {
         // Until the first survey it is not known whether the world has a map.
         let unplanned = self.without_jobs().filter(|it| {
             let needs_plan = !matches!(it.escalation.approach, Approach::Bids | Approach::Round);

@@ -176,14 +176,14 @@ impl Standing {
             self.store.edit_in_memory(key, |mission| mission.escalation.reserved.clear());
             return self.count_outdated_plan(key);
         }
-        let may_need_round = mission.escalation.approach == Approach::WholePlan
+        let is_hindered = mission.escalation.approach == Approach::WholePlan
             && is_in_company
             && mission.obstruction.is_none();
         let is_lifted = avoided.iter().any(|ban| self.core.avoided().all(|other| other != *ban));
         if is_lifted || self.core.retry_avoided() {
             return self.plan_aside(key);
-        } else if kind == OutcomeKind::GaveUp && may_need_round {
-            return self.escalate(key);
+        } else if kind == OutcomeKind::GaveUp && is_hindered && self.plan_after_others(key) {
+            return;
         }
         let (kind, why) = self.core.qualify(kind, why);
         if kind == OutcomeKind::GaveUp && self.reallocate(key, &why) {

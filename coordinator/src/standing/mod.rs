@@ -9,6 +9,7 @@ mod api;
 mod approach;
 mod conversation;
 mod deadlines;
+mod deferral;
 mod dialogue;
 mod dispatching;
 mod endings;

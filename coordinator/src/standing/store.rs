@@ -7,6 +7,8 @@ use lamma_bidding::schema::named_objects;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::internal::{Awaited, Waits};
+use lamma_protocol::message::{Gate, Step};
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
@@ -112,6 +114,9 @@ pub(super) struct Open {
     pub past: BTreeSet<usize>,
     #[serde(skip)]
     pub escalation: Escalation,
+    /// The logical time from which its plan no longer has to stand still for a timed literal.
+    #[serde(skip)]
+    pub not_before: Option<f64>,
     /// What was in the way when it last stalled.
     #[serde(skip)]
     pub obstruction: Option<String>,
@@ -134,6 +139,16 @@ impl Prepared {
     }
 }
 
+/// The steps without which one cannot begin or end.
+fn awaited_steps(step: &Step) -> impl Iterator<Item = Gate> {
+    let Waits { begin, end } = step.act.waits();
+    let overlapping = begin.into_iter().chain(end).filter_map(|awaited| match awaited {
+        Awaited::Begin(gate) | Awaited::End(gate) => Some(gate),
+        Awaited::Literal(_) => None,
+    });
+    step.gates.iter().copied().chain(overlapping)
+}
+
 fn is_zero(count: &u64) -> bool {
     *count == 0
 }
@@ -145,6 +160,8 @@ pub(super) enum Hold {
     Planning,
     /// The language model is asked for other robots.
     Allocating,
+    /// It waits for a timed literal while other missions go on.
+    Deferred,
     /// The robot that carries its load rests.
     Resting(AgentId),
 }
@@ -211,7 +228,7 @@ impl Open {
         let mut wanted = Vec::from_iter(own.map(|end| (end.member, end.done.index())));
         let mut counts = vec![0; steps.len()];
         while let Some((member, count)) = wanted.pop() {
-            let gates = steps[member].iter().take(count).skip(counts[member]).flat_map(|step| &step.gates);
+            let gates = steps[member].iter().take(count).skip(counts[member]).flat_map(awaited_steps);
             wanted.extend(gates.map(|gate| (gate.agent.index(), gate.done.index())));
             counts[member] = counts[member].max(count);
         }
@@ -348,6 +365,7 @@ impl Store {
             is_dispatched: false,
             past: BTreeSet::new(),
             escalation: Escalation::default(),
+            not_before: None,
             obstruction: None,
             passed: 0,
         };

@@ -12,8 +12,9 @@ use lamma_planner::GroundCondition;
 use super::Standing;
 use super::approach::Approach;
 use super::store::{Key, Open};
-use crate::dispatch::{Misfit, WholePlan};
+use crate::dispatch::{Misfit, Ordering, WholePlan};
 use crate::operations::conjuncts;
+use crate::plan::team_plan::TimedStep;
 
 /// A mission goes to the next stronger planner once so many of its plans have been outdated.
 const MOST_OUTDATED: u32 = 5;
@@ -28,29 +29,75 @@ impl Standing {
     pub(super) fn commit_whole_plans(&mut self) {
         let ready = self.without_jobs().filter(|it| it.escalation.approach.is_whole());
         for whole in Vec::from_iter(ready.filter_map(|mission| self.whole_plan(mission))) {
-            self.set_duties();
-            let bidders = self.dispatching.enquiries.bidders();
-            let (Some(plan), Some(semantics)) = (&mut self.dispatching.plan, self.core.semantics()) else {
+            // Its envelopes would keep the epoch from ending.
+            if self.is_epoch_full() && self.core.has_envelopes_left() {
                 return;
-            };
-            let before = plan.state().facts.clone();
-            match plan.append(semantics, &bidders, &whole) {
-                Ok((committed, changed)) => {
-                    self.dispatching.enquiries.note_changes(changed);
-                    self.note_placed(whole.mission, &before);
-                    self.hand_out_steps(&committed);
-                    // Only the ways that open from now on are new to it.
-                    self.has_new_way();
+            }
+            self.set_duties();
+            let appended = match self.append(&whole, Ordering::ByFootprint) {
+                Err(Misfit::Outdated | Misfit::Breach) if self.needs_clock(&whole) => {
+                    self.append_timed(&whole)
                 }
-                Err(Misfit::NotYet) => {}
+                appended => appended,
+            };
+            match appended {
+                Ok(()) | Err(Misfit::NotYet) => {}
                 Err(misfit) => self.plan_again(&whole, misfit),
             }
             self.dispatching.advanced_at = None;
         }
     }
 
+    fn append(&mut self, whole: &WholePlan, ordering: Ordering) -> Result<(), Misfit> {
+        let bidders = self.dispatching.enquiries.bidders();
+        let (plan, semantics) =
+            self.dispatching.plan.as_mut().zip(self.core.semantics()).ok_or(Misfit::NotYet)?;
+        let before = plan.state().facts.clone();
+        let (committed, changed) = plan.append(semantics, &bidders, whole, ordering)?;
+        self.dispatching.enquiries.note_changes(changed);
+        self.note_placed(whole.mission, &before);
+        self.hand_out_steps(&committed);
+        // Only the ways that open from now on are new to it.
+        self.has_new_way();
+        Ok(())
+    }
+
+    fn needs_clock(&self, whole: &WholePlan) -> bool {
+        let prepared = self.store.get(whole.mission).and_then(|mission| mission.prepared.as_ref());
+        prepared.zip(self.core.semantics()).is_some_and(|(prepared, semantics)| {
+            whole.needs_clock(semantics, prepared.state.clone(), self.core.restraints(&prepared.state))
+        })
+    }
+
+    fn append_timed(&mut self, whole: &WholePlan) -> Result<(), Misfit> {
+        let key = whole.mission;
+        let (plan, semantics) =
+            self.dispatching.plan.as_mut().zip(self.core.semantics()).ok_or(Misfit::NotYet)?;
+        let is_scheduled =
+            self.store.get(key).is_some_and(|it| it.escalation.approach == Approach::Scheduled);
+        if is_scheduled && plan.next_literal().is_none() {
+            // Only the scheduler's overlaps may have needed the clock.
+            self.store.edit_in_memory(key, |mission| {
+                mission.prepared = None;
+                mission.is_dispatched = true;
+            });
+            self.set_approach(key, Approach::Bids);
+            return Ok(());
+        }
+        let due = plan.due(semantics, whole);
+        self.store.edit_in_memory(key, |mission| mission.not_before = due);
+        if due.is_some() && self.has_company(key) {
+            self.defer_early_missions();
+            return Err(Misfit::NotYet);
+        }
+        self.append(whole, Ordering::ByTime)
+    }
+
     fn whole_plan(&self, mission: &Open) -> Option<WholePlan> {
         let acts = mission.planned_acts()?;
+        let plan = &mission.prepared.as_ref()?.plan;
+        let step = |it: &&TimedStep| (it.member, plan.steps[it.member][it.index.index()].clone());
+        let steps = mission.planned_steps()?.iter().map(step).collect();
         let team = self.core.team();
         // A part of the goal that may be about any of several robots keeps none of them.
         let only_member = |part: &GroundCondition| {
@@ -64,27 +111,17 @@ impl Standing {
             let ground = self.core.interpreter().ground_condition(&subgoal.goal).ok();
             named.extend(ground.iter().flat_map(conjuncts).filter_map(only_member));
         }
-        Some(WholePlan { mission: mission.key, acts, named })
+        Some(WholePlan { mission: mission.key, acts, steps, named })
     }
 
     fn plan_again(&mut self, whole: &WholePlan, misfit: Misfit) {
         let key = whole.mission;
-        let Some((mission, semantics)) = self.store.get(key).zip(self.core.semantics()) else { return };
-        let Some(state) = mission.prepared.as_ref().map(|prepared| prepared.state.clone()) else { return };
-        let approach = mission.escalation.approach;
-        let restraints = self.core.restraints(&state);
-        let needs_clock = whole.needs_clock(semantics, state, restraints);
-        let has_literals = semantics.timing.literals.iter().any(|literal| literal.time > semantics.now);
         let guarding = BTreeSet::from_iter(self.guarding().map(|it| it.key).filter(|other| *other != key));
         self.store.edit_in_memory(key, |mission| mission.prepared = None);
-        if needs_clock && approach == Approach::Scheduled && !has_literals {
-            // Only the scheduler's overlaps may have needed it.
-            self.store.edit_in_memory(key, |mission| mission.is_dispatched = true);
-            self.set_approach(key, Approach::Bids);
-        } else if needs_clock {
+        if misfit == Misfit::TimeBound {
             self.set_approach(key, Approach::Round);
         } else if misfit == Misfit::Breach && !guarding.is_empty() {
-            self.set_approach(key, approach);
+            self.set_approach(key, Approach::WholePlan);
             self.store.edit(key, |mission| mission.behind = guarding);
         } else {
             self.store

@@ -296,6 +296,39 @@ class MissionsThatNeedAPlanner(OnMap):
         actions = [step["action"] for step in self.among_errands(goal="(wrapped t0)") if "t0" in step["args"]]
         self.assertEqual(actions, ["inspect", "wrap"])
 
+    def test_errands_go_on_while_a_mission_waits_for_a_timed_literal(self):
+        self.build(GRID, 5, 1, [WRAP])
+        self.facts = ["(tote-at t0 p0-2)", "(at 300 (wrapper p6-2))"]
+        self.start_with_errands()
+        steps = self.among_errands(goal="(wrapped t0)")
+        (wrap,) = [step for step in steps if step["action"] == "wrap"]
+        errands = [step for step in steps if step["action"] == "put-down" and step["end"] < 300]
+        self.assertTrue(wrap["start"] >= 300 and len(errands) > 10, (wrap, len(errands)))
+
+    def test_a_mission_alone_waits_for_a_timed_literal(self):
+        self.build(GRID, 3, 2, [WRAP])
+        self.facts += ["(at 400 (wrapper p6-2))", "(at 405 (not (wrapper p6-2)))"]
+        self.start()
+        self.done(*self.at_once(["(wrapped t0)", "(and (wrapped t0) " + self.goals[0] + ")", self.goals[1]]))
+        self.assertEqual([step["start"] for step in self.steps() if step["action"] == "wrap"], [400.001])
+        self.assert_no_round()
+
+    def test_steps_that_have_to_overlap(self):
+        self.wrap_while_held(GRID, 3, "p1-2")
+
+    def test_a_robots_own_steps_that_have_to_overlap(self):
+        self.wrap_while_held([("p0-2", "p1-2")], 1, "p0-2")
+
+    def wrap_while_held(self, lanes, robots, wrapper):
+        hold = f"""(:durative-action hold :parameters ({HANDLING}) :duration (= ?duration 5)
+          :condition (and (over all (robot-at ?r ?p)) (over all (on-cart ?t ?p)))
+          :effect (and (at start (sound ?t)) (at end (not (sound ?t)))))"""
+        wrap = action("wrap", HANDLING, 3, ["(wrapper ?p)"], [*HERE, "(sound ?t)"], (), ["(wrapped ?t)"])
+        self.build(lanes, robots, 1, [hold, wrap])
+        self.facts = ["(on-cart t0 p0-2)", f"(wrapper {wrapper})"]
+        self.start_with_errands()
+        self.among_errands(goal="(wrapped t0)")
+
     def test_a_move_that_keeps_failing(self):
         self.build(GRID, 5, 1)
         self.facts = ["(tote-at t0 p0-2)"]

@@ -67,5 +67,5 @@ pub mod internal {
     pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};
     pub use crate::shell::{shell_operand, shell_word};
     pub use crate::typed::{Input, Output};
-    pub use crate::waits::{Awaited, Waits};
+    pub use crate::waits::{Awaited, UNRANKED, Waits};
 }

@@ -4,6 +4,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::message::Gate;
 
+/// The rank of a flexible slot among steps without slots. Such a step never keeps to the clock: its gates and waits are
+/// all that orders it.
+pub const UNRANKED: u32 = u32::MAX;
+
 /// A happening that another must follow. A gate names the step that opens it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -3,7 +3,7 @@
 //! At one time, ends come first, then timed literals, then begins.
 
 use lamma_planner::interpreter::Violation;
-use lamma_protocol::internal::Cause;
+use lamma_protocol::internal::{Cause, UNRANKED};
 use lamma_protocol::message::Request;
 use lamma_protocol::timing::{Slot, Time};
 
@@ -14,7 +14,8 @@ use crate::record;
 impl Arbiter {
     /// The request's slot, if the step keeps to the clock. Real robots need not in a flexible plan.
     pub(super) fn clocked_slot(&self, request: &Request) -> Option<Slot> {
-        request.act.slot().filter(|slot| !slot.flexible || self.executors.is_empty() || self.keeps_clock)
+        let ranked = request.act.slot().filter(|slot| slot.rank != UNRANKED);
+        ranked.filter(|slot| !slot.flexible || self.executors.is_empty() || self.keeps_clock)
     }
 
     /// Whether everything before the slot has happened.

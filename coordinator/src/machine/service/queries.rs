@@ -211,22 +211,25 @@ impl Service {
 
     /// Whether the running plan has a step of the equipment left that encloses others. A new epoch would end it without them.
     pub fn has_envelopes_left(&self) -> bool {
-        let Phase::Executing(following) = &self.core.phase else { return false };
-        self.team().channels().any(|channel| {
-            let own = following.plan.steps.get(channel).into_iter().flatten();
-            own.skip(following.told.get(channel).map_or(0, |done| done.index()))
-                .any(|step| encloses_steps(&step.act))
-        })
+        let mut left = self.team().channels().flat_map(|channel| self.steps_left(AgentId(channel as u16)));
+        left.any(|step| encloses_steps(&step.act))
     }
 
     /// The first step of a robot that has not ended.
     pub fn next_step(&self, agent: AgentId) -> Option<&Step> {
+        self.steps_left(agent).first()
+    }
+
+    fn steps_left(&self, agent: AgentId) -> &[Step] {
         let steps = match &self.core.phase {
             Phase::Executing(following) => &following.plan.steps,
             Phase::Dispatching(handed_out) => &handed_out.steps,
-            _ => return None,
+            _ => return &[],
         };
-        steps.get(agent.index())?.get(self.view().progress(agent).index())
+        steps
+            .get(agent.index())
+            .and_then(|own| own.get(self.view().progress(agent).index()..))
+            .unwrap_or_default()
     }
 
     /// The plan of the epoch that is being closed.

@@ -1,0 +1,216 @@
+//! A whole plan that relies on its times, as a part of the rolling plan: its steps overlap, or wait for a timed literal.
+//!
+//! It begins once all committed steps that it depends on have ended, and keeps its own schedule from then on. Later steps of
+//! other robots wait only for those of its steps that they clash with.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_pddl::internal::TaskConstraints;
+use lamma_planner::internal::{Invalid, PlanSteps, Validator};
+use lamma_planner::timed::{Footprint, SEPARATION};
+use lamma_planner::{GroundAct, TimedStep};
+use lamma_protocol::internal::{Awaited, UNRANKED, Waits};
+use lamma_protocol::message::{Gate, Step};
+use lamma_protocol::timing::{Slot, Time};
+use lamma_protocol::{AgentId, StepIndex};
+
+use super::projection::{Committed, Kind, Projection, Semantics};
+use super::whole_plan::{Bans, Misfit, WholePlan, is_banned};
+use crate::plan::constraints::without_goal;
+use crate::plan::team_plan::ground_act;
+use crate::team::equipment::Channels;
+
+/// A plan is early if it stands still for more than this share of the time that it works. It is then due when half of
+/// that is left.
+const MOST_IDLE: f64 = 0.5;
+
+/// A step of the plan, with the member that takes it and its slot on the team's clock.
+struct Scheduled<'a> {
+    agent: AgentId,
+    step: &'a Step,
+    act: GroundAct,
+    footprint: Footprint,
+    slot: Slot,
+}
+
+pub(super) struct TimedPlan<'a> {
+    /// In the order of their starts.
+    steps: Vec<Scheduled<'a>>,
+    /// For each member of the plan, the one that takes its steps. They differ for channels of the equipment.
+    agents: BTreeMap<usize, AgentId>,
+    /// The committed steps that it depends on.
+    awaited: Vec<Gate>,
+    /// The time from which it is judged, and the earliest at which it can begin.
+    now: f64,
+    earliest: f64,
+}
+
+impl<'a> TimedPlan<'a> {
+    pub fn new(
+        plan: &'a WholePlan,
+        semantics: Semantics<'_>,
+        projection: &Projection,
+        channels: &Channels,
+    ) -> Result<TimedPlan<'a>, Misfit> {
+        if projection.rules.has_time_bound {
+            return Err(Misfit::TimeBound);
+        }
+        let agents = agents_for(plan, semantics, projection, channels).ok_or(Misfit::Outdated)?;
+        let mut steps = Vec::new();
+        for (member, step) in &plan.steps {
+            let act = ground_act(&step.act.plain());
+            let footprint = projection.free_footprint(semantics, &act).ok_or(Misfit::Outdated)?;
+            let slot = step.act.slot().ok_or(Misfit::Outdated)?;
+            steps.push(Scheduled { agent: agents[member], step, act, footprint, slot });
+        }
+        steps.sort_by_key(|step| step.slot.rank);
+
+        let robots = plan.members(semantics.team).into_iter().map(|member| AgentId(member as u16));
+        let members = BTreeSet::from_iter(robots.chain(agents.values().copied()));
+        let awaited = projection.predecessors(&members, steps.iter().map(|step| &step.footprint));
+        // Without timed literals, each robot has its own logical time, as its other steps do.
+        let has_literals = projection.next_literal().is_some();
+        let now = if has_literals { semantics.now } else { projection.began };
+        let mut earliest = projection.end_of(&awaited).max(now);
+        if !steps.iter().all(|step| step.slot.flexible) {
+            earliest = earliest.max(projection.clocked_until);
+        }
+        let mut timed = TimedPlan { steps, agents, awaited, now, earliest };
+        timed.shift(has_literals);
+        Ok(timed)
+    }
+
+    /// Moves the steps to the earliest time. Timed literals keep theirs, so a wait for one takes up the delay.
+    fn shift(&mut self, has_literals: bool) {
+        let Some(first) = self.steps.first().map(|step| step.slot.start.units()) else { return };
+        let mut delay = self.earliest + SEPARATION - first;
+        let mut busy_until = first;
+        for Scheduled { slot, .. } in &mut self.steps {
+            if has_literals {
+                let wait = (slot.start.units() - busy_until - SEPARATION).max(0.0);
+                delay = (delay - wait).max(0.0);
+            }
+            busy_until = busy_until.max((slot.start + slot.duration).units());
+            slot.start = slot.start + Time::from_units(delay);
+        }
+    }
+
+    /// The time at which to plan it again, if it would stand still for long. Other robots would have to wait for as long
+    /// wherever it has yet to pass.
+    pub fn due(&self) -> Option<f64> {
+        let (mut idle, mut busy_until) = (0.0, self.earliest);
+        for Scheduled { slot, .. } in &self.steps {
+            idle += (slot.start.units() - busy_until - SEPARATION).max(0.0);
+            busy_until = busy_until.max((slot.start + slot.duration).units());
+        }
+        let allowed = (MOST_IDLE * (busy_until - self.earliest - idle)).max(SEPARATION);
+        (idle > allowed).then_some(self.now + idle - allowed / 2.0)
+    }
+
+    /// Judges the steps with the validator, and leaves the projection in the state after them.
+    pub fn apply(
+        &self,
+        semantics: Semantics<'_>,
+        projection: &mut Projection,
+        bans: &Bans,
+    ) -> Result<(), Misfit> {
+        let is_forbidden =
+            |act: &GroundAct| projection.rules.forbid(act) || is_banned(semantics.team, bans, act);
+        if self.steps.iter().any(|step| is_forbidden(&step.act)) {
+            return Err(Misfit::Outdated);
+        }
+        let steps = Vec::from_iter(self.steps.iter().map(|Scheduled { act, slot, .. }| TimedStep {
+            start: slot.start.units(),
+            act: act.clone(),
+            duration: Some(slot.duration.units()).filter(|duration| *duration > 0.0),
+        }));
+        let monitors = projection.rules.restraints.monitors.clone();
+        let (problem, constraints) = (without_goal(semantics.team), TaskConstraints::default());
+        let judgement = Validator::new(&semantics.team.domain, &problem, semantics.timing, &constraints)
+            .map(|validator| validator.resumed(&projection.state, self.now, self.now, monitors))
+            .and_then(|validator| validator.judge(PlanSteps::Timed(&steps)))
+            .map_err(|_| Misfit::Outdated)?;
+        match judgement.verdict {
+            Ok(_) => {}
+            // What a constraint still asks for at its end is left to the next mission.
+            Err(Invalid::Constraint(breach, None)) if breach.time.is_none() => {}
+            Err(Invalid::Constraint(..)) => return Err(Misfit::Breach),
+            Err(_) => return Err(Misfit::Outdated),
+        }
+        projection.go_on_from(judgement.end.ok_or(Misfit::Outdated)?, judgement.monitors);
+        Ok(())
+    }
+
+    pub fn commit(
+        self,
+        semantics: Semantics<'_>,
+        projection: &mut Projection,
+        mission: u64,
+        kind_of: impl Fn(&GroundAct) -> Kind,
+    ) -> Vec<Committed> {
+        let counts = self.agents.iter().map(|(&member, &agent)| (member, projection.last_step(agent)));
+        let before: BTreeMap<usize, Gate> = counts.collect();
+        let moved = |gate: Gate| {
+            let Gate { agent, done } = *before.get(&gate.agent.index())?;
+            Some(Gate { agent, done: StepIndex(done.0 + gate.done.0) })
+        };
+        let moved_wait = |awaited: Awaited| match awaited {
+            Awaited::Begin(gate) => moved(gate).map(Awaited::Begin),
+            Awaited::End(gate) => moved(gate).map(Awaited::End),
+            Awaited::Literal(_) => Some(awaited),
+        };
+
+        let mut has_begun = BTreeSet::new();
+        let mut committed = Vec::new();
+        for (position, Scheduled { agent, step, act, footprint, slot }) in self.steps.iter().enumerate() {
+            let mut gates = Vec::from_iter(step.gates.iter().copied().filter_map(moved));
+            if has_begun.insert(*agent) {
+                gates.extend(self.awaited.iter().filter(|gate| gate.agent != *agent));
+            }
+            let Waits { begin, end } = step.act.waits();
+            let waits = Waits {
+                begin: begin.into_iter().filter_map(moved_wait).collect(),
+                end: end.into_iter().filter_map(moved_wait).collect(),
+            };
+            let slot = match slot.flexible {
+                true => Slot { rank: UNRANKED, next: None, ..*slot },
+                false => {
+                    let next = self.steps.get(position + 1).map(|next| next.slot.start);
+                    Slot { rank: projection.take_rank(slot.start + slot.duration), next, ..*slot }
+                }
+            };
+            let step = Committed {
+                agent: *agent,
+                index: projection.last_step(*agent).done,
+                step: Step { act: step.act.plain(), gates },
+                timing: Some((slot, waits)),
+                start: slot.start.units() - projection.began,
+                duration: slot.duration.units(),
+                mission: Some(mission),
+                kind: kind_of(act),
+            };
+            projection.commit_timed(semantics.team, &step, act, footprint);
+            committed.push(step);
+        }
+        committed
+    }
+}
+
+/// Each robot takes its own steps. The plan's channels become those with the least to do, each another one.
+fn agents_for(
+    plan: &WholePlan,
+    semantics: Semantics<'_>,
+    projection: &Projection,
+    channels: &Channels,
+) -> Option<BTreeMap<usize, AgentId>> {
+    let mut left = channels.clone();
+    let mut agents = BTreeMap::new();
+    for member in BTreeSet::from_iter(plan.steps.iter().map(|(member, _)| *member)) {
+        let is_channel = semantics.team.is_channel(member);
+        let agent = if is_channel { projection.freest(&left)? } else { AgentId(member as u16) };
+        left.idle.retain(|channel| *channel != agent.index());
+        left.busy.retain(|channel| *channel != agent.index());
+        agents.insert(member, agent);
+    }
+    Some(agents)
+}
