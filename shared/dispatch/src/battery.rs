@@ -10,9 +10,10 @@ use crate::route::Action;
 /// What traffic may add to the energy for a way: a share of it, and so many typical moves.
 const DETOURS: f64 = 0.2;
 const SPARE_MOVES: f64 = 6.0;
-/// The share of a battery that is kept for getting out of a jam, and the most typical moves in that margin.
-const MARGIN: f64 = 0.15;
-const MOST_MARGIN_MOVES: f64 = 30.0;
+/// The margin for getting out of a jam: the typical moves beyond those out of the longest dead end and back, and the
+/// greatest share of a battery.
+const MARGIN_MOVES: f64 = 8.0;
+const MOST_MARGIN: f64 = 0.3;
 /// With more than this share of a full battery, a robot is not sent to recharge only so that it can make way.
 const LOW: f64 = 0.5;
 /// Absorbs rounding in sums of energies.
@@ -30,11 +31,17 @@ impl Dispatcher {
         needed <= charge.max(battery.reserves[link.from]) + TOLERANCE
     }
 
-    /// What a robot keeps beyond its reserve when it makes way. Without it, it could only move towards a charger, and so
+    /// What a robot keeps beyond its reserve when it makes way or a detour. Without it, it could only move towards a charger, and so
     /// could never let out a robot that stands there in a dead end.
     pub(crate) fn margin(&self, robot: &Robot) -> f64 {
-        let most = MOST_MARGIN_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
-        self.battery(robot).filter(|_| self.has_traffic).map_or(0.0, |it| (MARGIN * it.range).min(most))
+        let moves = 2.0 * self.roadmap.longest_dead_end as f64 + MARGIN_MOVES;
+        let energy = moves * self.roadmap.graphs[robot.graph].typical_energy;
+        self.battery(robot).filter(|_| self.has_traffic).map_or(0.0, |it| energy.min(MOST_MARGIN * it.range))
+    }
+
+    /// Whether a robot with this charge at a place has used some of its margin.
+    pub(crate) fn is_low(&self, robot: &Robot, place: Place, charge: f64) -> bool {
+        self.battery(robot).is_some_and(|it| charge + TOLERANCE < it.reserves[place] + self.margin(robot))
     }
 
     /// Sends the robots to recharge that some moves after their routes would leave without their margin. Says whether
@@ -47,7 +54,7 @@ impl Dispatcher {
             let Some((battery, last)) = self.battery(robot).zip(own.last()) else { continue };
             let charge = self.charge_after_route(robot);
             let left = charge - own.iter().map(|link| link.energy).sum::<f64>();
-            let is_short = left < battery.reserves[last.to] + self.margin(robot);
+            let is_short = self.is_low(robot, last.to, left);
             if is_short && charge < LOW * battery.range && !robot.must_recharge && !robot.is_recharging() {
                 self.robots[id.0].must_recharge = true;
                 is_any_sent = true;
@@ -133,16 +140,18 @@ impl Dispatcher {
             else {
                 continue;
             };
+            let under_way = robot.route.visits().next().filter(|it| it.purpose == Purpose::Recharge).copied();
             let job = match robot.agenda.first() {
                 Some(first) if first.purpose != Purpose::Recharge => first.job,
                 None if robot.duty != Duty::Working => continue,
-                None if robot.makes_way_for.is_some() || robot.must_recharge => JobId::NONE,
+                None => JobId::NONE,
                 _ => continue,
             };
             let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
             let needed = |from| self.energy_for(robot, from, robot.agenda[..count].iter().map(|it| &it.stop));
             let shortfall = needed(robot.place) - robot.charge;
-            if shortfall <= 0.0 && !robot.must_recharge {
+            let is_needed = job != JobId::NONE || robot.makes_way_for.is_some() || under_way.is_some();
+            if !(shortfall > 0.0 && is_needed || robot.must_recharge) {
                 continue;
             }
             // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
@@ -150,9 +159,15 @@ impl Dispatcher {
                 let level = robot.recharged_to.get(&stop.place).unwrap_or(&battery.range);
                 needed(stop.place.or(robot.place)) - level < shortfall - TOLERANCE
             };
-            if let Some(stop) = self.charger_for(robot, battery).filter(helps) {
+            // It keeps to the charger that it has a route to. Halfway there, it may find none to another.
+            let stop = under_way.map(|visit| visit.stop).or_else(|| self.charger_for(robot, battery));
+            if let Some(stop) = stop.filter(helps) {
                 let visit = Visit { job, purpose: Purpose::Recharge, stop };
-                self.robots[id.0].agenda.insert(0, visit);
+                let robot = &mut self.robots[id.0];
+                robot.agenda.insert(0, visit);
+                if under_way.is_some() {
+                    robot.route.replace_first_visit(visit);
+                }
             }
         }
     }

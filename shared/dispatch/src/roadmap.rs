@@ -84,6 +84,15 @@ fn median(values: impl Iterator<Item = f64>) -> Option<f64> {
     values.get(values.len() / 2).copied()
 }
 
+fn longest_dead_end(neighbours: &[Vec<Place>]) -> usize {
+    let onward = |&(before, place): &(Place, Place)| match neighbours[place][..] {
+        [first, second] => Some((place, if first == before { second } else { first })),
+        _ => None,
+    };
+    let ends = neighbours.iter().enumerate().filter(|(_, own)| own.len() == 1);
+    ends.map(|(end, own)| std::iter::successors(Some((end, own[0])), onward).count()).max().unwrap_or(0)
+}
+
 /// For each place, a time or energy to one target; infinite if there is no way.
 pub(crate) type Table = Arc<[f64]>;
 
@@ -107,6 +116,8 @@ pub struct Roadmap {
     pub(crate) graphs: Vec<Graph>,
     /// The median duration of a move. A mean would follow a few very slow lanes.
     pub(crate) step: Time,
+    /// The most moves from a dead end to the first junction.
+    pub(crate) longest_dead_end: usize,
     /// Places that no robot may enter for now.
     closed: BTreeSet<Place>,
     /// By graph and target. The mutex keeps a coordinator `Sync`.
@@ -132,6 +143,7 @@ impl Roadmap {
         let lanes = links().filter_map(|link| link.lane).max().map_or(0, |last| last + 1);
         capacity.resize(capacity.len() + lanes, 1);
         Roadmap {
+            longest_dead_end: longest_dead_end(&neighbours),
             capacity,
             resources,
             neighbours,

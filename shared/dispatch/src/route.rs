@@ -61,6 +61,12 @@ impl Route {
         self.steps.iter().filter(|step| step.visit().is_some()).map(|step| step.end)
     }
 
+    pub fn replace_first_visit(&mut self, visit: Visit) {
+        if let Some(step) = self.steps.iter_mut().find(|step| step.visit().is_some()) {
+            step.action = Action::Work(visit);
+        }
+    }
+
     /// Drops its work from the first visit on that is not the next of these. The moves stay, since other routes rely
     /// on them.
     pub fn keep_visits(&mut self, goals: &[Visit]) {

@@ -54,6 +54,18 @@ impl Dispatcher {
         Search { dispatcher: self, marked, effort: 0 }.run(self.final_configuration(marked), target)
     }
 
+    /// The same if batteries never ran out.
+    pub(super) fn pebble_motion_without_batteries(
+        &self,
+        marked: RobotId,
+        target: Place,
+    ) -> Option<Vec<(RobotId, Link)>> {
+        let mut start = self.final_configuration(marked);
+        start.charges.iter().any(|charge| charge.is_finite()).then_some(())?;
+        start.charges.fill(f64::INFINITY);
+        Search { dispatcher: self, marked, effort: 0 }.run(start, target)
+    }
+
     /// The robots whose routes end on a robot's shortest way to a target.
     pub(super) fn blockers(&self, id: RobotId, target: Place) -> Vec<(RobotId, Place)> {
         let search = Search { dispatcher: self, marked: id, effort: 0 };

@@ -112,10 +112,13 @@ impl Dispatcher {
         }
         let is_new = (reached + 1..=wanted).rev().any(|goals| self.extend_route(id, goals));
         if !is_new && reached == 0 && wanted > 0 {
+            let robot = &self.robots[id.0];
+            // A robot that is too low to make way holds up the others for as long as it waits.
+            let is_urgent = is_quiet || robot.place.is_some_and(|at| self.is_low(robot, at, robot.charge));
             let robot = &mut self.robots[id.0];
             robot.review_at = now + RETRY * self.roadmap.step;
             let waited = now - *robot.waits_since.get_or_insert(now);
-            if waited < PATIENCE * self.roadmap.step && !is_quiet || !self.force_way(floor, id) {
+            if waited < PATIENCE * self.roadmap.step && !is_urgent || !self.force_way(floor, id) {
                 return;
             }
         }
@@ -152,7 +155,13 @@ impl Dispatcher {
     fn force_way(&mut self, floor: &dyn Floor, id: RobotId) -> bool {
         let goal = self.robots[id.0].goals[0];
         let Some(target) = goal.stop.place.or(self.robots[id.0].last_place()) else { return false };
-        let Some(moves) = self.pebble_motion(id, target) else {
+        let moves = self.pebble_motion(id, target);
+        let wanted = moves.clone().or_else(|| self.pebble_motion_without_batteries(id, target));
+        if wanted.is_some_and(|moves| self.recharge_before(&moves)) {
+            self.note_change();
+            return false;
+        }
+        let Some(moves) = moves else {
             let obstruction = Obstruction { robot: id, target, blockers: self.blockers(id, target) };
             self.jobs.entry(goal.job).and_modify(|entry| entry.obstruction = Some(obstruction));
             self.note_setback(goal.job);
@@ -161,10 +170,6 @@ impl Dispatcher {
             self.robots[id.0].barred.clear();
             return false;
         };
-        if self.recharge_before(&moves) {
-            self.note_change();
-            return false;
-        }
         let ends = self.robots.iter().map(|robot| robot.route.steps.last().map_or(robot.ready, |it| it.end));
         let mut time = ends.fold(0.0, Time::max);
         let actions = moves.into_iter().map(|(robot, link)| (robot, Action::Move(link)));

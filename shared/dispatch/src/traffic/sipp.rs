@@ -222,8 +222,14 @@ impl Search<'_> {
             None if self.intervals[node.interval].1.is_infinite() => self.rest(index),
             _ => {}
         }
-        let margin = if node.stage < self.query.goals.len() { 0.0 } else { dispatcher.margin(robot) };
+        // Pushed towards a charger that is taken, it would shut in the robot there.
+        if node.stage == self.query.goals.len() && dispatcher.is_low(robot, node.place, node.charge) {
+            return;
+        }
         for link in dispatcher.roadmap.moves(robot.open_graph, node.place) {
+            let way = self.estimates[node.stage].0.as_ref();
+            let is_detour = way.is_none_or(|way| way[link.to] >= way[link.from]);
+            let margin = if is_detour { dispatcher.margin(robot) } else { 0.0 };
             if robot.may_take(link) && dispatcher.keeps_reserve(robot, node.charge - margin, link) {
                 self.drive(index, link);
             }
