@@ -127,6 +127,20 @@ BENCHMARKS = {
         times=("CPU s an order",),
         tolerance=VARYING,
     ),
+    "second-site": Benchmark(
+        "the same on another site, whose facts have their arguments reversed",
+        f"{TEAMS}/second_site.py --lamma={{lamma}} table mixed all",
+        keys=3,
+        higher=("Delivered", "Replayed", "Clocked"),
+        times=("CPU s an order",),
+        tolerance=VARYING,
+    ),
+    "batch": Benchmark(
+        "twenty orders at once on imported layouts: a standing team beside `lamma run`",
+        f"{TEAMS}/batch.py --lamma={{lamma}} {{data}}/layouts",
+        lower=("Standing team",),
+        tolerance=VARYING,
+    ),
     "service-world": Benchmark("writes one of its worlds", f"{TEAMS}/service.py write", needs="DIR ROW"),
     "lifelong": Benchmark(
         "a standing team's deliveries on public maps, beside the same reference",
