@@ -48,6 +48,10 @@ impl Master {
         if matches!(kind, StepKind::Drive(drive) if state.edge_for(drive).is_none()) {
             return Outcome::Failed(Failure::UnknownLoad);
         }
+        if kind.load_change() != 0 && self.steps[0].waits_since.is_none() {
+            // Its loads are asked for anew. The time alone does not show that a request came after this moment.
+            self.contact.outdate();
+        }
         match self.has_waited(now, READINESS) {
             true if state.battery.charging => Outcome::Failed(Failure::StillCharging),
             true => Outcome::Failed(Failure::NotReady),

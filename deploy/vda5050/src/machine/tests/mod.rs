@@ -94,7 +94,7 @@ struct World {
 
 impl World {
     fn belief(&self) -> Belief {
-        let place = |number: &usize| node(*number).place;
+        let place = |number: &usize| format!("p{number}");
         Belief {
             steps: self.open.iter().map(|step| step.id.clone()).collect(),
             places: vec![place(&self.place)],
@@ -123,6 +123,8 @@ impl World {
 
     fn hear(&mut self, report: &Report) {
         match report {
+            // It has crossed the operator's verdict. A robot finds no attempt for it either.
+            Report::Unknown(id, _) | Report::Running(id) if self.open.iter().all(|step| step.id != *id) => {}
             Report::Ended { id, failure, reading } => {
                 assert_eq!(self.open[0].id, *id, "steps end in order");
                 self.conclude(failure.is_none());
@@ -229,7 +231,7 @@ impl Bench {
     }
 
     fn publish(&mut self, topic: String, message: &Value) {
-        self.to_master.push_back(Publication { topic, payload: message.to_string().into_bytes() });
+        self.to_master.push_back(Publication { topic, payload: serde_json::to_vec(message).unwrap() });
     }
 
     fn publish_state(&mut self) {

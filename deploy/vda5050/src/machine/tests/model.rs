@@ -96,9 +96,12 @@ pub struct Model {
     running: Option<(Value, u32)>,
 }
 
+pub fn spot(node: usize) -> [f64; 2] {
+    [SPACING * (node % COLUMNS) as f64, SPACING * (node / COLUMNS) as f64]
+}
+
 pub fn position(node: &str) -> [f64; 2] {
-    let number: usize = node[1..].parse().unwrap();
-    [SPACING * (number % COLUMNS) as f64, SPACING * (number / COLUMNS) as f64]
+    spot(node[1..].parse().unwrap())
 }
 
 pub fn distance(a: [f64; 2], b: [f64; 2]) -> f64 {

@@ -8,7 +8,7 @@ use std::ops::Range;
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
-use super::model::{FirstNode, Obstacle, SPACING, distance, position};
+use super::model::{COLUMNS, FirstNode, Obstacle, SPACING, distance, spot};
 use super::{Bench, NODES, drive, neighbours, number, one_way, work};
 use crate::machine::Input;
 use crate::report::{Failure, Report, Trouble};
@@ -25,12 +25,10 @@ fn show(text: &str) {
     println!("{text}");
 }
 
-fn spot(node: usize) -> [f64; 2] {
-    position(&format!("n{node}"))
-}
-
-fn nearest_node(position: [f64; 2]) -> usize {
-    (0..NODES).min_by(|a, b| distance(spot(*a), position).total_cmp(&distance(spot(*b), position))).unwrap()
+/// Of two that are equally near, the first.
+fn nearest_node([x, y]: [f64; 2]) -> usize {
+    let index = |metres: f64, count: usize| ((metres / SPACING - 0.5).ceil() as usize).min(count - 1);
+    COLUMNS * index(y, NODES / COLUMNS) + index(x, COLUMNS)
 }
 
 /// A vehicle with a tote of its own, which it takes to one node after another.
@@ -473,6 +471,7 @@ fn sweep(seeds: Range<u64>) {
     for seed in seeds.clone() {
         let counts = std::panic::catch_unwind(|| Shift::new(seed, seeds.end - seeds.start == 1).run());
         let Ok(counts) = counts else {
+            show(&format!("the seed {seed} fails"));
             failed.push(seed);
             continue;
         };
@@ -485,6 +484,14 @@ fn sweep(seeds: Range<u64>) {
     assert!(failed.is_empty(), "with the seeds {failed:?}");
     let are_disturbed = sums.failures > 0 && sums.cancellations > 0 && sums.calls_to_operator > 0;
     assert!(seeds.end - seeds.start < 100 || are_disturbed && sums.deliveries > 0, "{sums:?}");
+}
+
+/// A load is added at the moment of a request (8328), and a doubt crosses the operator's verdict (the others).
+#[test]
+fn rare_coincidences_do_no_harm() {
+    for seed in [2349, 8328, 9196, 14921] {
+        Shift::new(seed, false).run();
+    }
 }
 
 /// `LAMMA_SEEDS=0..20000` tries more. A range of one seed prints what happens.

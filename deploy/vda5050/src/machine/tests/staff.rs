@@ -4,6 +4,8 @@ use serde_json::json;
 
 use super::model::{FirstNode, Obstacle};
 use super::{Bench, action, drive, node, one_way, work};
+use crate::machine::Output;
+use crate::message::Publication;
 use crate::step::{Action, Drive, Node, StepKind, Work};
 
 const MANUAL: &str = "the vehicle is in the operating mode MANUAL";
@@ -130,6 +132,20 @@ fn a_vehicle_whose_load_differs_is_off_duty_until_either_side_is_corrected() {
         bench.world.loads = listed;
         bench.expect(0.2, &["available"]);
     }
+}
+
+#[test]
+fn an_answer_from_just_before_a_pick_says_nothing_about_the_load() {
+    let mut bench = with_loads("2.1.0");
+    // A request of this very moment is answered. Then a load is added, and the state with that is lost.
+    bench.master.contact.require_current(bench.now, bench.now);
+    let Some(Output::Publish(Publication { topic, payload })) = bench.master.poll_output() else { panic!() };
+    bench.model.receive(&topic, &serde_json::from_slice(&payload).unwrap());
+    bench.publish_state();
+    bench.model.loads = 1;
+    bench.start("a", work("pick", 0));
+    bench.expect(2.0, &["the vehicle lists", "a failed: the vehicle lists"]);
+    assert!(bench.orders.is_empty());
 }
 
 #[test]
