@@ -48,6 +48,17 @@ class Obstructed(Mock):
         super().act(action, states)
 
 
+class Disoriented(Mock):
+    """It loses its position and its order when it begins its first move."""
+
+    def drive(self, order):
+        if not order["edges"] or "lost" in self.did:
+            super().drive(order)
+            return
+        self.did.append("lost")
+        self.state["mobileRobotPosition"]["localized"] = False
+
+
 class Trickling(Mock):
     """Its level keeps rising, and never gets far."""
 
@@ -174,12 +185,29 @@ class Teams(Case):
         eventually("the pick", lambda: team.mission(mission.id).state == "done")
         self.assertEqual(c1.did, ["siding1-Gate 1", "cancelOrder", "Gate 1-south", "south-N", "pick"])
 
-    def test_a_door_is_opened_again_after_a_move_through_it_has_failed(self):
+    def rig_with_a_barrier(self):
         rig = self.rig()
         domain = rig.world / "domain.pddl"
         text = domain.read_text().replace("(socket ?s - spot)", "(socket ?s - spot) (raised)")
         text = text.replace("(way ?a ?b) ", "(way ?a ?b) (raised) ").replace(":effect (and", ":effect (and (not (raised))", 1)
         domain.write_text(text.replace("(:action take", "(:action raise :parameters () :effect (raised)) (:action take"))
+        return rig
+
+    def test_a_door_is_opened_again_after_a_person_has_failed_a_move_through_it(self):
+        rig = self.rig_with_a_barrier()
+        c1 = Disoriented(rig, "maker/c1", "Gate 1", 0, 0)
+        Mock(rig, "maker/0042", "siding2", -3, -2)
+        team = rig.up(f"{rig.url}?ahead=1")
+        mission = team.submit(goal="(stands c1 north)")
+        (robot,) = eventually("a doubt", lambda: [robot for robot in team.status().robots if robot.state == "in_doubt"])
+        team.resolve(robot.attempt, False)
+        eventually("a closed door", lambda: "(raised)" in observed(rig, "deleted"))
+        c1.update(mobileRobotPosition=c1.state["mobileRobotPosition"] | {"localized": True})
+        eventually("the end", lambda: team.mission(mission.id).state == "done")
+        self.assertEqual(c1.did, ["raise", "lost", "raise", "Main lane"])
+
+    def test_a_door_is_opened_again_after_a_move_through_it_has_failed(self):
+        rig = self.rig_with_a_barrier()
         c1 = Obstructed(rig, "maker/c1", "Gate 1", 0, 0)
         Mock(rig, "maker/0042", "siding2", -3, -2)
         printed = rig.lamma("run", "--world", rig.world, "--goal", "(stands c1 north)", "--executor", f"{rig.url}?ahead=1")

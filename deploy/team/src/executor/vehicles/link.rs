@@ -44,7 +44,7 @@ impl VehicleLink {
         FromExecutor::Hello(hello)
     }
 
-    /// Gives an answer at once if the step cannot be passed on.
+    /// Gives an answer at once if the step cannot be passed on, or a door can no longer be taken for open.
     pub fn command(&mut self, command: ToExecutor) -> Option<FromExecutor> {
         let reason = || Some(UNKNOWN_ACTION.to_owned());
         let command = match command {
@@ -59,14 +59,24 @@ impl VehicleLink {
                 Err(id) => return Some(FromExecutor::Unknown { id, reason: reason() }),
             },
             ToExecutor::Watched { attempts, facts, others } => {
-                self.closings.retain(|id, _| attempts.contains(id));
-                Command::World(self.site.belief(&self.robot, attempts, &facts, &others))
+                let observations = self.closings_of_settled(&attempts);
+                self.driver.command(Command::World(self.site.belief(&self.robot, attempts, &facts, &others)));
+                return (!observations.is_empty()).then_some(FromExecutor::Observe { observations });
             }
             ToExecutor::Stop { id } => Command::Stop(id),
             _ => return None,
         };
         self.driver.command(command);
         None
+    }
+
+    /// What to observe for the steps that are no longer open, although the vehicle has not ended them. A person may have
+    /// failed such a move. Lists and steps come in the order of their frames, so no list is older than a step before it.
+    fn closings_of_settled(&mut self, open: &[String]) -> Vec<String> {
+        let (kept, settled): (BTreeMap<_, _>, _) =
+            std::mem::take(&mut self.closings).into_iter().partition(|(id, _)| open.contains(id));
+        self.closings = kept;
+        settled.into_values().flatten().collect()
     }
 
     /// The step, or else its id.
