@@ -22,10 +22,6 @@ const FAILURES_TO_AVOID: u32 = 3;
 /// If no plan avoids it, it is tried so often in all.
 const FAILURES_TO_GIVE_UP: u32 = 8;
 
-fn describe_doubt(attempt: &Attempt) -> Option<String> {
-    Some(format!("attempt {} ({}) is in doubt: {}", attempt.id, attempt.act, attempt.doubt.as_ref()?))
-}
-
 impl Coordinator {
     /// The attempts that are not in doubt: those that run, and those that are granted ahead.
     pub(crate) fn running_attempts(&self) -> impl Iterator<Item = &Attempt> {
@@ -82,9 +78,19 @@ impl Coordinator {
         action.is_ok_and(|action| self.interpreter.apply(state, &action).is_ok())
     }
 
+    fn describe_attempt(&self, attempt: &Attempt) -> String {
+        format!("attempt {} ({})", attempt.id, self.config.team.describe(&attempt.act))
+    }
+
+    fn describe_doubt(&self, attempt: &Attempt) -> Option<String> {
+        let why = attempt.doubt.as_ref()?;
+        Some(format!("{} is in doubt: {why}", self.describe_attempt(attempt)))
+    }
+
     /// Describes the first of the `wanted` attempts that is in doubt.
     pub(crate) fn doubt(&self, wanted: impl Fn(&Attempt) -> bool) -> Option<String> {
-        self.fleet.view.status().attempts.iter().filter(|attempt| wanted(attempt)).find_map(describe_doubt)
+        let attempts = self.fleet.view.status().attempts.iter();
+        attempts.filter(|attempt| wanted(attempt)).find_map(|attempt| self.describe_doubt(attempt))
     }
 
     /// Reports each step of a run as soon as it is in doubt. A standing team shows that in its status.
@@ -94,7 +100,7 @@ impl Coordinator {
         }
         let attempts = self.fleet.view.status().attempts.iter();
         let doubts =
-            Vec::from_iter(attempts.filter_map(|open| Some((open.id.clone(), describe_doubt(open)?))));
+            Vec::from_iter(attempts.filter_map(|open| Some((open.id.clone(), self.describe_doubt(open)?))));
         for (id, text) in doubts {
             if self.fleet.told_doubts.insert(id) {
                 self.fault(text);
@@ -104,7 +110,7 @@ impl Coordinator {
 
     /// The executor's step that the team may be waiting for: one in doubt, or else one that runs.
     pub(crate) fn awaited_attempt(&self) -> Option<String> {
-        let running = |attempt: &Attempt| format!("attempt {} ({}) has not ended", attempt.id, attempt.act);
+        let running = |attempt: &Attempt| format!("{} has not ended", self.describe_attempt(attempt));
         self.doubt(|_| true).or_else(|| self.running_attempts().next().map(running))
     }
 
@@ -173,7 +179,8 @@ impl Coordinator {
         if objection.is_some() {
             return (OutcomeKind::GaveUp, objection);
         }
-        let failing = || self.mission.forbidden.first().map(|act| format!("{act} keeps failing"));
+        let failing =
+            || Some(format!("{} keeps failing", self.config.team.describe(self.mission.forbidden.first()?)));
         let unavailable = || {
             let (agent, why) = self.fleet.roster.unavailable.first_key_value()?;
             Some(format!("{} is not available: {why}", self.name_of(*agent)))

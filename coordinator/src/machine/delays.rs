@@ -119,7 +119,8 @@ impl Coordinator {
             self.fleet.roster.alive().any(waits)
         };
         let late = self.fleet.tempo.outlasting(self.now).find(holds_up)?;
-        Some(format!("{}: {} is overdue and holds others up", self.name_of(late.agent), late.act))
+        let step = self.config.team.describe(&late.act);
+        Some(format!("{}: {step} is overdue and holds others up", self.name_of(late.agent)))
     }
 
     /// The robots that have become slow, if that makes any robot finish much later. A new plan must gain more than it

@@ -153,7 +153,8 @@ impl Standing {
         for &key in owners {
             self.store.edit(key, |mission| mission.failures += 1);
             if self.store.get(key).is_some_and(|mission| mission.failures >= MAX_FAILURES) {
-                let why = format!("{MAX_FAILURES} steps have failed; last: {act}: {reason}");
+                let step = self.core.team().describe(act);
+                let why = format!("{MAX_FAILURES} steps have failed; last: {step}: {reason}");
                 self.give_up(key, OutcomeKind::GaveUp, why);
             }
         }

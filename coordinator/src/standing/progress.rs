@@ -249,7 +249,7 @@ impl Standing {
             for index in before.map_or(0, |before| before + 1)..=done {
                 let step = self.progress.steps[agent.index()].get(index).and_then(|step| {
                     let mission = self.store.get(*step.owners.first()?)?;
-                    Some((mission.id().to_owned(), step.act.to_string()))
+                    Some((mission.id().to_owned(), self.core.team().describe(&step.act)))
                 });
                 self.notices.push_back(Notice::Step { robot: self.core.name_of(agent), step });
             }

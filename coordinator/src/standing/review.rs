@@ -68,7 +68,7 @@ impl Standing {
         let begun = plan.begun();
         self.dispatching.plan = Some(plan);
         self.dispatching.advanced_at = None;
-        let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| act.to_string()));
+        let stuck = Vec::from_iter(self.stuck_steps().map(|(_, act)| self.core.team().describe(act)));
         let stuck = (!stuck.is_empty()).then(|| stuck.join(" or "));
         for (key, outlook) in outlooks {
             let has_begun = begun.contains(&key);

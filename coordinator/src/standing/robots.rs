@@ -162,7 +162,7 @@ impl Standing {
             state,
             reason,
             pid: roster.report(agent).filter(|_| lost.is_none()).map(|report| report.pid),
-            step: step.map(ToString::to_string),
+            step: step.map(|act| self.core.team().describe(act)),
             attempt: attempt.map(|attempt| attempt.id.clone()),
             load: loads
                 .iter()

@@ -26,15 +26,18 @@ impl Standing {
     fn awaited_by(&self, mission: &Open) -> Option<String> {
         let is_own = |attempt: &Attempt| mission.attempts.contains(&attempt.id);
         let mut overdue = self.core.tempo().overdue(self.core.now());
+        let describe = |step: &Attempt| self.core.team().describe(&step.act);
         if !mission.attempts.is_empty() {
-            return overdue.find(|step| is_own(step)).map(|step| format!("its step {} is overdue", step.act));
+            return overdue
+                .find(|step| is_own(step))
+                .map(|step| format!("its step {} is overdue", describe(step)));
         }
         let mut running = self.core.running_attempts();
         match running.find(|attempt| self.progress.serves(attempt.agent, mission.key)) {
             Some(step) => {
                 Some(format!("waits for {}, which has other steps first", self.core.name_of(step.agent)))
             }
-            None => overdue.next().map(|step| format!("waits while {} is overdue", step.act)),
+            None => overdue.next().map(|step| format!("waits while {} is overdue", describe(step))),
         }
     }
 }

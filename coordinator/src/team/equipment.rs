@@ -70,6 +70,12 @@ impl Team {
         &act.args[usize::from(self.is_equipment_action(&act.action)).min(act.args.len())..]
     }
 
+    /// A step for people: without the robot for which the equipment does it.
+    pub(crate) fn describe(&self, act: &Act) -> String {
+        let skipped = usize::from(self.is_equipment_action(&Name::new(&act.action)));
+        Act::new(&act.action, act.args.iter().skip(skipped)).to_string()
+    }
+
     /// The step in all its spellings: the equipment does the same for every robot.
     pub(crate) fn equivalents(&self, act: &Act) -> Vec<Act> {
         let action = Name::new(&act.action);

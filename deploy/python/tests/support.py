@@ -4,6 +4,7 @@ import contextlib
 import os
 import random
 import signal
+import subprocess
 import tempfile
 import threading
 import time
@@ -18,6 +19,11 @@ T = TypeVar("T")
 PACKAGE = Path(__file__).resolve().parents[1]
 # Seconds after which a wait counts as a hang.
 HANG = float(os.environ.get("LAMMA_HANG", "120"))
+
+
+def lamma(*args: object) -> subprocess.CompletedProcess[str]:
+    line = [os.environ.get("LAMMA", "lamma"), *map(str, args)]
+    return subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=HANG, check=False)
 
 
 def eventually(condition: Callable[[], T | None]) -> T:

@@ -18,6 +18,7 @@ from support import (
     crash_and_resume,
     eventually,
     kill,
+    lamma,
     processes,
 )
 
@@ -35,10 +36,9 @@ for line in sys.stdin:
 """
 
 
-def lamma(*args, code=0):
-    command = [os.environ.get("LAMMA", "lamma"), *map(str, args)]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=HANG, check=False)
-    assert done.returncode == code, f"{command}: {done.returncode}\n{done.stdout}{done.stderr}"
+def output(*args, code=0):
+    done = lamma(*args)
+    assert done.returncode == code, done
     return json.loads(done.stdout) if "--format=json" in args else done.stdout + done.stderr
 
 
@@ -68,8 +68,8 @@ class Case(InFolder):
 class Runs(Case):
     def test_an_envelope_occupies_no_robot_and_outlasts_a_failed_step(self):
         fault = ["--fault", "fail paver1 at 3", "--no-improve", "--effort", "quick"]
-        result = lamma("run", "--world", PAVING, *fault, "--plan-file", "plan", "--run-dir", "run", "--format=json")
-        verdict = lamma("validate", PAVING / "domain.pddl", PAVING / "problem.pddl", "plan", "--format=json")
+        result = output("run", "--world", PAVING, *fault, "--plan-file", "plan", "--run-dir", "run", "--format=json")
+        verdict = output("validate", PAVING / "domain.pddl", PAVING / "problem.pddl", "plan", "--format=json")
         # The greedy `reference.plan` takes 80.
         self.assertLess(verdict["makespan"], 88)
         self.assertIn("it is repeated", Path("run/record.jsonl").read_text())
@@ -78,7 +78,7 @@ class Runs(Case):
 
     def test_the_others_finish_their_envelopes_when_a_robot_is_lost(self):
         fault = ["--fault", "kill paver1 at time 10", "--no-improve", "--effort", "quick"]
-        result = lamma("run", "--world", PAVING, *fault, "--format=json", code=10)
+        result = output("run", "--world", PAVING, *fault, "--format=json", code=10)
         # The section that paver1 was laying cools before another paver can reach it.
         self.assertEqual(len(result["goal"]["missing"]), 1)
 
@@ -93,7 +93,7 @@ class Runs(Case):
         Path("world/problem.pddl").write_text(f"""
             (define (problem all) (:domain lamps) (:objects r1 - robot {" ".join(lamps)} - lamp) (:init)
               (:goal (and (up r1) {" ".join(f"(lit {lamp})" for lamp in lamps)})))""")
-        plan = lamma("run", "--world", "world", "--format=json")["plan"]
+        plan = output("run", "--world", "world", "--format=json")["plan"]
         # The limit of 32 channels is no proof.
         self.assertEqual((plan["makespan"], plan["makespan_lower_bound"]), (2, 1))
 
@@ -101,41 +101,42 @@ class Runs(Case):
         together = threading.Barrier(3, timeout=HANG)
         equipment = self.equipment(ovens(lambda step, *_: together.wait() >= 0 and step.robot == "equipment"))
         for options in (["--bus", "iceoryx2"], ["--bus", "inproc"], ["--workers", "1"]):
-            result = lamma("run", "--world", BAKERY, equipment, "--executor", noting("robot"), *options, "--format=json")
+            result = output("run", "--world", BAKERY, equipment, "--executor", noting("robot"), *options, "--format=json")
             self.assertEqual(result["faults"], [])
         self.assertNotIn("bake", [step[1] for step in noted("robot")])
 
     def test_without_the_option_a_robots_executor_gets_them(self):
-        lamma("run", "--world", BAKERY, "--executor", noting("robot"))
+        output("run", "--world", BAKERY, "--executor", noting("robot"))
         self.assertEqual([step[0] for step in noted("robot") if step[1] == "bake"], ["r1"] * 3)
 
     def test_an_action_in_a_robots_own_file_stays_that_robots(self):
         shutil.copytree(BAKERY, "world")
         Path("world/robots").mkdir()
         Path("world/domain.pddl").rename("world/robots/r1.pddl")
-        self.assertIn("would have nothing to do", lamma("run", "--world", "world", "--equipment", "true", code=20))
+        self.assertIn("would have nothing to do", output("run", "--world", "world", "--equipment", "true", code=20))
 
     def test_an_oven_that_keeps_failing_is_avoided(self):
         equipment = self.equipment(ovens(lambda _, __, oven: oven == "o3"))
-        result = lamma("run", "--world", BAKERY, "--goal", loaf(1), equipment, "--format=json")
+        result = output("run", "--world", BAKERY, "--goal", loaf(1), equipment, "--format=json")
         self.assertEqual([step["args"] for step in result["plan"]["actions"] if step["action"] == "bake"], [["l1", "o3"]])
+        self.assertRegex(str(result["faults"]), r"equipment\.\d+: bake l1 o\d was refused")
 
     def test_no_robot_passes_what_the_equipment_has_not_opened(self):
-        lamma("new", "--world", "site", "--map", TOWER, "--controlled", "--robots", "1", "--goals", "1")
+        output("new", "--world", "site", "--map", TOWER, "--controlled", "--robots", "1", "--goals", "1")
         executor = Executor()
         for action in BUILDING:
             executor.action(action)(lambda step, *_: step.action != jammed)
         equipment = self.equipment(executor)
         for jammed, move in (("open-door", "door"), ("open-lift", "at-lift")):
             Path("robots").write_text("")
-            self.assertIn(jammed, lamma("run", "--world", "site", equipment, "--executor", noting("robots"), code=11))
+            self.assertIn(jammed, output("run", "--world", "site", equipment, "--executor", noting("robots"), code=11))
             self.assertEqual([step for step in noted("robots") if move in step[1]], [])
 
     def test_an_opening_does_not_outlast_a_trip_that_lamma_has_not_ordered(self):
-        lamma("new", "--world", "site", "--map", TOWER, "--controlled")
+        output("new", "--world", "site", "--map", TOWER, "--controlled")
         problem = Path("site/problem.pddl")
         problem.write_text(problem.read_text().replace("(:init", "(:init (lift-open lift-a l1)"))
-        plan = lamma("solve", "--world", "site", "--goal", "(robot-at porter-1 l1-2)", "--no-improve", "--format=json")["plan"]
+        plan = output("solve", "--world", "site", "--goal", "(robot-at porter-1 l1-2)", "--no-improve", "--format=json")["plan"]
         self.assertIn("open-lift", [step["action"] for step in plan["actions"]])
 
     def test_the_example_withdraws_the_openings_of_a_lift_whose_trip_fails(self):
@@ -149,9 +150,9 @@ class Runs(Case):
         self.assertEqual((end["ok"], end["observations"]), (False, ["(not (lift-open a l1))", "(not (lift-open a l2))"]))
 
     def test_equipment_that_does_not_start_is_named(self):
-        printed = lamma("run", "--world", BAKERY, "--equipment", "no-such-program", "--return-limit", "0.1", code=11)
+        printed = output("run", "--world", BAKERY, "--equipment", "no-such-program", "--return-limit", "0.1", code=11)
         self.assertIn("command not found", printed)
-        self.assertIn("needs a command", lamma("run", "--world", BAKERY, "--equipment", " ", code=20))
+        self.assertIn("needs a command", output("run", "--world", BAKERY, "--equipment", " ", code=20))
 
 
 class StandingTeams(Case):
@@ -193,6 +194,8 @@ class StandingTeams(Case):
         mission = team.submit(goal=loaf(1))
         (channel,) = eventually(lambda: [robot for robot in team.status().robots if robot.state == "in_doubt"])
         self.assertRegex(channel.name, r"equipment\.\d+")
+        self.assertRegex(channel.step, r"^bake l1 o\d$")
+        self.assertIn(f"({channel.step}) is in doubt", eventually(lambda: team.mission(mission.id).reason))
         team.resolve(channel.attempt, True)
         self.assertEqual(eventually(lambda: team.mission(mission.id).state == "done"), True)
 
@@ -225,7 +228,7 @@ class StandingTeams(Case):
         self.assertEqual([robot.name for robot in team.status().robots], ["r1", "r2", "r3"])
 
     def test_the_dispatcher_has_doors_opened_and_lifts_called(self):
-        lamma("new", "--world", "site", "--map", TOWER, "--controlled", "--goals", "6")
+        output("new", "--world", "site", "--map", TOWER, "--controlled", "--goals", "6")
         steps, failures = [], [Failed("jammed")]
         executor = Executor()
 

@@ -11,8 +11,8 @@ from typing import Any
 
 from lamma import LammaError, Team
 from lamma._team import command
-from support import HANG, crash_and_resume, eventually, kill, processes
-from test_service import InYard, lamma
+from support import HANG, crash_and_resume, eventually, kill, lamma, processes
+from test_service import InYard
 from yard import box_facts, cart_facts, edit
 
 ISOLATED = unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs network and mount namespaces of its own")

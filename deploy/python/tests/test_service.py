@@ -21,14 +21,10 @@ from support import (
     crash_and_resume,
     eventually,
     kill,
+    lamma,
     processes,
 )
 from yard import Yard, box_facts, cart_facts, edit
-
-
-def lamma(*args: str) -> subprocess.CompletedProcess[str]:
-    line = [os.environ["LAMMA"], *args]
-    return subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=HANG, check=False)
 
 
 class InYard(InFolder):

@@ -75,7 +75,7 @@ impl Coordinator {
         }
         let mut steps = plan.steps.iter().flatten();
         if let Some(step) = steps.find(|step| self.bans().iter().any(|ban| ban.forbids(&step.act))) {
-            let why = format!("the plan violates a prohibition: {}", step.act);
+            let why = format!("the plan violates a prohibition: {}", self.config.team.describe(&step.act));
             return self.finish(OutcomeKind::Error, Some(why));
         }
         self.announce(allocation);

@@ -60,7 +60,8 @@ impl Coordinator {
     }
 
     pub(crate) fn step_refused(&mut self, agent: AgentId, refusal: Refusal) {
-        let text = format!("{}: {} was refused: {}", self.name_of(agent), refusal.act, refusal.reason);
+        let step = self.config.team.describe(&refusal.act);
+        let text = format!("{}: {step} was refused: {}", self.name_of(agent), refusal.reason);
         let cause = Cause::of(&refusal);
         if matches!(cause, Cause::Assumption | Cause::Unseen) {
             return self.replan_on_discovery(&text);

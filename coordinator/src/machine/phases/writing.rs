@@ -126,7 +126,8 @@ impl Coordinator {
         }
         for (agent, refusal) in refusals {
             let name = self.name_of(agent);
-            self.fault(format!("{name}: {} was refused and is left out: {}", refusal.act, refusal.reason));
+            let step = self.config.team.describe(&refusal.act);
+            self.fault(format!("{name}: {step} was refused and is left out: {}", refusal.reason));
             if let Some(written) = &mut self.mission.written {
                 written.skip.insert(agent.index());
             }
