@@ -246,4 +246,5 @@ fn robots_park_when_they_are_told_to_and_when_they_are_idle() {
     });
     assert!(submit(&["park r1"]).contains("done"));
     assert!(submit(&["Park all robots"]).contains("r2"));
+    assert!(submit(&["Park every vehicle"]).contains("r2"));
 }

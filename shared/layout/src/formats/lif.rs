@@ -57,6 +57,11 @@ pub(super) fn read(root: &Field<'_>, fleets: &[String]) -> Result<Site> {
     }
     edges.iter().try_for_each(|edge| reader.edge(edge))?;
     all("stations")?.iter().try_for_each(|station| reader.station(station))?;
+    for (_, layout) in &layouts {
+        let id = layout.get("layoutId").id().unwrap_or_else(|_| layout.path.clone());
+        unread::note_members(&mut reader.site, layout, &id);
+    }
+    unread::note_members(&mut reader.site, root, "the whole file");
     if reader.site.lanes.is_empty() {
         let wanted = "`layouts` with `nodes` and `edges`, which have properties for the same vehicle type";
         return Err(LayoutError::NoLanes { wanted });

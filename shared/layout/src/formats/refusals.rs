@@ -9,6 +9,7 @@ const MOST_VALUES: usize = 5_000_000;
 const DRAW_LANES: &str =
     "it has no lanes; draw them on it in Open-RMF's traffic editor or openTCS, and import that file";
 const EXPORT_LANES: &str = "export its lanes as LIF, an openTCS model or a Nav2 route graph";
+const UNPACK: &str = "unpack it, and import the layout in it";
 const SITE_EDITOR: LayoutError = LayoutError::OtherFormat {
     format: "a file of Open-RMF's site editor",
     remedy: "export its nav graphs, and import one of them",
@@ -26,21 +27,39 @@ pub(super) fn check_text(text: &str) -> Result<()> {
         return Err(SITE_EDITOR);
     } else if has_key("image:") && has_key("resolution:") {
         ("an occupancy map of ROS", DRAW_LANES)
-    } else if head.contains("PNG\r\n") || ["P2\n", "P5\n", "%PDF"].iter().any(|magic| head.starts_with(magic))
-    {
+    } else if is_picture(&head) || has_tag("<svg") {
         ("a picture", DRAW_LANES)
-    } else if head.split_whitespace().take(2).eq(["0", "SECTION"]) || head.starts_with("AC10") {
+    } else if is_drawing(&head) {
         ("a CAD drawing", DRAW_LANES)
     } else if has_tag("<sdf") {
         ("a world of Gazebo", "import the Open-RMF building or nav graph that belongs to it")
+    } else if has_key("rmf_fleet:") {
+        ("the configuration of an Open-RMF fleet adapter", "import the building or the fleet's nav graph")
+    } else if has_tag("<graphml") {
+        ("a graph in GraphML", EXPORT_LANES)
     } else if has_tag("<osm") {
         ("an OpenStreetMap or Lanelet2 map", EXPORT_LANES)
     } else if head.starts_with("PK\u{3}\u{4}") {
-        ("a ZIP archive", "unpack it, and import the layout in it")
+        ("a ZIP archive", UNPACK)
+    } else if head.starts_with('\u{1f}') && head.chars().nth(2) == Some('\u{8}') {
+        ("a file that is compressed with gzip", UNPACK)
     } else {
         return check_size(text);
     };
     Err(LayoutError::OtherFormat { format, remedy })
+}
+
+/// PNG, JPEG, PGM, GIF or PDF. Bytes that are no text have been replaced.
+fn is_picture(head: &str) -> bool {
+    ["PNG\r\n", "JFIF\0", "Exif\0"].iter().any(|magic| head.contains(magic))
+        || ["P2\n", "P5\n", "GIF8", "%PDF"].iter().any(|magic| head.starts_with(magic))
+}
+
+/// DXF, which may begin with comments of the group 999; DWG; or STEP, as IFC is.
+fn is_drawing(head: &str) -> bool {
+    let lines = Vec::from_iter(head.lines().map(str::trim));
+    lines.chunks(2).find(|group| group[0] != "999").is_some_and(|group| group == ["0", "SECTION"])
+        || ["AC10", "ISO-10303-21"].iter().any(|magic| head.starts_with(magic))
 }
 
 /// Counts what begins a value in JSON, YAML or XML. An object needs the memory of several.

@@ -9,9 +9,13 @@ use crate::site::Site;
 const MOST_KEYS: usize = 24;
 const MOST_CHARACTERS: usize = 60;
 /// Parts of keys, in lower case, that say what something is called, how it is drawn or simulated, or what it permits.
-const HARMLESS: [&str; 10] = [
+const HARMLESS: [&str; 14] = [
     "description",
     "descriptor",
+    "$schema",
+    "metainformation",
+    "layoutname",
+    "layoutversion",
     "edgename",
     "stationposition",
     "orientationtype",

@@ -41,6 +41,27 @@ fn a_key_that_no_reader_uses_is_listed_unless_it_only_describes_or_permits() {
 }
 
 #[test]
+fn limits_outside_nodes_and_edges_are_listed() {
+    let zones = r#""zones": [{"zoneType": "BLOCKED"}]"#;
+    written(&edited(RACK, &[("\"layouts\": [", &format!("{zones}, \"layouts\": ["))]))
+        .has(&["`zones`, which lamma does not use: the whole file"]);
+    let layout =
+        r#"{"layouts": [{"layoutId": "Annex", "layoutName": "x", "layoutVersion": "1", "maxHeight": 2},"#;
+    let rest = RACK.split_once("\"layouts\": [").unwrap().1;
+    written(&format!("{layout}{rest}"))
+        .has(&["`maxHeight`, which lamma does not use: Annex"])
+        .lacks(&["`layout"]);
+
+    let truck = "maxVelocity=\"2000\"";
+    let reversing =
+        |speed| written(&edited(HALL, &[(truck, &format!("{truck} maxReverseVelocity=\"{speed}\""))]));
+    reversing(0).has(&["driving in reverse: Truck 2"]);
+    reversing(1000).lacks(&["driving in reverse"]);
+    written(&edited(HALL, &[("\"HALT_POSITION\"", "\"REPORT_POSITION\"")]))
+        .has(&["bans on waiting at points: B"]);
+}
+
+#[test]
 fn rooms_with_mutex_groups_of_their_own_do_not_join_that_of_their_lanes() {
     let rooms = "levels:\n  ground:
     vertices: [[8, 0, {name: queue}], [0, 8, {name: a, mutex: a}], [6, 8, {name: b, mutex: b}], [-2, 0, {name: exit}]]
@@ -79,6 +100,13 @@ fn a_file_that_cannot_be_a_layout_is_refused_with_what_it_is() {
         ("image: map.pgm\nresolution: 0.05\n", "an occupancy map of ROS"),
         ("<?xml version=\"1.0\"?>\n<osm version=\"0.6\"/>", "Lanelet2"),
         ("  0\r\nSECTION\r\n", "a CAD drawing"),
+        ("999\ndxfrw\n  0\nSECTION\n", "a CAD drawing"),
+        ("ISO-10303-21;\nHEADER;", "a CAD drawing"),
+        ("\u{fffd}\u{fffd}\0\u{10}JFIF\0", "a picture"),
+        ("<svg/>", "a picture"),
+        ("<graphml/>", "GraphML"),
+        ("rmf_fleet:\n  name: tug\n", "fleet adapter"),
+        ("\u{1f}\u{fffd}\u{8}", "gzip"),
         (&zeros, "more than 5000000 values"),
     ] {
         let error = try_import(text, &options()).err().unwrap();

@@ -36,7 +36,9 @@ impl Draft {
             text += PARKING_PHRASES;
         }
         text += &self.idle_rule();
-        text += &table("[names]", self.labels())?;
+        // Otherwise "all vehicles" would be those that have the word in their names.
+        let robots = ("robot", BTreeSet::from(["vehicle"]));
+        text += &table("[names]", [robots].into_iter().chain(self.labels()))?;
         let addresses = names.robots.iter().zip(&self.placement.robots);
         text += &table(
             "[vehicles]",
@@ -74,9 +76,10 @@ impl Draft {
     }
 
     /// The labels that say more than the place's name.
-    fn labels(&self) -> impl Iterator<Item = (&String, BTreeSet<&String>)> {
+    fn labels(&self) -> impl Iterator<Item = (&str, BTreeSet<&str>)> {
         let labels = self.names.places.iter().zip(&self.site.nodes).map(|(name, node)| {
-            (name, BTreeSet::from_iter(node.labels.iter().filter(|label| !label.eq_ignore_ascii_case(name))))
+            let labels = node.labels.iter().filter(|label| !label.eq_ignore_ascii_case(name));
+            (name.as_str(), BTreeSet::from_iter(labels.map(String::as_str)))
         });
         labels.filter(|(_, labels)| !labels.is_empty())
     }

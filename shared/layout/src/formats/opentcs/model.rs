@@ -97,6 +97,10 @@ impl Reader {
     fn vehicles(&mut self, model: Element<'_>) -> Result<()> {
         let site = &mut self.site;
         let mut addresses = BTreeSet::new();
+        let mut fastest_reverse: f64 = 0.0;
+        for path in model.children("path") {
+            fastest_reverse = fastest_reverse.max(velocity(path, "maxReverseVelocity")?.unwrap_or(0.0));
+        }
         for vehicle in model.children("vehicle") {
             let name = vehicle.id("name")?;
             let parts = ["vda5050:manufacturer", "vda5050:serialNumber"].map(|key| property(vehicle, key));
@@ -114,6 +118,11 @@ impl Reader {
             }
             for (key, value) in properties(vehicle).filter(|(key, _)| !is_among(READ_OF_VEHICLES, key)) {
                 unread::note(site, key, value, &name);
+            }
+            let assumed = fastest_reverse.min(velocity(vehicle, "maxVelocity")?.unwrap_or(f64::INFINITY));
+            let reverse = vehicle.optional_number("maxReverseVelocity")?;
+            if reverse.is_some_and(|millimetres| millimetres.abs() / 1e3 < assumed) {
+                site.leave_out("vehicles' own limits on driving in reverse", name.clone());
             }
             site.vehicles.push(Vehicle { name, node, model: None, address });
             // Before version 6, a vehicle had only a length.
@@ -155,14 +164,17 @@ impl Reader {
                     .push(Level { name: map.unwrap_or_default().to_owned(), elevation: floor as f64 / 1e3 });
                 self.site.levels.len() - 1
             });
+            let is_of_type =
+                |name: &str| point.attribute("type").is_some_and(|it| it.eq_ignore_ascii_case(name));
+            if is_of_type("REPORT_POSITION") {
+                self.site.leave_out("bans on waiting at points", id.clone());
+            }
             let node = self.site.add_node(Node {
                 id: id.clone(),
                 map: map.map(String::from),
                 level,
                 position: [x / 1e3, y / 1e3],
-                is_parking: point
-                    .attribute("type")
-                    .is_some_and(|kind| kind.eq_ignore_ascii_case("PARK_POSITION")),
+                is_parking: is_of_type("PARK_POSITION"),
                 ..Node::default()
             });
             let shown = point.children("pointLayout").find_map(|layout| coordinates(layout).ok());
