@@ -66,8 +66,9 @@ pub enum Trouble {
     #[error("the vehicle is not localised; initialise its position")]
     NotLocalised,
     #[error(
-        "the vehicle lists {listed} loads, and the world state {believed}; undo that at the vehicle, or say where the \
-         load is with `lamma observe`"
+        "the vehicle lists {}, and the world state {believed}; undo that at the vehicle, or say where the \
+         load is with `lamma observe`",
+        loads(*.listed)
     )]
     Load { listed: i64, believed: i64 },
     #[error(
@@ -97,6 +98,10 @@ impl Trouble {
                 | Trouble::UnknownVersion(_)
         )
     }
+}
+
+fn loads(count: i64) -> String {
+    if count == 1 { "1 load".into() } else { format!("{count} loads") }
 }
 
 fn listed(known: &[String]) -> String {

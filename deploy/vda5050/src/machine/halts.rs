@@ -21,7 +21,8 @@ const OBSTACLE_AT_NODE: Duration = Duration::from_secs(3);
 const OBSTACLE_ON_LANE: Duration = Duration::from_secs(10);
 /// A warning that is older than the order is seldom the reason for a halt.
 const OLD_WARNING: Duration = Duration::from_secs(60);
-/// How long an action may wait if nothing else suggests that the vehicle has skipped it.
+/// How long an action may wait if nothing else suggests that the vehicle has skipped it, and how long an action or a ride
+/// may last before a new warning counts as the reason for that.
 const SLOW_ACTION: Duration = Duration::from_secs(60);
 /// The position of a vehicle that stands may vary by so many metres.
 const JITTER: f64 = 0.2;
@@ -77,7 +78,7 @@ impl Master {
             // Whoever has taken it may have left it anywhere.
             cancellation.return_orders_left = 0;
         }
-        let Some((reason, patience)) = self.reason_to_cancel(state) else {
+        let Some((reason, patience)) = self.reason_to_cancel(now, state) else {
             self.halt = None;
             return;
         };
@@ -106,7 +107,7 @@ impl Master {
     }
 
     /// With how long it must hold, if cancelling helps at all.
-    fn reason_to_cancel(&self, state: &State) -> Option<(Failure, Option<Duration>)> {
+    fn reason_to_cancel(&self, now: Duration, state: &State) -> Option<(Failure, Option<Duration>)> {
         if state.is_idle() || !is_own_order(&state.order_id) || takeover(state).is_some() {
             return None;
         }
@@ -132,17 +133,37 @@ impl Master {
         };
         let status = state.action(&first.step.id).map(|action| action.action_status);
         match &first.step.kind {
-            StepKind::Drive(drive) => self.reason_to_cancel_move(first, drive, status, state),
+            StepKind::Drive(drive) if may_stand(drive, status) => {
+                self.reason_to_cancel_slow_step(now, first, state)
+            }
+            StepKind::Drive(drive) => self.reason_to_cancel_move(first, drive, state),
             StepKind::Work(work) if work.action.action_type == Action::CHARGE && first.is_stopped => {
                 (!state.battery.charging).then_some((Failure::Withdrawn, Some(HALT)))
             }
-            StepKind::Work(_) => {
-                // vda5050-sdk takes the first node for traversed if it has the sequence id of its last one.
-                let is_skipped = status == Some(ActionStatus::Waiting) && state.is_at_only_node();
+            // vda5050-sdk takes the first node for traversed if it has the sequence id of its last one.
+            StepKind::Work(_) if status == Some(ActionStatus::Waiting) && state.is_at_only_node() => {
                 let is_likely = first.was_at_first_node && self.work_form != WorkForm::OneNodeAgain;
-                is_skipped.then_some((Failure::NotBegun, Some(if is_likely { HALT } else { SLOW_ACTION })))
+                Some((Failure::NotBegun, Some(if is_likely { HALT } else { SLOW_ACTION })))
             }
+            StepKind::Work(_) => self.reason_to_cancel_slow_step(now, first, state),
         }
+    }
+
+    /// No state shows whether an action or a ride advances, so one that is still wanted is left to the vehicle.
+    fn reason_to_cancel_slow_step(
+        &self,
+        now: Duration,
+        first: &Open,
+        state: &State,
+    ) -> Option<(Failure, Option<Duration>)> {
+        if state.battery.charging || now < first.runs_since? + SLOW_ACTION {
+            return None;
+        }
+        let warning = state
+            .errors
+            .iter()
+            .find(|error| !error.is_about_message() && !self.old_errors.contains(error))?;
+        Some((Failure::Blocked(warning.to_string()), first.is_stopped.then_some(HALT)))
     }
 
     /// The place of another robot to which a stopped move would take the vehicle.
@@ -159,15 +180,8 @@ impl Master {
         &self,
         first: &Open,
         drive: &Drive,
-        status: Option<ActionStatus>,
         state: &State,
     ) -> Option<(Failure, Option<Duration>)> {
-        // It stands for a reason of its own: in a lift, or for the action on its edge.
-        let blocks = |action: &Action| action.blocking.as_deref() != Some("NONE");
-        let is_acting = status == Some(ActionStatus::Running) && drive.action.as_ref().is_some_and(blocks);
-        if is_acting || drive.from.map != drive.to.map {
-            return None;
-        }
         let is_at_node = self.floor.locate(state).is_some();
         let patience = if is_at_node { OBSTACLE_AT_NODE } else { OBSTACLE_ON_LANE };
         let warnings = state.errors.iter().filter(|error| !error.is_about_message());
@@ -211,6 +225,13 @@ impl Master {
         self.contact.send_order(now, &order, state);
         self.decided_at = now + ACCEPTANCE;
     }
+}
+
+/// Whether the move itself is a reason to stand: in a lift, or for the action on its edge.
+fn may_stand(drive: &Drive, status: Option<ActionStatus>) -> bool {
+    let blocks = |action: &Action| action.blocking.as_deref() != Some("NONE");
+    let is_acting = status == Some(ActionStatus::Running) && drive.action.as_ref().is_some_and(blocks);
+    is_acting || drive.from.map != drive.to.map
 }
 
 /// The move back, if the vehicle can be sent on it from the middle of the lane. That needs a deviation that covers it.

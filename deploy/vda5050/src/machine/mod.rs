@@ -61,6 +61,8 @@ struct Open {
     was_sent: bool,
     /// When it was sent, the vehicle's last node was the first of an order.
     was_at_first_node: bool,
+    /// Since when it has been the first step, and may have been sent.
+    runs_since: Option<Duration>,
     /// The vehicle has listed its action.
     was_listed: bool,
     /// The vehicle has left the automatic modes during this work, so staff may complete it.
@@ -227,6 +229,7 @@ impl Master {
             charge: None,
             was_sent: false,
             was_at_first_node: false,
+            runs_since: None,
             was_listed: false,
             was_taken_over: false,
             action_failure: None,

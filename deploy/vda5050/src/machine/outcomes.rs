@@ -18,7 +18,10 @@ const LOAD_SENSOR: Duration = Duration::from_secs(5);
 
 impl Master {
     pub(super) fn outcome(&mut self, now: Duration, state: &State, seen: &Comparison) -> Outcome {
-        let Some(first) = self.steps.front() else { return Outcome::Open };
+        let Some(first) = self.steps.front_mut() else { return Outcome::Open };
+        if first.may_be_sent() {
+            first.runs_since.get_or_insert(now);
+        }
         match (first.stage.clone(), first.step.kind.clone()) {
             (Stage::Withheld(failure), _) => Outcome::Failed(failure),
             (Stage::Waiting, kind) => self.waiting(now, &kind, state, seen),

@@ -68,6 +68,8 @@ pub struct Model {
     /// Its rejections name no order, and each replaces the last.
     pub is_terse: bool,
     pub fails_actions: bool,
+    /// Its running action does not advance.
+    pub is_jammed: bool,
     /// It stays in front of an edge whose action has failed.
     pub halts: bool,
     pub obstacle: Option<Obstacle>,
@@ -278,6 +280,9 @@ impl Model {
     }
 
     fn advance(&mut self) -> bool {
+        if self.is_jammed && self.running.is_some() {
+            return false;
+        }
         if let Some((action, ticks)) = self.running.take() {
             match ticks {
                 0 => self.finish(&action),

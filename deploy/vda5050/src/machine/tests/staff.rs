@@ -252,6 +252,54 @@ fn an_order_for_which_the_vehicle_finds_no_route_after_all_is_cancelled() {
     }
 }
 
+/// The vehicle has begun the pick `a`, and gets no further.
+fn jammed(warning: Option<&str>) -> Bench {
+    let mut bench = Bench::ready("2.1.0", |model| model.is_jammed = true);
+    bench.start("a", work("pick", 0));
+    bench.run(1.0);
+    let errors = warning.map(|kind| json!({"errorType": kind, "errorLevel": "WARNING"}));
+    bench.change(|model| model.errors.extend(errors));
+    bench.expect(55.0, &[]);
+    bench
+}
+
+#[test]
+fn the_warning_of_an_action_that_does_not_end_is_shown_and_a_stop_cancels_it() {
+    let blocked = "the vehicle cannot go on: loadNotFound";
+    let mut bench = jammed(Some("loadNotFound"));
+    bench.expect(100.0, &[blocked]);
+    bench.model.is_jammed = false;
+    bench.expect(1.0, &["a done", "available"]);
+
+    let mut bench = jammed(Some("loadNotFound"));
+    bench.expect(10.0, &[blocked]);
+    bench.stop("a");
+    bench.expect(
+        1.0,
+        &["a failed: the order was cancelled, since the vehicle reports loadNotFound", "available"],
+    );
+}
+
+#[test]
+fn the_warning_of_a_ride_that_does_not_end_is_shown() {
+    let mut bench = Bench::ready("2.1.0", |model| {
+        model.obstacle = Some(Obstacle { before: "n1".into(), distance: 4.0, level: "WARNING" });
+    });
+    let upstairs = Node { map: Some("roof".into()), ..node(1) };
+    bench.start("a", StepKind::Drive(Drive { to: upstairs, ..one_way(0, 1) }));
+    bench.expect(55.0, &[]);
+    bench.expect(100.0, &[BLOCKED]);
+    assert_eq!(bench.model.count("cancelOrder"), 0);
+}
+
+#[test]
+fn a_long_action_without_a_warning_is_left_to_end() {
+    let mut bench = jammed(None);
+    bench.stop("a");
+    bench.expect(100.0, &[]);
+    assert_eq!(bench.model.count("cancelOrder"), 0);
+}
+
 #[test]
 fn a_vehicle_whose_position_advances_has_not_halted() {
     let mut bench = halted("batteryLow", "WARNING");
