@@ -18,7 +18,10 @@ const LOAD_SENSOR: Duration = Duration::from_secs(5);
 
 impl Master {
     pub(super) fn outcome(&mut self, now: Duration, state: &State, seen: &Comparison) -> Outcome {
-        let Some(first) = self.steps.front() else { return Outcome::Open };
+        let Some(first) = self.steps.front_mut() else { return Outcome::Open };
+        if first.may_be_sent() {
+            first.runs_since.get_or_insert(now);
+        }
         match (first.stage.clone(), first.step.kind.clone()) {
             (Stage::Withheld(failure), _) => Outcome::Failed(failure),
             (Stage::Waiting, kind) => self.waiting(now, &kind, state, seen),
@@ -47,6 +50,10 @@ impl Master {
         }
         if matches!(kind, StepKind::Drive(drive) if state.edge_for(drive).is_none()) {
             return Outcome::Failed(Failure::UnknownLoad);
+        }
+        if kind.load_change() != 0 && self.steps[0].waits_since.is_none() {
+            // Its loads are asked for anew. The time alone does not show that a request came after this moment.
+            self.contact.outdate();
         }
         match self.has_waited(now, READINESS) {
             true if state.battery.charging => Outcome::Failed(Failure::StillCharging),

@@ -68,6 +68,8 @@ pub struct Model {
     /// Its rejections name no order, and each replaces the last.
     pub is_terse: bool,
     pub fails_actions: bool,
+    /// Its running action does not advance.
+    pub is_jammed: bool,
     /// It stays in front of an edge whose action has failed.
     pub halts: bool,
     pub obstacle: Option<Obstacle>,
@@ -96,9 +98,12 @@ pub struct Model {
     running: Option<(Value, u32)>,
 }
 
+pub fn spot(node: usize) -> [f64; 2] {
+    [SPACING * (node % COLUMNS) as f64, SPACING * (node / COLUMNS) as f64]
+}
+
 pub fn position(node: &str) -> [f64; 2] {
-    let number: usize = node[1..].parse().unwrap();
-    [SPACING * (number % COLUMNS) as f64, SPACING * (number / COLUMNS) as f64]
+    spot(node[1..].parse().unwrap())
 }
 
 pub fn distance(a: [f64; 2], b: [f64; 2]) -> f64 {
@@ -275,6 +280,9 @@ impl Model {
     }
 
     fn advance(&mut self) -> bool {
+        if self.is_jammed && self.running.is_some() {
+            return false;
+        }
         if let Some((action, ticks)) = self.running.take() {
             match ticks {
                 0 => self.finish(&action),

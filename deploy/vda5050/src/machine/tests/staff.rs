@@ -4,6 +4,8 @@ use serde_json::json;
 
 use super::model::{FirstNode, Obstacle};
 use super::{Bench, action, drive, node, one_way, work};
+use crate::machine::Output;
+use crate::message::Publication;
 use crate::step::{Action, Drive, Node, StepKind, Work};
 
 const MANUAL: &str = "the vehicle is in the operating mode MANUAL";
@@ -133,6 +135,20 @@ fn a_vehicle_whose_load_differs_is_off_duty_until_either_side_is_corrected() {
 }
 
 #[test]
+fn an_answer_from_just_before_a_pick_says_nothing_about_the_load() {
+    let mut bench = with_loads("2.1.0");
+    // A request of this very moment is answered. Then a load is added, and the state with that is lost.
+    bench.master.contact.require_current(bench.now, bench.now);
+    let Some(Output::Publish(Publication { topic, payload })) = bench.master.poll_output() else { panic!() };
+    bench.model.receive(&topic, &serde_json::from_slice(&payload).unwrap());
+    bench.publish_state();
+    bench.model.loads = 1;
+    bench.start("a", work("pick", 0));
+    bench.expect(2.0, &["the vehicle lists", "a failed: the vehicle lists"]);
+    assert!(bench.orders.is_empty());
+}
+
+#[test]
 fn a_finished_pick_without_a_load_is_left_to_a_person() {
     let mut bench = with_loads("2.1.0");
     bench.start("a", work("pick", 0));
@@ -234,6 +250,54 @@ fn an_order_for_which_the_vehicle_finds_no_route_after_all_is_cancelled() {
         bench.run(65.0);
         assert!(bench.said().contains(&failed("b")));
     }
+}
+
+/// The vehicle has begun the pick `a`, and gets no further.
+fn jammed(warning: Option<&str>) -> Bench {
+    let mut bench = Bench::ready("2.1.0", |model| model.is_jammed = true);
+    bench.start("a", work("pick", 0));
+    bench.run(1.0);
+    let errors = warning.map(|kind| json!({"errorType": kind, "errorLevel": "WARNING"}));
+    bench.change(|model| model.errors.extend(errors));
+    bench.expect(55.0, &[]);
+    bench
+}
+
+#[test]
+fn the_warning_of_an_action_that_does_not_end_is_shown_and_a_stop_cancels_it() {
+    let blocked = "the vehicle cannot go on: loadNotFound";
+    let mut bench = jammed(Some("loadNotFound"));
+    bench.expect(100.0, &[blocked]);
+    bench.model.is_jammed = false;
+    bench.expect(1.0, &["a done", "available"]);
+
+    let mut bench = jammed(Some("loadNotFound"));
+    bench.expect(10.0, &[blocked]);
+    bench.stop("a");
+    bench.expect(
+        1.0,
+        &["a failed: the order was cancelled, since the vehicle reports loadNotFound", "available"],
+    );
+}
+
+#[test]
+fn the_warning_of_a_ride_that_does_not_end_is_shown() {
+    let mut bench = Bench::ready("2.1.0", |model| {
+        model.obstacle = Some(Obstacle { before: "n1".into(), distance: 4.0, level: "WARNING" });
+    });
+    let upstairs = Node { map: Some("roof".into()), ..node(1) };
+    bench.start("a", StepKind::Drive(Drive { to: upstairs, ..one_way(0, 1) }));
+    bench.expect(55.0, &[]);
+    bench.expect(100.0, &[BLOCKED]);
+    assert_eq!(bench.model.count("cancelOrder"), 0);
+}
+
+#[test]
+fn a_long_action_without_a_warning_is_left_to_end() {
+    let mut bench = jammed(None);
+    bench.stop("a");
+    bench.expect(100.0, &[]);
+    assert_eq!(bench.model.count("cancelOrder"), 0);
 }
 
 #[test]
